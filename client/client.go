@@ -150,6 +150,9 @@ func (r *reply) decode(into any) error {
 
 // do makes a call, at most so many times; 0: until ctx ends.
 func (c *Client) do(ctx context.Context, call Call, tries int) (*reply, error) {
+	if path, _, _ := strings.Cut(call.Path, "?"); strings.Contains(path, "//") {
+		return nil, fmt.Errorf("%s %s: the name of a space or session is empty", call.Method, call.Path)
+	}
 	if call.Key == "" && call.Method != http.MethodGet {
 		call.Key = rand.Text()
 	}

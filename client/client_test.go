@@ -248,9 +248,12 @@ func TestProblemText(t *testing.T) {
 	t.Parallel()
 	c, _ := dial(t, fake(&httpapitest.Service{}))
 	_, err := c.Session("default", "nobody").Document(t.Context())
-	want := "no such session (404 session_not_found): session: no such session"
+	want := `no such session (404 session_not_found): "nobody" in space "default"; POST …/sessions opens it`
 	if err == nil || err.Error() != want {
 		t.Errorf("error = %v, want %s", err, want)
+	}
+	if _, err := c.Session("", "s").Document(t.Context()); err == nil || !strings.Contains(err.Error(), "is empty") {
+		t.Errorf("error without a space = %v", err)
 	}
 	c, _ = dial(t, http.NotFoundHandler())
 	if _, err = c.Session("default", "s").Document(t.Context()); !IsCode(err, notCauseway) {

@@ -6,7 +6,7 @@ export type Json = null | boolean | number | string | Json[] | { [name: string]:
 
 export interface ClientOptions {
   /** URLs of nodes, the nearest first. A page needs its origin in their allow_origins. */
-  nodes: string[];
+  nodes: string | string[];
   /** Default: "default". */
   space?: string;
   /** Who writes; shown as the actor of messages. */

@@ -62,7 +62,7 @@ export class Client extends EventTarget {
   constructor({ nodes, space = "default", actor = "", token = "", storage = pageStorage(), queue = "causeway", most = 1000 }) {
     super();
     this.#token = token;
-    this.#nodes = nodes.map((node) => new URL(node).href.replace(/\/$/, ""));
+    this.#nodes = [nodes].flat().map((node) => new URL(node).href.replace(/\/$/, ""));
     if (!this.#nodes.length) throw new TypeError("nodes is empty");
     Object.assign(this, { space, actor });
     this.#queue = new Queue(storage, queue + ":", most, this.#nodes);
@@ -353,6 +353,7 @@ export class Session {
   #opening;
 
   constructor(client, space, id, opening) {
+    if (typeof id !== "string" || !id) throw new TypeError(`the name of a session is a string, not ${id}`);
     [this.#client, this.#opening] = [client, opening];
     Object.assign(this, { space, id });
   }

@@ -69,6 +69,7 @@ func main() {
 	a.Actor = *name
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	log.Printf("%s answers in session %s, as soon as one of the nodes does: %s", *name, *id, *nodes)
 	if err := a.run(ctx); ctx.Err() == nil {
 		log.Fatal(err)
 	}

@@ -68,8 +68,11 @@ func (m *model) ask(ctx context.Context, p client.ModelPage) (json.RawMessage, e
 		Output     json.RawMessage
 		Candidates []struct{ Content json.RawMessage }
 	}
-	if err := json.NewDecoder(resp.Body).Decode(&whole); err != nil || resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the model answers %s: %s: %w", resp.Status, whole, err)
+	if err := json.NewDecoder(resp.Body).Decode(&whole); err != nil {
+		return nil, fmt.Errorf("the model answers %s: %w", resp.Status, err)
+	}
+	if resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("the model answers %s: %s", resp.Status, whole)
 	}
 	switch err := json.Unmarshal(whole, &said); {
 	case err != nil:

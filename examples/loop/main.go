@@ -27,10 +27,14 @@ func main() {
 	flag.StringVar(&m.name, "model", "", "name of the model")
 	flag.StringVar(&m.key, "key", "", "key of the API")
 	flag.Parse()
+	if m.url == "" {
+		log.Fatal("--url is missing: where the model takes requests")
+	}
 	c, err := client.New(*node)
 	if err != nil {
 		log.Fatal(err)
 	}
+	c.Tries = 8 // some seconds; then the error says that no node answers
 	s := c.Session("default", *id)
 	s.Actor = "loop-1" // a second agent needs another name
 	if err := answer(context.Background(), s, m, filepath.Join(os.TempDir(), "causeway-errands.txt")); err != nil {

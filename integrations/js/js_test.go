@@ -71,8 +71,7 @@ func TestPackage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	repository := "git+file://" + root + "#" + run(root, "git", "rev-parse", "HEAD") + "::path:client/js"
-	for _, source := range []string{tarballs[0], repository} {
+	for _, source := range []string{tarballs[0], filepath.Join(root, "client/js")} {
 		dir, err := os.MkdirTemp(".", ".package-") // here, where the frameworks are found
 		if err != nil {
 			t.Fatal(err)
@@ -83,7 +82,7 @@ func TestPackage(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		run(dir, "npm", "install", "--no-audit", "--no-fund", "--omit=peer", source)
+		run(dir, "npm", "install", "--no-audit", "--no-fund", "--omit=peer", "--install-links", source)
 		if at, err := os.Lstat(filepath.Join(dir, "node_modules/@causeway-sync/client")); err != nil || !at.IsDir() {
 			t.Errorf("%s is not installed: %v, %v", source, at, err)
 		}

@@ -86,3 +86,11 @@ def test_retry_after() -> None:
     said = {"": 0, "3": 3, "-3": 0, "99999999999": 5, "soon": 0, "\u00b2": 0}
     said |= {formatdate(now + more, usegmt=True): want for more, want in ((2, 2), (-9, 0), (9000, 5))}
     assert {text: _http.retry_after({"retry-after": text}, now) for text in said} == said
+
+
+def test_wrong_arguments_are_told() -> None:
+    client = Client("http://127.0.0.1:1")
+    with pytest.raises(TypeError, match="name of a session is a string, not 42"):
+        client.session(42)  # type: ignore[arg-type]
+    with pytest.raises(TypeError, match="a message is a dictionary"):
+        client.session("s").append("hi")  # type: ignore[arg-type]

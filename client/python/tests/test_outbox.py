@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from fake import Handler, Request, serve
 
-from causeway_sync import AsyncClient, AsyncOutbox, CausewayError, Client, Outbox, OutboxFull, Sent, _spool
+from causeway_sync import AsyncClient, AsyncOutbox, CausewayError, Client, Outbox, OutboxFull, Sent, _outbox, _spool
 
 
 class Node:
@@ -76,3 +76,26 @@ def test_outbox_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
         outbox.append(client.session("s"), message)
     with pytest.raises(OutboxFull):
         outbox.append(client.session("s"), message)
+
+
+def test_the_end_sends_what_waits() -> None:
+    node = Node()
+    with serve(node.take) as url, Outbox(Client(url)) as outbox:
+        for message in letters("1", "2"):
+            outbox.append(outbox._client.session("new", actor="Ann"), message)
+    assert [one["content"] for one in node.messages.values()] == ["1", "2"]
+
+
+def test_the_end_tells_of_what_is_lost(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(_outbox, "LAST_TRIES", 0.1)
+    client = Client("http://127.0.0.1:1")
+    with pytest.raises(CausewayError, match="1 messages were not sent"), Outbox(client) as outbox:
+        outbox.append(client.session("s"), letters("1")[0])
+
+
+async def test_the_end_of_an_async_outbox() -> None:
+    node = Node()
+    with serve(node.take) as url:
+        async with AsyncClient(url) as client, AsyncOutbox(client) as outbox:
+            await outbox.append(client.session("new", actor="Ann"), letters("1")[0])
+    assert [one["content"] for one in node.messages.values()] == ["1"]

@@ -20,6 +20,7 @@ from ._spool import Letter, Spool
 from ._types import NewMessage
 
 log = logging.getLogger("causeway_sync")
+LAST_TRIES = 5.0  # seconds in which the end of a ``with`` still sends what waits
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,12 +88,24 @@ class _Queue:
         yield from self.core.call(append, forever=True)
 
 
+def leave(queue: _Queue, failed: bool) -> None:
+    """Says what becomes of messages that were not sent."""
+    count, directory = len(queue.spool), queue.spool.directory
+    if count and directory:
+        log.warning("%d messages wait in %s: the next outbox there sends them", count, directory)
+    elif count and failed:
+        log.error("%d messages were not sent: no node answers", count)
+    elif count:
+        raise CausewayError(f"{count} messages were not sent: no node answers, and no directory keeps them")
+
+
 class Outbox:
     """Takes messages whether or not a node can be reached, and sends them in their order, in a thread of its own.
 
     With a directory a message is on disk when `append` returns, and stays there until a node has it: neither the end of
     the program nor a power cut loses it, and it is in the session once. ``on_sent`` is told of each message, in that
-    thread; without it refusals are logged. A directory belongs to one program at a time. Use it in a ``with``.
+    thread; without it refusals are logged. A directory belongs to one program at a time. Use it in a ``with``: its
+    end waits some seconds until all is sent; without a directory it fails if something is left.
     """
 
     def __init__(
@@ -102,7 +115,7 @@ class Outbox:
         on_sent: Callable[[Sent], None] = told,
     ) -> None:
         self._client, self._queue = client, _Queue(client._core, directory, on_sent)
-        self._more, self._stop = threading.Event(), threading.Event()
+        self._more, self._stop, self._last = threading.Event(), threading.Event(), threading.Event()
         self._thread = threading.Thread(target=self._run, name="causeway outbox", daemon=True)
 
     def append(self, session: Session, message: NewMessage) -> str:
@@ -119,11 +132,15 @@ class Outbox:
         self._thread.start()
         return self
 
-    def __exit__(self, *error: object) -> None:
-        """Stops sending, after the request that is being made. What waits stays in the directory."""
+    def __exit__(self, failure: type[BaseException] | None, *more: object) -> None:
+        self._last.set()
+        self._more.set()
+        if not failure:
+            self._thread.join(LAST_TRIES)
         self._stop.set()
         self._more.set()
         self._thread.join()
+        leave(self._queue, bool(failure))
 
     def _run(self) -> None:
         while not self._stop.is_set():
@@ -135,6 +152,8 @@ class Outbox:
                 except StopIteration:
                     break
                 got = self._wait(step) if isinstance(step, Pause) else self._client._do(step)
+            if self._last.is_set():
+                return
             self._more.wait()
 
     def _wait(self, pause: Pause) -> Outcome:
@@ -152,7 +171,7 @@ class AsyncOutbox:
         on_sent: Callable[[Sent], None] = told,
     ) -> None:
         self._client, self._queue = client, _Queue(client._core, directory, on_sent)
-        self._more = asyncio.Event()
+        self._more, self._last = asyncio.Event(), False
 
     async def append(self, session: AsyncSession, message: NewMessage) -> str:
         id = await asyncio.to_thread(self._queue.add, session._calls, message)
@@ -166,12 +185,19 @@ class AsyncOutbox:
         self._task = asyncio.create_task(self._run())
         return self
 
-    async def __aexit__(self, *error: object) -> None:
+    async def __aexit__(self, failure: type[BaseException] | None, *more: object) -> None:
+        self._last = True
+        self._more.set()
+        if not failure:
+            await asyncio.wait([self._task], timeout=LAST_TRIES)
         self._task.cancel()
         await asyncio.gather(self._task, return_exceptions=True)
+        leave(self._queue, bool(failure))
 
     async def _run(self) -> None:
         while True:
             self._more.clear()
             await self._client._run(self._queue.send())
+            if self._last:
+                return
             await self._more.wait()

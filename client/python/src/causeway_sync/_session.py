@@ -35,6 +35,8 @@ def decoded(reply: Reply) -> Any:
 
 def keyed(message: NewMessage) -> str:
     """The idempotency key of a message that has a name: trying it again is no new one, in whatever program."""
+    if not isinstance(message, Mapping):
+        raise TypeError(f'a message is a dictionary like {{"role": "user", "content": "…"}}, not {message!r}')
     return f"message:{message['id']}" if message.get("id") else ""
 
 
@@ -42,6 +44,8 @@ class SessionCalls:
     """What can be asked about one session."""
 
     def __init__(self, core: Core, space: str, id: str, actor: str, durability: str, doubted: int = DOUBTED) -> None:
+        if not isinstance(id, str):
+            raise TypeError(f"the name of a session is a string, not {id!r}")
         if id in ("", ".", ".."):
             raise ValueError(f"a session cannot be called {id!r}")
         self.core, self.space, self.id, self.doubted = core, space, id, doubted
