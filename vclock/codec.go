@@ -91,7 +91,8 @@ func decode(b []byte, widest uint64) (Vector, []byte, error) {
 // String gives the version token of v: its binary form as unpadded base64url.
 // Equal vectors give equal tokens on every node. The empty vector gives "AA".
 func (v Vector) String() string {
-	return base64.RawURLEncoding.EncodeToString(v.AppendBinary(nil))
+	var raw, text [96]byte // most versions fit
+	return string(base64.RawURLEncoding.AppendEncode(text[:0], v.AppendBinary(raw[:0])))
 }
 
 // Parse reads a version token. The empty string is the empty vector. It

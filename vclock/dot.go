@@ -68,6 +68,9 @@ func ParseDot(s string) (Dot, error) {
 		return Dot{}, noDot(s)
 	}
 	digits := s[i+1:]
+	if strings.ContainsFunc(digits, func(r rune) bool { return r < '0' || r > '9' }) {
+		return Dot{}, noDot(s) // most message ids end here, and an error of strconv allocates
+	}
 	n, err := strconv.ParseUint(digits, 10, 64)
 	if err != nil || n == 0 || digits[0] == '0' {
 		return Dot{}, noDot(s)

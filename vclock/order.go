@@ -30,6 +30,9 @@ func (o Order) String() string {
 // Compare tells how v stands to w. It allocates nothing and walks the union of
 // both sets of origins once; an absent origin counts as zero.
 func (v Vector) Compare(w Vector) Order {
+	if v.shares(w) {
+		return Equal
+	}
 	less, greater := false, false
 	i, j := 0, 0
 	for i < len(v.entries) && j < len(w.entries) {
@@ -65,8 +68,16 @@ func (v Vector) Compare(w Vector) Order {
 	}
 }
 
+// shares reports whether both are the same piece of memory.
+func (v Vector) shares(w Vector) bool {
+	return len(v.entries) == len(w.entries) && (len(v.entries) == 0 || &v.entries[0] == &w.entries[0])
+}
+
 // Includes reports whether every dot of w is in v: Equal or After.
 func (v Vector) Includes(w Vector) bool {
+	if v.shares(w) {
+		return true
+	}
 	i := 0
 	for j := range w.entries {
 		b := &w.entries[j]

@@ -28,7 +28,10 @@ type Vector struct {
 // counter is zero or their origin empty, are ignored. It keeps no reference to
 // dots.
 func Of(dots ...Dot) Vector {
-	sorted := slices.SortedFunc(slices.Values(dots), Dot.Compare)
+	sorted := slices.Clone(dots)
+	if !slices.IsSortedFunc(sorted, Dot.Compare) {
+		slices.SortFunc(sorted, Dot.Compare)
+	}
 	entries := sorted[:0]
 	for i, d := range sorted {
 		if last := i+1 == len(sorted) || sorted[i+1].Origin != d.Origin; last && !d.namesNothing() {
@@ -102,12 +105,13 @@ func (v Vector) Without(o Origin) Vector {
 	return Vector{slices.Delete(slices.Clone(v.entries), i, i+1)}
 }
 
-// Merge returns the least upper bound: the union of both sets.
+// Merge returns the least upper bound: the union of both sets. If that is one of them, both
+// share their memory from then on, which [Vector.Compare] notices.
 func (v Vector) Merge(w Vector) Vector {
-	switch {
-	case len(w.entries) == 0:
+	switch v.Compare(w) {
+	case Equal, After:
 		return v
-	case len(v.entries) == 0:
+	case Before:
 		return w
 	}
 	next := make([]Dot, 0, max(len(v.entries), len(w.entries)))
