@@ -422,11 +422,13 @@ func (k *Keeper) setVerdict(i int, v Verdict, out *Output) {
 }
 
 // able counts the sources that could take part, whoever of them answers;
-// optional ones could if they do.
+// optional ones could if they did lately. A suspension drops their samples, and must not
+// lower the number of liars that is allowed for.
 func (k *Keeper) able(at Reading) (able int) {
 	for i := range k.sources {
 		s := &k.sources[i]
-		if !s.refusing && s.verdict != NotVouched && (k.fresh(i, at) || !k.cfg.Sources[i].Optional) {
+		answers := k.lately(i, at) && !s.last.Unvouched
+		if !s.refusing && s.verdict != NotVouched && (answers || !k.cfg.Sources[i].Optional) {
 			able++
 		}
 	}
