@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -374,7 +375,7 @@ func readPatch(b []byte) (session.PatchContext, error) {
 	if err != nil {
 		return session.PatchContext{}, err
 	}
-	i := skipSpace(b, 0)
+	i := rawjson.SkipSpace(b, 0)
 	if b[i] != '{' {
 		return session.PatchContext{}, wrongType("", "a JSON object (a merge patch)")
 	}

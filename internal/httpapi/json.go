@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -18,37 +19,26 @@ const wrapperDepth = 4
 // maxBodyDepth bounds the nesting of a whole body.
 const maxBodyDepth = session.MaxJSONDepth + wrapperDepth
 
-// shape is what a scan learns about a body that is one JSON value.
-type shape struct {
-	depth  int  // deepest nesting; a scalar has 0
-	padded bool // there is whitespace outside strings
-	// escaped says that a string has a \u escape.
-	escaped bool
-	// huge is a number that no double holds: JavaScript reads infinity, and Go fails.
-	huge []byte
-}
-
 // checkJSON refuses bytes that are not one JSON value in UTF-8, and values
-// nested deeper than any body may be. It takes one pass and no memory, and
-// does not recurse. FuzzScan compares it with encoding/json.
-func checkJSON(b []byte) (shape, error) {
+// nested deeper than any body may be.
+func checkJSON(b []byte) (rawjson.Shape, error) {
 	if !utf8.Valid(b) {
-		return shape{}, problem("invalid_utf8", "the body is not UTF-8")
+		return rawjson.Shape{}, problem("invalid_utf8", "the body is not UTF-8")
 	}
-	s := scan{b: b}
-	if !s.run() {
-		if s.depth > maxBodyDepth {
-			return s.shape, problem("too_deep", "a value in the body is nested more than %d deep", session.MaxJSONDepth).
+	s, ok := rawjson.Scan(b, maxBodyDepth)
+	if !ok {
+		if s.Depth > maxBodyDepth {
+			return s, problem("too_deep", "a value in the body is nested more than %d deep", session.MaxJSONDepth).
 				limit(session.MaxJSONDepth)
 		}
-		return s.shape, problem("malformed_json", "%s", syntaxDetail(b, s.i))
+		return s, problem("malformed_json", "%s", syntaxDetail(b, s.End))
 	}
-	if at := modelapi.Half(b); s.escaped && at >= 0 {
+	if at := modelapi.Half(b); at >= 0 {
 		p := problem("invalid_utf8", "byte %d begins half of a surrogate pair, %.6s", at, b[at:])
 		p.Hint = "cut text between characters; half of one is no Unicode, and models refuse it"
-		return s.shape, p
+		return s, p
 	}
-	return s.shape, nil
+	return s, nil
 }
 
 func syntaxDetail(b []byte, at int) string {
@@ -61,240 +51,18 @@ func syntaxDetail(b []byte, at int) string {
 	return fmt.Sprintf("unexpected character at byte %d", at)
 }
 
-// scan checks the syntax of JSON (RFC 8259). i is where it stands, and where
-// it stopped if it finds a fault.
-type scan struct {
-	shape
-	b []byte
-	i int
-}
-
-func (s *scan) run() bool {
-	var stack [maxBodyDepth]byte // the open brackets
-	open := 0
-	for {
-		s.space()
-		if s.i == len(s.b) {
-			return false
-		}
-		switch c := s.b[s.i]; c {
-		case '{', '[':
-			if s.depth = max(s.depth, open+1); open == maxBodyDepth {
-				return false
-			}
-			stack[open] = c
-			open++
-			s.i++
-			if s.space(); !s.take(c + 2) { // the closing bracket in ASCII
-				if c == '{' && !s.name() {
-					return false
-				}
-				continue
-			}
-			open--
-		default:
-			if !s.scalar(c) {
-				return false
-			}
-		}
-		for { // a value has ended
-			s.space()
-			if open == 0 {
-				return s.i == len(s.b)
-			}
-			in := stack[open-1]
-			if s.take(',') {
-				if s.space(); in == '{' && !s.name() {
-					return false
-				}
-				break
-			}
-			if !s.take(in + 2) {
-				return false
-			}
-			open--
-		}
-	}
-}
-
-func (s *scan) space() {
-	from := s.i
-	s.i = skipSpace(s.b, s.i)
-	s.padded = s.padded || s.i > from
-}
-
-func (s *scan) take(c byte) bool {
-	if s.i < len(s.b) && s.b[s.i] == c {
-		s.i++
-		return true
-	}
-	return false
-}
-
-// name reads a member's name and colon.
-func (s *scan) name() bool {
-	if s.i == len(s.b) || s.b[s.i] != '"' || !s.str() {
-		return false
-	}
-	s.space()
-	return s.take(':')
-}
-
-func (s *scan) scalar(c byte) bool {
-	switch c {
-	case '"':
-		return s.str()
-	case 't':
-		return s.word("true")
-	case 'f':
-		return s.word("false")
-	case 'n':
-		return s.word("null")
-	}
-	return s.number()
-}
-
-func (s *scan) word(w string) bool {
-	if !bytes.HasPrefix(s.b[s.i:], []byte(w)) {
-		return false
-	}
-	s.i += len(w)
-	return true
-}
-
-func (s *scan) number() bool {
-	from := s.i
-	s.take('-')
-	if !s.take('0') && !s.digits() {
-		return false
-	}
-	if s.take('.') && !s.digits() {
-		return false
-	}
-	power := s.take('e') || s.take('E')
-	if power {
-		if !s.take('+') {
-			s.take('-')
-		}
-		if !s.digits() {
-			return false
-		}
-	}
-	if text := s.b[from:s.i]; power || len(text) > maxDigits {
-		if _, err := strconv.ParseFloat(string(text), 64); err != nil {
-			s.huge = text
-		}
-	}
-	return true
-}
-
-// maxDigits is how many digits a number may have that a double certainly holds.
-const maxDigits = 308
-
-func (s *scan) digits() bool {
-	from := s.i
-	for s.i < len(s.b) && '0' <= s.b[s.i] && s.b[s.i] <= '9' {
-		s.i++
-	}
-	return s.i > from
-}
-
-// str reads a string: no control characters, no unknown escapes.
-func (s *scan) str() bool {
-	for s.i++; s.i < len(s.b); s.i++ {
-		switch c := s.b[s.i]; {
-		case c == '"':
-			s.i++
-			return true
-		case c < ' ':
-			return false
-		case c == '\\' && !s.escape():
-			return false
-		}
-	}
-	return false
-}
-
-// escape reads what follows a backslash and stops at its last character.
-func (s *scan) escape() bool {
-	s.i++
-	if s.i == len(s.b) {
-		return false
-	}
-	switch s.b[s.i] {
-	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
-		return true
-	case 'u':
-		s.escaped = true
-	default:
-		return false
-	}
-	for range 4 {
-		s.i++
-		if s.i == len(s.b) || !isHex(s.b[s.i]) {
-			return false
-		}
-	}
-	return true
-}
-
-func isHex(c byte) bool {
-	return '0' <= c && c <= '9' || 'a' <= c && c <= 'f' || 'A' <= c && c <= 'F'
-}
-
 // The functions below walk bytes that [checkJSON] has passed.
 
 func hasPadding(b []byte) bool {
 	for i := 0; i < len(b); i++ {
 		switch b[i] {
 		case '"':
-			i = stringEnd(b, i) - 1
+			i = rawjson.StringEnd(b, i) - 1
 		case ' ', '\n', '\t', '\r':
 			return true
 		}
 	}
 	return false
-}
-
-// depth counts the deepest nesting of a value.
-func depth(b []byte) int {
-	deepest, now := 0, 0
-	for i := 0; i < len(b); i++ {
-		switch b[i] {
-		case '"':
-			i = stringEnd(b, i) - 1
-		case '{', '[':
-			now++
-			deepest = max(deepest, now)
-		case '}', ']':
-			now--
-		}
-	}
-	return deepest
-}
-
-// stringEnd gives the index behind the string that begins at b[i].
-func stringEnd(b []byte, i int) int {
-	i++
-	for i < len(b) {
-		quote := bytes.IndexByte(b[i:], '"')
-		if quote < 0 {
-			return len(b)
-		}
-		slash := bytes.IndexByte(b[i:i+quote], '\\')
-		if slash < 0 {
-			return i + quote + 1
-		}
-		i += slash + 2
-	}
-	return len(b)
-}
-
-func skipSpace(b []byte, i int) int {
-	for i < len(b) && (b[i] == ' ' || b[i] == '\n' || b[i] == '\t' || b[i] == '\r') {
-		i++
-	}
-	return i
 }
 
 // valueEnd gives the index behind the value that begins at b[i].
@@ -303,7 +71,7 @@ func valueEnd(b []byte, i int) int {
 	for i < len(b) {
 		switch b[i] {
 		case '"':
-			i = stringEnd(b, i)
+			i = rawjson.StringEnd(b, i)
 			if open == 0 {
 				return i
 			}
@@ -334,36 +102,36 @@ type reader struct{ wide, padded bool }
 // newReader checks b and gives a reader for it.
 func newReader(b []byte) (reader, error) {
 	rd, s, err := readerOf(b)
-	if err == nil && s.huge != nil {
-		err = problem("invalid_body", "%.40s is more than a number of 64 bits holds", s.huge)
+	if err == nil && s.Huge != nil {
+		err = problem("invalid_body", "%.40s is more than a number of 64 bits holds", s.Huge)
 	}
 	return rd, err
 }
 
 // readerOf is newReader for what was taken before, whatever its numbers.
-func readerOf(b []byte) (reader, shape, error) {
+func readerOf(b []byte) (reader, rawjson.Shape, error) {
 	s, err := checkJSON(b)
-	return reader{wide: s.depth > session.MaxJSONDepth, padded: s.padded}, s, err
+	return reader{wide: s.Depth > session.MaxJSONDepth, padded: s.Padded}, s, err
 }
 
 // members calls visit with each member of the object b, in order. A body that
 // is no object, a repeated name, and an error of visit end the walk.
 func (rd reader) members(b []byte, path string, visit func(name string, value []byte) error) error {
-	i := skipSpace(b, 0)
+	i := rawjson.SkipSpace(b, 0)
 	if b[i] != '{' {
 		return wrongType(path, "an object")
 	}
 	seen := make(map[string]bool)
-	for i = skipSpace(b, i+1); b[i] != '}'; i = skipSpace(b, i) {
+	for i = rawjson.SkipSpace(b, i+1); b[i] != '}'; i = rawjson.SkipSpace(b, i) {
 		if b[i] == ',' {
-			i = skipSpace(b, i+1)
+			i = rawjson.SkipSpace(b, i+1)
 		}
-		end := stringEnd(b, i)
+		end := rawjson.StringEnd(b, i)
 		name, err := unquote(b[i:end])
 		if err != nil {
 			return err
 		}
-		i = skipSpace(b, skipSpace(b, end)+1) // over the colon
+		i = rawjson.SkipSpace(b, rawjson.SkipSpace(b, end)+1) // over the colon
 		end = valueEnd(b, i)
 		if seen[name] {
 			return problem("invalid_body", "%s stands twice", join(path, name)).at(join(path, name))
@@ -390,14 +158,14 @@ func (rd reader) unique(b []byte, path string) error {
 
 // elements calls visit with each element of the array b.
 func (rd reader) elements(b []byte, path string, visit func(i int, value []byte) error) error {
-	i := skipSpace(b, 0)
+	i := rawjson.SkipSpace(b, 0)
 	if b[i] != '[' {
 		return wrongType(path, "an array")
 	}
 	count := 0
-	for i = skipSpace(b, i+1); b[i] != ']'; i = skipSpace(b, i) {
+	for i = rawjson.SkipSpace(b, i+1); b[i] != ']'; i = rawjson.SkipSpace(b, i) {
 		if b[i] == ',' {
-			i = skipSpace(b, i+1)
+			i = rawjson.SkipSpace(b, i+1)
 		}
 		end := valueEnd(b, i)
 		if err := visit(count, b[i:end]); err != nil {
@@ -412,8 +180,8 @@ func (rd reader) elements(b []byte, path string, visit func(i int, value []byte)
 // value gives the client's bytes less whitespace outside strings. It refuses
 // what is nested deeper than a value may be.
 func (rd reader) value(b []byte, path string) ([]byte, error) {
-	if rd.wide && depth(b) > session.MaxJSONDepth {
-		return nil, problem("too_deep", "%s is nested %d deep", path, depth(b)).at(path).limit(session.MaxJSONDepth)
+	if rd.wide && rawjson.Depth(b) > session.MaxJSONDepth {
+		return nil, problem("too_deep", "%s is nested %d deep", path, rawjson.Depth(b)).at(path).limit(session.MaxJSONDepth)
 	}
 	if !rd.padded || !hasPadding(b) {
 		return b, nil

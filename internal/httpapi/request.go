@@ -69,10 +69,12 @@ func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if err := checkMediaType(r); err != nil {
 		return nil, err
 	}
-	tooLarge := problem("body_too_large", "a body may be %d bytes", MaxBodyBytes).limit(MaxBodyBytes)
+	tooLarge := func() error {
+		return problem("body_too_large", "a body may be %d bytes", MaxBodyBytes).limit(MaxBodyBytes)
+	}
 	if r.ContentLength > MaxBodyBytes {
 		w.Header().Set("Connection", "close") // rather than read what nobody wants
-		return nil, tooLarge
+		return nil, tooLarge()
 	}
 	if r.ContentLength >= 0 {
 		b := make([]byte, r.ContentLength)
@@ -83,7 +85,7 @@ func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	}
 	b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBodyBytes))
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, tooLarge
+		return nil, tooLarge()
 	}
 	if err != nil {
 		return nil, problem("malformed_json", "the body ended early")

@@ -14,6 +14,7 @@ import (
 	"github.com/lxzan/gws"
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -415,7 +416,7 @@ func appendMember(b []byte, name, value string) []byte {
 	return append(append(b, `":`...), value...)
 }
 
-func quoted(s string) string { return string(encode(s)) }
+func quoted(s string) string { return string(rawjson.AppendString(nil, s)) }
 
 // encode gives JSON as answers have it.
 func encode(v any) []byte {

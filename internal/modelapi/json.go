@@ -5,7 +5,8 @@ import (
 	"encoding/json"
 	"iter"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/internal/rawjson"
 )
 
 // Members yields the members of a JSON object in their order, nothing for
@@ -45,7 +46,7 @@ func (o *Object) Raw(name string, value []byte) {
 	} else {
 		o.b = append(o.b, ',')
 	}
-	o.b = append(append(append(o.b, text(name)...), ':'), value...)
+	o.b = append(append(rawjson.AppendString(o.b, name), ':'), value...)
 }
 
 // Text adds a member that is text.
@@ -72,18 +73,7 @@ func Joined(object, more []byte) json.RawMessage {
 }
 
 // text encodes a string without the escapes for HTML, which would count.
-func text(s string) json.RawMessage {
-	if !strings.ContainsFunc(s, func(r rune) bool {
-		return r < ' ' || r == '"' || r == '\\' || r == utf8.RuneError || r == '\u2028' || r == '\u2029'
-	}) {
-		return json.RawMessage(`"` + s + `"`)
-	}
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(s) // text always encodes
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
-}
+func text(s string) json.RawMessage { return rawjson.AppendString(nil, s) }
 
 func array(list []json.RawMessage) json.RawMessage {
 	b := []byte{'['}
@@ -98,10 +88,7 @@ func array(list []json.RawMessage) json.RawMessage {
 
 // str gives a JSON string, empty for anything else.
 func str(raw []byte) string {
-	var s string
-	if len(raw) == 0 || raw[0] != '"' || json.Unmarshal(raw, &s) != nil {
-		return ""
-	}
+	s, _ := rawjson.String(raw)
 	return s
 }
 

@@ -19,6 +19,10 @@ type Kept struct {
 	URL  string        // where a model server may read it; empty: it is told the content
 }
 
+// opaque reports whether it is neither a picture, a sound, a text nor a document: APIs refuse it, and
+// with it the whole conversation.
+func (k *Kept) opaque() bool { return strings.HasPrefix(k.Type, "application/octet-stream") }
+
 // Files are those of a session.
 type Files interface {
 	// Find gives one by its id, nil if it is not here.
@@ -91,8 +95,11 @@ func (f *File) filled(k *Kept) Part {
 	note := func(why string) Part {
 		return Part{Text: strings.TrimSuffix(shown.note(), "]") + ", " + why + "]"}
 	}
-	if k == nil {
+	switch {
+	case k == nil:
 		return note("which has not come yet")
+	case k.opaque():
+		return note("which no model reads")
 	}
 	out := File{Kind: kindOf(k.Type), Type: k.Type, Name: f.Name, Detail: f.Detail, URL: k.URL}
 	out.Type, _, _ = strings.Cut(k.Type, ";")
@@ -150,7 +157,7 @@ const noteTokens = 30 // of the text that stands for a file
 // tokens is what a file costs where its API counts it.
 func (k *Kept) tokens(api API, detail string) int {
 	switch {
-	case k == nil || k == named || k.Size > mostInline && k.URL == "":
+	case k == nil || k == named || k.opaque() || k.Size > mostInline && k.URL == "":
 		return noteTokens
 	case strings.HasPrefix(k.Type, "text/"):
 		return Tokens(int(k.Size)) + noteTokens

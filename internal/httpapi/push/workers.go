@@ -9,7 +9,8 @@ type workers struct {
 	idle atomic.Int32
 }
 
-const keptWorkers = 64 // that have nothing to do
+// keptWorkers may be idle: one commit ends up to limits.writes jobs at once.
+const keptWorkers = 256
 
 // Work carries out fn, soon; false if the node is stopping.
 func (h *Hub) Work(fn func()) bool {

@@ -2,6 +2,7 @@ package push
 
 import (
 	"encoding/json"
+	"runtime"
 	"sync"
 	"time"
 
@@ -19,6 +20,9 @@ func (c *Conn) write() {
 		}
 	}()
 	for {
+		if c.awaitsAnswers() {
+			runtime.Gosched() // a commit answers many writes at once: one system call sends them all
+		}
 		b, last, more := c.collect((*buf)[:0])
 		*buf = b
 		if !more {
@@ -33,6 +37,13 @@ func (c *Conn) write() {
 		}
 		c.sent = nil
 	}
+}
+
+// awaitsAnswers reports whether the client has several requests under way.
+func (c *Conn) awaitsAnswers() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.answers.Waiting() > 1
 }
 
 // send writes a buffer, however long the client takes; check looks after that.

@@ -1,0 +1,84 @@
+package rawjson
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// The characters with a short escape, and the letters that stand for them.
+const (
+	shortRaw     = "\"\\\b\f\n\r\t"
+	shortEscaped = `"\bfnrt`
+)
+
+// AppendString appends s as a JSON string.
+func AppendString(b []byte, s string) []byte {
+	if !utf8.ValidString(s) || strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
+		return appendEncoded(b, s)
+	}
+	out := append(slices.Grow(b, len(s)+2), '"')
+	for rest := []byte(s); ; {
+		n := skipPlain(rest, 0)
+		if out = append(out, rest[:n]...); n == len(rest) {
+			return append(out, '"')
+		}
+		short := strings.IndexByte(shortRaw, rest[n])
+		if short < 0 {
+			return appendEncoded(b, s)
+		}
+		out, rest = append(out, '\\', shortEscaped[short]), rest[n+1:]
+	}
+}
+
+// appendEncoded leaves the rare strings to encoding/json.
+func appendEncoded(b []byte, s string) []byte {
+	out := bytes.NewBuffer(b)
+	e := json.NewEncoder(out)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(s) // a string always encodes
+	return bytes.TrimSuffix(out.Bytes(), []byte("\n"))
+}
+
+// String decodes a JSON string; ok is false for anything else.
+func String(raw []byte) (s string, ok bool) {
+	if len(raw) == 0 || raw[0] != '"' {
+		return "", false
+	}
+	var out strings.Builder
+	out.Grow(len(raw))
+	for rest := raw[1:]; ; {
+		n := skipPlain(rest, 0)
+		out.Write(rest[:n])
+		if rest = rest[n:]; string(rest) == `"` && utf8.Valid(raw) {
+			return out.String(), true
+		}
+		if len(rest) < 2 || rest[0] != '\\' {
+			return decoded(raw)
+		}
+		short := strings.IndexByte(shortEscaped, rest[1])
+		if short < 0 {
+			return decoded(raw)
+		}
+		out.WriteByte(shortRaw[short])
+		rest = rest[2:]
+	}
+}
+
+// decoded leaves the rare strings to encoding/json.
+func decoded(raw []byte) (s string, ok bool) {
+	err := json.Unmarshal(raw, &s)
+	return s, err == nil
+}
+
+// AppendCompact appends a JSON value without its whitespace. It returns an error if value is not JSON.
+func AppendCompact(b, value []byte) ([]byte, error) {
+	if shape, ok := Scan(value, DepthLimit); ok && !shape.Padded {
+		return append(b, value...), nil
+	}
+	out := bytes.NewBuffer(b)
+	err := json.Compact(out, value)
+	return out.Bytes(), err
+}
