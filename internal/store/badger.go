@@ -95,7 +95,12 @@ func (s *Store) closeDB() (closed bool, err error) {
 		return false, nil // there is nowhere to write to
 	}
 	done := make(chan error, 1)
-	go func() { done <- closeBadger(s.db) }()
+	go func() {
+		if s.filling != nil {
+			s.filling.Cancel() // or Badger would not close
+		}
+		done <- closeBadger(s.db)
+	}()
 	select {
 	case err := <-done:
 		return true, err

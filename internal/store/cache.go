@@ -1,5 +1,7 @@
 package store
 
+import "slices"
+
 // Bounds of the cache.
 const (
 	cacheEdgeBytes  = 2 << 20
@@ -88,8 +90,5 @@ func (r cached) Get(key []byte) ([]byte, error) {
 		}
 		r.cache.keep(string(key), value)
 	}
-	if value == nil {
-		return nil, nil
-	}
-	return append(make([]byte, 0, len(value)), value...), nil
+	return slices.Clip(value), nil
 }

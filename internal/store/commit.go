@@ -18,11 +18,7 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 		s.counters.refused.Add(1)
 		return err
 	}
-	// The memtable takes the writes while they are synced. Nobody sees them before the end.
-	synced := make(chan error, 1)
-	go func() { synced <- s.journal.Write() }()
-	s.active.put(next, b)
-	if err := <-synced; err != nil {
+	if err := s.write(next, b); err != nil {
 		return s.fail(err)
 	}
 	if err := s.failure(); err != nil { // Badger cannot take it
@@ -41,6 +37,22 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 	s.counters.commits.Store(next)
 	s.counters.groups.Add(1)
 	return nil
+}
+
+// fewEntries go into the memtable in less time than it takes to wake another thread.
+const fewEntries = 16
+
+// write syncs the prepared record of the journal, and puts b into the memtable, where no reader sees it yet.
+// For a large batch both run side by side.
+func (s *Store) write(number uint64, b *kv.Batch) error {
+	if b.Size().Entries <= fewEntries {
+		s.active.put(number, b)
+		return s.journal.Write()
+	}
+	synced := make(chan error, 1)
+	go func() { synced <- s.journal.Write() }()
+	s.active.put(number, b)
+	return <-synced
 }
 
 // prepare makes room for a commit. After an error nothing is written, and a later commit may

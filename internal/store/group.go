@@ -166,6 +166,7 @@ func (s *Store) run(g *group, r *request) {
 		}
 		r.err = ErrTooBig
 	}
+	g.batch.Keep()
 	g.ran = append(g.ran, r)
 	g.full = g.batch.Size().Payload >= s.opt.MaxGroupBytes
 }

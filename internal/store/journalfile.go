@@ -20,6 +20,7 @@ func openJournalFile(path string, size int64) (f *journalFile, content []byte, e
 		return nil, nil, err
 	}
 	f = &journalFile{file: file}
+	cacheByPage(file)
 	if content, err = io.ReadAll(file); err == nil {
 		f.size = int64(len(content))
 		err = f.fill(size)
@@ -30,7 +31,7 @@ func openJournalFile(path string, size int64) (f *journalFile, content []byte, e
 	return f, content, nil
 }
 
-// fill writes zeros up to size.
+// fill writes zeros up to size, a page at a time: see cacheByPage.
 func (f *journalFile) fill(size int64) error {
 	if f.size >= size {
 		return nil
@@ -38,8 +39,11 @@ func (f *journalFile) fill(size int64) error {
 	if err := allocate(int(f.file.Fd()), size); err != nil {
 		return err
 	}
-	if _, err := f.file.WriteAt(make([]byte, size-f.size), f.size); err != nil {
-		return err
+	page := make([]byte, os.Getpagesize())
+	for at := f.size; at < size; at += int64(len(page)) {
+		if _, err := f.file.WriteAt(page[:min(int64(len(page)), size-at)], at); err != nil {
+			return err
+		}
 	}
 	f.size = size
 	return f.file.Sync()

@@ -76,7 +76,7 @@ func (m *memtable) get(key []byte, number uint64) (w kv.Write, found bool) {
 	if v.Version == 0 {
 		return kv.Write{}, false
 	}
-	return kv.Write{Value: v.Value, Deleted: v.Meta == deletedMeta}, true
+	return writeOf(v), true
 }
 
 // pending gives writes in the order of a scan; ok is false at the end.
@@ -99,24 +99,40 @@ func (m *memtable) scan(prefix, from []byte, reverse bool, number uint64) pendin
 		}
 	}
 	seek([]byte(begin))
-	return func() (kv.Write, bool) {
-		for it.Valid() {
+	return func() (w kv.Write, found bool) {
+		for it.Valid() && !found {
 			key := y.ParseKey(it.Key())
-			if !bytes.HasPrefix(key, prefix) {
+			switch {
+			case !bytes.HasPrefix(key, prefix):
 				return kv.Write{}, false
-			}
-			if reverse {
+			case reverse:
 				it.SeekForPrev(y.KeyWithTs(key, newest))
-			} else {
-				it.Seek(y.KeyWithTs(key, oldest))
+				w, found = m.get(key, number)
+			case y.ParseTs(it.Key()) > number: // committed later
+				it.Seek(y.KeyWithTs(key, number))
+				continue
+			default:
+				w, found = writeOf(it.Value()), true
+				leave(it, key)
 			}
-			if w, found := m.get(key, number); found {
-				w.Key = string(key)
-				return w, true
-			}
+			w.Key = string(key)
 		}
-		return kv.Write{}, false
+		return w, found
 	}
+}
+
+// leave moves an iterator from the writes at a key to the next key. Mostly there are few.
+func leave(it *skl.Iterator, key []byte) {
+	for range 4 {
+		if it.Next(); !it.Valid() || !bytes.Equal(y.ParseKey(it.Key()), key) {
+			return
+		}
+	}
+	it.Seek(y.KeyWithTs(key, oldest))
+}
+
+func writeOf(v y.ValueStruct) kv.Write {
+	return kv.Write{Value: v.Value, Deleted: v.Meta == deletedMeta}
 }
 
 // No commit has these numbers: the first one stands before, the other one behind all that were

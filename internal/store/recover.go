@@ -30,6 +30,7 @@ func (s *Store) openJournal() (last uint64, err error) {
 	if err != nil {
 		return 0, damaged(filepath.Join(s.opt.Dir, "db"), err)
 	}
+	s.foreign = !ours && s.commit > 0
 	var found []journal.Record
 	last = s.commit
 	if ours {

@@ -56,6 +56,8 @@ type Store struct {
 	life   sync.RWMutex // held for reading by reads, for writing by Close
 	closed bool
 
+	foreign bool // see [Store.Foreign]
+
 	snapMu sync.Mutex // guards snap and the counts of all snapshots
 	snap   *snapshot
 
@@ -65,6 +67,8 @@ type Store struct {
 	flushing *memtable             // is on its way to Badger, or nil
 	stuck    atomic.Pointer[error] // why it has to wait
 	closing  chan struct{}         // closed by settle
+
+	filling *badger.StreamWriter // of a [Filler] that has not ended, or nil
 
 	waiting []*request // are to run before those of the queue; owned by Run, as what follows
 	flight  *group     // is being committed
@@ -219,6 +223,9 @@ func (s *Store) judge(last uint64) error {
 // Lost is non-nil if the store was found without commits that had been
 // acknowledged. It stays so, across restarts, until [Store.AdoptIdentity].
 func (s *Store) Lost() *Loss { return s.high.loss() }
+
+// Foreign reports whether a version without a journal has written since this store was open last.
+func (s *Store) Foreign() bool { return s.foreign }
 
 // Sound gives the reason if the store must be opened again before it takes more writes:
 // [ErrFailed] or [ErrGone].

@@ -35,3 +35,6 @@ func (r *room) unwatch() {}
 
 // allocate does nothing.
 func allocate(int, int64) error { return nil }
+
+// cacheByPage does nothing.
+func cacheByPage(*os.File) {}

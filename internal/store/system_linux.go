@@ -52,3 +52,11 @@ func syncData(file *os.File) error {
 		}
 	}
 }
+
+// cacheByPage has the kernel cache a file in single pages. Read-ahead and large writes make folios of up to 2 MiB.
+// A small write dirties a whole folio: the sync takes longer, and the process is charged with writing all of it.
+func cacheByPage(file *os.File) {
+	for _, advice := range []int{unix.FADV_DONTNEED, unix.FADV_RANDOM} {
+		_ = unix.Fadvise(int(file.Fd()), 0, 0, advice) // only speed depends on it
+	}
+}

@@ -162,6 +162,12 @@ func (b *Batch) Rollback(mark int) {
 	b.writes++
 }
 
+// Keep gives up all marks, and the old values that a rollback would need.
+func (b *Batch) Keep() {
+	clear(b.undo)
+	b.undo = b.undo[:0]
+}
+
 // Size gives what is pending.
 func (b *Batch) Size() Size { return b.size }
 
@@ -205,11 +211,20 @@ func (b *Batch) count(key string, w write, sign int) {
 	}
 	b.size.Entries += sign
 	b.size.Payload += sign * (len(key) + value)
-	if value >= b.inline {
-		b.size.Outside += sign * (len(key) + value + recordBytes)
+	if outside := Outside(len(key), value, b.inline); outside > 0 {
+		b.size.Outside += sign * outside
 		value = pointerBytes
 	}
 	b.size.Inline += sign * (len(key) + value)
+}
+
+// Outside is the most that an entry takes where values of at least so many bytes are stored, with the
+// envelope; 0 for a smaller one.
+func Outside(key, value, threshold int) int {
+	if value < threshold {
+		return 0
+	}
+	return key + value + recordBytes
 }
 
 // checkKey refuses what cannot be a key, with [ErrEmptyKey] or [ErrKeyTooLong].
