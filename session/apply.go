@@ -28,7 +28,8 @@ func (a *Applied) Forgotten() bool { return a.Duplicate && a.Gone }
 
 // Ready reports whether all ops that op depends on are applied. For an erasure it
 // is enough that they are held: some of them may depend on ops that were
-// forgotten elsewhere, and would wait for ever.
+// forgotten elsewhere, and would wait for ever. Nor does any op wait for one of
+// another session, see elsewhere.
 func Ready(r Reader, op Op) (bool, error) {
 	m, err := metaAt(r, op.Space, op.Session)
 	if err != nil {
@@ -45,7 +46,7 @@ func (m *meta) ready(r Reader, op *Op) (bool, error) {
 		return true, nil
 	}
 	if _, erase := op.Body.(Erase); !erase {
-		return false, nil
+		return m.elsewhere(r, op)
 	}
 	for o, seq := range op.Deps.All() {
 		if seq <= m.vector.At(o) {
@@ -61,6 +62,28 @@ func (m *meta) ready(r Reader, op *Op) (bool, error) {
 		before, err := decodeOp(rec.Bytes)
 		if _, erase := before.Body.(Erase); erase && err == nil && before.Session == op.Session {
 			return false, nil // that one is applied first, and kept
+		}
+	}
+	return true, nil
+}
+
+// elsewhere reports whether all that an op still waits for is of other sessions. Its author had seen ops of
+// this session under these numbers: two copies of a node wrote different ones, and those of the other copy
+// stayed. What it saw is here under other numbers, or gone.
+func (m *meta) elsewhere(r Reader, op *Op) (bool, error) {
+	for o, seq := range op.Deps.All() {
+		if seq <= m.vector.At(o) {
+			continue
+		}
+		rec, held, err := RecordAt(r, op.Space, vclock.Dot{Origin: o, Seq: seq})
+		if errors.Is(err, ErrCorrupt) || err == nil && (!held || rec.Fold != nil) {
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		if other, err := decodeOp(rec.Bytes); err != nil || other.Session == op.Session {
+			return false, nil // it is applied first, or repaired
 		}
 	}
 	return true, nil
@@ -82,7 +105,7 @@ func Apply(tx Tx, op Op) (Applied, error) {
 	}
 	var done Applied
 	if m == nil {
-		m, done.Created = &meta{unnamed: true}, true
+		m, done.Created = &meta{unnamed: true, systems: true}, true
 	}
 	if m.vector.Covers(op.Dot) {
 		return Applied{Duplicate: true, Gone: m.erased}, nil
@@ -91,8 +114,10 @@ func Apply(tx Tx, op Op) (Applied, error) {
 		if ready, err := m.ready(tx, &op); err != nil || !ready {
 			return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, cmp.Or(err, ErrNotReady))
 		}
-		for o, seq := range op.Deps.All() { // what it erases counts as applied
-			m.cover(vclock.Dot{Origin: o, Seq: seq})
+		if _, erase := op.Body.(Erase); erase {
+			for o, seq := range op.Deps.All() { // what it erases counts as applied
+				m.cover(vclock.Dot{Origin: o, Seq: seq})
+			}
 		}
 	}
 	if err := m.findTop(tx, op.Space, op.Session); err != nil {
@@ -218,6 +243,9 @@ func (a *applier) open(x *Open) error {
 	o := opening{rank: rankOf(a.op), actor: a.op.Actor, order: x.Order, ttl: x.TTL, labels: x.Labels}
 	at, _ := slices.BinarySearchFunc(m.opens, o.rank, func(o opening, r conflict.Rank) int { return o.rank.Compare(r) })
 	m.opens = slices.Insert(m.opens, at, o)
+	if err := listLabels(a.tx, a.op.Space, a.op.Session, m.opens[at:at+1]); err != nil {
+		return err
+	}
 	if after := m.order(); after != before {
 		if err := reorder(a.tx, a.op.Space, a.op.Session, m); err != nil {
 			return err
@@ -233,6 +261,9 @@ func (a *applier) open(x *Open) error {
 // deletes the records themselves.
 func (a *applier) erase(x Erase) error {
 	m := a.m
+	if err := unlistLabels(a.tx, a.op.Space, a.op.Session, m.opens); err != nil {
+		return err
+	}
 	bare := meta{vector: m.vector, firsts: m.firsts, slots: m.slots, latest: m.latest, erased: true}
 	bare.bucket, bare.look, bare.over = m.bucket, m.look, m.over // reindex and listOver take them away
 	if bare.forgotten = x.Forget; x.Forget {

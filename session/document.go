@@ -211,7 +211,7 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 	if q.After == "" {
 		after.held = held
 	}
-	for bucket, err := range buckets(r, space, after) {
+	for bucket, err := range buckets(r, space, q.Label, after) {
 		if err != nil {
 			return nil, "", err
 		}

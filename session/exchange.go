@@ -74,11 +74,11 @@ func (x *exchange) closed(index uint32) bool {
 
 // shown reads a message, and the calls that its put has even if it is redacted.
 func (rd *reading) shown(at stop) (Message, []Call, error) {
-	msg, _, err := rd.message(at, false)
+	op, _, err := opAt(rd.r, rd.space, at.entry.shown)
 	if err != nil {
-		return msg, nil, err
+		return Message{}, nil, err
 	}
-	op, _, err := opAt(rd.r, rd.space, msg.Dot)
+	msg, err := rd.show(at, &op)
 	if err != nil {
 		return msg, nil, err
 	}

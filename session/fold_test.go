@@ -153,3 +153,26 @@ func TestForgottenOpsTakeNoSpace(t *testing.T) {
 		t.Errorf("%d records are left of 500 ops, want 1", n)
 	}
 }
+
+// TestRebuildAfterFold: a session whose op was forgotten elsewhere, and came back as a fold, is not made
+// again from its log: what depended on that op would be held and never be purged.
+func TestRebuildAfterFold(t *testing.T) {
+	t.Parallel()
+	a, b := newReplica(t, "a"), newReplica(t, "b")
+	a.do("s", OpenSession{})
+	a.do("s", Append{Messages: []Draft{say("first")}})
+	syncAll(a, b)
+	b.do("s", Append{Messages: []Draft{say("second")}})
+	syncAll(a, b)
+	first := vclock.Dot{Origin: a.origin, Seq: 2}
+	rec, ok, err := RecordAt(b.tx, space, first)
+	if err == nil && ok {
+		err = FoldOp(b.tx, space, first, rec)
+	}
+	if err != nil || !ok {
+		t.Fatal(ok, err)
+	}
+	if err := Rebuild(b.tx, space, "s"); !errors.Is(err, ErrCorrupt) {
+		t.Errorf("Rebuild = %v, want %v", err, ErrCorrupt)
+	}
+}

@@ -23,6 +23,7 @@ const (
 	recSet         = 'e' // + path
 	recUnknown     = 'u'
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
+	recSystem      = 'y' // + slot of a message of the system
 	recTool        = 'b' // + key: ledger of a tool call
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one
 	recResults     = 'q' // + slot of a message: results of its calls
@@ -117,6 +118,10 @@ func metaKey(space, session string) []byte { return append(Prefix(space, session
 
 func logKey(space, session string, slot uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(Prefix(space, session), recLog), slot)
+}
+
+func systemKey(space, session string, slot uint64) []byte {
+	return binary.BigEndian.AppendUint64(namedKey(space, session, recSystem, ""), slot)
 }
 
 func namedKey(space, session string, kind byte, name string) []byte {

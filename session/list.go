@@ -85,41 +85,82 @@ func stampAt(b []byte) clocksync.Stamp {
 // listByName adds sessions behind a place to docs by name: all, or those of which
 // something came since the place's vector.
 func listByName(r Reader, space string, q ListQuery, after place, docs []Document) ([]Document, string, error) {
-	var from []byte
-	if after.session != "" {
-		from = behind(space, after.session)
-	}
 	last := after
-	for {
-		name, err := sessionFrom(r, space, from)
-		if err != nil || name == "" {
-			return docs, "", err
-		}
-		from = behind(space, name)
-		m, err := metaAt(r, space, name)
+	for p, err := range byName(r, space, q.Label, after.session) {
 		if err != nil {
 			return nil, "", err
 		}
-		p := place{session: name, m: m, named: true, held: after.held}
-		if m == nil || !m.visible() || !p.matches(q) || !p.held.IsEmpty() && p.held.Includes(m.vector) {
+		p.named, p.held = true, after.held
+		if !p.m.visible() || !p.matches(q) || !p.held.IsEmpty() && p.held.Includes(p.m.vector) {
 			continue
 		}
 		if q.Limit > 0 && len(docs) == q.Limit {
 			return docs, last.token(), nil
 		}
-		doc, err := viewOf(r, space, name, m)
+		doc, err := viewOf(r, space, p.session, p.m)
 		if err != nil {
 			return nil, "", err
 		}
 		docs, last = append(docs, doc), p
 	}
+	return docs, "", nil
+}
+
+// byName yields the sessions behind a name, those with a label if one is given.
+func byName(r Reader, space, label, after string) iter.Seq2[place, error] {
+	return func(yield func(place, error) bool) {
+		if label != "" {
+			list, ok, err := labelled(r, space, label)
+			if err != nil {
+				yield(place{}, err)
+				return
+			}
+			if ok {
+				slices.SortFunc(list, func(p, q place) int { return cmp.Compare(p.session, q.session) })
+				for _, p := range list {
+					if p.session > after && !yield(place{session: p.session, m: p.m}, nil) {
+						return
+					}
+				}
+				return
+			}
+		}
+		var from []byte
+		if after != "" {
+			from = behind(space, after)
+		}
+		for {
+			name, err := sessionFrom(r, space, from)
+			if err != nil {
+				yield(place{}, err)
+				return
+			}
+			if name == "" {
+				return
+			}
+			from = behind(space, name)
+			m, err := metaAt(r, space, name)
+			if err != nil || m != nil && !yield(place{session: name, m: m}, nil) {
+				if err != nil {
+					yield(place{}, err)
+				}
+				return
+			}
+		}
+	}
 }
 
 // buckets yields the sessions of a space bucket by bucket, from the one that
 // after stands in (all, if that is zero), each sorted. No scan is open while
-// the caller has the bucket.
-func buckets(r Reader, space string, after place) iter.Seq2[[]place, error] {
+// the caller has the bucket. With a label that few have, they are one bucket.
+func buckets(r Reader, space, label string, after place) iter.Seq2[[]place, error] {
 	return func(yield func([]place, error) bool) {
+		if label != "" {
+			if list, ok, err := labelled(r, space, label); ok || err != nil {
+				yield(list, err)
+				return
+			}
+		}
 		var from []byte
 		if after.session != "" {
 			from = activityKey(space, bucketOf(after.updated), "")

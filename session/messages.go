@@ -161,9 +161,16 @@ func (rd *reading) message(at stop, only bool) (msg Message, ok bool, err error)
 	if err != nil {
 		return Message{}, false, err
 	}
-	msg = messageOf(&op)
-	if msg.Overtaken, err = rd.overtaken(&op); err != nil {
-		return Message{}, false, err
+	msg, err = rd.show(at, &op)
+	return msg, err == nil, err
+}
+
+// show is the message that op puts, at a stop whose entry was read.
+func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
+	e := at.entry
+	msg = messageOf(op)
+	if msg.Overtaken, err = rd.overtaken(op); err != nil {
+		return Message{}, err
 	}
 	if e.root {
 		msg.Parent = ""
@@ -171,20 +178,20 @@ func (rd *reading) message(at stop, only bool) (msg Message, ok bool, err error)
 	if e.edited {
 		done, err := editsAt(rd.r, rd.space, rd.session, msg.ID)
 		if err != nil {
-			return Message{}, false, err
+			return Message{}, err
 		}
 		if err := rd.date(&done); err != nil {
-			return Message{}, false, err
+			return Message{}, err
 		}
 		done.onto(&msg)
 	}
 	if rd.tree {
 		msg.Depth = at.depth
 		if msg.Children, err = rd.children(at.slot); err != nil {
-			return Message{}, false, err
+			return Message{}, err
 		}
 	}
-	return msg, true, nil
+	return msg, nil
 }
 
 func (rd *reading) children(slot uint64) ([]string, error) {

@@ -27,6 +27,7 @@ type meta struct {
 	texts     bool
 	tools     bool
 	unnamed   bool // no message has a record of its own by its id; false where an earlier version wrote the head
+	systems   bool // messages of the system are listed, see systemKey; false where an earlier version wrote the head
 	vector    vclock.Vector
 	firsts    []uint64 // slot of the first op of each origin
 	slots     uint64   // last slot used
@@ -179,6 +180,7 @@ const (
 	metaUnnamed   = 1 << 14
 	metaCleared   = 1 << 15
 	metaDeadline  = 1 << 16
+	metaSystems   = 1 << 17
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -249,6 +251,7 @@ func (m *meta) flags() uint64 {
 	set(metaOwner, m.owner.epoch != 0 && !m.erased)
 	set(metaTop, !m.topless && !m.erased)
 	set(metaUnnamed, m.unnamed && !m.erased)
+	set(metaSystems, m.systems && !m.erased)
 	set(metaCleared, m.cleared)
 	set(metaDeadline, len(m.deadlines) > 0 && !m.erased)
 	return f
@@ -280,6 +283,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		sets: flags&metaSets != 0, edits: flags&metaEdits != 0, putAgain: flags&metaPutAgain != 0,
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
+		systems: flags&metaSystems != 0,
 	}
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)

@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -75,11 +76,15 @@ func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 type unit struct {
 	list   []modelMessage // first to last
 	speaks bool           // it begins a turn
-	place  int            // counts from the end of the conversation
-	id     string         // of its first message that somebody wrote
-	count  int            // of messages
-	tokens int
+	place  spot
+	id     string // of its first message that somebody wrote
+	extent
 }
+
+// extent is how much of a page some messages take.
+type extent struct{ count, tokens int }
+
+func (e extent) plus(f extent) extent { return extent{e.count + f.count, e.tokens + f.tokens} }
 
 // modelView puts a page together, from its end to its beginning.
 type modelView struct {
@@ -88,6 +93,7 @@ type modelView struct {
 	line   thought
 	system []unit // instructions
 	kept   []unit // the turns, nearest first
+	taken  extent // by both
 	next   string
 	left   int
 }
@@ -104,23 +110,29 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	if err := v.instructions(before, after); err != nil {
 		return err
 	}
+	v.recount()
 	var now []unit
+	var needs extent // by now
 	var held []modelMessage
-	place, spoke := 0, false
+	var place spot
+	spoke := false
 	for g, err := range v.groups(before, true) {
 		if err != nil {
 			return err
 		}
-		place++
+		if place, err = v.spotOf(g.head.slot); err != nil {
+			return err
+		}
 		var list []modelMessage
 		if v.line.has(g.head.slot) {
 			if list, err = v.modelMessages(g, v.q.For == ""); err != nil {
 				return err
 			}
 		}
-		if len(list) > 0 && list[0].Role != modelapi.System {
-			held = append(list, held...)
+		if len(list) > 0 && list[0].Role == modelapi.System {
+			list = list[1:]
 		}
+		held = append(list, held...)
 		ends := g.head.slot == after
 		if len(held) == 0 || waits(held) && !ends {
 			if ends {
@@ -133,8 +145,11 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		if spoke && !u.speaks && !v.join(&now) {
 			return nil
 		}
-		spoke, now = u.speaks, append(now, u)
-		if v.next = v.oldest(); v.next != "" && !v.fits(now) {
+		if len(now) == 0 {
+			needs = extent{}
+		}
+		spoke, now, needs = u.speaks, append(now, u), needs.plus(u.extent)
+		if v.next = v.oldest(); v.next != "" && !v.fits(needs) {
 			return nil
 		}
 		if ends {
@@ -168,72 +183,113 @@ func waits(list []modelMessage) bool {
 	return results > 0 && len(list) < maxHeld
 }
 
-// leading is the place of the instructions before all turns.
-const leading = 1 << 30
-
 // instructions reads what the system said before a slot. When the page begins at a
 // message, that one sums up what lies between the first instructions and it.
 func (v *modelView) instructions(before, after uint64) error {
-	place := 0
-	for at, err := range v.from(before, true) { // as groups, without a look at results
+	slots, err := v.systemSlots()
+	if err != nil {
+		return err
+	}
+	var until, from spot
+	for slot, at := range map[uint64]*spot{before: &until, after: &from} {
+		if slot != 0 {
+			if *at, err = v.spotOf(slot); err != nil {
+				return err
+			}
+		}
+	}
+	for _, slot := range slots {
+		e, err := entryAt(v.r, v.space, v.session, slot)
 		if err != nil {
 			return err
 		}
-		e, err := entryAt(v.r, v.space, v.session, at.slot)
-		if err != nil {
-			return err
-		}
-		if caller, err := v.standsWith(&e); !e.message || caller != 0 || err != nil {
+		g := group{head: stop{slot: slot, entry: &e}}
+		if is, err := v.ofSystem(g); !is || err != nil {
 			if err != nil {
 				return err
 			}
 			continue
 		}
-		place++
-		at.entry = &e
-		if _, err := v.instruction(group{head: at}, place); err != nil {
+		at, err := v.spotOf(slot)
+		if err != nil {
 			return err
 		}
-		if at.slot == after {
-			break
+		if before != 0 && at.compare(until) >= 0 || after != 0 && at.compare(from) < 0 {
+			continue
+		}
+		if _, err := v.instruction(g); err != nil {
+			return err
 		}
 	}
 	if after == 0 {
 		return nil
 	}
-	place = leading
 	for g, err := range v.groups(0, false) {
 		if err != nil || g.head.slot == after {
 			return err
 		}
-		place--
-		if is, err := v.instruction(g, place); !is || err != nil {
+		if is, err := v.instruction(g); !is || err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (v *modelView) instruction(g group, place int) (bool, error) {
+// systemSlots gives the slots of messages that may be of the system: of all messages, where an
+// earlier version wrote the session.
+func (v *modelView) systemSlots() (slots []uint64, err error) {
+	if !v.m.systems {
+		for at, err := range v.from(0, false) {
+			if err != nil {
+				return nil, err
+			}
+			slots = append(slots, at.slot)
+		}
+		return slots, nil
+	}
+	for e, err := range v.r.Scan(namedKey(v.space, v.session, recSystem, ""), nil, false) {
+		if err != nil {
+			return nil, fmt.Errorf("scan instructions of session %s: %w", v.session, err)
+		}
+		slots = append(slots, binary.BigEndian.Uint64(e.Key[len(e.Key)-8:]))
+	}
+	return slots, nil
+}
+
+// ofSystem reports whether a message heads a group and was put as one of the system.
+func (v *modelView) ofSystem(g group) (bool, error) {
+	if caller, err := v.standsWith(g.head.entry); !g.head.entry.message || caller != 0 || err != nil {
+		return false, err
+	}
 	op, _, err := opAt(v.r, v.space, g.head.entry.shown)
 	if err != nil {
 		return false, err
 	}
 	put, ok := op.Body.(Put)
-	if !ok || modelapi.RoleFor(put.Role) != modelapi.System {
-		return false, nil
+	return ok && modelapi.RoleFor(put.Role) == modelapi.System, nil
+}
+
+// instruction takes in a message of the system; false if it is another one.
+func (v *modelView) instruction(g group) (bool, error) {
+	if is, err := v.ofSystem(g); !is || err != nil {
+		return false, err
 	}
 	if !v.line.has(g.head.slot) {
 		return true, nil
 	}
 	list, err := v.modelMessages(g, v.q.For == "")
-	if len(list) > 0 {
-		v.system = append(v.system, v.unit(list, place))
+	if len(list) == 0 || err != nil {
+		return true, err
 	}
+	if list[0].Role != modelapi.System { // what was attached makes it the result of a call
+		return false, nil
+	}
+	place, err := v.spotOf(g.head.slot)
+	v.system = append(v.system, v.unit(list[:1], place))
 	return true, err
 }
 
-func (v *modelView) unit(list []modelMessage, place int) unit {
+func (v *modelView) unit(list []modelMessage, place spot) unit {
 	u := unit{list: linked(list), place: place}
 	for i := range u.list {
 		t := &u.list[i]
@@ -261,44 +317,46 @@ func (u *unit) messages() []Message {
 	return list
 }
 
-func sum(units []unit) (count, tokens int) {
+func sum(units []unit) (all extent) {
 	for i := range units {
-		count, tokens = count+units[i].count, tokens+units[i].tokens
+		all = all.plus(units[i].extent)
 	}
-	return count, tokens
+	return all
 }
 
+func (v *modelView) recount() { v.taken = sum(v.system).plus(sum(v.kept)) }
+
 // fits reports whether more units fit beside what is kept.
-func (v *modelView) fits(more []unit) bool {
+func (v *modelView) fits(more extent) bool {
 	most := v.q.Last
 	if most == 0 && v.q.Tokens == 0 {
 		most = v.q.Limit
 	}
-	count, _ := sum(slices.Concat(v.system, v.kept, more))
-	return (most == 0 || count <= most) && v.affords(more)
+	return (most == 0 || v.taken.count+more.count <= most) && v.affords(more)
 }
 
 // affords reports whether more units leave the page within its tokens.
-func (v *modelView) affords(more []unit) bool {
-	return v.q.Tokens == 0 || tokensOf(v.system)+tokensOf(v.kept)+tokensOf(more) <= v.q.Tokens
+func (v *modelView) affords(more extent) bool {
+	return v.q.Tokens == 0 || v.taken.tokens+more.tokens <= v.q.Tokens
 }
 
 // join takes in a turn, whose messages are nearest first. The last turn always comes,
 // cut if need be; no other one does if it does not fit. It returns false when the page
 // is full.
 func (v *modelView) join(now *[]unit) bool {
-	turn := *now
+	turn, needs := *now, sum(*now)
 	*now = nil
 	switch {
 	case len(turn) == 0:
 		return true
-	case v.oldest() != "" && !v.fits(turn):
+	case v.oldest() != "" && !v.fits(needs):
 		v.next = v.oldest()
 		return false
 	}
-	if v.oldest() == "" && !v.affords(turn) && tokensOf(turn) > 0 {
-		kept, from := cut(turn, v.q.Tokens-tokensOf(v.system))
+	if v.oldest() == "" && !v.affords(needs) && needs.tokens > 0 {
+		kept, from := cut(turn, v.q.Tokens-sum(v.system).tokens)
 		v.kept = append(v.kept, kept...)
+		v.recount()
 		v.shorten()
 		v.dropInstructions()
 		if len(kept) < len(turn) {
@@ -307,7 +365,7 @@ func (v *modelView) join(now *[]unit) bool {
 		}
 		return true
 	}
-	v.kept = append(v.kept, turn...)
+	v.kept, v.taken = append(v.kept, turn...), v.taken.plus(needs)
 	return true
 }
 
@@ -319,11 +377,6 @@ func (v *modelView) oldest() string {
 		}
 	}
 	return ""
-}
-
-func tokensOf(list []unit) int {
-	_, tokens := sum(list)
-	return tokens
 }
 
 // cut keeps of a turn what it began with and its last steps, at least one of each. from
@@ -359,7 +412,7 @@ const (
 
 // shorten cuts long texts until the page fits, or none is long.
 func (v *modelView) shorten() {
-	for most := longestText; most >= leastText && !v.affords(nil); most /= 2 {
+	for most := longestText; most >= leastText && !v.affords(extent{}); most /= 2 {
 		for i := range v.kept {
 			u := &v.kept[i]
 			u.list = slices.Clone(u.list)
@@ -368,22 +421,24 @@ func (v *modelView) shorten() {
 			}
 			*u = v.unit(u.list, u.place)
 		}
+		v.recount()
 	}
 }
 
 // dropInstructions leaves out the latest instructions that do not fit.
 func (v *modelView) dropInstructions() {
-	slices.SortStableFunc(v.system, func(a, b unit) int { return cmp.Compare(b.place, a.place) })
-	for len(v.system) > 0 && !v.affords(nil) {
+	slices.SortStableFunc(v.system, func(a, b unit) int { return a.place.compare(b.place) })
+	for len(v.system) > 0 && !v.affords(extent{}) {
 		v.system = v.system[:len(v.system)-1]
 		v.left++
+		v.recount()
 	}
 }
 
 // page puts everything into its order.
 func (v *modelView) page(toEnd bool) ModelPage {
-	units := slices.Concat(v.kept, v.system)
-	slices.SortStableFunc(units, func(a, b unit) int { return cmp.Compare(b.place, a.place) })
+	units := slices.Concat(v.system, v.kept)
+	slices.SortStableFunc(units, func(a, b unit) int { return a.place.compare(b.place) })
 	p := ModelPage{Next: v.next, Left: v.left}
 	var steps []modelapi.Step
 	var last *modelMessage

@@ -29,25 +29,3 @@ func further(more []byte) json.RawMessage {
 	}
 	return o.JSON()
 }
-
-// MarshalJSON gives the message with its further members beside its own.
-func (m Message) MarshalJSON() ([]byte, error) {
-	type plain Message
-	b, err := encodeJSON((*plain)(&m))
-	if err != nil || len(m.More) == 0 {
-		return b, err
-	}
-	return modelapi.Joined(b, further(m.More)), nil
-}
-
-// UnmarshalJSON reads what MarshalJSON gives.
-func (m *Message) UnmarshalJSON(b []byte) error {
-	type plain Message
-	if err := json.Unmarshal(b, (*plain)(m)); err != nil {
-		return err
-	}
-	if m.More = further(b); string(m.More) == "{}" {
-		m.More = nil
-	}
-	return nil
-}

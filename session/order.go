@@ -1,9 +1,11 @@
 package session
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
 )
@@ -19,6 +21,8 @@ type reading struct {
 	began conflict.Rank
 
 	firsts map[string]string // by id of a call; see firstWith
+
+	segments []conflict.Segment // of the line; see spotOf
 }
 
 // stop is a message on the way: its slot, and in a tree the forks above it.
@@ -81,17 +85,12 @@ func (rd *reading) chat(slot uint64, back bool) iter.Seq2[stop, error] {
 	return func(yield func(stop, error) bool) {
 		var from []byte
 		if slot != 0 {
-			e, err := entryAt(rd.r, rd.space, rd.session, slot)
+			at, err := rd.spotOf(slot)
 			if err != nil {
 				yield(stop{}, err)
 				return
 			}
-			op, _, err := opAt(rd.r, rd.space, e.shown)
-			if err != nil {
-				yield(stop{}, err)
-				return
-			}
-			from = chatKey(rd.space, rd.session, op.Stamp, op.Dot)
+			from = []byte(at.chat)
 		}
 		for e, err := range rd.r.Scan(namedKey(rd.space, rd.session, recChat, ""), from, back) {
 			if err != nil {
@@ -109,6 +108,34 @@ func (rd *reading) chat(slot uint64, back bool) iter.Seq2[stop, error] {
 			}
 		}
 	}
+}
+
+// spot is where a message stands in the order of the session.
+type spot struct {
+	chat    string // key in the order of a chat
+	segment int    // of the line, and the slot in it
+	slot    uint64
+}
+
+func (s spot) compare(t spot) int {
+	return cmp.Or(strings.Compare(s.chat, t.chat), cmp.Compare(s.segment, t.segment), cmp.Compare(s.slot, t.slot))
+}
+
+// spotOf finds the message at a slot in the order of the session.
+func (rd *reading) spotOf(slot uint64) (spot, error) {
+	if rd.m.order() == Chat {
+		e, err := entryAt(rd.r, rd.space, rd.session, slot)
+		if err != nil {
+			return spot{}, err
+		}
+		op, _, err := opAt(rd.r, rd.space, e.shown)
+		return spot{chat: string(chatKey(rd.space, rd.session, op.Stamp, op.Dot))}, err
+	}
+	if rd.segments == nil {
+		rd.segments = rd.m.line.Segments()
+	}
+	in := slices.IndexFunc(rd.segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
+	return spot{segment: in, slot: slot}, nil
 }
 
 // lastMessage is the id of the last message of the session's order, empty if

@@ -20,14 +20,14 @@ func OwnID(op *Op) string {
 	if !ok {
 		return ""
 	}
-	b := packText(packText(packStamp(nil, op.Made()), op.Session), put.Role)
+	b := packText(packText(packStamp(make([]byte, 0, 128), op.Made()), op.Session), put.Role)
 	h := sha256.New()
 	h.Write(b)
 	for _, part := range [][]byte{put.Content, put.ToolCalls, put.Metadata, put.More} {
-		h.Write(binary.AppendUvarint(nil, uint64(len(part))))
+		h.Write(binary.AppendUvarint(b[:0], uint64(len(part))))
 		h.Write(part)
 	}
-	id := op.Dot.String() + ownMark + strings.ToLower(base32.StdEncoding.EncodeToString(h.Sum(nil)[:5]))[:ownCheck]
+	id := op.Dot.String() + ownMark + strings.ToLower(base32.StdEncoding.EncodeToString(h.Sum(b[:0])[:5]))[:ownCheck]
 	if !ValidName(id) {
 		return ""
 	}

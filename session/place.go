@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -68,6 +69,9 @@ func (a *applier) put(x *Put) error {
 			}
 		}
 	}
+	if err := a.listSystem(x, a.slot); err != nil {
+		return err
+	}
 	if err := m.line.Add(a.slot, parent, rank, successor(a.tx, space, session, m)); err != nil {
 		return fmt.Errorf("place message %s: %w", id, err)
 	}
@@ -81,6 +85,14 @@ func (a *applier) put(x *Put) error {
 		return putChat(a.tx, space, session, rank, a.slot)
 	}
 	return nil
+}
+
+// listSystem lists the message at a slot if it is one of the system: a model is shown all of them.
+func (a *applier) listSystem(x *Put, slot uint64) error {
+	if modelapi.RoleFor(x.Role) != modelapi.System {
+		return nil
+	}
+	return a.tx.Put(systemKey(a.op.Space, a.op.Session, slot), nil)
 }
 
 // putAgain takes in another put of a message that is there: the one of the
@@ -113,6 +125,9 @@ func (a *applier) putAgain(id string, at located, parent uint64, root bool) erro
 		return err
 	}
 	put := a.op.Body.(Put)
+	if err := a.listSystem(&put, at.slot); err != nil {
+		return err
+	}
 	e.shown, e.root = a.op.Dot, root && put.Parent != ""
 	if err := a.detach(at.slot, &e); err != nil {
 		return err

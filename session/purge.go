@@ -128,13 +128,18 @@ func purgeRest(tx Tx, space, session string, m *meta, limit int) (int, error) {
 // Rebuild makes the session's records anew from its op records, in one
 // transaction: after damage, or when a later version knows ops that an earlier
 // one did not. It finds the ops through the session's log, which must be
-// whole; see [RebuildFrom] if it is not. An erased session that is purged has
+// whole; see [RebuildFrom] if it is not, or if what an op depends on was forgotten. An erased session that is purged has
 // nothing to rebuild; one that is purged in part has lost a part of its log.
 func Rebuild(tx Tx, space, session string) error {
 	if m, err := metaAt(tx, space, session); err == nil && m != nil && m.erased && m.purged == m.slots {
 		return nil
 	}
-	return RebuildFrom(tx, space, session, logged(tx, space, session))
+	waiting, err := rebuild(tx, space, session, logged(tx, space, session))
+	if err == nil && len(waiting) > 0 { // they were applied: what they depend on was forgotten since, or is in no log
+		w := waiting[0]
+		return &CorruptError{Key: logKey(space, session, max(w.rec.Slot, 1)), Err: fmt.Errorf("op %v depends on ops that are gone", w.op.Dot)}
+	}
+	return err
 }
 
 // RebuildFrom is [Rebuild] with the dots of the ops to consider, in any order:
@@ -142,34 +147,43 @@ func Rebuild(tx Tx, space, session string) error {
 // dependencies are missing are left alone. If the session turns out to be
 // erased, Purge is due again.
 func RebuildFrom(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) error {
+	waiting, err := rebuild(tx, space, session, feed)
+	if err != nil {
+		return err
+	}
+	return shelve(tx, space, waiting)
+}
+
+// rebuild gives the ops whose dependencies are missing.
+func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
 	var ops []rebuilt
 	for dot, err := range feed {
 		if err != nil {
-			return fmt.Errorf("rebuild session %s: %w", session, err)
+			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 		}
 		op, rec, err := opAt(tx, space, dot)
 		if err != nil {
-			return fmt.Errorf("rebuild session %s: %w", session, err)
+			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 		}
 		if op.Session == session {
 			ops = append(ops, rebuilt{op, rec})
 		}
 	}
 	if err := forget(tx, space, session); err != nil {
-		return fmt.Errorf("rebuild session %s: %w", session, err)
+		return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 	}
 	for erase := false; len(ops) > 0; {
 		waiting, err := reapply(tx, space, ops, erase)
 		if err != nil {
-			return fmt.Errorf("rebuild session %s: %w", session, err)
+			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 		}
 		if len(waiting) == len(ops) && erase {
-			return shelve(tx, space, waiting)
+			return waiting, nil
 		}
 		erase = len(waiting) == len(ops) // which may need less than others, see [Ready]
 		ops = waiting
 	}
-	return nil
+	return nil, nil
 }
 
 type rebuilt struct {
@@ -278,6 +292,9 @@ func forget(tx Tx, space, session string) error {
 		if err := moveKey(tx, m.over, 0, func(n uint64) []byte { return overKey(n, space, session) }); err != nil {
 			return err
 		}
+		if err := unlistLabels(tx, space, session, m.opens); err != nil {
+			return err
+		}
 	}
 	_, err = clearPrefix(tx, Prefix(space, session), -1)
 	return err
@@ -292,6 +309,15 @@ func forgetIndexed(tx Tx, space, session string) error {
 			return fmt.Errorf("scan activity: %w", err)
 		}
 		if _, name, err := parseActivityKey(space, e.Key); err == nil && name == session {
+			keys = append(keys, e.Key)
+		}
+	}
+	labels := labelsPrefix(space)
+	for e, err := range tx.Scan(labels, nil, false) {
+		if err != nil {
+			return fmt.Errorf("scan labels: %w", err)
+		}
+		if at := len(labels) + labelBytes; len(e.Key) > at && string(e.Key[at:]) == session {
 			keys = append(keys, e.Key)
 		}
 	}

@@ -45,6 +45,21 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	return nil
 }
 
+// PutAlone is [PutRecord] for an op that is here without those beside it in its feed. An emptied
+// one has no pack then: it gets a record of its own, as earlier versions wrote them.
+func PutAlone(tx Tx, space string, dot vclock.Dot, rec Record) error {
+	if !rec.Hollow {
+		return PutRecord(tx, space, dot, rec)
+	}
+	b := append([]byte{recordHollow}, rec.Hash[:]...)
+	b = binary.AppendUvarint(binary.AppendUvarint(b, rec.Arrival), rec.Slot)
+	b = append(append(b, rec.Chain[:]...), rec.Bytes...)
+	if err := tx.Put(OpKey(space, dot.Origin, dot.Seq), b); err != nil {
+		return fmt.Errorf("store op %v: %w", dot, err)
+	}
+	return nil
+}
+
 // RecordAt reads the record of dot, false if there is none. Hash is set in
 // hollow records only.
 func RecordAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -233,28 +234,13 @@ func checkJSON(b []byte) error {
 	if !utf8.Valid(b) {
 		return fmt.Errorf("text is not UTF-8: %w", ErrInvalid)
 	}
-	depth, deepest, quoted := 0, 0, false
-	for i := 0; i < len(b); i++ {
-		switch c := b[i]; {
-		case quoted && c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-		case quoted:
-		case c == '{' || c == '[':
-			depth++
-			deepest = max(deepest, depth)
-		case c == '}' || c == ']':
-			depth--
-		}
+	if _, ok := rawjson.Scan(b, MaxJSONDepth); ok {
+		return nil
 	}
-	if deepest > MaxJSONDepth {
+	if deepest := rawjson.Depth(b); deepest > MaxJSONDepth {
 		return &LimitError{Err: ErrInvalid, What: "JSON depth", Got: deepest, Max: MaxJSONDepth}
 	}
-	if !json.Valid(b) {
-		return fmt.Errorf("not JSON: %w", ErrInvalid)
-	}
-	return nil
+	return fmt.Errorf("not JSON: %w", ErrInvalid)
 }
 
 // canonical rewrites JSON with sorted member names, without spaces, numbers as

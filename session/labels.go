@@ -1,0 +1,116 @@
+package session
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+)
+
+// Sessions are listed by their labels: the record at labelKey is empty. Who reads the list looks at the
+// session too, since it may be over, or another opening decides about its labels.
+
+const labelPrefixAll = "b/"
+
+// labelBytes is how much of the hash of a label its key has. No label stands there in plain text: it often
+// names a person.
+const labelBytes = 16
+
+func labelsPrefix(space string) []byte { return append([]byte(labelPrefixAll+space), 0) }
+
+// labelPrefix begins the keys of the sessions with a label, "key=value".
+func labelPrefix(space, label string) []byte {
+	sum := sha256.Sum256([]byte(label))
+	return append(labelsPrefix(space), sum[:labelBytes]...)
+}
+
+func labelKey(space, label, session string) []byte {
+	return append(labelPrefix(space, label), session...)
+}
+
+// labelledKey says that all sessions of the store are listed by their labels.
+var labelledKey = []byte("n/labels")
+
+// eachLabel calls do with the key of each label of some openings.
+func eachLabel(space, session string, opens []opening, do func(key []byte) error) error {
+	for i := range opens {
+		for _, k := range sortedKeys(opens[i].labels) {
+			if err := do(labelKey(space, k+"="+opens[i].labels[k], session)); err != nil {
+				return fmt.Errorf("list labels of session %s: %w", session, err)
+			}
+		}
+	}
+	return nil
+}
+
+func listLabels(tx Tx, space, session string, opens []opening) error {
+	return eachLabel(space, session, opens, func(key []byte) error { return tx.Put(key, nil) })
+}
+
+func unlistLabels(tx Tx, space, session string, opens []opening) error {
+	return eachLabel(space, session, opens, tx.Delete)
+}
+
+// NoteLabels lists a session by its labels, for a store that was written by a version which did not; see
+// [LabelsNoted]. It tells how many there are.
+func NoteLabels(tx Tx, space, session string) (labels int, err error) {
+	m, err := metaAt(tx, space, session)
+	if err != nil || m == nil {
+		return 0, err
+	}
+	for i := range m.opens {
+		labels += len(m.opens[i].labels)
+	}
+	return labels, listLabels(tx, space, session, m.opens)
+}
+
+// LabelsNoted notes that all sessions of the store are listed by their labels.
+func LabelsNoted(tx Tx) error { return tx.Put(labelledKey, []byte{1}) }
+
+// ForgetLabels takes that back: an earlier version has written.
+func ForgetLabels(tx Tx) error { return tx.Delete(labelledKey) }
+
+// ClearLabels deletes up to limit records of the list, and tells how many.
+func ClearLabels(tx Tx, limit int) (int, error) {
+	return clearPrefix(tx, []byte(labelPrefixAll), limit)
+}
+
+// HasLabels reports whether all sessions of the store are listed by their labels.
+func HasLabels(r Reader) (bool, error) {
+	listed, err := r.Get(labelledKey)
+	return listed != nil, err
+}
+
+// commonLabel is how many sessions with one label are looked at for each page. One that more have is found
+// quickly among all sessions.
+const commonLabel = 256
+
+// labelled gives the sessions that have a label and are shown, by activity; false if all sessions are to be
+// looked at.
+func labelled(r Reader, space, label string) (list []place, ok bool, err error) {
+	if listed, err := HasLabels(r); err != nil || !listed {
+		return nil, false, err
+	}
+	k, v := cutLabel(label)
+	prefix := labelPrefix(space, k+"="+v)
+	var names []string
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return nil, false, fmt.Errorf("scan labels: %w", err)
+		}
+		if names = append(names, string(bytes.TrimPrefix(e.Key, prefix))); len(names) > commonLabel {
+			return nil, false, nil
+		}
+	}
+	for _, name := range names {
+		m, err := metaAt(r, space, name)
+		if err != nil {
+			return nil, false, err
+		}
+		if m != nil && m.visible() {
+			list = append(list, place{updated: m.active(), session: name, m: m})
+		}
+	}
+	slices.SortFunc(list, place.compare)
+	return list, true, nil
+}

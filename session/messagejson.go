@@ -1,0 +1,77 @@
+package session
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/rawjson"
+)
+
+// MarshalJSON gives the message with its further members beside its own.
+func (m Message) MarshalJSON() (b []byte, err error) {
+	if m.annotated() {
+		type plain Message
+		b, err = encodeJSON(plain(m))
+	} else {
+		b, err = m.encodeUsual()
+	}
+	if err != nil || len(m.More) == 0 {
+		return b, err
+	}
+	return modelapi.Joined(b, further(m.More)), nil
+}
+
+// annotated reports whether the message has members that encodeUsual does not write.
+func (m *Message) annotated() bool {
+	return m.EditedAt != nil || m.Redacted || m.Overtaken || m.Depth != 0 || m.Placing != nil || m.Synthetic != "" ||
+		m.Open || len(m.MissingFiles)+len(m.Children)+len(m.Others) > 0
+}
+
+// encodeUsual writes the same bytes as encoding/json, without reflection.
+func (m *Message) encodeUsual() (b []byte, err error) {
+	b = make([]byte, 0, 256+len(m.Content)+len(m.ToolCalls)+len(m.Metadata)+len(m.Version))
+	text := func(member, s string) { b = rawjson.AppendString(append(b, member...), s) }
+	optional := func(member, s string) {
+		if s != "" {
+			text(member, s)
+		}
+	}
+	raw := func(member string, value []byte) {
+		if len(value) > 0 && err == nil {
+			b, err = rawjson.AppendCompact(append(b, member...), value)
+		}
+	}
+	text(`{"id":`, m.ID)
+	text(`,"role":`, m.Role)
+	raw(`,"content":`, m.Content)
+	optional(`,"name":`, m.Name)
+	raw(`,"tool_calls":`, m.ToolCalls)
+	optional(`,"tool_call_id":`, m.ToolCallID)
+	optional(`,"parent":`, m.Parent)
+	raw(`,"metadata":`, m.Metadata)
+	if err == nil {
+		b, err = m.At.AppendText(append(b, `,"at":"`...))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("write JSON: %w: %w", ErrInvalid, err)
+	}
+	b = append(b, '"')
+	optional(`,"actor":`, m.Actor)
+	text(`,"origin":`, m.Origin)
+	text(`,"version":`, m.Version)
+	optional(`,"durability":`, m.Durability)
+	return append(b, '}'), nil
+}
+
+// UnmarshalJSON reads what MarshalJSON gives.
+func (m *Message) UnmarshalJSON(b []byte) error {
+	type plain Message
+	if err := json.Unmarshal(b, (*plain)(m)); err != nil {
+		return err
+	}
+	if m.More = further(b); string(m.More) == "{}" {
+		m.More = nil
+	}
+	return nil
+}
