@@ -49,6 +49,10 @@ func check(m Message) error {
 		return checkFile(&m.File)
 	case FileAsk:
 		return checkFileAsk(m)
+	case SessionAsk:
+		return first(name(m.Space, "space"), name(m.Session, "session"))
+	case SessionOps:
+		return checkSessionOps(m)
 	case ClaimAsk:
 		return checkClaimAsk(m)
 	case ClaimTold:

@@ -20,6 +20,7 @@ type CoreConfig struct {
 	StoresRequired int // receipts that release an outbox
 	Partitions     int // op streams
 
+	Attachments    int           // nodes attached at a time; zero: MaxAttachments
 	Window         int           // deliveries sent and not yet credited, per attachment
 	HeartbeatEvery time.Duration // to an attached node, when nothing else was sent
 	IdleDrop       time.Duration // silence after which an attachment is dropped
@@ -32,7 +33,7 @@ type CoreConfig struct {
 // DefaultCoreConfig gives the values of the product for a cluster of one.
 func DefaultCoreConfig() CoreConfig {
 	return CoreConfig{
-		Stores: 1, StoresRequired: 1, Partitions: 4,
+		Stores: 1, StoresRequired: 1, Partitions: 4, Attachments: 8192,
 		HeartbeatEvery: HeartbeatEvery, IdleDrop: IdleDrop,
 		Window: CreditWindow, WantEvery: 2 * time.Second, WantMax: 30 * time.Second, WantSpread: 2,
 	}
@@ -53,6 +54,9 @@ func (c CoreConfig) Validate() error {
 	}
 	if c.Partitions < 1 || c.Partitions > MaxCount {
 		errs = append(errs, fmt.Errorf("partitions: got %d, want 1 to %d", c.Partitions, MaxCount))
+	}
+	if c.Attachments < 0 {
+		errs = append(errs, fmt.Errorf("attachments: got %d, want 0 or more", c.Attachments))
 	}
 	if c.Window < 1 || c.Window > CreditWindow {
 		errs = append(errs, fmt.Errorf("window: got %d, want 1 to %d", c.Window, CreditWindow))
@@ -107,6 +111,7 @@ type (
 		Attachment uint64
 		Space      string
 		Frames     int
+		Bytes      int // of the ops in the frames
 		Reached    vclock.Vector
 		More       bool
 	}

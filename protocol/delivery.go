@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,6 +28,7 @@ type attachment struct {
 	turn       int // which line is next
 	sent       uint64
 	credited   uint64
+	sizes      []int   // bytes of ops in each delivery that is sent and not yet credited
 	window     int     // deliveries sent and not yet credited, at most
 	budget     int     // bytes of ops for the next delivery
 	timed      uint64  // the delivery whose credit is timed; zero: none
@@ -78,6 +80,15 @@ func (a *attachment) next() *line {
 	return nil
 }
 
+// hasCredit reports whether one more delivery may be sent.
+func (a *attachment) hasCredit() bool {
+	bytes := 0
+	for _, size := range a.sizes {
+		bytes += size
+	}
+	return a.sent < a.credited+uint64(a.window) && bytes < CreditBytes
+}
+
 func compareNode(a *attachment, node string) int { return strings.Compare(a.node, node) }
 
 // deny gives the reason to refuse an Attach, zero for none.
@@ -90,7 +101,7 @@ func (c *Core) deny(in AttachAsked) (code Code, detail string) {
 		return CodeNotReady, "the store is starting or refilling"
 	case c.fenced[a.Origin] || in.Fenced:
 		return CodeFencedOrigin, "origin " + string(a.Origin) + " wrote one number twice"
-	case c.nodes[a.Node] == nil && len(c.attachments) >= MaxAttachments:
+	case c.nodes[a.Node] == nil && len(c.attachments) >= cmp.Or(c.cfg.Attachments, MaxAttachments):
 		return CodeOverloaded, "too many attachments"
 	}
 	return 0, ""
@@ -195,28 +206,41 @@ func (c *Core) openLine(a *attachment, m Attach, s SpaceState) {
 	} else if !m.Everything {
 		return
 	}
-	dots := make([]vclock.Dot, 0, len(theirs))
+	dots := make([]vclock.Dot, 0, max(len(theirs), len(s.Feeds))) // in order: both lists are
+	missing := false
 	for _, f := range s.Feeds {
-		var t Head
-		if i, ok := slices.BinarySearchFunc(theirs, f.Origin, func(h OriginHead, o vclock.Origin) int {
-			return strings.Compare(string(h.Origin), string(o))
-		}); ok {
-			t = theirs[i].Head
+		for len(theirs) > 0 && theirs[0].Origin < f.Origin { // we have nothing of it
+			dots, theirs = append(dots, vclock.Dot{Origin: theirs[0].Origin, Seq: theirs[0].Seq}), theirs[1:]
 		}
+		var t Head
+		if len(theirs) > 0 && theirs[0].Origin == f.Origin {
+			t, theirs = theirs[0].Head, theirs[1:]
+		}
+		reached := t.Seq
 		switch {
 		case t.Seq > 0 && t.Seq == f.Common.Seq && t.Chain != f.Common.Chain:
-			dots = append(dots, vclock.Dot{Origin: f.Origin, Seq: MaxSeq})
+			reached = MaxSeq
 		case f.Origin == m.Origin:
-			dots = append(dots, vclock.Dot{Origin: f.Origin, Seq: max(t.Seq, f.Seq)})
-		default:
-			dots = append(dots, vclock.Dot{Origin: f.Origin, Seq: t.Seq})
+			reached = max(t.Seq, f.Seq)
 		}
+		missing = missing || f.Seq > reached
+		dots = append(dots, vclock.Dot{Origin: f.Origin, Seq: reached})
 	}
 	for _, t := range theirs {
 		dots = append(dots, vclock.Dot{Origin: t.Origin, Seq: t.Seq})
 	}
-	l := c.addLine(a, s.Space, vclock.Of(dots...))
-	l.missing = len(s.Feeds) > 0
+	c.addLine(a, s.Space, c.shared(s.Space, vclock.Of(dots...))).missing = missing
+}
+
+// shared gives what a node holds of a space in the memory of another one that holds the same:
+// mostly all do.
+func (c *Core) shared(space string, reached vclock.Vector) vclock.Vector {
+	if others := c.spaces[space]; len(others) > 0 {
+		if same := others[0].line(space).reached; same.Compare(reached) == vclock.Equal {
+			return same
+		}
+	}
+	return reached
 }
 
 func (c *Core) addLine(a *attachment, space string, reached vclock.Vector) *line {
@@ -318,7 +342,7 @@ func (c *Core) expire(at Instant, out *CoreOutput) {
 // offer puts an attachment at the end of the queue for reads if there is
 // something to read for it and credit to send it.
 func (c *Core) offer(a *attachment) {
-	if !a.queued && a.reading == nil && a.sent < a.credited+uint64(a.window) {
+	if !a.queued && a.reading == nil && a.hasCredit() {
 		a.queued = true
 		c.queue = append(c.queue, a)
 	}
@@ -377,6 +401,7 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	l.reached = l.reached.Merge(in.Reached)
 	l.missing = in.More || l.grew
 	if in.Frames > 0 {
+		a.sizes = append(a.sizes, in.Bytes)
 		c.deliver(at, a, out)
 	}
 	c.offer(a)
@@ -405,6 +430,7 @@ func (c *Core) credit(at Instant, from string, m Credit, out *CoreOutput) error 
 	c.touched = a
 	a.lastHeard = at
 	a.credited = max(a.credited, m.N)
+	a.sizes = slices.Delete(a.sizes, 0, len(a.sizes)-int(a.sent-a.credited))
 	if a.timed != 0 && a.credited >= a.timed {
 		c.pace(a, time.Duration(at-a.timedFrom))
 	}

@@ -193,6 +193,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 		room -= len(s.Feeds)
 		a.Spaces = append(a.Spaces, s)
 	}
+	a.Spaces = e.withUnconfirmed(a.Spaces, others)
 	slices.SortStableFunc(a.Spaces, func(s, t SpaceHeads) int { return strings.Compare(s.Space, t.Space) })
 	if e.down.written, e.down.untold = 0, len(left) > 0; len(left) > 0 {
 		out.fact(SpacesLeftOut{Spaces: left})
@@ -321,6 +322,9 @@ func (e *Edge) compareSpace(at Instant, s SpaceState, m Attached, known bool, ou
 			theirs = s.Feeds[j]
 		}
 		f.shown = max(f.shown, theirs.Seq)
+		if !e.carries(s.Space) { // the attach did not show the feeds of others, so there is no chain to compare
+			e.atCore(f.Feed, min(theirs.Seq, f.head.Seq), out)
+		}
 		if theirs.Common.Seq <= f.head.Seq && known {
 			e.claim(at, f, claim{Head: theirs.Common, kind: held, store: m.Store, incarnation: m.Incarnation,
 				hidden: f.own && theirs.Folded}, out)

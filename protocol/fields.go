@@ -24,7 +24,8 @@ var codecs = byNumber(codecOf[Upload](), codecOf[Receipts](), codecOf[Attach](),
 	codecOf[Deliver](), codecOf[Credit](), codecOf[Heartbeat](), codecOf[Want](), codecOf[HeadsAsk](), codecOf[ChainsAsk](),
 	codecOf[Chains](), codecOf[Detach](), codecOf[DigestAsk](), codecOf[Digest](), codecOf[OpAsk](), codecOf[ClockAsk](),
 	codecOf[ClockTold](), codecOf[ClaimAsk](), codecOf[ClaimTold](), codecOf[Signal](), codecOf[SignalAsk](),
-	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk]())
+	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk](),
+	codecOf[SessionAsk](), codecOf[SessionOps]())
 
 func codecOf[T Message, P interface {
 	*T
@@ -235,6 +236,20 @@ func (m *FileAsk) fields(c *wire.Codec) {
 	fileFields(c, &m.File)
 	wire.Uint(c, 4, &m.At, MaxFileBytes)
 	wire.Uint(c, 5, &m.Most, MaxFilePart)
+}
+
+func (m *SessionAsk) fields(c *wire.Codec) {
+	nameField(c, 1, &m.Space)
+	nameField(c, 2, &m.Session)
+	c.Vector(3, &m.Held)
+}
+
+func (m *SessionOps) fields(c *wire.Codec) {
+	nameField(c, 1, &m.Space)
+	nameField(c, 2, &m.Session)
+	wire.List(c, 3, &m.Ops, MaxSessionOps, (*Entry).fields)
+	c.Bool(4, &m.More)
+	c.Bool(5, &m.Whole)
 }
 
 func (m *RolloutUse) fields(c *wire.Codec) {

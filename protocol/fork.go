@@ -69,9 +69,9 @@ func (e *Edge) fork(at Instant, f *upFeed, n vclock.Seq, out *EdgeOutput) {
 // unseen handles a feed of our own of which a core holds more than we do, and has folded the
 // op where ours ends. Our storage was restored, and nobody can tell what we wrote since. So
 // all of our ops that no core is known to have count as different, except for those before
-// the fold.
+// the fold, and those that a neighbour has given back since we asked.
 func (e *Edge) unseen(at Instant, f *upFeed, before vclock.Seq, out *EdgeOutput) {
-	after := max(before, f.agreed, f.released, f.stored)
+	after := max(before, f.agreed, f.released, f.stored, f.back)
 	if f.search != nil || after >= f.head.Seq {
 		return
 	}
@@ -128,7 +128,7 @@ func (e *Edge) narrow(at Instant, f *upFeed, n vclock.Seq, equal bool, out *Edge
 		s.at = n
 	}
 	if s.open() {
-		s.next = at
+		s.asked, s.next = 0, at
 		return
 	}
 	out.fact(Forked{Feed: f.Feed, Own: f.own, After: s.after, At: s.at})
@@ -173,6 +173,16 @@ func (e *Edge) uphold(f *upFeed, out *EdgeOutput) {
 	f.halted, f.passed, f.search = false, false, nil
 	out.fact(Upheld{Feed: f.Feed, At: f.upheld})
 	e.list(f)
+}
+
+// unfounded counts an answer of a core node that holds none of the ops in question. If that lasts, the store that
+// differed has given its content up, and the search would never end. The feed goes on then. A store that still
+// differs says so in its next receipt.
+func (e *Edge) unfounded(f *upFeed, out *EdgeOutput) {
+	if f.search.asked++; f.search.asked > maxPolls {
+		f.search.at, f.expected = f.search.after, false
+		e.uphold(f, out)
+	}
 }
 
 // maxPolls is how often stores are asked without an outcome before ops of our
@@ -281,6 +291,10 @@ func (e *Edge) chains(at Instant, m Chains, out *EdgeOutput) {
 		return
 	}
 	e.touched = f
+	if !f.search.polled && len(m.Heads)+len(m.Folds) == 0 {
+		e.unfounded(f, out)
+		return
+	}
 	kind := compared
 	if f.search.polled {
 		kind = voted

@@ -33,6 +33,7 @@ const (
 	MaxFeedsPerAsk    = 256                  // feeds in one HeadsAsk
 	MaxOpsPerAsk      = 32                   // ops that one OpAsk is for
 	MaxSeqsPerAsk     = 64                   // numbers in one ChainsAsk
+	MaxSessionOps     = 2048                 // ops in one SessionOps
 	MaxFilePart       = 256 << 10            // bytes of a file in one message
 	MaxFileBytes      = 1 << 40              // a file
 	MaxModes          = 64                   // degraded modes in one NodeReport
@@ -46,16 +47,17 @@ const (
 
 // Bounds on what the machines keep.
 const (
-	CreditWindow     = 64   // deliveries sent and not yet credited, per attachment
-	FirstWindow      = 4    // the same as long as a link has not shown that it is quick
-	MaxAttachments   = 4096 // per core node
-	MaxInFlight      = 32   // feeds with a question or a frame on its way, per edge half
-	MaxReadsInFlight = 16   // reads of the store under way, per core node
-	MaxWants         = 4096 // feeds with a gap that a core node asks for at a time
-	MaxRetired       = 8    // former incarnations remembered per store, instances per node
-	MaxMarks         = 64   // chains of our own that the uplink remembers per feed
-	MaxClaims        = 16   // chains of others that wait for ours, per feed
-	MaxStores        = 64   // stores whose receipts are counted
+	CreditWindow     = 64      // deliveries sent and not yet credited, per attachment
+	FirstWindow      = 4       // the same as long as a link has not shown that it is quick
+	CreditBytes      = 4 << 20 // with so many bytes of ops not yet credited no delivery follows: they wait in the node's memory
+	MaxAttachments   = 4096    // per core node whose CoreConfig has no Attachments
+	MaxInFlight      = 32      // feeds with a question or a frame on its way, per edge half
+	MaxReadsInFlight = 16      // reads of the store under way, per core node
+	MaxWants         = 4096    // feeds with a gap that a core node asks for at a time
+	MaxRetired       = 8       // former incarnations remembered per store, instances per node
+	MaxMarks         = 64      // chains of our own that the uplink remembers per feed
+	MaxClaims        = 16      // chains of others that wait for ours, per feed
+	MaxStores        = 64      // stores whose receipts are counted
 )
 
 // Times that both halves share, unless their configurations say otherwise.

@@ -12,7 +12,8 @@ import (
 // [Receipts], [Attach], [Attached], [Refused], [Deliver], [Credit],
 // [Heartbeat], [Want], [HeadsAsk], [OpAsk], [ClockAsk],
 // [ClockTold], [ClaimAsk], [ClaimTold], [Signal], [SignalAsk], [ChainsAsk],
-// [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld] and [FileAsk].
+// [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk],
+// [SessionAsk] and [SessionOps].
 type Message interface{ number() protowire.Number }
 
 // Compression is how a frame's entries are packed. Numbers are on the wire and
@@ -191,3 +192,5 @@ func (NodeReport) number() protowire.Number { return 27 }
 func (FilePart) number() protowire.Number   { return 28 }
 func (FileHeld) number() protowire.Number   { return 29 }
 func (FileAsk) number() protowire.Number    { return 30 }
+func (SessionAsk) number() protowire.Number { return 31 }
+func (SessionOps) number() protowire.Number { return 32 }

@@ -1,6 +1,10 @@
 package protocol
 
-import "github.com/causeway-sync/causeway/vclock"
+import (
+	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
 
 // Brought says that a neighbour, and not the core, gave us ops of another node's
 // feed, from From on: the core may lack them. The Persisted that tells of them
@@ -67,4 +71,20 @@ func (e *Edge) atCore(f Feed, seq vclock.Seq, out *EdgeOutput) {
 	if e.cfg.Near && seq > 0 && f.Origin.Node() != e.cfg.Node {
 		out.Acked = append(out.Acked, FeedSeq{f, seq})
 	}
+}
+
+// withUnconfirmed adds spaces to an attach, as far as there is room, that an edge with neighbours has released
+// without writing in them, and of which the core has not shown everything in this run. The edge purges erased
+// sessions only when it knows that the core has them. written are the released spaces that it wrote in, sorted.
+func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHeads {
+	last := ""
+	for _, f := range e.order {
+		if !e.cfg.Near || len(spaces) == MaxSpacesPerNode {
+			break
+		}
+		if _, wrote := slices.BinarySearch(written, f.Space); !wrote && f.Space != last && !e.carries(f.Space) && f.shown < f.head.Seq {
+			spaces, last = append(spaces, SpaceHeads{Space: f.Space, Left: true}), f.Space
+		}
+	}
+	return spaces
 }

@@ -62,6 +62,7 @@ type upFeed struct {
 	behind FeedSeq     // own feeds: what the next op waits for, see Early
 	agreed vclock.Seq  // highest number at which a core's chain, or the stream's, equalled ours
 	stored vclock.Seq  // the same without the stream, which shows frames that the stores refused
+	back   vclock.Seq  // of an earlier origin of ours: up to where another node gave the feed back
 	shown  vclock.Seq  // highest number that another store or the stream said it holds, whatever its chain
 	search *forkSearch // where histories part
 	upheld vclock.Seq  // up to here the core holds what we hold, whatever a single store says
@@ -196,6 +197,9 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 	}
 	if old != nil && f.own && f.Origin != e.cfg.Origin {
 		f.expected = false // it grew from below: the stream has it
+		if in.Seq > f.head.Seq {
+			f.back = in.Seq
+		}
 		if !e.cfg.Near {
 			f.stored = in.Seq // and so has the core node that sent it
 		}
@@ -228,6 +232,7 @@ func (e *Edge) replaced(at Instant, in Replaced, out *EdgeOutput) error {
 	f.head = in.Head
 	f.released, f.next = min(f.released, in.Seq), min(f.next, in.Seq+1)
 	f.goal, f.forced, f.renewed, f.agreed, f.stored, f.shown, f.carry = min(f.goal, in.Seq), 0, 0, 0, 0, 0, 0
+	f.back = 0
 	f.marks, f.claims, f.counts = nil, nil, nil
 	f.halted, f.search, f.moved, f.passed = false, nil, at, false
 	e.watchFormer(at, f)

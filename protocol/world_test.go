@@ -423,7 +423,7 @@ func (w *world) stepCore(n *node, in CoreInput) Verdict {
 
 func (w *world) read(n *node, r ReadMissing) {
 	frames, reached, more := n.store.missing(r.Space, r.After, 8)
-	out, err := n.core.Step(w.now, Read{r.Attachment, r.Space, len(frames), reached, more})
+	out, err := n.core.Step(w.now, Read{Attachment: r.Attachment, Space: r.Space, Frames: len(frames), Reached: reached, More: more})
 	if err != nil {
 		w.problem("%s: read: %v", n.name, err)
 		return

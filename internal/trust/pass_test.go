@@ -93,6 +93,8 @@ func TestPass(t *testing.T) {
 		"part of a file to a node":             {say("cw.dlv.till-8", protocol.FilePart{File: file("store-42")}), "", trust.ErrForbidden},
 		"question for a file":                  {say("cw.file.core-1", protocol.FileAsk{File: file("customers-eu"), Most: 1}), "cw.file.core-1", nil},
 		"question for a file of another space": {say("cw.file.core-1", protocol.FileAsk{File: file("store-43"), Most: 1}), "", trust.ErrSpace},
+		"question for a session":               {say("cw.session.core-1", protocol.SessionAsk{Space: "customers-eu", Session: "s"}), "cw.session.core-1", nil},
+		"session of another space":             {say("cw.session.core-1", protocol.SessionAsk{Space: "store-43", Session: "s"}), "", trust.ErrSpace},
 		"time as another node":                 {say("cw.time.till-7", protocol.ClockAsk{Node: "till-8"}), "", trust.ErrForbidden},
 		"claim":                                {say("cw.claim.till-7", claim("till-7", "store-42")), "cw.claim.till-7", nil},
 		"claim as another node":                {say("cw.claim.till-7", claim("till-8", "store-42")), "", trust.ErrForbidden},

@@ -102,7 +102,7 @@ func stateOf(r session.Reader, space string, theirs []protocol.OriginHead) (
 	}
 	for _, h := range heads {
 		f := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: h.Origin, Head: h.Head}}
-		common, folded, err := commonOf(r, h.Feed, min(h.Seq, their[h.Origin]))
+		common, folded, err := commonOf(r, h, min(h.Seq, their[h.Origin]))
 		bad, err := apart(err)
 		if err != nil {
 			return state, nil, err
@@ -117,7 +117,14 @@ func stateOf(r session.Reader, space string, theirs []protocol.OriginHead) (
 
 // commonOf gives the chain at a number that is held, or, if that is within a fold, before it.
 // That may also be known beside an error about damage.
-func commonOf(r session.Reader, f protocol.Feed, seq vclock.Seq) (common protocol.Head, folded bool, err error) {
+func commonOf(r session.Reader, held protocol.FeedHead, seq vclock.Seq) (common protocol.Head, folded bool, err error) {
+	f := held.Feed
+	switch seq { // the two usual cases need no further read
+	case held.Seq:
+		return held.Head, false, nil
+	case 0:
+		return protocol.Head{}, false, nil
+	}
 	if fold, folded, err := replica.Around(r, f, seq); folded || err != nil {
 		return fold.Before, folded, err
 	}
@@ -185,7 +192,7 @@ func readMissing(r session.Reader, m protocol.ReadMissing, arrivals *replica.Arr
 	if err != nil {
 		got.Damage, more = fmt.Errorf("read what a node lacks of %s: %w", m.Space, err), false
 	}
-	got.Frames = frames
+	got.Frames, got.Read.Bytes = frames, opBytes(frames)
 	got.Read.Frames, got.Read.Reached, got.Read.More = len(frames), reached, more
 	return got, nil
 }
@@ -193,17 +200,22 @@ func readMissing(r session.Reader, m protocol.ReadMissing, arrivals *replica.Arr
 // DeliverOf makes the message of a delivery. It shares the frames' entries.
 func DeliverOf(to protocol.Delivery, frames []*protocol.Frame) protocol.Deliver {
 	msg := protocol.Deliver{Attachment: to.Attachment, N: to.N, Frames: make([]protocol.Frame, len(frames))}
-	bytes := 0
 	for i, f := range frames {
 		msg.Frames[i] = *f
-		for _, e := range f.Entries {
-			bytes += len(e.Bytes)
-		}
 	}
-	if bytes > CompressAbove {
+	if opBytes(frames) > CompressAbove {
 		msg.Compression = protocol.Zstd
 	}
 	return msg
+}
+
+func opBytes(frames []*protocol.Frame) (bytes int) {
+	for _, f := range frames {
+		for i := range f.Entries {
+			bytes += len(f.Entries[i].Bytes)
+		}
+	}
+	return bytes
 }
 
 // Chains answers a LookupChains with what is held and not damaged; damage names

@@ -3,33 +3,11 @@ package drive
 import (
 	"encoding/json"
 	"fmt"
-	"iter"
 	"testing"
 
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-// counted counts the records that a transaction reads.
-type counted struct {
-	session.Tx
-	reads int
-}
-
-func (c *counted) Get(key []byte) ([]byte, error) {
-	c.reads++
-	return c.Tx.Get(key)
-}
-
-func (c *counted) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
-	return func(yield func(session.Entry, error) bool) {
-		for e, err := range c.Tx.Scan(prefix, from, reverse) {
-			if c.reads++; !yield(e, err) {
-				return
-			}
-		}
-	}
-}
 
 // TestLargeContextCostsOthersNothing: what a write to a session reads while all others
 // wait does not depend on how large the context is.
@@ -58,15 +36,15 @@ func TestLargeContextCostsOthersNothing(t *testing.T) {
 		"say":      say("hi"),
 	} {
 		var a Answer
-		c := counted{}
+		c := metered{}
 		p.update(func(tx session.Tx) (err error) {
 			p.wall++
-			c = counted{Tx: tx}
+			c = metered{Tx: tx}
 			a, err = Write(&c, p.rep, p.now(), session.Command{Space: space, Session: "s", Do: do})
 			return err
 		})
-		if c.reads > 2*MaxAnswerRecords {
-			t.Errorf("%s: %d records were read, want at most %d", name, c.reads, 2*MaxAnswerRecords)
+		if c.records > 2*MaxAnswerRecords {
+			t.Errorf("%s: %d records were touched, want at most %d", name, c.records, 2*MaxAnswerRecords)
 		}
 		if name == "say" {
 			continue

@@ -93,6 +93,9 @@ func (n *Near) Leave(f protocol.Feed) {
 	n.left[f] = true
 }
 
+// Excludes reports whether the feed of a frame was given to [Near.Leave].
+func (n *Near) Excludes(f *protocol.Frame) bool { return n.left[f.Feed] }
+
 // Ask makes a question of what the store holds. Feeds that are not to come are shown
 // as held to their ends; spaces for which there is no room, or of which a record is
 // damaged, as left. Origin is that under which the node writes: nobody sends that.

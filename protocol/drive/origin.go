@@ -46,7 +46,7 @@ func Adopt(tx session.Tx, id Identity, renew bool) (vclock.Origin, error) {
 	}
 	renew = renew || damaged
 	if held != nil && string(held) != id.Cluster {
-		return "", fmt.Errorf("%w: it is of cluster %q, the configuration says %q", ErrWrongNode, held, id.Cluster)
+		return "", fmt.Errorf("%w: it is of cluster %q, the configuration says cluster_name %q", ErrWrongNode, held, id.Cluster)
 	}
 	old, _, err := readOwn(tx, replica.OriginKey)
 	if err != nil {
@@ -67,6 +67,18 @@ func Adopt(tx session.Tx, id Identity, renew bool) (vclock.Origin, error) {
 		return "", err
 	}
 	return o, tx.Put(replica.OriginKey, []byte(o))
+}
+
+// Overtakes reports whether a new origin is due because something that was written under the one
+// of the store waits: see [replica.ErrOvertakes].
+func Overtakes(r session.Reader) (bool, error) {
+	own, damaged, err := readOwn(r, replica.OriginKey)
+	if own == nil || damaged || err != nil {
+		return false, err // Adopt takes a new one
+	}
+	yes, err := replica.Overtakes(r, vclock.Origin(own))
+	_, err = apart(err) // what is damaged is repaired later
+	return yes, err
 }
 
 // readOwn reads one of the node's own records; nil if it is damaged.
@@ -177,6 +189,7 @@ type Opening struct {
 	Committed   uint64 // with Lost: the last commit that was acknowledged
 	Found       uint64 // with Lost: the last commit that is there
 	Moved       bool   // the data directory is a copy or was restored
+	Foreign     bool   // an earlier version has written since this one did
 }
 
 // Doubt gives why the node may not go on writing under the origin that the store

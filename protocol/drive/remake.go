@@ -40,6 +40,7 @@ var remakes = []struct {
 	{"p/", 1, spaceAgain},
 	{"w/", 3, emptyAgain}, // that an op waits
 	{"a/", 2, emptyAgain}, // that a session was active
+	{"b/", 2, emptyAgain}, // that a session has a label
 	{"x/", 2, emptyAgain}, // when to look at a session
 	{"v/", 2, emptyAgain}, // that a session is over
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
@@ -52,8 +53,10 @@ var remakes = []struct {
 	{"n/guest/", 1, dropIt},   // the space is fetched again
 	{"n/report/", 1, dropIt},  // the edge tells it again
 	{"n/rollout/", 1, dropIt}, // applications say again what they think of a version
+	{"n/part", 1, dropIt},     // the core tells it again
 	{"n/names", 1, dropIt},    // the names are noted again
 	{"n/kinds", 1, dropIt},    // the sessions are looked through again
+	{"n/labels", 1, dropIt},   // the labels are listed again
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},
 	{"n/cluster", 1, ownAgain},

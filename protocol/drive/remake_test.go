@@ -24,7 +24,7 @@ func everyKind(t *testing.T) *peer {
 	other.ingest(author.frame(author.feed(), 1, 9))
 	other.must("seen", say("waits"))
 	p.ingest(other.frame(other.feed(), 1, 9))
-	p.must("idle", session.OpenSession{TTL: time.Hour})
+	p.must("idle", session.OpenSession{TTL: time.Hour, Labels: map[string]string{"customer": "42"}})
 	p.talk("gone", 3)
 	p.talk("emptied", 1)
 	p.must("emptied", session.EraseSession{})
@@ -51,6 +51,9 @@ func everyKind(t *testing.T) *peer {
 		if err := Applied(tx); err != nil {
 			return err
 		}
+		if _, _, err := (Labelling{}).Go(tx); err != nil {
+			return err
+		}
 		if err := KeepPosition(tx, 1, Position{Stream: "s", Seq: 7}); err != nil {
 			return err
 		}
@@ -69,6 +72,9 @@ func everyKind(t *testing.T) *peer {
 		if err := (&rollout.Own{Version: "v"}).Keep(tx, space, rollout.Prefix+"prompt"); err != nil {
 			return err
 		}
+		if err := tx.Put([]byte("n/part"), []byte{1}); err != nil {
+			return err
+		}
 		return KeepEvidence(tx, author.frame(author.feed(), 1, 1))
 	})
 	return p
@@ -79,7 +85,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("aefghilnopsuvwxyz") {
+		for _, first := range []byte("abefghilnopsuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

@@ -95,6 +95,26 @@ func (p Position) Holds(stored int64) error {
 	return fmt.Errorf("message %d is another one than was read: %w", p.Seq, ErrStreamRecreated)
 }
 
+// Goal is where a stream ended when a node began to read it. The node is caught up when it has come
+// so far: under load it never reaches the present end.
+type Goal struct {
+	Seq   uint64
+	since time.Duration // when the stream was first seen to end before Seq; zero: it does not
+}
+
+// Shown takes note of where the stream ends now. One that lost its end before the node read it
+// never gets back there without further writes: after [RewindPatience] its present end counts.
+func (g *Goal) Shown(now time.Duration, last uint64) {
+	switch {
+	case last >= g.Seq:
+		g.since = 0
+	case g.since == 0:
+		g.since = max(now, 1)
+	case now-g.since >= RewindPatience:
+		*g = Goal{Seq: last}
+	}
+}
+
 // MissingBefore looks at the numbers from next on that a consumer left out
 // before message seq, when the stream's first message is first. So many of them
 // are gone by age; those in [ask, seq) are asked of the leader one by one, and

@@ -212,3 +212,25 @@ func TestGiveWay(t *testing.T) {
 		t.Errorf("evidence up to op %d, want %d", next-1, from.head(f).Seq)
 	}
 }
+
+// A stream that lost its end before it was read counts as read when that has been so for a while.
+func TestGoal(t *testing.T) {
+	t.Parallel()
+	g := Goal{Seq: 10}
+	for _, look := range []struct {
+		at   time.Duration
+		last uint64
+		want uint64
+	}{
+		{time.Second, 4, 10}, // perhaps the leader has not caught up
+		{10 * time.Second, 12, 10},
+		{20 * time.Second, 3, 10},
+		{20*time.Second + RewindPatience - 1, 3, 10},
+		{20*time.Second + RewindPatience, 4, 4},
+		{60 * time.Second, 9, 4},
+	} {
+		if g.Shown(look.at, look.last); g.Seq != look.want {
+			t.Errorf("%v after the start the stream ends at %d: the goal is %d, want %d", look.at, look.last, g.Seq, look.want)
+		}
+	}
+}

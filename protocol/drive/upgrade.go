@@ -31,6 +31,67 @@ func Upgrade(tx session.Tx) error {
 	return tx.Put(namesKey, []byte{1})
 }
 
+// LookAgain has the steps of an upgrade be taken again: an earlier version has written since.
+func LookAgain(tx session.Tx) error {
+	for _, key := range [][]byte{namesKey, kindsKey} {
+		if err := tx.Delete(key); err != nil {
+			return err
+		}
+	}
+	if err := tx.Put(auditKey, []byte{1}); err != nil {
+		return err
+	}
+	return session.ForgetLabels(tx)
+}
+
+// Labelling lists the sessions of a store by their labels, which an earlier version did not do. The
+// zero value begins.
+type Labelling struct{ space, session string } // the last one that is listed
+
+// labellingBatch bounds what one transaction looks at and writes.
+const labellingBatch = 1000
+
+// Go lists some more sessions; done when all are listed.
+func (l Labelling) Go(tx session.Tx) (next Labelling, done bool, err error) {
+	if listed, err := session.HasLabels(tx); listed || err != nil {
+		return l, true, err
+	}
+	spaces, err := replica.Spaces(tx)
+	if err != nil {
+		return l, false, err
+	}
+	left := labellingBatch
+	if l == (Labelling{}) { // nothing of the list is to be believed
+		cleared, err := session.ClearLabels(tx, left)
+		if left -= cleared; left <= 0 || err != nil {
+			return l, false, err
+		}
+	}
+	for _, space := range spaces {
+		if space < l.space {
+			continue
+		}
+		if space > l.space {
+			l = Labelling{space: space}
+		}
+		names, err := session.SessionNames(tx, space, l.session, left)
+		if err != nil {
+			return l, false, err
+		}
+		for _, name := range names {
+			labels, err := session.NoteLabels(tx, space, name)
+			if err != nil {
+				return l, false, err
+			}
+			l.session = name
+			if left -= 1 + labels; left <= 0 {
+				return l, false, nil
+			}
+		}
+	}
+	return l, true, session.LabelsNoted(tx)
+}
+
 // kindsKey holds the last kind of op that the version applied which built the sessions.
 var kindsKey = []byte("n/kinds")
 

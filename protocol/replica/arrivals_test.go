@@ -2,6 +2,7 @@ package replica_test
 
 import (
 	"fmt"
+	"iter"
 	"testing"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -10,10 +11,20 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// counting counts the records that are looked up.
+// counting counts the records that are read.
 type counting struct {
 	session.Reader
 	gets int
+}
+
+func (c *counting) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
+	return func(yield func(session.Entry, error) bool) {
+		for e, err := range c.Reader.Scan(prefix, from, reverse) {
+			if c.gets++; !yield(e, err) {
+				return
+			}
+		}
+	}
 }
 
 func (c *counting) Get(key []byte) ([]byte, error) {
@@ -68,9 +79,37 @@ func TestMissingCostsItsOps(t *testing.T) {
 		}
 		return float64(reads.gets) / float64(ops)
 	}
-	if few, many := perOp(4), perOp(40); many > few+1 {
-		t.Errorf("%.1f records are looked up for an op of 16 writers, %.1f for one of 160", few, many)
+	if few, many := perOp(4), perOp(40); many > few+1.5 {
+		t.Errorf("%.1f records are read for an op of 16 writers, %.1f for one of 160", few, many)
 	} else {
 		t.Logf("%.1f and %.1f records", few, many)
+	}
+}
+
+// TestMissingAfterCut: a feed that ends earlier than when it was read holds up nothing of the others.
+func TestMissingAfterCut(t *testing.T) {
+	t.Parallel()
+	author, other, core := newPeer(t, "e~1"), newPeer(t, "f~1"), newPeer(t, "core~1")
+	author.must("s", session.OpenSession{}, "")
+	for range 3 {
+		author.must("s", say("x"), "")
+	}
+	other.must("t", session.OpenSession{}, "")
+	core.pull(author, 100)
+	core.pull(other, 100)
+	var arrivals replica.Arrivals
+	missing := func(after vclock.Vector) (frames []*protocol.Frame) {
+		core.view(func(r session.Reader) (err error) {
+			frames, _, _, err = arrivals.Missing(r, space, after, replica.Budget{Ops: 100, Bytes: 1 << 20})
+			return err
+		})
+		return frames
+	}
+	if frames := missing(vclock.Vector{}); len(frames) != 2 {
+		t.Fatalf("%d frames are missing, want 2", len(frames))
+	}
+	core.giveWay(feed("e~1"), 2)
+	if frames := missing(vclock.Of(vclock.Dot{Origin: "e~1", Seq: 2})); len(frames) != 1 || frames[0].Origin != "f~1" {
+		t.Errorf("%d frames are missing after a feed was cut, want that of the other one", len(frames))
 	}
 }

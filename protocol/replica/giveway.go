@@ -30,9 +30,9 @@ func GiveWay(tx session.Tx, f protocol.Feed, after vclock.Seq) (protocol.FeedHea
 	if err != nil {
 		return protocol.FeedHead{}, err
 	}
-	touched := make(map[string]bool)
-	for _, op := range c.ops[f.Origin] {
-		touched[op.Session] = true
+	touched, err := c.touched()
+	if err != nil {
+		return protocol.FeedHead{}, err
 	}
 	return heads[0], rebuildAll(tx, f.Space, touched)
 }

@@ -1,6 +1,8 @@
 package replica
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -92,10 +94,15 @@ func Began(r session.Reader, f protocol.Feed) (uint64, error) {
 	return rec.Arrival, err
 }
 
-// Arrivals remembers when the next ops of feeds arrived here, so that a read which goes on where
-// another one ended looks up what it gives and not the next op of each feed. What is remembered
-// decides the order alone. The zero value is ready.
-type Arrivals struct{ next map[protocol.Feed]arrival }
+// Arrivals remembers when the next ops of feeds arrived here, and how far feeds are held, so that a
+// read which goes on where another one ended looks up what it gives, and not the head and the next
+// op of each feed. What is remembered decides the order alone. The zero value is ready.
+type Arrivals struct {
+	next  map[protocol.Feed]arrival
+	space string // of which heads are remembered
+	at    []byte // the record of the space then: another one stands for other heads
+	heads []protocol.FeedHead
+}
 
 type arrival struct {
 	seq    vclock.Seq
@@ -119,17 +126,52 @@ func Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 func (k *Arrivals) Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 	frames []*protocol.Frame, reached vclock.Vector, more bool, err error,
 ) {
-	cursors, err := k.behind(r, space, after)
+	remembered, err := k.look(r, space)
+	if err != nil {
+		return nil, after, false, err
+	}
+	frames, reached, more, err = k.missing(r, after, b, remembered)
+	if remembered && (errors.Is(err, session.ErrCorrupt) || errors.Is(err, errMoved)) { // a feed was cut, or a record repaired
+		k.at = nil
+		return k.Missing(r, space, after, b)
+	}
+	return frames, reached, more, err
+}
+
+// errMoved says that a feed does not end where it did when its head was read.
+var errMoved = errors.New("the feed ends elsewhere")
+
+func (c *cursor) moved(r session.Reader) error {
+	head, err := HeadOf(r, c.feed)
+	if err == nil && head != c.head {
+		err = errMoved
+	}
+	return err
+}
+
+// missing reads over the heads that are known, which remembered says may be old.
+func (k *Arrivals) missing(r session.Reader, after vclock.Vector, b Budget, remembered bool) (
+	frames []*protocol.Frame, reached vclock.Vector, more bool, err error,
+) {
+	cursors, err := k.behind(r, after)
 	if err != nil {
 		return nil, after, false, err
 	}
 	var got []vclock.Dot
 	for err == nil && len(cursors) > 0 && b.Ops > 0 && b.Bytes > 0 && (b.Frames == 0 || len(frames) < b.Frames) {
-		first, until := earliest(cursors)
-		c := cursors[first]
+		c, until := cursors[0], uint64(math.MaxUint64)
 		if !c.read {
 			err = k.peek(r, c) // it may have been put back under another number
+			settle(cursors)
 			continue
+		}
+		if len(cursors) > 1 {
+			until = cursors[1].rec.Arrival
+		}
+		if remembered {
+			if err = c.moved(r); err != nil {
+				break
+			}
 		}
 		var frame *protocol.Frame
 		if frame, err = c.frame(r, until, &b); err != nil {
@@ -138,33 +180,49 @@ func (k *Arrivals) Missing(r session.Reader, space string, after vclock.Vector, 
 		frames = append(frames, frame)
 		got = append(got, vclock.Dot{Origin: c.feed.Origin, Seq: frame.To()})
 		if c.next > c.head.Seq {
-			cursors = slices.Delete(cursors, first, first+1)
+			cursors = cursors[1:]
 			continue
 		}
-		err = k.peek(r, c)
+		if c.read {
+			k.note(c)
+		} else {
+			err = k.peek(r, c)
+		}
+		settle(cursors)
 	}
 	return frames, after.Merge(vclock.Of(got...)), len(cursors) > 0, err
 }
 
-// behind returns a cursor for each feed of which after lacks something.
-func (k *Arrivals) behind(r session.Reader, space string, after vclock.Vector) ([]*cursor, error) {
-	var cursors []*cursor
-	err := eachHead(r, space, func(origin []byte, h protocol.Head) {
-		if next := after.At(vclock.Origin(origin)) + 1; next <= h.Seq {
-			cursors = append(cursors, &cursor{feed: protocol.Feed{Space: space, Origin: vclock.Origin(origin)}, head: h, next: next})
+// behind returns a cursor for each feed of which after lacks something, in the order of arrival.
+func (k *Arrivals) behind(r session.Reader, after vclock.Vector) (cursors []*cursor, err error) {
+	for _, h := range k.heads {
+		next := after.At(h.Origin) + 1
+		if next > h.Seq {
+			continue
 		}
-	})
-	for _, c := range cursors {
-		if known, ok := k.next[c.feed]; ok && known.seq == c.next {
+		c := &cursor{feed: h.Feed, head: h.Head, next: next}
+		if known, ok := k.next[c.feed]; ok && known.seq == next {
 			c.rec.Arrival = known.number
-		} else if err == nil {
-			err = k.peek(r, c)
+		} else if err := k.peek(r, c); err != nil {
+			return nil, err
 		}
+		cursors = append(cursors, c)
 	}
-	if err != nil {
-		return nil, err
-	}
+	slices.SortStableFunc(cursors, byArrival)
 	return cursors, nil
+}
+
+// look reads the heads of a space, unless they are remembered.
+func (k *Arrivals) look(r session.Reader, space string) (remembered bool, err error) {
+	at, err := r.Get(spaceKey(space))
+	if err == nil && at != nil && k.space == space && bytes.Equal(at, k.at) {
+		return true, nil
+	}
+	k.space, k.at = space, nil
+	if k.heads, err = Heads(r, space); err == nil {
+		k.at = at
+	}
+	return false, err
 }
 
 // peek is [cursor.peek], and remembers the arrival.
@@ -172,11 +230,15 @@ func (k *Arrivals) peek(r session.Reader, c *cursor) error {
 	if err := c.peek(r); err != nil {
 		return err
 	}
+	k.note(c)
+	return nil
+}
+
+func (k *Arrivals) note(c *cursor) {
 	if k.next == nil || len(k.next) >= arrivalsKept {
 		k.next = make(map[protocol.Feed]arrival)
 	}
 	k.next[c.feed] = arrival{c.next, c.rec.Arrival}
-	return nil
 }
 
 // cursor walks one feed. It has the record of its next op.
@@ -201,20 +263,16 @@ func cursorAt(r session.Reader, f protocol.Feed, from vclock.Seq) (*cursor, erro
 	return c, c.peek(r)
 }
 
-// earliest finds the cursor whose next op arrived first and the arrival of the
-// next op of any other cursor.
-func earliest(cursors []*cursor) (first int, until uint64) {
-	until = math.MaxUint64
-	for i, c := range cursors[1:] {
-		if c.rec.Arrival < cursors[first].rec.Arrival {
-			until = cursors[first].rec.Arrival
-			first = i + 1
-		} else {
-			until = min(until, c.rec.Arrival)
-		}
-	}
-	return first, until
+// settle moves the first of the cursors to its place by the arrival of its next op; the others
+// are in order.
+func settle(cursors []*cursor) {
+	c, others := cursors[0], cursors[1:]
+	i, _ := slices.BinarySearchFunc(others, c, byArrival)
+	copy(cursors, others[:i])
+	cursors[i] = c
 }
+
+func byArrival(c, d *cursor) int { return cmp.Compare(c.rec.Arrival, d.rec.Arrival) }
 
 func (c *cursor) peek(r session.Reader) (err error) {
 	if c.rec, err = record(r, c.feed, c.next); err == nil {
@@ -248,7 +306,7 @@ func (c *cursor) frame(r session.Reader, until uint64, b *Budget) (*protocol.Fra
 			return nil, lostChain(c.feed, fold.Last)
 		}
 		f.Folded, f.Last = uint64(fold.Last-fold.First)+1, fold.Chain
-		c.next = fold.Last + 1
+		c.next, c.read = fold.Last+1, false
 		b.Ops, b.Bytes = b.Ops-1, b.Bytes-foldBytes
 		return f, nil
 	}
@@ -268,6 +326,13 @@ func (c *cursor) frame(r session.Reader, until uint64, b *Budget) (*protocol.Fra
 func (c *cursor) extend(r session.Reader, f *protocol.Frame, until uint64, left *Budget) error {
 	if c.next > c.head.Seq || left.Ops <= 0 || left.Bytes <= 0 {
 		return nil
+	}
+	if err := c.peek(r); err != nil || c.rec.Arrival >= until { // mostly so where many write in turns
+		c.read = err == nil
+		if errors.Is(err, session.ErrCorrupt) {
+			return nil
+		}
+		return err
 	}
 	for rec, err := range session.Records(r, c.feed.Space, c.feed.Origin, c.next) {
 		if err == nil {
@@ -361,6 +426,7 @@ func LostChain(r session.Reader, key []byte) ([]error, error) {
 func (c *cursor) take(f *protocol.Frame, rec session.Record, left *Budget) {
 	f.Entries = append(f.Entries, entryOf(rec))
 	f.Last = rec.Chain
+	c.read = false
 	left.Ops--
 	left.Bytes -= len(rec.Bytes)
 	c.next++

@@ -305,9 +305,7 @@ func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
 	if err != nil || len(ops) == 0 {
 		return err
 	}
-	touched := make(map[string]bool)
 	for _, op := range ops {
-		touched[op.Session] = true
 		moved, err := m.move(op, a.head.Seq+1)
 		if err != nil {
 			return err
@@ -324,7 +322,33 @@ func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
 	if err := a.save(); err != nil {
 		return err
 	}
+	touched, err := c.touched()
+	if err != nil {
+		return err
+	}
 	return rebuildAll(tx, c.space, touched)
+}
+
+// touched gives the sessions of the ops that were taken out, and those in which others depend on such numbers.
+func (c *cutting) touched() (map[string]bool, error) {
+	sessions := make(map[string]bool)
+	for _, ops := range c.ops {
+		for i := range ops {
+			sessions[ops[i].Session] = true
+		}
+	}
+	heads, err := Heads(c.tx, c.space)
+	for i := 0; i < len(heads) && err == nil; i++ {
+		err = eachOp(c.tx, heads[i].Feed, 1, heads[i].Seq, func(op session.Op) error {
+			for o, after := range c.after {
+				if op.Deps.At(o) > after {
+					sessions[op.Session] = true
+				}
+			}
+			return nil
+		})
+	}
+	return sessions, err
 }
 
 // mapping carries references from feeds that were cut over to their new place.

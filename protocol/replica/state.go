@@ -17,6 +17,9 @@ var (
 	ErrGap = errors.New("replica: gap in the feed")
 	// ErrFork says that a number of a feed is held with other content.
 	ErrFork = errors.New("replica: feed forked")
+	// ErrOvertakes says that an op would come before an earlier one of its origin, which waits in the
+	// session. A session takes no earlier op after a later one of the same origin.
+	ErrOvertakes = errors.New("replica: earlier writes to the session wait")
 	// ErrForeign says that an op inside a frame does not belong to its feed.
 	ErrForeign = errors.New("replica: op does not belong to the frame's feed")
 )

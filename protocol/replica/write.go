@@ -229,7 +229,16 @@ func (a *appender) save() error {
 
 // append encodes an op of our own and adds it; its dependencies are held.
 func (a *appender) append(op session.Op) error {
-	b, err := op.Append(nil)
+	if a.space.waiting > 0 {
+		waits, err := waitsIn(a.tx, a.feed, op.Session)
+		if err != nil {
+			return err
+		}
+		if waits {
+			return fmt.Errorf("op %v of session %s: %w", op.Dot, op.Session, ErrOvertakes)
+		}
+	}
+	b, err := op.Append(make([]byte, 0, 192)) // room for what comes before the body
 	if err != nil {
 		return fmt.Errorf("encode op %v: %w", op.Dot, err)
 	}

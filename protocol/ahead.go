@@ -1,0 +1,29 @@
+package protocol
+
+import "github.com/causeway-sync/causeway/vclock"
+
+// SessionAsk asks a core node for a session ahead of the rest of its space: for the ops that
+// Held does not cover. It passes by both machines, like [SessionOps], its answer.
+type SessionAsk struct {
+	Space, Session string
+	Held           vclock.Vector // ops of the session that the asker has
+}
+
+// SessionOps has ops of a session in an order in which they can be applied.
+type SessionOps struct {
+	Space, Session string
+	Ops            []Entry // at most [MaxSessionOps]; only emptied ones have a Hash
+	More           bool    // there are further ones
+	Whole          bool    // the session can be shown so: it is not erased, and nothing of it was forgotten
+}
+
+// SessionSubject is where a core node hears a [SessionAsk].
+func SessionSubject(core string) string { return "cw.session." + Token(core) }
+
+func checkSessionOps(m SessionOps) error {
+	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"))
+	for i := range m.Ops {
+		err = first(err, need(len(m.Ops[i].Bytes) > 0, "op"))
+	}
+	return err
+}

@@ -1,0 +1,46 @@
+package drive
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// sessionBytes is how much of a session one answer has. A further op may go beyond it.
+const sessionBytes = 64 << 10
+
+// SessionOps answers a node that wants a session ahead of the rest of its space. A name
+// stands for the latest session that was opened under it.
+func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.SessionOps, err error) {
+	told = protocol.SessionOps{Space: ask.Space}
+	if told.Session, err = session.Locate(r, ask.Space, ask.Session); err != nil {
+		return told, err
+	}
+	size := 0
+	for dot, err := range session.Uncovered(r, told.Space, told.Session, ask.Held) {
+		if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
+			told.Whole = errors.Is(err, session.ErrNoSession)
+			return told, nil
+		}
+		if err != nil {
+			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
+		}
+		if size >= sessionBytes || len(told.Ops) == protocol.MaxSessionOps {
+			told.More = true
+			break
+		}
+		rec, held, err := session.RecordAt(r, told.Space, dot)
+		if err != nil {
+			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
+		}
+		if !held || rec.Fold != nil {
+			return protocol.SessionOps{Space: told.Space, Session: told.Session}, nil
+		}
+		size += len(rec.Bytes)
+		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
+	}
+	told.Whole = true
+	return told, nil
+}

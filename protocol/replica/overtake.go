@@ -1,0 +1,80 @@
+package replica
+
+import (
+	"bytes"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// waitsIn reports whether an op of a feed waits in a session.
+func waitsIn(r session.Reader, f protocol.Feed, id string) (bool, error) {
+	for _, prefix := range [][]byte{session.WaitPrefix(f.Space, id), session.WaitErasures(f.Space, id)} {
+		key, err := first(r, append(append(prefix, f.Origin...), 0), nil)
+		if key != nil || err != nil {
+			return key != nil, err
+		}
+	}
+	return false, nil
+}
+
+// Overtakes reports whether an op that is written under an origin could come before an earlier one
+// of it, which waits.
+func Overtakes(r session.Reader, origin vclock.Origin) (bool, error) {
+	spaces, err := Spaces(r)
+	if err != nil {
+		return false, err
+	}
+	for _, space := range spaces {
+		waits, err := Waiting(r, space, "", func(o vclock.Origin) bool { return o == origin })
+		if waits || err != nil {
+			return waits, err
+		}
+	}
+	return false, nil
+}
+
+// Waiting reports whether an op of such an origin waits in a session, or, without an id, anywhere in a space.
+func Waiting(r session.Reader, space, id string, of func(vclock.Origin) bool) (bool, error) {
+	s, err := loadSpace(r, space)
+	if err != nil || s.waiting == 0 {
+		return false, err
+	}
+	all, prefix := session.WaitsPrefix(space), session.WaitsPrefix(space)
+	if id != "" {
+		prefix = session.WaitPrefix(space, id)
+	}
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return false, err
+		}
+		in, _, _ := bytes.Cut(e.Key[len(all):], []byte{0})
+		dot, err := session.ParseWaitKey(space, string(in), e.Key)
+		if err != nil || of(dot.Origin) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+// WaitingOps gives the ops that wait in a session, of each origin in their order.
+func WaitingOps(r session.Reader, space, id string) (list []protocol.Entry, err error) {
+	for e, err := range r.Scan(session.WaitPrefix(space, id), nil, false) {
+		if err != nil {
+			return nil, err
+		}
+		dot, err := session.ParseWaitKey(space, id, e.Key)
+		if err != nil {
+			return nil, err
+		}
+		rec, err := record(r, protocol.Feed{Space: space, Origin: dot.Origin}, dot.Seq)
+		if err != nil {
+			return nil, err
+		}
+		if rec.Fold == nil {
+			list = append(list, entryOf(rec))
+		}
+	}
+	return list, nil
+}
