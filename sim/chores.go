@@ -110,6 +110,7 @@ func (n *node) keepRepairing() {
 // cursors, again and again.
 func (n *node) keepSweeping() {
 	n.later(n.w.plan.Timing.sweep(), func() {
+		n.checkWoken()
 		n.sweep.Do()
 		if n.half.loop != nil {
 			n.half.loop.Tick()

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -144,7 +145,12 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			w.answered(in, n, id, a, false)
 			return
 		}
-		n.awaitCore(cmd.Space, a.Ops[len(a.Ops)-1].Dot, func(core bool) { w.answered(in, n, id, a, core) })
+		last := a.Ops[len(a.Ops)-1].Dot
+		queued := n.queued(cmd.Space, last)
+		n.awaitCore(cmd.Space, last, func(core bool) {
+			w.history.Calls[id].Queued = !core && queued()
+			w.answered(in, n, id, a, core)
+		})
 	})
 }
 
@@ -311,4 +317,12 @@ func quoted(v string) []byte {
 		panic(fmt.Sprintf("sim: marshal %q: %v", v, err)) // a string never fails
 	}
 	return b
+}
+
+// queued is called when a client begins to wait for the core to take op d. Its result reports [check.Call].Queued
+// at the end of the wait: d was more than two frames away, and the core has taken some of these.
+func (n *node) queued(space string, d vclock.Dot) func() bool {
+	feed, frame := protocol.Feed{Space: space, Origin: d.Origin}, vclock.Seq(n.w.plan.Budget)
+	before := n.acks.Through(feed)
+	return func() bool { return frame > 0 && d.Seq > before+2*frame && n.acks.Through(feed) > before }
 }

@@ -75,7 +75,7 @@ func (w *world) excuse(n *node, kept *memstore.Mem) {
 	view(n.disk.mem, func(r session.Reader) error {
 		for _, space := range w.spaces() { // not those of the store, whose records may be damaged
 			for _, h := range w.headsOf(n, r, space) {
-				safe := w.heldElsewhere(n, h.Feed)
+				safe := min(w.heldElsewhere(n, h.Feed), w.undisputed(n, h.Feed))
 				view(kept, func(k session.Reader) error {
 					had, err := replica.HeadOf(k, h.Feed)
 					safe = max(safe, alike(n.disk.mem, kept, h.Feed, min(h.Seq, had.Seq)))
@@ -144,6 +144,18 @@ func (w *world) heldElsewhere(n *node, f protocol.Feed) vclock.Seq {
 		}
 	}
 	return w.heldByStream(n, f, most)
+}
+
+// undisputed is up to where no core node holds other content of a feed than n. Behind it one of them gives
+// way to the others, and only the author could write again what that one drops.
+func (w *world) undisputed(n *node, f protocol.Feed) vclock.Seq {
+	most := w.headSeq(n, f)
+	for _, c := range w.cores {
+		if at := w.agreed(n, c, f); c != n && !c.gone && w.headSeq(c, f) > at {
+			most = min(most, at)
+		}
+	}
+	return most
 }
 
 // sends reports whether a node surely sends up what it holds of a feed when the core
@@ -222,10 +234,10 @@ func alike(a, b *memstore.Mem, f protocol.Feed, most vclock.Seq) vclock.Seq {
 		return most // a chain stands for all before it
 	}
 	parted := sort.Search(int(most), func(i int) bool { // equal up to a number, and never again
-		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record the chain tells
+		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record and within a fold, a later chain tells
 			ours, ok := chainIn(a, f, at)
-			if theirs, also := chainIn(b, f, at); ok && also {
-				return ours.Differs(theirs)
+			if theirs, also := chainIn(b, f, at); ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{}) {
+				return ours != theirs
 			}
 		}
 		return false

@@ -380,7 +380,7 @@ func (n *node) checkErased(f *check.Final) {
 			waits[string(session.OpKey(space, d.Origin, d.Seq))] = true
 		}
 	}
-	for _, prefix := range []string{"a/", "f/", "g/", "i/", "n/", "o/", "p/", "s/", "u/", "w/", "x/", "y/"} {
+	for _, prefix := range []string{"a/", "b/", "f/", "g/", "i/", "n/", "o/", "p/", "s/", "u/", "w/", "x/", "y/"} {
 		n.eachRecord(prefix, func(key, value []byte) {
 			for _, v := range written.FindAll(worded(key, value), -1) {
 				if name, ok := gone[string(v)]; ok && !waits[string(key)] {

@@ -14,7 +14,7 @@ type reader struct {
 	pos     drive.Position
 	source  *node // whose copy it reads
 	cuts    int   // of that copy when reading it began
-	goal    uint64
+	goal    drive.Goal
 	begun   bool // goal is known
 	applied uint64
 	busy    bool
@@ -24,7 +24,7 @@ type reader struct {
 	silent  time.Duration // since when nothing comes although the stream goes on behind the position; zero: it does not
 }
 
-func (r *reader) caughtUp() bool { return r.begun && r.applied >= r.goal }
+func (r *reader) caughtUp() bool { return r.begun && r.applied >= r.goal.Seq }
 
 func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.runs() }
 
@@ -80,6 +80,14 @@ func (r *reader) wait() {
 	switch {
 	case r.pos.Seq >= r.s.committed:
 		r.silent = 0
+		if r.caughtUp() {
+			return
+		}
+		if r.goal.Shown(r.s.w.now, r.s.committed); r.caughtUp() {
+			r.n.meetPeers()
+		} else {
+			r.again()
+		}
 	case r.silent == 0:
 		r.silent = r.s.w.now
 		r.s.w.after(2*drive.EndQuiet, r.kick)
@@ -111,7 +119,7 @@ func (r *reader) place() bool {
 			return false
 		}
 		if !r.begun {
-			r.begun, r.goal = true, s.committed
+			r.begun, r.goal = true, drive.Goal{Seq: s.committed}
 			r.applied = r.pos.Seq
 		}
 	}

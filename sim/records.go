@@ -7,10 +7,13 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
+
+const recordsFit = "the records of a store fit together (I20)"
 
 // checkRecords is an oracle: in the end the records of a store fit together. A feed
 // has the ops up to its head and none behind it; an op is either in its session,
@@ -18,14 +21,29 @@ import (
 // counted (I20). What cannot be read is not judged. An op that was put back has no
 // place in an erased session, and none where the session's log is damaged.
 func (n *node) checkRecords(space string) {
-	const promise = "the records of a store fit together (I20)"
 	b, err := n.readRecords(space)
 	if err != nil {
 		n.w.facts["books_unreadable"]++
 		return
 	}
 	for _, wrong := range b.audit() {
-		n.w.problem(promise, n.lane, "%s: %s", space, wrong)
+		n.w.problem(recordsFit, n.lane, "%s: %s", space, wrong)
+	}
+}
+
+// checkWoken is an oracle: an op is applied in the commit that makes it ready. The sweep would hide a mistake
+// there. It has something to do only after forks and damage.
+func (n *node) checkWoken() {
+	if w := n.w; len(w.history.Resets)+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
+		return
+	}
+	var due []drive.Repair
+	err := n.disk.mem.View(func(r session.Reader) (err error) {
+		due, _, err = drive.Stranded(r, nil)
+		return err
+	})
+	if err == nil && len(due) > 0 { // the sweep meets the same error, and has the record repaired
+		n.w.problem(recordsFit, n.lane, "%s: an op of session %s is ready and still waits", due[0].Space, due[0].Session)
 	}
 }
 

@@ -160,7 +160,7 @@ func (h *uplink) Noticed(f protocol.Fact) {
 	if r, ok := f.(protocol.Regressed); ok && r.Origin == n.origin {
 		h.behind = &protocol.FeedSeq{Feed: r.Feed, Seq: r.Ours}
 	}
-	if failed, ok := f.(protocol.AttachFailed); ok && n.mover.Move(n.instant(), failed) {
+	if failed, ok := f.(protocol.AttachFailed); ok && n.core == nil && n.mover.Move(n.instant(), failed) {
 		n.later(0, func() { n.link.moveOn(nil) })
 	}
 }

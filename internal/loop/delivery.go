@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -85,10 +86,36 @@ func (d *Delivery) Start() error {
 	return nil
 }
 
-// Input gives the machine an input, behind those that wait.
-func (d *Delivery) Input(in protocol.CoreInput) {
-	d.inputs = append(d.inputs, in)
+// Input gives the machine inputs, behind those that wait. A node that has waited too long for
+// the answer to its attach asks again, and takes an answer to the later one only: that gets the
+// place of the earlier one.
+func (d *Delivery) Input(ins ...protocol.CoreInput) {
+	for _, in := range ins {
+		if i := d.earlier(in); i >= 0 {
+			d.inputs[i] = in
+		} else {
+			d.inputs = append(d.inputs, in)
+		}
+	}
 	d.run()
+}
+
+// earlier finds an attach that waits, of the process whose attach in is; -1 if there is none.
+func (d *Delivery) earlier(in protocol.CoreInput) int {
+	later, ok := attachOf(in)
+	if !ok {
+		return -1
+	}
+	return slices.IndexFunc(d.inputs, func(waits protocol.CoreInput) bool {
+		a, ok := attachOf(waits)
+		return ok && a.Node == later.Node && a.Instance == later.Instance
+	})
+}
+
+func attachOf(in protocol.CoreInput) (protocol.Attach, bool) {
+	got, _ := in.(protocol.Received)
+	a, ok := got.Message.(protocol.Attach)
+	return a, ok
 }
 
 // Wake goes on with what is due, and with feeds that have moved.
@@ -130,14 +157,12 @@ func (d *Delivery) run() {
 
 func (d *Delivery) step(in protocol.CoreInput) {
 	d.host.Told(in)
-	if got, ok := in.(protocol.Received); ok {
-		if ask, ok := got.Message.(protocol.Attach); ok {
-			asked, err := d.asked(ask)
-			if err != nil {
-				return
-			}
-			in = asked
+	if ask, ok := attachOf(in); ok {
+		asked, err := d.asked(ask)
+		if err != nil {
+			return
 		}
+		in = asked
 	}
 	out, err := d.machine.Step(d.host.Now(), in)
 	d.host.Stepped(in, &out, err)

@@ -68,10 +68,10 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 			n.attached(at, true)
 		case protocol.AttachmentLost:
 			n.attached(at, false)
-		case protocol.Forked: // the core holds other content
-			if !f.Own {
-				n.words.Leave(f.Feed)
-			}
+		case protocol.Forked: // the core holds other content; what came to a feed of ours would be made again with it
+			n.words.Leave(f.Feed)
+		case protocol.Regressed:
+			n.words.Leave(f.Feed)
 		case protocol.PublishUnsettled:
 			if f.Kind != protocol.WrongSequence { // then somebody else was faster
 				n.who.Unsettled(at, f.Feed, f.From)
@@ -178,7 +178,7 @@ func (u *Uplink) takeNear(chunks []drive.Chunk, ops int, done func(ops int, err 
 		done(ops, nil)
 		return
 	}
-	frames := chunks[0].Frames
+	frames := slices.DeleteFunc(chunks[0].Frames, u.near.words.Excludes) // a fork may show between two commits
 	u.ingest(frames, func(got []replica.Ingested, refused []error, err error) {
 		if err != nil { // a part may have been committed, which nobody gives us again
 			for _, f := range frames {

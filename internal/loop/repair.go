@@ -40,8 +40,13 @@ type Repairs struct {
 	waits map[string][]func()              // for the end of a try, by key
 	queue [][]byte
 	busy  bool
-	now   string // key of the record that is being repaired
+	now   string         // key of the record that is being repaired
+	tries map[string]int // since the queue was empty, by key
 }
+
+// maxTries bounds how often a record is tried before the next [Repairs.Tick]: what is repaired may stand in
+// its way still.
+const maxTries = 4
 
 // maxDamaged bounds the damaged records that are known; the next read finds the others again.
 const maxDamaged = 64
@@ -128,30 +133,45 @@ func (r *Repairs) run() {
 	if r.busy || len(r.queue) == 0 {
 		return
 	}
-	r.busy = true
+	r.busy, r.tries = true, make(map[string]int)
 	repeat(func(then func(more bool)) {
 		key := r.queue[0]
 		r.queue = r.queue[1:]
 		r.now = string(key)
-		r.repair(key, func(err error) {
-			if err == nil {
-				delete(r.open, string(key))
-				for _, other := range r.Open() { // it may have stood in their way
-					r.enqueue([]byte(other))
-				}
-			}
-			var left *session.CorruptError
-			for _, k := range slices.Sorted(maps.Keys(r.open)) {
-				left = r.open[k]
-				break
-			}
-			r.Host.Repaired(key, err, left)
-			for _, then := range r.take(key) {
+		r.tries[r.now]++
+		inTheWay := func(c *session.CorruptError, then func()) {
+			r.repair(c.Key, func(err error) {
+				r.tried(c.Key, err)
 				then()
-			}
+			})
+		}
+		Mended(func(then func(error)) { r.repair(key, then) }, inTheWay, func(err error) {
+			r.tried(key, err)
 			then(len(r.queue) > 0)
 		})
 	}, func() { r.busy = false })
+}
+
+// tried notes what came of a try, and tells those that wait for it.
+func (r *Repairs) tried(key []byte, err error) {
+	if err == nil {
+		delete(r.open, string(key))
+		for _, other := range r.Open() { // it may have stood in their way
+			if r.tries[other] < maxTries {
+				r.enqueue([]byte(other))
+			}
+		}
+		r.queue = slices.DeleteFunc(r.queue, func(k []byte) bool { return string(k) == string(key) })
+	}
+	var left *session.CorruptError
+	for _, k := range slices.Sorted(maps.Keys(r.open)) {
+		left = r.open[k]
+		break
+	}
+	r.Host.Repaired(key, err, left)
+	for _, then := range r.take(key) {
+		then()
+	}
 }
 
 // take gives those that wait for the end of a try.
@@ -213,11 +233,20 @@ func (r *Repairs) remake(key []byte, then func(error)) {
 // repairOp puts an op back from the copy of whoever answers first.
 func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 	var outdated bool
+	touched := protocol.FeedHead{Feed: ask.Feed}
 	err := r.Host.View(func(v session.Reader) (err error) {
-		outdated, err = drive.Outdated(v, ask)
+		if outdated, err = drive.Outdated(v, ask); err == nil && outdated {
+			touched.Head, err = replica.HeadOf(v, ask.Feed)
+			if errors.Is(err, session.ErrCorrupt) { // when that is repaired, all are touched
+				touched.Head, err = protocol.Head{}, nil
+			}
+		}
 		return err
 	})
 	if err != nil || outdated {
+		if err == nil && touched.Seq > 0 { // whoever stopped at the damage goes on
+			r.Host.Touch([]protocol.FeedHead{touched})
+		}
 		then(err)
 		return
 	}

@@ -115,3 +115,56 @@ func TestMended(t *testing.T) {
 		t.Fatalf("after the repair: %d reads, answers %v, want 2 and no error", reads, errs)
 	}
 }
+
+// TestRepairsInTheWay: what is made again from a damaged op is repaired after that op, in one try.
+func TestRepairsInTheWay(t *testing.T) {
+	t.Parallel()
+	m := &mender{stub: newStub(t, "edge-1")}
+	m.write(shop, "a")
+	m.other = &stub{disk: m.disk.Clone()}
+	head := []byte("s/" + shop + "\x00a\x00m")
+	for _, key := range [][]byte{head, session.OpKey(shop, m.Origin(), 1)} {
+		if !m.disk.Rot(key, rand.New(rand.NewPCG(1, 2))) {
+			t.Fatalf("record %q is not damaged", key)
+		}
+	}
+	r := &Repairs{Host: m, Node: "edge-1"}
+	done := false
+	m.later = func() {}
+	r.Mend(&session.CorruptError{Key: head}, func() { done = true })
+	for range 3 { // commits: the session in vain, the op, the session
+		m.later()
+	}
+	if !done || !r.sound(head) || len(r.Open()) != 0 {
+		t.Errorf("done %v, session sound %v, damaged still %q", done, r.sound(head), r.Open())
+	}
+}
+
+// blocked cannot make a record anew, because of one that is sound by itself.
+type blocked struct {
+	*mender
+	by    []byte
+	tries int
+}
+
+func (b *blocked) Remake(_ []byte, then func(string, error)) {
+	b.tries++
+	then("", &session.CorruptError{Key: b.by, Err: errors.New("it does not lead here")})
+}
+
+// TestRepairInVain: what stands in the way is not repaired again and again.
+func TestRepairInVain(t *testing.T) {
+	t.Parallel()
+	m := &mender{stub: newStub(t, "edge-1")}
+	m.write(shop, "a")
+	b := &blocked{mender: m, by: session.OpKey(shop, m.Origin(), 1)}
+	r := &Repairs{Host: b, Node: "edge-1"}
+	r.Met(&session.CorruptError{Key: []byte("f/" + shop + "\x00" + string(m.Origin()))})
+	if b.tries > 2*maxTries || len(r.Open()) != 1 {
+		t.Errorf("%d tries, damaged still %q", b.tries, r.Open())
+	}
+	before := b.tries
+	if r.Tick(); b.tries == before {
+		t.Error("it is not tried again later")
+	}
+}

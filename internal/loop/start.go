@@ -32,8 +32,16 @@ func (s Start) Do() (run Started, err error) {
 	if err := s.mend(); err != nil {
 		return run, fmt.Errorf("mend what a start reads: %w", err)
 	}
+	if s.Found.Foreign {
+		if err := s.Update(drive.LookAgain); err != nil {
+			return run, fmt.Errorf("find what an earlier version wrote: %w", err)
+		}
+	}
 	if err := s.apply(); err != nil {
 		return run, fmt.Errorf("apply what an earlier version could not: %w", err)
+	}
+	if err := s.label(); err != nil {
+		return run, fmt.Errorf("list sessions by their labels: %w", err)
 	}
 	doubt, _ := s.Found.Doubt()
 	err = s.Update(func(tx session.Tx) (err error) {
@@ -47,7 +55,11 @@ func (s Start) Do() (run Started, err error) {
 		if err != nil {
 			return err
 		}
-		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares)
+		overtakes, err := drive.Overtakes(tx)
+		if err != nil {
+			return err
+		}
+		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares || overtakes)
 		if err != nil {
 			return err
 		}
@@ -61,6 +73,25 @@ func (s Start) Do() (run Started, err error) {
 		return run, fmt.Errorf("adopt origin: %w", err)
 	}
 	return run, nil
+}
+
+// label lists sessions by their labels after an upgrade. Where something is damaged it is repaired
+// first: the next start tries again.
+func (s Start) label() error {
+	var at, next drive.Labelling
+	for done := false; !done; at = next {
+		err := s.Update(func(tx session.Tx) (err error) {
+			next, done, err = at.Go(tx)
+			return err
+		})
+		if errors.Is(err, session.ErrCorrupt) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s Start) mend() error {

@@ -44,6 +44,7 @@ type Sweep struct {
 	After time.Duration // when sessions are forgotten; zero: never. See [drive.Forgetting]
 	Alone bool          // there is no core
 
+	looked     []byte // up to where ops that wait were looked at
 	forgetting drive.Forgetting
 	busy       bool
 }
@@ -63,7 +64,9 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	s.expire(func() { s.purge(func() { s.carry(func() { s.forget(func() { s.busy = false }) }) }) })
+	s.expire(func() {
+		s.purge(func() { s.carry(func() { s.settle(func() { s.forget(func() { s.busy = false }) }) }) })
+	})
 }
 
 // try does something of which an error is told, and goes on.
@@ -159,6 +162,23 @@ func (s *Sweep) carry(then func()) {
 	each(late, func(l session.LateDot, next func()) {
 		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
 		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
+	}, then)
+}
+
+// settle has ops be shown that wait for nothing any more; see [drive.Stranded].
+func (s *Sweep) settle(then func()) {
+	var due []drive.Repair
+	err := s.Host.View(func(r session.Reader) (err error) {
+		due, s.looked, err = drive.Stranded(r, s.looked)
+		return err
+	})
+	if err != nil {
+		s.Host.PutOff(err)
+	}
+	each(due, func(d drive.Repair, next func()) {
+		s.try(func(then func(error)) {
+			s.Host.Update(func(tx session.Tx) error { return replica.Rebuild(tx, d.Space, d.Session) }, then)
+		}, next)
 	}, then)
 }
 

@@ -124,6 +124,7 @@ type Call struct {
 	Outcome  Outcome
 	Code     string   // of a refusal, as the API has it
 	Core     bool     // acknowledged at level "core"; else "local"
+	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named
 	Replayed bool     // the answer said that the key was known, so nothing was written
 	IDs      []string // of the messages in the answer to an append, in the order of Values; may be nil

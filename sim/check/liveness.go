@@ -44,7 +44,7 @@ func liveness(ix *index) Verdict {
 		out := Violation{Node: c.Node, Session: c.Space + "/" + c.Session, At: c.Begin, Calls: []int{i}}
 		since := c.Begin - h.Healed
 		switch {
-		case c.Outcome == OK && !c.Core:
+		case c.Outcome == OK && !c.Core && !c.Queued:
 			j.violate("", out, "%s answered call %d (%s) at level local, %v after the faults", c.Node, i, c.Do, since)
 		case c.Outcome == Refused && slices.Contains(failures, code(c.Code)):
 			j.violate("", out, "%s refused call %d (%s) with %s, %v after the faults", c.Node, i, c.Do, c.Code, since)

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
@@ -198,16 +199,18 @@ func TestWipedAndRestoredEdges(t *testing.T) {
 	}
 }
 
-// The edges of a site see each other's messages while there is no core.
+// The edges of a site see each other's messages while there is no core. It is away
+// for several times the longest pause between two calls to a missing neighbour.
 func TestSiteWithoutCore(t *testing.T) {
 	t.Parallel()
-	plan := &sim.Plan{Name: "site without core", Nodes: nodes(1, 2), Length: 15 * s, Settle: 40 * s,
+	const away, back = 2 * s, 2*s + 4*peers.CutMax
+	plan := &sim.Plan{Name: "site without core", Nodes: nodes(1, 2), Length: back, Settle: 40 * s,
 		Calls:  []sim.Call{{Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallOpen}},
-		Faults: []sim.Fault{{Kind: sim.Crash, At: 2 * s, For: 13 * s, Nodes: []string{"core-1"}}}}
+		Faults: []sim.Fault{{Kind: sim.Crash, At: away, For: back - away, Nodes: []string{"core-1"}}}}
 	for i := range plan.Nodes[1:] {
 		plan.Nodes[i+1].Site = "shop"
 	}
-	for at := 3 * s; at < 15*s; at += 500 * time.Millisecond {
+	for at := away + s; at < back; at += s {
 		plan.Calls = append(plan.Calls,
 			sim.Call{At: at, Client: "ann", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallAppend},
 			sim.Call{At: at, Client: "bob", Node: "edge-2", Space: "default", Session: "s0", Kind: sim.CallRead})
@@ -218,7 +221,7 @@ func TestSiteWithoutCore(t *testing.T) {
 	}
 	report(t, r)
 	if !slices.ContainsFunc(r.History.Calls, func(c check.Call) bool {
-		return c.Do == check.Read && c.End < 15*s && c.Seen != nil && len(c.Seen.Messages) > 0
+		return c.Do == check.Read && c.End < back && c.Seen != nil && len(c.Seen.Messages) > 0
 	}) {
 		t.Error("edge-2 showed no message of edge-1 while there was no core")
 	}

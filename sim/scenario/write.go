@@ -152,7 +152,10 @@ func (w *writer) plan(p *sim.Plan) {
 	}
 	w.entries("calls", len(p.Calls), func(i int) flow { return callText(&p.Calls[i]) })
 	w.entries("faults", len(p.Faults), func(i int) flow { return faultText(&p.Faults[i]) })
-	e := p.Expect
+	w.line("expect: %s", expectText(&p.Expect))
+}
+
+func expectText(e *sim.Expect) flow {
 	f := flow{}.raw("converge", strconv.FormatBool(e.Converge)).span("within", e.Within).
 		names("facts", e.Facts).names("without", e.Without).names("refused", e.Refused).count("acked", e.Acked).count("at_core", e.AtCore)
 	if e.Stored > 0 {
@@ -165,7 +168,7 @@ func (w *writer) plan(p *sim.Plan) {
 		}
 		f = f.raw("counts", "["+strings.Join(counts, ", ")+"]")
 	}
-	w.line("expect: %s", f)
+	return f
 }
 
 func countText(c *sim.Count) flow {

@@ -1,0 +1,473 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "A late retry at level core waits behind a backlog that goes up one op a frame over a slow link."
+length: 3m45s
+settle: 4m
+required: 0
+messages: true
+budget: 1
+timing: {}
+nodes:
+  - {core: core-1, drift: -3.25ppm}
+  - {core: core-3, drift: 17.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -42.75ppm, compress: true}
+  - {edge: edge-2, guests: 35.468622652s, drift: -27.75ppm, ntp: true, compress: true}
+links:
+  default: {delay: 30.600874ms, jitter: 10.320233ms, loss: 4.881122269868002%, duplicate: 0.56631734928133115%}
+  between:
+    - {nodes: [edge-2], delay: 431.039541ms, jitter: 333.813123ms, loss: 9.39176303901347%}
+    - {nodes: [edge-1], direction: from, delay: 193.828032ms, jitter: 12.464556ms, loss: 4.957777021933972%, bandwidth: 71992B/s}
+time: {poll: 1.379917049s, servers: [{name: ntp-1, delay: 35.125406ms, jitter: 35.125406ms, loss: 14.968240558318455%}, {name: ntp-2, delay: 18.390805ms, jitter: 30.113736ms, loss: 29.69129233522462%}, {name: ntp-3, delay: 128.915364ms, jitter: 128.915364ms, conduct: mute, from: 2.122445344s, for: 1m25.539808803s}, {name: ntp-4, delay: 11.006362ms, jitter: 11.006362ms, conduct: lying, by: -19.099553ms}, {name: ntp-5, delay: 22.5168ms, jitter: 22.5168ms, loss: 0.8253733955934539%}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: store-42, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: store-42, keyed: true, order: turns, retries: [{after: 3m56.610510633s, always: true}]}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: default, keyed: true, order: chat, retries: [{after: 3m51.891812229s}]}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: store-42, keyed: true, order: chat}
+  - {at: 4ms, client: opener, node: edge-2, open: s3, space: default, keyed: true, order: turns}
+  - {at: 4ms, client: opener, node: edge-2, open: s3, space: store-42, keyed: true, order: turns, retries: [{after: 3m31.430007082s}]}
+  - {at: 5ms, client: opener, node: edge-1, open: s4, space: default, keyed: true, order: turns}
+  - {at: 5ms, client: opener, node: edge-1, open: s4, space: store-42, keyed: true, order: turns, retries: [{after: 4m12.179588932s, node: edge-2}]}
+  - {at: 6ms, client: opener, node: edge-2, open: s5, space: default, keyed: true, order: chat}
+  - {at: 6ms, client: opener, node: edge-2, open: s5, space: store-42, keyed: true, order: chat, retries: [{after: 3m14.105775887s, always: true}]}
+  - {at: 163.035275ms, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.19s, always: true}, {after: 6.166s, always: true}]}
+  - {at: 568.693925ms, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.2s, always: true}]}
+  - {at: 798.377489ms, client: c1, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 7.042s, node: edge-1}, {after: 14.196s, always: true}, {after: 3m13.777248334s, node: edge-1, always: true}]}
+  - {at: 943.478975ms, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.059464399s, client: c0, node: edge-1, patch: s0, space: default, target: 4, keyed: true}
+  - {at: 1.559821378s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.666919018s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 2, keyed: true}
+  - {at: 1.97842687s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.782s, node: edge-2, always: true}, {after: 9.73s, node: edge-2}]}
+  - {at: 2.255111225s, client: c4, node: edge-2, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 2.644s}, {after: 3.387s}, {after: 2m56.423595308s}]}
+  - {at: 2.540337011s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.063178577s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 7.226s, node: edge-1}]}
+  - {at: 3.284682278s, client: c5, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 3.537s}, {after: 7.978s, node: edge-2}, {after: 2m48.778491812s, node: edge-1, always: true}]}
+  - {at: 3.523849618s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.909634267s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.933213289s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 8.373s}, {after: 2m41.408003734s, node: edge-2, always: true}]}
+  - {at: 4.036514803s, client: c0, node: edge-1, append: s3, space: default, batch: 2, core: true, keyed: true, retries: [{after: 388ms}]}
+  - {at: 4.305542413s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.671085567s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.035s, always: true}]}
+  - {at: 4.941067781s, client: c0, node: edge-1, append: s5, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 2m31.583130508s, always: true}]}
+  - {at: 5.071534594s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.55516939s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 6.009032005s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.976s, always: true}, {after: 14.163s, always: true}]}
+  - {at: 6.152645205s, client: c4, node: edge-2, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 4.092s, node: edge-2}, {after: 6.657s, node: edge-2}]}
+  - {at: 6.389457245s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 7.172s}, {after: 8.019s, node: edge-1, always: true}, {after: 2m40.287741447s, node: edge-2}]}
+  - {at: 6.812435565s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.345644716s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 7.428139516s, client: c2, node: edge-2, read: s0, space: default, target: 2}
+  - {at: 7.82483195s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.395s}, {after: 11.223s, node: edge-1}]}
+  - {at: 7.902673609s, client: c2, node: edge-2, append: s4, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 2m27.128933381s, node: edge-1}]}
+  - {at: 8.268542567s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.352796965s, client: c0, node: edge-1, read: s0, space: default, core: true, keyed: true}
+  - {at: 8.652382807s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.718901723s, client: c3, node: edge-2, read: s0, space: store-42, keyed: true}
+  - {at: 9.033819303s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.0982499s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 4.25s, always: true}, {after: 6.807s}, {after: 3m35.625342707s, always: true}]}
+  - {at: 9.448312472s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.192138397s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.318641733s, client: c5, node: edge-1, append: s0, space: store-42, target: 1, batch: 1}
+  - {at: 10.406803593s, client: c4, node: edge-2, read: s0, space: default, target: 4, keyed: true}
+  - {at: 10.625728593s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.284s, always: true}, {after: 15.506s}]}
+  - {at: 11.103188247s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 11.469404777s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.765809556s, client: c3, node: edge-2, add: s3, space: store-42}
+  - {at: 11.945107463s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.089290431s, client: c2, node: edge-2, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 12.309244264s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.322026845s, client: c5, node: edge-1, patch: s0, space: store-42, target: 5, keyed: true, retries: [{after: 2m28.690677296s, node: edge-1, always: true}]}
+  - {at: 12.689590819s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.791073793s, client: c1, node: edge-2, append: s5, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 2m21.382837664s}]}
+  - {at: 12.864264656s, client: c2, node: edge-2, read: s0, space: default, keyed: true}
+  - {at: 13.047942121s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 2m30.5645716s, always: true}]}
+  - {at: 13.063181538s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 13.274443216s, client: c1, node: edge-2, append: s1, space: store-42, batch: 1}
+  - {at: 13.740026184s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.007s, always: true}]}
+  - {at: 14.285595208s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 512ms, node: edge-2}]}
+  - {at: 14.37433818s, client: c2, node: edge-2, append: s0, space: default, batch: 2}
+  - {at: 14.881234582s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.266008991s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.757445919s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.171974422s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.565157608s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.935337274s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.967349089s, client: c5, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 17.33174928s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.762155934s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.229578579s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 18.708805757s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.107694756s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.527822472s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 19.569304556s, client: c2, node: edge-2, add: s0, space: default, target: 2, keyed: true, retries: [{after: 7.444s, always: true}, {after: 3m56.708581142s, always: true}]}
+  - {at: 19.933105042s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.162948415s, client: c0, node: edge-1, patch: s4, space: default, target: 6}
+  - {at: 20.413023632s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.781910141s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.359s}, {after: 9.015s, always: true}]}
+  - {at: 21.183474043s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.35901128s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 724ms}, {after: 6.825s, always: true}, {after: 2m51.471673336s}]}
+  - {at: 21.550228344s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.225s}, {after: 8.737s}]}
+  - {at: 21.921337939s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.992421236s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.031684349s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 2.977s, node: edge-1}, {after: 4m11.389852463s, always: true}]}
+  - {at: 26.35934939s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.928483513s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.319240615s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.576598834s, client: c5, node: edge-1, patch: s0, space: store-42, target: 2, keyed: true, retries: [{after: 4m13.143795738s}]}
+  - {at: 27.790149238s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.841443293s, client: c2, node: edge-2, patch: s0, space: default, keyed: true, retries: [{after: 611ms}, {after: 2m21.767533907s}]}
+  - {at: 28.496346181s, client: c5, node: edge-1, append: s4, space: store-42, batch: 1, keyed: true, retries: [{after: 4.455s, node: edge-1, always: true}]}
+  - {at: 28.636474259s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.006189749s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 432ms}, {after: 894ms}]}
+  - {at: 29.42064947s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.073s}]}
+  - {at: 29.812277942s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 30.070887794s, client: c5, node: edge-1, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 30.191116167s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.256410164s, client: c0, node: edge-1, patch: s0, space: default, target: 1}
+  - {at: 30.443321652s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 2.965s, always: true}, {after: 3.455s}]}
+  - {at: 30.556773479s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.948562432s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.185608557s, client: c5, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 8.519s}, {after: 14.184s}]}
+  - {at: 31.364875314s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.801737701s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.120828786s, client: c0, node: edge-1, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 4.07s}, {after: 11.263s}]}
+  - {at: 32.273182834s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.654876501s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.075472566s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 33.18873164s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, keyed: true}
+  - {at: 33.223617573s, client: c3, node: edge-2, patch: s3, space: store-42, target: 2, keyed: true, retries: [{after: 2.594s}, {after: 3m23.848455442s, node: edge-1, always: true}]}
+  - {at: 33.685560788s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.786s, node: edge-2, always: true}, {after: 10.628s, node: edge-1}]}
+  - {at: 34.223017036s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.645910846s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.157119019s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.627878109s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.821537348s, client: c5, node: edge-1, append: s0, space: store-42, batch: 2, keyed: true, retries: [{after: 5.653s}, {after: 11.416s, node: edge-2}]}
+  - {at: 36.116702344s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 306ms, node: edge-2, always: true}, {after: 5.263s, node: edge-2, always: true}]}
+  - {at: 36.480629724s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.815229318s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 3.495s}, {after: 2m45.551841079s, node: edge-2}]}
+  - {at: 36.922561529s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.147s}]}
+  - {at: 37.398564013s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.879581237s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.515s, always: true}, {after: 7.453s}]}
+  - {at: 38.228958463s, client: c3, node: edge-2, patch: s5, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 7.672s}, {after: 3m2.994904365s, node: edge-1, always: true}]}
+  - {at: 38.276196389s, client: c1, node: edge-2, patch: s0, space: store-42, target: 6, keyed: true, retries: [{after: 6.567s}, {after: 9.721s, node: edge-1}]}
+  - {at: 38.289479451s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.667505396s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.692041655s, client: c3, node: edge-2, append: s4, space: store-42, target: 4, batch: 1}
+  - {at: 38.82512156s, client: c5, node: edge-1, add: s0, space: store-42, target: 3, keyed: true, retries: [{after: 8.629s}, {after: 14.168s}]}
+  - {at: 38.865703356s, client: c1, node: edge-2, patch: s3, space: store-42, target: 6, keyed: true, retries: [{after: 1.121s}]}
+  - {at: 39.090987621s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.174s, node: edge-1}]}
+  - {at: 39.514126261s, client: c4, node: edge-2, read: s0, space: default, target: 5, keyed: true}
+  - {at: 39.536334816s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 40.076244413s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.490432885s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.972s}, {after: 12.204s, node: edge-2}]}
+  - {at: 40.522558542s, client: c3, node: edge-2, patch: s0, space: store-42, target: 5, keyed: true, retries: [{after: 6.323s}]}
+  - {at: 40.908847739s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 47.00812256s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 3.417s}]}
+  - {at: 47.378227012s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.164s, always: true}]}
+  - {at: 48.144375767s, client: c4, node: edge-2, patch: s0, space: default, target: 7, keyed: true, if_match: true}
+  - {at: 48.204277474s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 48.603517262s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.299s}, {after: 12.735s, node: edge-2, always: true}]}
+  - {at: 49.142530531s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 49.44226095s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 49.676558164s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 50.092625231s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 50.50468688s, client: c1, node: edge-2, patch: s3, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 2.011s}]}
+  - {at: 50.533586977s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.451s, node: edge-1}]}
+  - {at: 51.193890367s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 51.613034693s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.006854032s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.24685003s, client: c1, node: edge-2, read: s0, space: store-42, target: 5, keyed: true}
+  - {at: 52.454259771s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 52.868241116s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.842s}, {after: 9.266s}]}
+  - {at: 53.188779375s, client: c4, node: edge-2, append: s5, space: default, batch: 2, keyed: true}
+  - {at: 53.301384405s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 53.764083557s, client: typist2, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.436s}, {after: 13.136s}]}
+  - {at: 54.097075168s, client: c3, node: edge-2, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 54.222217485s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 54.611647084s, client: c4, node: edge-2, append: s2, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 54.659113952s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.05564734s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 55.50281111s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.134s}, {after: 11.616s, always: true}]}
+  - {at: 55.713698092s, client: c4, node: edge-2, append: s5, space: default, batch: 1}
+  - {at: 56.110858164s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 56.15064648s, client: c3, node: edge-2, append: s5, space: store-42, batch: 2, keyed: true, retries: [{after: 5.34s}, {after: 14.42s, always: true}, {after: 2m26.106699322s, node: edge-2}]}
+  - {at: 56.55379215s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 56.908185807s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 56.955636901s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 57.526142398s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.891s}, {after: 7.351s}]}
+  - {at: 57.903325007s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.347s, node: edge-1, always: true}, {after: 10.322s}]}
+  - {at: 58.273247673s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 58.289299527s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m3.337392948s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m3.743171852s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.028102962s, client: c5, node: edge-2, append: s5, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 3.511s, always: true}]}
+  - {at: 1m4.044804017s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 2.085s}, {after: 5.171s, node: edge-1, always: true}]}
+  - {at: 1m4.179432747s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m4.206960313s, client: c3, node: edge-2, read: s0, space: store-42, target: 2}
+  - {at: 1m4.583456593s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.38198097s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m5.770982261s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.315603784s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m6.487255247s, client: c3, node: edge-1, add: s0, space: store-42, target: 2, keyed: true, retries: [{after: 2.1s}, {after: 3m34.706903612s, node: edge-1, always: true}]}
+  - {at: 1m6.61519635s, client: c2, node: edge-2, patch: s0, space: default, keyed: true, retries: [{after: 2.114s}]}
+  - {at: 1m6.825312447s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.888s}, {after: 10.219s}]}
+  - {at: 1m7.243874175s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m7.562416009s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 1m7.650293805s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.032968857s, client: c3, node: edge-1, append: s2, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 2.358s, node: edge-1}, {after: 5.368s, node: edge-2}]}
+  - {at: 1m8.209851588s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m8.663393119s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m9.257910587s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m9.338526481s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 6.435s}, {after: 13.519s, node: edge-2}, {after: 2m21.145987741s, always: true}]}
+  - {at: 1m9.651490399s, client: c2, node: edge-1, patch: s0, space: default, target: 2, keyed: true, if_match: true}
+  - {at: 1m9.676490346s, client: c1, node: edge-1, patch: s0, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 3.114s, always: true}, {after: 10.815s, node: edge-1}]}
+  - {at: 1m9.755519983s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.215752437s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m10.316585366s, client: c3, node: edge-2, read: s4, space: store-42, target: 6, keyed: true}
+  - {at: 1m10.416079045s, client: c4, node: edge-2, append: s1, space: default, target: 4, batch: 1, core: true}
+  - {at: 1m10.63513454s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 840ms}]}
+  - {at: 1m10.747741368s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 1m11.062047286s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.127s, always: true}, {after: 11.444s, node: edge-2, always: true}]}
+  - {at: 1m11.234357205s, client: c1, node: edge-1, read: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 1m11.613820414s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.201s}, {after: 14.737s}]}
+  - {at: 1m12.092866165s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m12.530187579s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m12.601962301s, client: c1, node: edge-2, patch: s3, space: store-42, target: 1}
+  - {at: 1m12.824475591s, client: c0, node: edge-1, append: s3, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 5.578s, always: true}, {after: 3m19.570590811s, node: edge-1}]}
+  - {at: 1m12.899473003s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.376114378s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m13.784442653s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m14.159201552s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.195s, node: edge-2}, {after: 11.899s}]}
+  - {at: 1m14.423108103s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 1.225s, always: true}, {after: 9.632s}, {after: 3m55.449866413s, node: edge-1}]}
+  - {at: 1m14.778797135s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true}
+  - {at: 1m14.797812303s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m15.20593145s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m15.340306199s, client: c1, node: edge-2, append: s2, space: store-42, target: 4, batch: 1, keyed: true}
+  - {at: 1m15.618366158s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m16.2961446s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m16.563650543s, client: c4, node: edge-1, patch: s0, space: default, target: 7, keyed: true, if_match: true, retries: [{after: 690ms, node: edge-2}, {after: 6.672s}]}
+  - {at: 1m17.403537271s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m17.789175699s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m18.338184445s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m18.536394647s, client: c5, node: edge-2, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 2m43.515155503s, always: true}]}
+  - {at: 1m18.538380185s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 1m18.56388341s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 3.13s, node: edge-2}]}
+  - {at: 1m18.865741834s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m19.276971548s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m19.660803536s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m19.833994012s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 1m19.902186572s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 3.682s}]}
+  - {at: 1m20.063075906s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.804s}]}
+  - {at: 1m20.431696612s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.499s}]}
+  - {at: 1m20.855739677s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.05638989s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 1m21.375568051s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m21.722687343s, client: c4, node: edge-1, append: s4, space: default, batch: 1}
+  - {at: 1m21.776818606s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 8.705s, always: true}, {after: 17.426s}]}
+  - {at: 1m22.162638895s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m22.583413043s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.84s}, {after: 8.028s}]}
+  - {at: 1m22.963300484s, client: c4, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 1m22.980634577s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m23.495538312s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m24.055739293s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m24.62108228s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m24.628977414s, client: c2, node: edge-1, add: s0, space: default, target: 3, keyed: true}
+  - {at: 1m25.041838222s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m25.408999659s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m25.805509304s, client: c2, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 1m25.825754051s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.20127819s, client: c4, node: edge-2, read: s0, space: default, keyed: true}
+  - {at: 1m26.429736652s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m26.63307851s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 2}
+  - {at: 1m26.802300716s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m26.923228316s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 2.269s}, {after: 11.192s}, {after: 3m39.973715489s, node: edge-1}]}
+  - {at: 1m27.309847088s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m27.732577318s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m28.041638897s, client: c3, node: edge-2, read: s0, space: store-42, target: 4}
+  - {at: 1m28.160108093s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.021s}, {after: 7.634s}]}
+  - {at: 1m28.520962648s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 4.263s}, {after: 9.244s}]}
+  - {at: 1m28.668162757s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m29.138712533s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 298ms, node: edge-2}, {after: 5.463s, node: edge-1}]}
+  - {at: 1m29.527912816s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m29.67986085s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2}
+  - {at: 1m29.900003339s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 4.919s}]}
+  - {at: 1m30.028181422s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.675s}]}
+  - {at: 1m30.246326318s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 1.358s}, {after: 3.606s, node: edge-1}, {after: 2m25.270696626s}]}
+  - {at: 1m30.50654149s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m30.813710428s, client: c1, node: edge-2, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 3.56s, node: edge-2}, {after: 3m57.437293943s}]}
+  - {at: 1m30.904824973s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m31.122710427s, client: c4, node: edge-2, remove: s0, space: default, target: 6, keyed: true, retries: [{after: 5.189s}, {after: 13.016s, node: edge-2}, {after: 3m7.311706827s, node: edge-2}]}
+  - {at: 1m31.796907824s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m32.225931712s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m32.613822567s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 1m32.753970662s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m33.312568011s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m33.614720771s, client: c5, node: edge-2, add: s0, space: store-42, target: 4, keyed: true}
+  - {at: 1m33.710037466s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m34.100349096s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m34.127540068s, client: c2, node: edge-1, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 2m58.172276429s}]}
+  - {at: 1m34.5584532s, client: c5, node: edge-2, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true}
+  - {at: 1m34.809756917s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.244s, node: edge-1, always: true}, {after: 10.806s, node: edge-2}]}
+  - {at: 1m35.312832437s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 4.435s}]}
+  - {at: 1m35.336025919s, client: c2, node: edge-1, patch: s2, space: default, target: 6, keyed: true, retries: [{after: 3.182s, node: edge-2}, {after: 3m29.054258213s}]}
+  - {at: 1m35.553112211s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 1}
+  - {at: 1m35.68806579s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m35.724018407s, client: c2, node: edge-1, patch: s0, space: default, target: 2, keyed: true}
+  - {at: 1m35.989144621s, client: c0, node: edge-2, append: s0, space: default, batch: 2}
+  - {at: 1m36.095107719s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m36.558853851s, client: c5, node: edge-2, append: s0, space: store-42, target: 6, batch: 2}
+  - {at: 1m37.933658718s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 1.194s, node: edge-1}, {after: 3m33.005853223s, node: edge-2, always: true}]}
+  - {at: 1m37.968839182s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.465358245s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m44.831958039s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.382018161s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m45.548848309s, client: c0, node: edge-2, read: s2, space: default, target: 2, keyed: true}
+  - {at: 1m45.752428242s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.059s}]}
+  - {at: 1m45.993716406s, client: c4, node: edge-2, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 2.372s}, {after: 5.092s}]}
+  - {at: 1m46.312044154s, client: c4, node: edge-2, add: s0, space: default, target: 6}
+  - {at: 1m46.318574523s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.929s}]}
+  - {at: 1m46.690155853s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.209s}, {after: 6.26s}]}
+  - {at: 1m47.180265328s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m47.649706579s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.043s, node: edge-2}, {after: 7.236s}]}
+  - {at: 1m48.05609668s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.364s}, {after: 9.76s}]}
+  - {at: 1m48.431403381s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m48.635003522s, client: c0, node: edge-2, patch: s0, space: default, keyed: true, retries: [{after: 3.479s}]}
+  - {at: 1m48.810761033s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.281s, always: true}]}
+  - {at: 1m49.268677154s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 6.623s}, {after: 4m3.446924445s}]}
+  - {at: 1m49.420890292s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.564s}, {after: 10.708s}]}
+  - {at: 1m49.899949881s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m50.408732275s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.532s}, {after: 3m19.951090601s}]}
+  - {at: 1m50.672545511s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.018s}, {after: 8.642s}]}
+  - {at: 1m50.800664205s, client: c5, node: edge-1, add: s5, space: store-42, keyed: true, retries: [{after: 5.736s}, {after: 3m53.59508896s, node: edge-1}]}
+  - {at: 1m51.048532288s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.418312648s, client: c4, node: edge-2, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 2m39.778300041s}]}
+  - {at: 1m51.501676353s, client: c5, node: edge-1, patch: s3, space: store-42, target: 3, if_match: true}
+  - {at: 1m51.551626582s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m51.916394608s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m52.040357784s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 1m52.30415445s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m52.782743891s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m53.265631976s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m53.421960951s, client: c0, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m54.017922452s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 2.28s, always: true}, {after: 3m42.932506968s, node: edge-1}]}
+  - {at: 1m54.196845151s, client: c5, node: edge-1, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 2.004s, node: edge-1}, {after: 6.972s}, {after: 4m13.398228123s, node: edge-2}]}
+  - {at: 1m54.210582134s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m54.582275728s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m54.671394982s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 7.36s, node: edge-2}, {after: 15.814s}, {after: 2m59.090653804s}]}
+  - {at: 1m54.70889303s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 2m29.915357336s, node: edge-2, always: true}]}
+  - {at: 1m54.792729718s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 3m34.148600116s, node: edge-1, always: true}]}
+  - {at: 1m55.001937018s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1m55.234688176s, client: c2, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m55.396804898s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m55.857495311s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 336ms}, {after: 1.524s, node: edge-2}]}
+  - {at: 1m56.412535494s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m56.445960043s, client: c3, node: edge-1, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 1m56.537146331s, client: c4, node: edge-2, patch: s5, space: default}
+  - {at: 1m57.086314009s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m57.499463484s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m57.843917671s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 1.992s}, {after: 7.877s}, {after: 3m22.199636579s, node: edge-1, always: true}]}
+  - {at: 1m58.040700498s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m58.43558316s, client: typist2, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 1m58.576909183s, client: c4, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 8.424s, node: edge-1}, {after: 17.048s, node: edge-2}, {after: 2m37.188094041s, node: edge-2, always: true}]}
+  - {at: 1m58.807763288s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1m59.111414439s, client: c3, node: edge-1, append: s5, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 2.107s, always: true}, {after: 3m31.318778008s}]}
+  - {at: 1m59.244315964s, client: typist2, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2m3.355088695s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 5.411s, node: edge-1}, {after: 6.269s}]}
+  - {at: 2m4.722347153s, client: c3, node: edge-1, append: s0, space: store-42, batch: 2, keyed: true, retries: [{after: 1.433s}]}
+  - {at: 2m4.951072743s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 4.709s, node: edge-1}, {after: 5.533s}]}
+  - {at: 2m5.038001708s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 6.72s, node: edge-1}]}
+  - {at: 2m5.114867898s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 752ms}]}
+  - {at: 2m5.236357008s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 4.966s, always: true}, {after: 13.874s, node: edge-1}, {after: 2m28.686804264s, node: edge-1, always: true}]}
+  - {at: 2m5.594912725s, client: c3, node: edge-1, patch: s0, space: store-42, target: 1, keyed: true, retries: [{after: 4m10.709789239s}]}
+  - {at: 2m5.737104503s, client: c5, node: edge-1, patch: s0, space: store-42, target: 5, keyed: true, retries: [{after: 3m4.163271218s}]}
+  - {at: 2m5.925422508s, client: c5, node: edge-1, append: s0, space: store-42, batch: 1, keyed: true}
+  - {at: 2m22.339596758s, client: c1, node: edge-2, add: s0, space: store-42, target: 3, keyed: true}
+  - {at: 2m26.976395459s, client: c5, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true}
+  - {at: 2m27.083360942s, client: c3, node: edge-2, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 6.109s, node: edge-2}, {after: 14.801s, node: edge-2}, {after: 4m19.55332389s}]}
+  - {at: 2m28.060022696s, client: c5, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 5.461s}, {after: 2m52.945919552s, always: true}]}
+  - {at: 2m30.364540705s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 3m35.339790675s, node: edge-1}]}
+  - {at: 2m30.486912597s, client: c3, node: edge-2, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 2m30.570041719s, client: c2, node: edge-1, patch: s1, space: default, target: 3, keyed: true, if_match: true, retries: [{after: 3.032s}]}
+  - {at: 2m31.660096287s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 2m32.65172381s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 2, keyed: true}
+  - {at: 2m33.200520075s, client: c0, node: edge-1, add: s0, space: default, target: 2, keyed: true}
+  - {at: 2m36.172661438s, client: c1, node: edge-2, read: s4, space: store-42, target: 1, keyed: true}
+  - {at: 2m36.354444068s, client: c4, node: edge-1, append: s3, space: default, batch: 1, keyed: true, retries: [{after: 1.751s, node: edge-1}]}
+  - {at: 2m36.363280138s, client: c5, node: edge-2, append: s5, space: store-42, target: 6, batch: 1, keyed: true}
+  - {at: 2m38.95735857s, client: c5, node: edge-1, patch: s1, space: store-42, target: 2, keyed: true}
+  - {at: 2m39.538611444s, client: c2, node: edge-1, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 3.745s, always: true}, {after: 9.441s, node: edge-1}, {after: 2m45.376695853s}]}
+  - {at: 2m39.72616894s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 2.37s}, {after: 7.239s}, {after: 2m13.254692135s, node: edge-1}]}
+  - {at: 2m39.757826219s, client: c2, node: edge-1, append: s5, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 8.691s}]}
+  - {at: 2m41.083353036s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 1.695s, node: edge-2}, {after: 3m16.431291572s, always: true}]}
+  - {at: 2m41.261385938s, client: c5, node: edge-1, append: s2, space: store-42, target: 2, batch: 2}
+  - {at: 2m41.756363137s, client: c5, node: edge-1, patch: s0, space: store-42, target: 7, keyed: true, retries: [{after: 3.656s}, {after: 4m10.606693628s}]}
+  - {at: 2m44.157175079s, client: c2, node: edge-2, append: s4, space: default, target: 3, batch: 2, keyed: true}
+  - {at: 2m45.965711354s, client: c5, node: edge-2, patch: s0, space: store-42, target: 2}
+  - {at: 2m46.405670856s, client: c3, node: edge-2, read: s0, space: store-42, keyed: true}
+  - {at: 2m46.586324507s, client: c1, node: edge-1, append: s4, space: store-42, batch: 2}
+  - {at: 2m46.685263989s, client: c3, node: edge-2, patch: s0, space: store-42, target: 2, core: true}
+  - {at: 2m47.044237426s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 6.732s, node: edge-1}, {after: 2m27.515722888s, node: edge-2}]}
+  - {at: 2m47.514708358s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 5.905s}]}
+  - {at: 2m47.719241236s, client: c5, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 2.905s}]}
+  - {at: 2m48.30640112s, client: c2, node: edge-2, read: s0, space: default, target: 6, keyed: true}
+  - {at: 2m48.928170446s, client: c4, node: edge-1, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 8.595s}, {after: 2m10.507192039s}]}
+  - {at: 2m49.696638048s, client: c5, node: edge-2, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 5.541s}, {after: 2m37.894125157s, node: edge-2}]}
+  - {at: 2m49.933924018s, client: c2, node: edge-2, patch: s4, space: default, keyed: true, retries: [{after: 7.483s, node: edge-2, always: true}]}
+  - {at: 2m50.009316412s, client: c4, node: edge-1, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 5.228s, node: edge-1}]}
+  - {at: 2m50.54599033s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 4.49s, node: edge-1}, {after: 4m11.870114883s, node: edge-1}]}
+  - {at: 2m50.703696717s, client: c3, node: edge-2, append: s2, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 3.478s}, {after: 3m42.067378506s, node: edge-1}]}
+  - {at: 2m51.08658677s, client: c4, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 2m51.473618581s, client: c2, node: edge-1, patch: s0, space: default, target: 1, keyed: true, if_match: true, retries: [{after: 3.602s}, {after: 4.784s, node: edge-1}]}
+  - {at: 2m52.136451315s, client: c0, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 2m52.340179848s, client: c5, node: edge-2, add: s0, space: store-42, target: 7, core: true, keyed: true, retries: [{after: 2.054s}]}
+  - {at: 2m53.423667644s, client: c0, node: edge-1, patch: s0, space: default, target: 4}
+  - {at: 2m53.532408157s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 2m54.407304446s, client: c1, node: edge-1, patch: s0, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 6.401s, node: edge-1}, {after: 14.339s, always: true}, {after: 2m12.426034056s}]}
+  - {at: 2m54.632336967s, client: c1, node: edge-1, remove: s0, space: store-42, keyed: true, retries: [{after: 497ms, node: edge-2, always: true}]}
+  - {at: 2m59.202569899s, client: c3, node: edge-2, patch: s0, space: store-42, target: 5}
+  - {at: 2m59.880978774s, client: c0, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 3m0.380179992s, client: c2, node: edge-2, remove: s0, space: default, target: 7, keyed: true, retries: [{after: 3m1.712038019s, always: true}]}
+  - {at: 3m0.955877309s, client: c2, node: edge-2, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 2m42.966888116s}]}
+  - {at: 3m1.863270605s, client: c3, node: edge-1, patch: s0, space: store-42, keyed: true, retries: [{after: 2.908s}]}
+  - {at: 3m1.965042689s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 4.969s, node: edge-1}, {after: 9.945s, node: edge-1}]}
+  - {at: 3m2.041148839s, client: c4, node: edge-2, read: s1, space: default, target: 4, keyed: true}
+  - {at: 3m3.470954642s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 3m41.092901725s, always: true}]}
+  - {at: 3m3.980976315s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 2}
+  - {at: 3m4.041056807s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 3m31.706637755s, node: edge-1}]}
+  - {at: 3m6.674703928s, client: c5, node: edge-2, patch: s0, space: store-42, target: 7, keyed: true, if_match: true, retries: [{after: 3.532s, always: true}, {after: 7.647s}]}
+  - {at: 3m7.097977682s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 3m7.233401071s, client: c0, node: edge-1, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 4.297s, always: true}, {after: 11.568s}]}
+  - {at: 3m8.722772643s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 3m8.969885308s, client: c0, node: edge-1, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 4m10.125779141s, node: edge-1, always: true}]}
+  - {at: 3m9.318144263s, client: c2, node: edge-2, append: s4, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 4.049s}, {after: 11.901s}, {after: 3m53.30658006s}]}
+  - {at: 3m9.456417899s, client: c4, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 2m27.743717674s}]}
+  - {at: 3m9.678445119s, client: c1, node: edge-1, add: s0, space: store-42, target: 7, keyed: true, retries: [{after: 8.86s}, {after: 4m17.973035115s, node: edge-2, always: true}]}
+  - {at: 3m9.756351315s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 2m37.752891689s}]}
+  - {at: 3m9.789161412s, client: c2, node: edge-2, remove: s0, space: default, target: 7, keyed: true, retries: [{after: 3m2.688256099s, node: edge-2}]}
+  - {at: 3m10.04574561s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, keyed: true, retries: [{after: 1.235s, always: true}, {after: 3.33s}]}
+  - {at: 3m10.794714396s, client: c0, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 3m11.725539422s, client: c5, node: edge-2, add: s0, space: store-42, keyed: true, retries: [{after: 4m9.442826936s, always: true}]}
+  - {at: 3m13.697333164s, client: c5, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, keyed: true}
+  - {at: 3m14.350129678s, client: c0, node: edge-1, patch: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 3m12.460096299s}]}
+  - {at: 3m15.303257643s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 7.955s, node: edge-2}, {after: 2m38.167663189s, node: edge-2}]}
+  - {at: 3m15.378116813s, client: c2, node: edge-2, patch: s0, space: default, target: 2, keyed: true}
+  - {at: 3m15.654429599s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 4.526s, node: edge-2}, {after: 13.376s}]}
+  - {at: 3m15.937962894s, client: c5, node: edge-1, append: s1, space: store-42, batch: 1, keyed: true, retries: [{after: 7.918s}, {after: 9.221s}, {after: 2m59.137806206s}]}
+  - {at: 3m25.714694824s, client: c4, node: edge-1, append: s3, space: default, target: 7, batch: 2}
+  - {at: 3m25.756607397s, client: c4, node: edge-1, append: s3, space: default, batch: 1}
+  - {at: 3m27.671583204s, client: c1, node: edge-2, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 2m18.115174921s, node: edge-2}]}
+  - {at: 3m28.950867771s, client: c5, node: edge-2, add: s0, space: store-42, target: 1, keyed: true, retries: [{after: 1.299s}, {after: 1.534s, always: true}, {after: 4m13.46802589s}]}
+  - {at: 3m30.552323099s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 3m31.119860643s, client: c3, node: edge-1, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 3m31.347473702s, client: c3, node: edge-1, patch: s0, space: store-42, target: 2, core: true}
+  - {at: 3m32.528891176s, client: c1, node: edge-1, patch: s0, space: store-42, target: 6, keyed: true, retries: [{after: 1.357s, node: edge-1}, {after: 2m48.565448746s, node: edge-1, always: true}]}
+  - {at: 3m32.610052567s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 1.801s}, {after: 3.679s, node: edge-1}, {after: 2m17.436300177s, always: true}]}
+faults:
+  - {at: 14.193244953s, for: 1m25.676033288s, partition: {nodes: [core-3, edge-1, edge-2], from: [edge-2]}}
+  - {at: 53.131607086s, for: 2.866213258s, move_link: {nodes: [edge-1], to: [core-3]}}
+  - {at: 1m38.12553683s, for: 30.97998136s, wipe: {nodes: [core-1], ago: 3.182233337s}}
+  - {at: 1m47.564154116s, for: 7.097568496s, slow_disk: {nodes: [edge-2], by: 1.098360761s}}
+  - {at: 2m37.909977736s, for: 1.755119088s, partition: {nodes: [core-3, edge-1, edge-2], from: [core-3], direction: to}}
+expect: {converge: true}
