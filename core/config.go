@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -181,6 +183,18 @@ func (c Config) Nodes() int {
 		return c.Size
 	}
 	return c.named()
+}
+
+// alone refuses to start a node of a core of several as the only one: it would begin a core of its own.
+func (c Config) alone(own *credentials.Set) error {
+	if c.Nodes() > 1 {
+		return nil
+	}
+	_, err := os.Stat(filepath.Join(c.Data, "streams", "jetstream", "$SYS", "_js_", "_meta_"))
+	if joined := own != nil && own.Settings.Invitation != ""; err != nil && !joined {
+		return nil
+	}
+	return &config.FieldError{Path: "nodes", Got: "1", Rule: "how many core nodes there are: this one is not the only one"}
 }
 
 // named is how many core nodes the configuration names, this one included.

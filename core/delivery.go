@@ -30,7 +30,8 @@ type delivery struct {
 	doubt    chan struct{}                        // has a value when the stream hid frames; closed by nobody
 	started  time.Time
 	timer    *time.Timer
-	failed   error // why the node cannot go on
+	ending   func() bool // the node is to stop
+	failed   error       // why the node cannot go on
 }
 
 func newDelivery(n *node.Node, bus *Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
@@ -93,6 +94,12 @@ func (d *delivery) listen(ctx context.Context) (stop func(), err error) {
 	}
 	cancels = append(cancels, c)
 	name := d.node.Name()
+	bring := func(_, reply string, data []byte) { d.node.AnswerSession(data, reply, d.bus.Publish) }
+	if c, err = d.bus.Subscribe(protocol.SessionSubject(name), bring); err != nil {
+		stop()
+		return nil, fmt.Errorf("listen on %s: %w", protocol.SessionSubject(name), err)
+	}
+	cancels = append(cancels, c)
 	sum := func(_, reply string, data []byte) { d.node.AnswerDigest(data, reply, d.bus.Publish) }
 	for _, subject := range []string{protocol.DigestSubject(name), protocol.DigestSubject(protocol.AllCores)} {
 		if c, err = d.bus.Subscribe(subject, sum); err != nil {
@@ -125,12 +132,13 @@ func (d *delivery) Run(ctx context.Context) error {
 	}
 	defer stop()
 	defer d.timer.Stop()
+	d.ending = func() bool { return ctx.Err() != nil }
 	for d.loop.Wake(); d.failed == nil; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case in := <-d.inputs:
-			d.loop.Input(in)
+			d.loop.Input(d.waiting(in)...)
 		case <-d.timer.C:
 			d.loop.Wake()
 		case <-d.doubt:
@@ -140,6 +148,15 @@ func (d *delivery) Run(ctx context.Context) error {
 		}
 	}
 	return d.failed
+}
+
+// waiting gives an input with those that wait behind it.
+func (d *delivery) waiting(in protocol.CoreInput) []protocol.CoreInput {
+	ins := []protocol.CoreInput{in}
+	for range len(d.inputs) {
+		ins = append(ins, <-d.inputs)
+	}
+	return ins
 }
 
 // greetAgain calls [loop.Delivery.GreetAgain] soon.
@@ -186,7 +203,11 @@ func (h deliveryHost) Send(s protocol.Send) {
 	}
 }
 
-func (h deliveryHost) Told(protocol.CoreInput) {}
+func (h deliveryHost) Told(protocol.CoreInput) {
+	if h.d.failed != nil || h.d.ending != nil && h.d.ending() { // many inputs may wait
+		h.d.loop.End()
+	}
+}
 
 func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err error) {
 	if err == nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,9 +24,12 @@ type ingest struct {
 	delivery  *delivery
 	partition int
 	log       *slog.Logger
+	made      time.Time
 	applied   atomic.Uint64 // position in the stream
-	goal      atomic.Uint64 // where the stream ended when reading began
-	begun     atomic.Bool   // goal is known
+
+	mu    sync.Mutex // guards what follows
+	goal  drive.Goal // where the stream ended when reading began
+	begun bool       // goal is known
 
 	ctx    context.Context // of Run, which owns what follows
 	next   func()          // to be done after the pause; nil: nothing
@@ -33,8 +37,12 @@ type ingest struct {
 	failed error // why the node cannot go on
 }
 
-// endRetry is the pause between questions for the end of a stream.
-const endRetry = 100 * time.Millisecond
+// Pauses between questions for the end of a stream: until it is known, and until the stream was
+// read so far.
+const (
+	endRetry = 100 * time.Millisecond
+	endEvery = 5 * time.Second
+)
 
 // How often, and after which pauses, it is looked whether a message is applied.
 const (
@@ -44,7 +52,32 @@ const (
 
 // caughtUp reports whether what was in the stream when reading began is
 // applied. The present end would not do: under load it is never reached.
-func (g *ingest) caughtUp() bool { return g.begun.Load() && g.applied.Load() >= g.goal.Load() }
+func (g *ingest) caughtUp() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.begun && g.applied.Load() >= g.goal.Seq
+}
+
+// watchEnd asks where the stream ends until it was read so far: it may lose its end before.
+func (g *ingest) watchEnd(ctx context.Context) {
+	tick := time.NewTicker(endEvery)
+	defer tick.Stop()
+	for !g.caughtUp() {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		end, err := g.bus.End(ctx, g.partition)
+		if err != nil {
+			g.log.Debug("end of stream not known", slog.Int("partition", g.partition), slog.Any("error", err))
+			continue
+		}
+		g.mu.Lock()
+		g.goal.Shown(time.Since(g.made), end)
+		g.mu.Unlock()
+	}
+}
 
 // reaches waits a moment for a message to be applied.
 func (g *ingest) reaches(ctx context.Context, seq uint64) bool {
@@ -66,8 +99,9 @@ func (g *ingest) begin(ctx context.Context) error {
 	for {
 		end, err := g.bus.End(ctx, g.partition)
 		if err == nil {
-			g.goal.Store(end)
-			g.begun.Store(true)
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			g.goal, g.begun = drive.Goal{Seq: end}, true
 			return nil
 		}
 		g.log.Debug("end of stream not known yet", slog.Int("partition", g.partition), slog.Any("error", err))
@@ -92,7 +126,12 @@ func (g *ingest) Run(ctx context.Context) error {
 		if err := g.begin(ctx); err != nil {
 			return err
 		}
+		reading, stop := context.WithCancel(ctx)
+		var watch sync.WaitGroup
+		watch.Go(func() { g.watchEnd(reading) })
 		err := g.bus.Consume(ctx, g.partition, from, func(b Batch) error { return g.take(ctx, b) })
+		stop()
+		watch.Wait()
 		if !errors.Is(err, ErrStreamRecreated) {
 			return err
 		}

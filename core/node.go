@@ -72,6 +72,9 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.identify(); err != nil {
 		return err
 	}
+	if err := c.cfg.alone(c.own); err != nil {
+		return err
+	}
 	if err := c.openSecrets(ctx); err != nil {
 		return err
 	}
@@ -171,7 +174,7 @@ func (c *Core) openDelivery() error {
 	}
 	c.delivery.onFact = c.onFact
 	for p := range c.cfg.Partitions {
-		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, log: c.log})
+		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, log: c.log, made: time.Now()})
 	}
 	return nil
 }
@@ -205,6 +208,7 @@ func (c *Core) openSync() error {
 	if err == nil && c.hasPeers() {
 		c.delivery.onDoubt = c.sync.Doubt
 	}
+	c.node.LacksWhile(func() bool { return !c.admits("") })
 	c.delivery.onWant = func(ctx context.Context, w protocol.Want) { c.sync.Input(ctx, protocol.Received{Message: w}) }
 	return err
 }
@@ -300,7 +304,9 @@ func (c *Core) tellReady(ctx context.Context) error {
 	}
 	c.log.Info("ready", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()), slog.String("nats", c.NATS()))
 	for had := true; ; {
-		since := c.noQuorumSince(c.bus.Streams(), time.Now())
+		streams := c.bus.Streams()
+		c.tellAway(streams)
+		since := c.noQuorumSince(streams, time.Now())
 		if has := since.IsZero(); has != had {
 			had = has
 			if has {
@@ -315,6 +321,24 @@ func (c *Core) tellReady(ctx context.Context) error {
 		case <-time.After(quorumEvery):
 		}
 	}
+}
+
+// tellAway keeps the degraded mode of a core of which a node is away. The streams notice a crash after two minutes.
+func (c *Core) tellAway(streams []StreamStatus) {
+	const mode = "core_node_away"
+	away := map[string]bool{}
+	for _, s := range streams {
+		for _, p := range s.Peers {
+			if p.Offline {
+				away[p.Node] = true
+			}
+		}
+	}
+	if len(away) == 0 {
+		c.node.Recover(mode)
+		return
+	}
+	c.node.Degrade(mode, strings.Join(slices.Sorted(maps.Keys(away)), ", ")+" cannot be reached")
 }
 
 // noQuorum says what it means that too few core nodes are there.

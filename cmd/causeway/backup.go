@@ -80,12 +80,13 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("restore", "[flags] FILE [DIRECTORY]\n\nWithout a directory the file is only checked.", std)
 	with.credentialFlags.bind(fs)
 	fs.StringVar(&with.node, "with", "", "address of the API of a core node: say what it has beyond the backup")
+	newNode := fs.Bool("new-node", false, "for a new node of the same kind: it begins with what the node of the backup had")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 2)
 	if err != nil {
 		return err
 	}
-	look, done, err := restore(rest)
+	look, done, err := restore(rest, *newNode)
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
 	}
@@ -99,7 +100,7 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	return errors.Join(look.print(std.out, done, *asJSON), err)
 }
 
-func restore(args []string) (look *looking, done string, err error) {
+func restore(args []string, newNode bool) (look *looking, done string, err error) {
 	look = &looking{}
 	file, err := os.Open(args[0])
 	if err != nil {
@@ -117,7 +118,7 @@ func restore(args []string) (look *looking, done string, err error) {
 		look.Counts, err = backup.Read(plain, look)
 		return look, "checked", err
 	}
-	look.Head, look.Counts, err = backup.Restore(plain, args[1])
+	look.Head, look.Counts, err = backup.Restore(plain, args[1], newNode)
 	return look, "restored", err
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
 )
 
@@ -61,5 +62,34 @@ func TestBackupAndRestore(t *testing.T) {
 	code, _, errs = cli(t, "", "restore", filepath.Join(dir, "plain"))
 	if code != 1 || !strings.Contains(errs, "damaged") {
 		t.Errorf("restore of a damaged backup: exit %d, %s", code, errs)
+	}
+}
+
+// TestNewNodeFromBackup: a new edge begins with the backup of another one, which goes on. It has
+// that at once, also behind a link that is cut; then both write, and have everything.
+func TestNewNodeFromBackup(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	old, dir := c.Sites[0].URL, t.TempDir()
+	e2etest.Call(t, "POST", old+e2etest.Sessions, map[string]any{"id": "hello"}, 201, nil)
+	e2etest.Say(t, old, "hello", "user", "before")
+	ok(t, "backup", "--node", old, filepath.Join(dir, "b"))
+	into := filepath.Join(dir, "edge-2")
+	ok(t, "restore", "--new-node", filepath.Join(dir, "b"), into)
+	e2etest.Say(t, old, "hello", "user", "since")
+	core := ""
+	s := c.AddSiteWith("edge-2", func(cfg *edge.Config) {
+		core, cfg.Core, cfg.Data = cfg.Core[0], nil, into
+	})
+	if got := e2etest.Messages(t, s.URL, "default", "hello"); len(got) != 1 {
+		t.Errorf("the new edge begins with %d messages, want that of the backup", len(got))
+	}
+	e2etest.Say(t, s.URL, "hello", "user", "new")
+	s.Run.End(t)
+	s.Config.Core = []string{core}
+	c.StartSite(s)
+	c.Converge("default", c.URLs()...)
+	if got := e2etest.Messages(t, old, "default", "hello"); len(got) != 3 || !strings.HasPrefix(got[2].Origin, "edge-2~") && !strings.HasPrefix(got[1].Origin, "edge-2~") {
+		t.Errorf("in the end there are %+v, want three messages, one of edge-2", got)
 	}
 }

@@ -10,11 +10,13 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/browsertest"
+	"github.com/causeway-sync/causeway/internal/porttest"
 )
 
 // freeBase finds a base port for causeway dev with one core node and two edges, and more.
@@ -29,10 +31,11 @@ func freeBase(t *testing.T, more ...int) int {
 			}
 			return err == nil
 		}
-		if !listen(0) {
-			t.Fatal("there is no free port")
+		at, err := netip.ParseAddrPort(porttest.Address(t)) // no outgoing connection gets one of these
+		if err != nil {
+			t.Fatal(err)
 		}
-		base := taken[0].Addr().(*net.TCPAddr).Port
+		base := int(at.Port())
 		free := listen(base+1) && listen(base+101) && listen(base+102) && listen(base+201)
 		for _, n := range more {
 			free = free && listen(base+n)
@@ -42,7 +45,7 @@ func freeBase(t *testing.T, more ...int) int {
 				t.Fatal(err)
 			}
 		}
-		if free && base <= 65000 {
+		if free {
 			return base
 		}
 	}

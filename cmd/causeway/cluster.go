@@ -158,14 +158,15 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	spaces := fs.String("spaces", "default", "spaces that the node writes, with commas; SPACE:read only reads, * is every space")
 	isCore := fs.Bool("core", false, "invite a core node")
 	uses := fs.Int("uses", 1, "how many nodes may join with the line; NAME is a pattern then, such as desk-*")
-	within := fs.Duration("for", time.Hour, "how long the line holds")
+	within := config.Duration(time.Hour)
+	fs.TextVar(&within, "for", within, "how long the line holds")
 	approve := fs.Bool("approve", false, "let each node in only after causeway cluster approve")
 	at := fs.String("at", "", "addresses of core nodes for the new node, HOST:PORT with commas, if not the one that this node listens on")
 	names, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err
 	}
-	i := trust.Invited{Role: peers.Edge, Uses: *uses, Until: time.Now().Add(*within), Approve: *approve}
+	i := trust.Invited{Role: peers.Edge, Uses: *uses, Until: time.Now().Add(time.Duration(within)), Approve: *approve}
 	if *isCore {
 		i.Role = peers.Core
 	} else if i.Spaces, err = trust.ParseGrants(*spaces); err != nil {
@@ -202,8 +203,12 @@ func clusterJoin(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return belongs(*data, err)
 	}
-	_, err = fmt.Fprintf(std.out, "joined %s as %s, key %s. %sStart it: causeway %s --data %s\n",
-		own.Who.Cluster, own.Who.Name, trust.KeyID(own.Chain[0]), uses(own.Who), own.Who.Role, *data)
+	key, more := own.Chain[0], ""
+	if own.Who.Role == peers.Core { // what was let in is its issuer
+		key, more = own.Chain[1], ", with --nodes and --join like the others"
+	}
+	_, err = fmt.Fprintf(std.out, "joined %s as %s, key %s. %sStart it: causeway %s --data %s%s\n",
+		own.Who.Cluster, own.Who.Name, trust.KeyID(key), uses(own.Who), own.Who.Role, *data, more)
 	return err
 }
 

@@ -22,11 +22,18 @@ import (
 // exportAhead is how many sessions are read while one is written.
 const exportAhead = 8
 
+// A node that is new, or was away, is given so long to get the rest of the space from the core.
+const (
+	wholeEvery    = 250 * time.Millisecond
+	wholePatience = 10 * time.Minute
+)
+
 func runExport(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("export", "[flags]", std)
 	node.bindSpace(fs)
 	out := fs.String("out", "", "file to write, compressed if it ends in .gz (default standard output)")
+	partial := fs.Bool("partial", false, "write what the node has, without waiting for what is on its way")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	if err := parseFlags(fs, args); err != nil {
 		return err
@@ -41,6 +48,11 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	}
 	summary := std.err
 	begun := time.Now()
+	if !*partial {
+		if err := ex.awaitWhole(ctx, std.err); err != nil {
+			return err
+		}
+	}
 	if *out == "" {
 		err = ex.write(ctx, std.out)
 	} else {
@@ -116,6 +128,31 @@ type fetched struct {
 	gone bool // erased or expired since it was listed
 	err  error
 }
+
+// awaitWhole waits until the node has all that the core has of the space.
+func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, wholePatience, errPart)
+	defer cancel()
+	for told := false; ; told = true {
+		var page struct{ Behind bool }
+		err := ex.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(ex.space, "", "/sessions?limit=1")}, &page)
+		if err != nil || !page.Behind {
+			return err
+		}
+		if !told {
+			fmt.Fprintln(say, "a part of the space is still on its way from the core: waiting for it (--partial does not)")
+		}
+		select {
+		case <-time.After(wholeEvery):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// errPart says that an export would lack sessions.
+var errPart = fmt.Errorf("the node did not get all of the space from the core within %v: "+
+	"export from another node, or with --partial what is here", wholePatience)
 
 func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)

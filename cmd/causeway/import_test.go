@@ -13,6 +13,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/chatfile"
@@ -277,6 +278,44 @@ func TestExportIsWholeOrAbsent(t *testing.T) {
 	left, err := os.ReadDir(dir)
 	if code != 1 || err != nil || len(left) != 0 {
 		t.Errorf("exit %d %s; files left: %v, %v", code, errs, left, err)
+	}
+}
+
+// filledNode gets a session from the core only after it was asked a few times.
+type filledNode struct {
+	*httpapitest.Service
+	t     *testing.T
+	asked atomic.Int32
+}
+
+func (n *filledNode) Behind(space string) bool {
+	if n.asked.Add(1) != 3 {
+		return n.asked.Load() < 3
+	}
+	if _, err := n.Write(n.t.Context(), session.Command{Space: space, Session: "late", Do: session.OpenSession{}}, ""); err != nil {
+		n.t.Error(err)
+	}
+	return false
+}
+
+// TestExportWaitsForTheSpace: what is on its way to the node is in the export too.
+func TestExportWaitsForTheSpace(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(httpapi.Handler(&filledNode{Service: &httpapitest.Service{}, t: t}, nil))
+	t.Cleanup(s.Close)
+	code, out, errs := cli(t, "", "export", "--node", s.URL)
+	if code != 0 || !strings.Contains(out, `"id":"late"`) || strings.Count(errs, "waiting") != 1 {
+		t.Errorf("exit %d, output %s, errors %s; want the session that came late, and to be told once", code, out, errs)
+	}
+}
+
+func TestPartialExportDoesNotWait(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(httpapi.Handler(&filledNode{Service: &httpapitest.Service{}, t: t}, nil))
+	t.Cleanup(s.Close)
+	code, out, errs := cli(t, "", "export", "--partial", "--node", s.URL)
+	if code != 0 || strings.Contains(out, `"id":"late"`) || strings.Contains(errs, "waiting") {
+		t.Errorf("exit %d, output %s, errors %s; want what the node has, at once", code, out, errs)
 	}
 }
 

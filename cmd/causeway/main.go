@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/node"
 )
 
 // Exit codes.
@@ -127,7 +128,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}
-	if _, ok := errors.AsType[*config.FieldError](err); ok {
+	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) {
 		return exitUsage
 	}
 	return exitFailed

@@ -12,10 +12,11 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/node"
 )
 
 func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log} }
+	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
 	return runNode(ctx, "edge", "", args, streams{out: stdout, err: stderr}, edge.DefaultConfig, keys,
 		func(cfg *edge.Config, named bool, log *slog.Logger) error {
 			e, err := openNamed(&cfg.Node, named, func() (*edge.Edge, error) { return edge.Open(ctx, *cfg, version(), log) })
@@ -28,7 +29,7 @@ func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error
 }
 
 func runCore(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log} }
+	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
 	return runNode(ctx, "core", "-core", args, streams{out: stdout, err: stderr}, core.DefaultConfig, keys,
 		func(cfg *core.Config, named bool, log *slog.Logger) error {
 			c, err := openNamed(&cfg.Node, named, func() (*core.Core, error) { return core.Open(ctx, *cfg, version(), log) })
@@ -42,7 +43,10 @@ func runCore(ctx context.Context, args []string, stdout, stderr io.Writer) error
 }
 
 // nodeKeys are keys that the configurations of both kinds of node have.
-type nodeKeys struct{ node, data, log *string }
+type nodeKeys struct {
+	node, data, log *string
+	limits          *node.LimitsConfig
+}
 
 // runNode reads the configuration of a node, names the node after the machine and suffix if
 // nothing else does, and runs it.
@@ -68,6 +72,7 @@ func runNode[T interface{ Validate() error }](
 		return err
 	}
 	outlast()
+	defer node.LimitCollector(key.limits)()
 	lines := newLogQueue(std.err)
 	defer lines.Close()
 	log, level, err := newLog(lines, *key.log)

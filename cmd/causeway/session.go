@@ -289,10 +289,17 @@ func sessionList(ctx context.Context, args []string, std streams) error {
 			break
 		}
 	}
-	if *asJSON {
-		return nil
+	if !*asJSON {
+		if err := table.flush(); err != nil {
+			return err
+		}
 	}
-	return table.flush()
+	var rest struct{ Behind bool }
+	err = c.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(node.space, "", "/sessions?limit=1")}, &rest)
+	if rest.Behind {
+		fmt.Fprintln(std.err, "a part of the space is still on its way from the core")
+	}
+	return err
 }
 
 // shownSession is what session get --json prints.

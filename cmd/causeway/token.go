@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/config"
 )
 
 func runToken(ctx context.Context, args []string, std streams) error {
@@ -34,7 +35,8 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 	fs.StringVar(&body.Scope, "scope", "", "what it allows: read:, write: or erase: with SPACE or SPACE/SESSION, status, admin; with commas")
 	say := fs.String("say", "", "roles that its messages may have, with commas; none: all")
 	actors := fs.String("actors", "", "other names under which may be written, with commas, like agent-*")
-	life := fs.Duration("for", 0, "how long it holds, at most 2160h; 0: 12h, and no longer than yours")
+	var life config.Duration
+	fs.TextVar(&life, "for", life, "how long it holds, at most 90d; 0: 12h, and no longer than yours")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
@@ -44,8 +46,8 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 	if body.Scope == "" {
 		return usagef("token create: --scope is missing, like --scope write:store-42")
 	}
-	if *life != 0 {
-		body.For = life.String()
+	if life != 0 {
+		body.For = time.Duration(life).String()
 	}
 	text, err := encodeJSON(&body)
 	if err != nil {

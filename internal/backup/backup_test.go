@@ -112,7 +112,7 @@ func TestBackupIsOfOneCommit(t *testing.T) {
 		t.Error(err)
 	}
 	there := filepath.Join(dir, "there")
-	if _, _, err := backup.Restore(bytes.NewReader(last), there); err != nil {
+	if _, _, err := backup.Restore(bytes.NewReader(last), there, false); err != nil {
 		t.Fatal(err)
 	}
 	again := openStore(t, there)
@@ -177,14 +177,14 @@ func TestDamageIsRefused(t *testing.T) {
 		}
 	}
 	dir := t.TempDir()
-	if _, _, err := backup.Restore(bytes.NewReader(whole[:len(whole)-1]), dir); !errors.Is(err, backup.ErrDamaged) {
+	if _, _, err := backup.Restore(bytes.NewReader(whole[:len(whole)-1]), dir, false); !errors.Is(err, backup.ErrDamaged) {
 		t.Errorf("restored from a backup without its end: %v", err)
 	}
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("a refused backup left %v, %v", left, err)
 	}
 	for range 2 {
-		_, _, err = backup.Restore(bytes.NewReader(whole), dir)
+		_, _, err = backup.Restore(bytes.NewReader(whole), dir, false)
 	}
 	if !errors.Is(err, backup.ErrOccupied) {
 		t.Errorf("restored over a store: %v", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/files"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -20,9 +21,10 @@ import (
 var ErrOccupied = errors.New("there is a store already; move the directory aside, or name another one")
 
 // Restore makes a data directory of a backup, or fills one that has no store. What else is
-// there stays. A store appears only when the backup was read to its end and found whole.
-func Restore(from io.Reader, dir string) (h Head, c Counts, err error) {
-	t := &restoring{dir: dir}
+// there stays. A store appears only when the backup was read to its end and found whole. For a
+// new node of the cluster it leaves out what is about the old one.
+func Restore(from io.Reader, dir string, newNode bool) (h Head, c Counts, err error) {
+	t := &restoring{dir: dir, newNode: newNode}
 	defer func() {
 		if t.db != nil {
 			err = errors.Join(err, t.db.Close())
@@ -41,11 +43,11 @@ func Restore(from io.Reader, dir string) (h Head, c Counts, err error) {
 type restoring struct {
 	head       Head
 	dir, place string // data directory; directory of the store
+	newNode    bool
 	temp       string
 	db         *store.Store
+	records    *store.Filler
 	disk       files.Store
-	batch      []session.Entry
-	bytes      int
 }
 
 // Begin opens the new store.
@@ -71,40 +73,32 @@ func (t *restoring) Begin(h Head) (err error) {
 	}
 	o.ReserveBytes = 0 // the disk says when it is full
 	t.disk = files.Store{Dir: filepath.Join(t.temp, "files"), Room: func(int64) error { return nil }}
-	t.db, err = store.Open(o)
+	if t.db, err = store.Open(o); err == nil {
+		t.records, err = t.db.Fill()
+	}
 	return err
 }
 
 const (
-	identity    = "identity" // a store without it counts as copied
-	batchMax    = 256
-	batchBytes  = 512 << 10
+	identity    = "identity"  // a store without it counts as copied
 	streamState = "n/stream/" // how far a core node has read streams, which are not in the backup
 )
 
-// Entry takes an entry of the store.
-func (t *restoring) Entry(key, value []byte) error {
-	if strings.HasPrefix(string(key), streamState) {
-		return nil
-	}
-	t.batch = append(t.batch, session.Entry{Key: key, Value: value})
-	if t.bytes += len(key) + len(value); len(t.batch) < batchMax && t.bytes < batchBytes {
-		return nil
-	}
-	return t.flush()
+// personal begins the records that are about the node itself, and of no use to another one.
+var personal = []string{string(replica.OriginKey), "n/near", "n/guest/", "n/rollout/"}
+
+// leaves reports whether a record is not restored.
+func (t *restoring) leaves(key string) bool {
+	begins := func(prefix string) bool { return strings.HasPrefix(key, prefix) }
+	return begins(streamState) || t.newNode && slices.ContainsFunc(personal, begins)
 }
 
-func (t *restoring) flush() error {
-	err := t.db.Prepare(func(tx session.Tx) error {
-		for _, e := range t.batch {
-			if err := tx.Put(e.Key, e.Value); err != nil {
-				return err
-			}
-		}
+// Entry takes an entry of the store.
+func (t *restoring) Entry(key, value []byte) error {
+	if t.leaves(string(key)) {
 		return nil
-	})
-	t.batch, t.bytes = t.batch[:0], 0
-	return err
+	}
+	return t.records.Put(session.Entry{Key: key, Value: value})
 }
 
 // File takes a file. It is offered to the core again.
@@ -115,7 +109,7 @@ func (t *restoring) File(f protocol.File, content io.Reader) error {
 
 // finish moves the store to its place, all but its identity.
 func (t *restoring) finish() error {
-	err := errors.Join(t.flush(), t.db.Close())
+	err := errors.Join(t.records.End(), t.db.Close())
 	if t.db = nil; err != nil {
 		return err
 	}

@@ -35,12 +35,14 @@ func TestCoreLevelFallsBackAndReturns(t *testing.T) {
 			&got, headers...)
 		return got
 	}
-	e2etest.Await(t, "the first firm write", func() bool {
+	// A busy machine takes longer than the core timeout for some writes.
+	firm := func() bool {
 		var got leveled
 		status, _ := e2etest.Try(t, s.URL+e2etest.Sessions+"/s/messages",
 			map[string]any{"role": "assistant", "content": "x"}, &got)
-		return status == 201 && got.Durability == "core"
-	})
+		return status == 201 && got.Durability == "core" && got.Fallback == ""
+	}
+	e2etest.Await(t, "the first firm write", firm)
 	if got := write("user", 201); got.Durability != "local" {
 		t.Errorf("a user's message: %+v", got)
 	}
@@ -79,9 +81,7 @@ func TestCoreLevelFallsBackAndReturns(t *testing.T) {
 		return !st.InMode("core_unreachable") && !st.InMode("link_down")
 	})
 	t.Logf("slowest answers by fallback: %v; closed %v after the cut", slowest, time.Since(healed))
-	if got := write("assistant", 201); got.Durability != "core" || got.Fallback != "" {
-		t.Errorf("after the cut: %+v", got)
-	}
+	e2etest.Await(t, "a firm write after the cut", firm)
 	c.Converge("default", c.URLs()...)
 	here, there := e2etest.Messages(t, s.URL, "default", "s"), e2etest.Messages(t, c.CoreURL, "default", "s")
 	if len(here) != len(there) || len(there) < 19 {

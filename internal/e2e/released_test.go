@@ -219,3 +219,39 @@ func besideReleased(t *testing.T, node, old string, others ...string) {
 		t.Errorf("the released version refused %d messages", s.Dropped)
 	}
 }
+
+// TestBackToTheReleaseAndOn: who goes back to the released version and upgrades again finds by label what was
+// opened meanwhile.
+func TestBackToTheReleaseAndOn(t *testing.T) {
+	t.Parallel()
+	cfg := edge.DefaultConfig()
+	cfg.Node, cfg.Data, cfg.API, cfg.Core = "edge-1", t.TempDir(), "127.0.0.1:0", nil
+	present := func(do func(url string)) {
+		t.Helper()
+		e, err := edge.Open(t.Context(), cfg, "test", e2etest.LogOf(t))
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := e2etest.Start(e.Run)
+		do("http://" + e.Addr())
+		run.End(t)
+	}
+	open := func(url, id string) {
+		t.Helper()
+		e2etest.Call(t, http.MethodPost, url+e2etest.Sessions, map[string]any{"id": id, "labels": map[string]string{"customer": "7"}},
+			http.StatusCreated, nil)
+	}
+	present(func(url string) { open(url, "s1") })
+	old, end := startReleased(t, porttest.Address(t), "edge", "--node", "edge-1", "--core", "", "--data", cfg.Data)
+	open(old, "s2")
+	end()
+	present(func(url string) {
+		var found struct {
+			Sessions []struct{ ID string }
+		}
+		e2etest.Call(t, http.MethodGet, url+e2etest.Sessions+"?label=customer=7", nil, http.StatusOK, &found)
+		if len(found.Sessions) != 2 {
+			t.Errorf("found are %+v, want s2 and s1", found.Sessions)
+		}
+	})
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
@@ -55,6 +56,7 @@ type (
 	sessionsPage struct {
 		Sessions []session.Document `json:"sessions"`
 		Next     string             `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
+		Behind   bool               `json:"behind,omitempty" doc:"the node does not hold yet all that the core has of the space"`
 		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
 	}
 	messagesPage struct {
@@ -150,6 +152,9 @@ func reply(w http.ResponseWriter, status int, v any) error {
 
 // encode writes v to the buffer. It does not check the output of a MarshalJSON again, as json.Encoder would.
 func (e *encoder) encode(v any) error {
+	if l, ok := v.(listing); ok {
+		return e.encodeListing(l)
+	}
 	m, ok := v.(json.Marshaler)
 	if !ok {
 		return e.enc.Encode(v)
@@ -160,6 +165,37 @@ func (e *encoder) encode(v any) error {
 	}
 	e.buf.Write(b)
 	return e.buf.WriteByte('\n')
+}
+
+// listing is an answer whose first member is "messages". In rest that member is nil.
+type listing struct {
+	messages []session.Message
+	rest     any
+}
+
+// encodeListing writes the messages itself: json.Encoder would check each one again, byte by byte.
+func (e *encoder) encodeListing(l listing) error {
+	if err := e.enc.Encode(l.rest); err != nil {
+		return err
+	}
+	rest, ok := strings.CutPrefix(e.buf.String(), `{"messages":null`)
+	if !ok {
+		return fmt.Errorf("%T does not begin with messages", l.rest)
+	}
+	e.buf.Reset()
+	e.buf.WriteString(`{"messages":[`)
+	for i := range l.messages {
+		b, err := l.messages[i].MarshalJSON()
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			e.buf.WriteByte(',')
+		}
+		e.buf.Write(b)
+	}
+	e.buf.WriteString("]" + rest)
+	return nil
 }
 
 // send writes the answer. A failing write means that the client has gone, and
@@ -213,7 +249,7 @@ func replyBatch(w http.ResponseWriter, ans *Answer) error {
 	for i := range ans.Messages {
 		ans.Messages[i].Durability = string(ans.Durability)
 	}
-	return reply(w, status, &batchAnswer{ans.Messages, version, ans.Durability, ans.Degraded, ans.Fallback})
+	return reply(w, status, listing{ans.Messages, &batchAnswer{nil, version, ans.Durability, ans.Degraded, ans.Fallback}})
 }
 
 // list makes an empty list of nil, which JSON would show as null.

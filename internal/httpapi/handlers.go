@@ -98,7 +98,10 @@ func (a *api) openSession(w http.ResponseWriter, r *http.Request) error {
 		}
 		if o.ID == "" {
 			cmd.Session = a.unnamed(cmd)
-		} else if cmd.Session, err = a.svc.Locate(cmd.Space, o.ID); err != nil {
+		} else if err = a.meet(r.Context(), cmd.Space, o.ID); err == nil {
+			cmd.Session, err = a.svc.Locate(cmd.Space, o.ID)
+		}
+		if err != nil {
 			return nil, err
 		}
 		o.Open.Renew = o.ID != "" && !session.IsExact(o.ID)
@@ -239,13 +242,14 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+		page.Behind = a.svc.Behind(space)
 		return reply(w, http.StatusOK, page)
 	}
 	docs, next, err := a.svc.Sessions(r.Context(), space, lq)
 	if err != nil {
 		return badPage(err)
 	}
-	return reply(w, http.StatusOK, &sessionsPage{Sessions: list(docs), Next: next})
+	return reply(w, http.StatusOK, &sessionsPage{Sessions: list(docs), Next: next, Behind: a.svc.Behind(space)})
 }
 
 // badPage tells a page token that the service refused from a bad body.
@@ -289,7 +293,7 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return badPage(err)
 	}
-	return reply(w, http.StatusOK, &messagesPage{Messages: list(msgs), Next: next})
+	return reply(w, http.StatusOK, listing{msgs, &messagesPage{Next: next}})
 }
 
 func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {

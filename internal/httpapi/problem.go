@@ -198,6 +198,10 @@ func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err 
 		return // the client has gone; nobody reads an answer
 	}
 	p := asProblem(err)
+	if id := r.PathValue("session"); id != "" && errors.Is(err, session.ErrNoSession) {
+		p.Detail = fmt.Sprintf("%.140q in space %.140q", id, r.PathValue("space"))
+		p.Hint = "POST …/sessions opens it"
+	}
 	if p.Status == http.StatusInternalServerError {
 		log.LogAttrs(r.Context(), slog.LevelWarn, "request failed",
 			slog.String("method", r.Method), slog.String("path", r.URL.Path),

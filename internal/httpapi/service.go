@@ -54,6 +54,8 @@ type Service interface {
 	// Covers reports whether the node holds everything that since covers, a
 	// version of the session or, for id "", of the space.
 	Covers(space, id string, since vclock.Vector) (bool, error)
+	// Behind reports whether a part of the space is still on its way from the core.
+	Behind(space string) bool
 	// Follow calls moved after each change of the session or, for id "", of the
 	// space, until stop is called. moved returns at once.
 	Follow(space, id string, moved func()) (stop func())

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -70,7 +71,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 			if cmd.KeyToo != "" {
 				cmd.KeyToo += "/" + strconv.Itoa(i)
 			}
-			if err := a.readWrite(rd, v, at, &cmd); err != nil {
+			if err := a.readWrite(r.Context(), rd, v, at, &cmd); err != nil {
 				return fmt.Errorf("%s: %w", at, err)
 			}
 			cmds = append(cmds, cmd)
@@ -107,7 +108,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readWrite reads what is to be written, and where.
-func (a *api) readWrite(rd reader, b []byte, at string, cmd *session.Command) error {
+func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd *session.Command) error {
 	var name, kind, message string
 	body := []byte("{}")
 	err := rd.members(b, at, func(member string, v []byte) (err error) {
@@ -144,6 +145,9 @@ func (a *api) readWrite(rd reader, b []byte, at string, cmd *session.Command) er
 	}
 	if (kind == "edit" || kind == "redact") != (message != "") {
 		return problem("invalid_body", "message goes with edit and redact").at(at + ".message")
+	}
+	if err := a.meet(ctx, cmd.Space, name); err != nil {
+		return err
 	}
 	if cmd.Session, err = a.svc.Locate(cmd.Space, name); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"fmt"
 	"net/http"
 
@@ -111,6 +112,9 @@ func toolCall(r *http.Request) (string, error) {
 
 func readClaim(r *http.Request, b []byte, call string) (session.ClaimTool, error) {
 	do := session.ClaimTool{Call: call}
+	if len(bytes.TrimSpace(b)) == 0 {
+		b = []byte("{}")
+	}
 	rd, err := newReader(b)
 	if err != nil {
 		return do, err

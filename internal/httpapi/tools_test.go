@@ -31,7 +31,7 @@ func TestToolCalls(t *testing.T) {
 	if got.Status != "open" || got.Key != "m-2:2" {
 		t.Errorf("before: %+v", got)
 	}
-	h := ask("POST", "tools/c%2F9/claim", `{}`, 201, "Causeway-Actor", "agent 1")
+	h := ask("POST", "tools/c%2F9/claim", ``, 201, "Causeway-Actor", "agent 1")
 	if got.Status != "claimed" || got.Claim.By != "agent 1" || got.Version == "" || h.Get("Causeway-Version") != got.Version {
 		t.Errorf("claim: %+v", got)
 	}

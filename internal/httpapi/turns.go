@@ -28,11 +28,11 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 	if err != nil {
 		return badPage(err)
 	}
-	page := modelPage{Messages: list(p.Messages), System: p.System, Next: p.Next, Tokens: p.Tokens,
-		LastRole: p.Last, Open: p.Open, Left: p.Left}
-	if mq.For != "" {
-		page.Messages = list(p.Wire)
+	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left}
+	if mq.For == "" {
+		return reply(w, http.StatusOK, listing{p.Messages, &page})
 	}
+	page.Messages = list(p.Wire)
 	return reply(w, http.StatusOK, &page)
 }
 

@@ -45,6 +45,19 @@ func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
 	return visit{seen, leave}, nil
 }
 
+// meet has a session come ahead of its space that the address of a request does not name.
+func (a *api) meet(ctx context.Context, space, id string) error {
+	if a.host == nil || !a.svc.Behind(space) {
+		return nil
+	}
+	Committed(ctx) // a write that waits for the core must not keep others out
+	stay, err := a.visit(ctx, space, id)
+	if err == nil {
+		stay.leave()
+	}
+	return err
+}
+
 func (v *visit) tell(h http.Header) {
 	if !v.seen.IsZero() {
 		h.Set(headerSeen, v.seen.Format(time.RFC3339))

@@ -338,6 +338,9 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
 			op, _ := errors.AsType[*net.OpError](err)
 			call := op != nil && op.Op == "dial" || errors.Is(err, nats.ErrNoServers) // that was told
+			if strings.Contains(strings.ToLower(err.Error()), nats.ErrAuthorization.Error()) {
+				err = errNotLetIn
+			}
 			if at := l.answered.Load(); at != nil && !call {
 				l.tried.failed(time.Now(), *at, err, l.log) // somebody answers, and not as a core node
 			}

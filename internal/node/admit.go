@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"runtime/metrics"
+	"os"
 	"sync"
 	"time"
 
@@ -148,11 +148,8 @@ const shedFor = 10 * time.Second
 func (n *Node) watchIntake(ctx context.Context) error {
 	tick := time.NewTicker(intakeEvery)
 	defer tick.Stop()
-	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	for {
-		metrics.Read(sample)
-		used := sample[0].Value.Uint64() - sample[1].Value.Uint64()
-		n.noteIntake(used, time.Now())
+		n.noteIntake(memoryUsed(os.DirFS("/")), time.Now())
 		select {
 		case <-ctx.Done():
 			return ctx.Err()

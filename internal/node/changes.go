@@ -69,7 +69,7 @@ func (n *Node) Held(space, id string) (held vclock.Vector, err error) {
 	if err := n.carried(space); err != nil {
 		return held, err
 	}
-	err = n.View(func(r session.Reader) error {
+	err = n.look(func(r session.Reader) error {
 		if id == "" {
 			held, err = replica.Vector(r, space)
 		} else {
@@ -85,11 +85,7 @@ func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err er
 	if err := n.carried(space); err != nil {
 		return false, err
 	}
-	err = n.View(func(r session.Reader) error {
-		whole, err = replica.Shows(r, space, id, since)
-		return err
-	})
-	return whole, err
+	return n.ahead.covers(space, id, since)
 }
 
 // HasMessage implements [httpapi.Service].
@@ -97,7 +93,7 @@ func (n *Node) HasMessage(space, id, message string) (has bool, err error) {
 	if err := n.carried(space); err != nil {
 		return false, err
 	}
-	err = n.View(func(r session.Reader) error {
+	err = n.look(func(r session.Reader) error {
 		has, err = session.HasMessage(r, space, id, message)
 		return err
 	})
@@ -109,7 +105,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 	if err := n.carried(space); err != nil {
 		return msg, err
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		msg, err = session.MessageByID(r, space, id, message)
 		return err
 	})
@@ -149,7 +145,11 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	next = since
-	err = n.read(ctx, func(r session.Reader) error {
+	read := n.show
+	if id == "" { // in the order in which ops came to the store
+		read = n.read
+	}
+	err = read(ctx, func(r session.Reader) error {
 		changes, next, more, err = drive.Changes(r, space, id, since, b)
 		return err
 	})

@@ -53,7 +53,7 @@ func (h sweepHost) Expire(cmd session.Command, then func(error)) { h.write(store
 func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.write(store.Sync, cmd, then) }
 
 func (h sweepHost) write(class store.Class, cmd session.Command, then func(error)) {
-	loop.Write{Host: h.writing(h.ctx, class), Cmd: cmd}.Do(func(_ loop.Outcome, err error) { then(err) })
+	loop.Write{Host: h.writing(h.ctx, class, cmd.Space, cmd.Session), Cmd: cmd}.Do(func(_ loop.Outcome, err error) { then(err) })
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
@@ -121,6 +121,7 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.mu.Unlock()
 	n.files.changed(space, sessions...)
 	n.rollouts.changed(space, sessions...)
+	n.ahead.hurry()
 	n.hub.notify(space, sessions...)
 }
 

@@ -16,7 +16,7 @@ func (n *Node) Tool(_ context.Context, space, id string, do session.ClaimTool) (
 	if err := n.carried(space); err != nil {
 		return t, err
 	}
-	err = n.View(func(r session.Reader) error {
+	err = n.look(func(r session.Reader) error {
 		t, err = session.ToolOf(r, space, id, do)
 		return err
 	})

@@ -1,6 +1,12 @@
 package node
 
-import "github.com/causeway-sync/causeway/protocol"
+import (
+	"context"
+
+	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
 
 // Released has enough core stores hold a feed up to a number.
 func (n *Node) Released(r protocol.FeedSeq) { n.released(r) }
@@ -16,3 +22,30 @@ func (n *Node) FillSlots() (free func()) {
 		}
 	}
 }
+
+// Attached has the node believe that a core node lets it in.
+func (n *Node) Attached(to protocol.AttachGranted) { n.ahead.attached(to) }
+
+// IsAhead reports whether a session is here ahead of its space.
+func (n *Node) IsAhead(space, id string) bool { return n.ahead.has(space, id) }
+
+// ExpectCore has an edge wait for a core that did not answer in time.
+func (n *Node) ExpectCore() { n.ahead.first = &firstAttach{came: make(chan struct{})} }
+
+// TidyFiles removes the files of a session that are not needed, and counts the others.
+func (n *Node) TidyFiles(space, id string) (int, error) {
+	n.files.tidy(space, id, false)
+	list, err := n.files.disk.List(space, id)
+	return len(list), err
+}
+
+// LookByRedis is what clients of Redis see.
+func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.Reader) error) error {
+	return redisStore{n}.Look(ctx, space, read)
+}
+
+// RemembersLack reports whether the store says that something is lacking.
+func (n *Node) RemembersLack() bool { return n.ahead.part.Load() }
+
+// Files keeps the files of sessions.
+func (n *Node) Files() httpapi.FileStore { return n.files }

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -453,7 +454,9 @@ func (k *fileKeeper) tidyAll(space, id string, entries []files.Entry, all bool) 
 	gone, known := false, true
 	err := k.node.View(func(r session.Reader) (err error) {
 		named, gone, err = session.FilesNamed(r, space, id)
-		return err
+		waits, bad := replica.Waiting(r, space, id, k.node.ahead.wrote) // what waits may name further ones
+		known = !waits
+		return errors.Join(err, bad)
 	})
 	if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionExpired) {
 		known, err = false, nil // it may come; and one that expired is erased when it is forgotten

@@ -205,8 +205,11 @@ func TestModelGetsFiles(t *testing.T) {
 	t.Parallel()
 	f := openFiles(t)
 	png := "\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00\x03\x00\x00\x00\x02\x00" + strings.Repeat("p", 1000)
+	raw := strings.Repeat("\x00\x01\x02\xff", 100)
 	f.call("POST", filesPath, png)
+	f.call("POST", filesPath, raw)
 	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"role":"user","content":[{"type":"text","text":"What is this?"},`+
+		`{"type":"file","file":{"file_id":"`+idOf(raw)+`","filename":"raw.bin"}},`+
 		`{"type":"file","file":{"file_id":"`+idOf(png)+`","filename":"parcel.png"}},{"type":"file","file":{"file_id":"`+idOf("away")+`","filename":"b.png"}}]}`)
 	data := base64.StdEncoding.EncodeToString([]byte(png))
 	for api, want := range map[string]string{
@@ -216,7 +219,8 @@ func TestModelGetsFiles(t *testing.T) {
 		"gemini":    `{"inlineData":{"mimeType":"image/png","data":"` + data + `"}}`,
 	} {
 		w := f.call("GET", "/v1/spaces/default/sessions/s/messages?view=model&for="+api, "")
-		if !bytes.Contains(w.Body.Bytes(), []byte(want)) || !bytes.Contains(w.Body.Bytes(), []byte("[file b.png, which has not come yet]")) {
+		if !bytes.Contains(w.Body.Bytes(), []byte(want)) || !bytes.Contains(w.Body.Bytes(), []byte("[file b.png, which has not come yet]")) ||
+			!bytes.Contains(w.Body.Bytes(), []byte("[file raw.bin, which no model reads]")) {
 			t.Errorf("%s: got %.600s", api, w.Body)
 		}
 		var page struct{ Tokens int }

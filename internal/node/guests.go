@@ -68,11 +68,17 @@ func (s *Sync) await(ctx context.Context, space string) drive.Standing {
 // Visit implements [httpapi.Host].
 func (n *Node) Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error) {
 	if n.configured(space) || n.guests == nil || !n.mayRead(space) {
-		return seen, func() {}, nil // what is not carried is refused when it is asked for
+		if id != "" && n.mayRead(space) {
+			err = n.hasten(ctx, space, id)
+		}
+		return seen, func() {}, err // what is not carried is refused when it is asked for
 	}
 	leave, err = n.guests.enter(space)
 	if err != nil {
 		return seen, nil, err
+	}
+	if s, _ := n.guests.standing(space); !s.Current && id != "" && n.ahead.fetch(ctx, space, id, drive.GuestPatience) {
+		return n.ahead.asOf(space, id), leave, nil
 	}
 	s := n.guests.await(ctx, space)
 	switch {
@@ -83,7 +89,44 @@ func (n *Node) Visit(ctx context.Context, space, id string) (seen time.Time, lea
 		leave()
 		return seen, nil, fmt.Errorf("space %q: %w", space, refusal.ErrSpaceAway)
 	}
+	if err := n.ahead.away(space, id); err != nil {
+		leave()
+		return seen, nil, err
+	}
 	return time.UnixMilli(int64(s.Seen)).UTC(), leave, nil
+}
+
+// Behind implements [httpapi.Service].
+func (n *Node) Behind(space string) bool {
+	if n.incomplete != nil && n.incomplete() {
+		return true
+	}
+	return n.ahead.starts() || n.ahead.behind(space) || n.ahead.first != nil && !n.ahead.heard.Load() && n.ahead.part.Load()
+}
+
+// LacksWhile says when a core node lacks something that its peers have. Call it before the API is served.
+func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }
+
+// hasten gets a session ahead of a space that is always carried, if that is on its way.
+func (n *Node) hasten(ctx context.Context, space, id string) error {
+	starts, behind := n.ahead.starts(), n.ahead.behind(space)
+	if starts || behind {
+		held, err := n.Held(space, id)
+		if err != nil {
+			return nil // whoever reads the session reports it
+		}
+		wait := aheadWait
+		if held.IsEmpty() {
+			wait = drive.GuestPatience
+		}
+		if starts && held.IsEmpty() {
+			n.ahead.await(ctx)
+		}
+		if n.ahead.behind(space) {
+			n.ahead.fetch(ctx, space, id, wait)
+		}
+	}
+	return n.ahead.away(space, id)
 }
 
 // awaitSession waits for a session that may still be on its way.
@@ -122,9 +165,11 @@ func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err err
 		}
 		defer leave()
 		s, _ := n.guests.standing(space)
-		current = s.Current
+		if current = s.Current || n.ahead.has(space, id); !current {
+			n.ahead.begin(topic{space, id})
+		}
 	}
-	err = n.View(func(r session.Reader) error {
+	err = n.look(func(r session.Reader) error {
 		v, err := session.Vector(r, space, id)
 		here = current && !v.IsEmpty()
 		return err

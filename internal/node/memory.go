@@ -1,11 +1,13 @@
 package node
 
 import (
+	"fmt"
 	"io/fs"
 	"math"
 	"os"
 	"path"
 	"runtime/debug"
+	"runtime/metrics"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +38,20 @@ func memoryLimit() uint64 {
 		return uint64(limit)
 	}
 	return groupLimit(os.DirFS("/"))
+}
+
+// memoryUsed is the anonymous memory of the process that is resident. Where the system does not tell, it is what
+// the Go runtime holds. That is more: Badger allocates large buffers and touches a part of them.
+func memoryUsed(root fs.FS) uint64 {
+	var size, resident, shared uint64 // in pages: proc_pid_statm(5)
+	if text, err := fs.ReadFile(root, "proc/self/statm"); err == nil {
+		if _, err := fmt.Sscan(string(text), &size, &resident, &shared); err == nil && shared > 0 && resident > shared {
+			return (resident - shared) * uint64(os.Getpagesize())
+		}
+	}
+	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64() - sample[1].Value.Uint64()
 }
 
 // groupLimit gives the smallest memory limit of the process's control group and of those

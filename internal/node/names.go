@@ -7,7 +7,7 @@ import (
 
 // Locate implements [httpapi.Service].
 func (n *Node) Locate(space, name string) (id string, err error) {
-	err = n.View(func(r session.Reader) error {
+	err = n.look(func(r session.Reader) error {
 		id, err = session.Locate(r, space, name)
 		return err
 	})

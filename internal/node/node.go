@@ -122,6 +122,9 @@ type Node struct {
 	traces   *telemetry.Tracer // nil: nobody asked for traces
 
 	guests *Sync // nil: there are none; set before the API is served
+	ahead  *fetched
+
+	incomplete func() bool // nil: see [Node.LacksWhile]
 }
 
 // Requester sends a request over NATS and returns the first answer.
@@ -152,10 +155,13 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Limits = DefaultLimitsConfig()
 	}
 	n.admission, n.guard = newAdmission(cfg.Limits), n.newGuard()
-	n.files = newFileKeeper(n)
+	n.files, n.ahead = newFileKeeper(n), newFetched(n)
 	n.live.Store(configured(&cfg))
 	n.clockAhead.Store(true) // an earlier run may have had a wrong clock
 	if err := n.settle(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	if err := n.ahead.recall(); err != nil && !errors.Is(err, session.ErrCorrupt) {
 		return nil, errors.Join(err, s.Close())
 	}
 	if n.rollouts, err = newRollouts(n); err != nil {
@@ -191,7 +197,7 @@ func (n *Node) settle() error {
 
 // found is what the store found out about itself.
 func (n *Node) found() drive.Opening {
-	at := drive.Opening{Moved: n.store.Identity().Moved}
+	at := drive.Opening{Moved: n.store.Identity().Moved, Foreign: n.store.Foreign()}
 	if loss := n.store.Lost(); loss != nil {
 		at.Lost, at.Unconfirmed, at.Committed, at.Found = true, loss.Unconfirmed, loss.Committed, loss.Found
 	} else if n.store.Stats().Unconfirmed {
@@ -209,10 +215,12 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "files", Run: n.keepFiles},
 		lifecycle.Part{Name: "wanted files", Run: n.fetchWanted},
+		lifecycle.Part{Name: "sessions ahead", Run: n.ahead.Run},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.watch},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
+		lifecycle.Part{Name: "audit", Run: n.runAudit},
 		lifecycle.Part{Name: "traces", Run: n.traces.Run})
 }
 
@@ -321,6 +329,7 @@ func (n *Node) Watch() *Progress {
 }
 
 func (n *Node) moved(h protocol.FeedHead) {
+	n.ahead.moved(h)
 	n.mu.Lock()
 	watch := n.watch
 	n.mu.Unlock()

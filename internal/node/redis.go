@@ -88,7 +88,10 @@ func (s redisStore) Look(ctx context.Context, space string, read func(session.Re
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
-	return s.node.read(ctx, read)
+	if ahead := s.node.ahead; ahead.mayHide(space) {
+		return s.node.show(ctx, func(r session.Reader) error { return read(awayReader{r, ahead, space}) })
+	}
+	return s.node.show(ctx, read)
 }
 
 func (s redisStore) Together(ctx context.Context, space, client string, do func(loop.Writing) error) error {

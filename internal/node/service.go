@@ -65,7 +65,7 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level httpapi.Dur
 		return a, err
 	}
 	cmd = n.usual(cmd)
-	w := loop.Write{Host: n.writing(ctx, store.Intake), Cmd: cmd, Core: n.level(&cmd, level) == httpapi.Core}
+	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == httpapi.Core}
 	w.Do(func(out loop.Outcome, e error) { a, err = httpapi.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
 	return a, err
 }
@@ -94,19 +94,29 @@ func (n *Node) usual(cmd session.Command) session.Command {
 // [loop.Write.Do] returns.
 type writeHost struct {
 	*Node
-	ctx   context.Context
-	class store.Class // forgetting goes on although the disk is nearly full
-	begun int64       // see [telemetry.Tracer.Now]
+	space   string // that is written to
+	fetched bool   // sessions of it that are written to may be here ahead of it
+	ctx     context.Context
+	class   store.Class // forgetting goes on although the disk is nearly full
+	begun   int64       // see [telemetry.Tracer.Now]
 }
 
-func (n *Node) writing(ctx context.Context, class store.Class) writeHost {
-	return writeHost{n, ctx, class, n.traces.Now()}
+// id is the session that is written to; empty: perhaps several.
+func (n *Node) writing(ctx context.Context, class store.Class, space, id string) writeHost {
+	return writeHost{Node: n, space: space, fetched: n.ahead.has(space, id), ctx: ctx, class: class, begun: n.traces.Now()}
 }
 
-func (h writeHost) View(read func(session.Reader) error) error { return h.read(h.ctx, read) }
+func (h writeHost) View(read func(session.Reader) error) error { return h.show(h.ctx, read) }
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
-	then(h.seen(h.store.Update(h.ctx, h.class, func(tx session.Tx) error { return do(tx, h.replica, h.now()) })))
+	err := replica.ErrOvertakes
+	if !h.fetched {
+		err = h.store.Update(h.ctx, h.class, func(tx session.Tx) error { return do(tx, h.replica, h.now()) })
+	}
+	if errors.Is(err, replica.ErrOvertakes) { // also where the session came ahead just now
+		err = h.ahead.write(h, do)
+	}
+	then(h.seen(err))
 }
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
@@ -156,7 +166,7 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 	if err := n.carried(space); err != nil {
 		return doc, err
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		if doc, err = session.View(r, space, id); err != nil {
 			return err
 		}
@@ -173,7 +183,7 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		held, err := replica.Vector(r, space)
 		if err != nil {
 			return err
@@ -196,7 +206,7 @@ func (n *Node) Messages(ctx context.Context, space, id string, q httpapi.Message
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		msgs, next, err = session.Messages(r, space, id, session.Query(q))
 		return err
 	})
@@ -215,7 +225,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q httpapi.Messag
 	if q.Files == nil {
 		q.Files = keptFiles{n.files, space, id}
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		p, err = session.ModelView(r, space, id, session.Query(q))
 		return err
 	})
@@ -230,7 +240,7 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 	if err := n.carried(space); err != nil {
 		return part, err
 	}
-	err = n.read(ctx, func(r session.Reader) error {
+	err = n.show(ctx, func(r session.Reader) error {
 		if part, err = session.CopyOf(r, space, id, after, limit); err == nil && part.Session != nil {
 			part.Session.ID, err = session.ShownName(r, space, id)
 		}
@@ -245,7 +255,7 @@ func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text
 		return t, err
 	}
 	err = untilMerged(ctx, func() error {
-		return n.View(func(r session.Reader) error {
+		return n.look(func(r session.Reader) error {
 			n.reading.Lock()
 			defer n.reading.Unlock()
 			t, err = session.ReadText(r, &n.texts, space, id, name)

@@ -47,6 +47,10 @@ type SyncConfig struct {
 	Near loop.NearHost
 }
 
+// fetches reports whether sessions are fetched ahead of their spaces: a core node takes spaces
+// whole from its peers, or has none to take them from.
+func (c *SyncConfig) fetches() bool { return !c.Refill && !c.Machine.UploadOnly }
+
 // Sync runs a [loop.Uplink]: an edge over its link, a core node over the connection to
 // its own bus.
 type Sync struct {
@@ -93,6 +97,9 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *loop.Uplink) { u.Unanswered(ask) }) })
 	if s.loop.TakesGuests() {
 		n.guests = s
+	}
+	if cfg.fetches() {
+		n.ahead.first = &firstAttach{until: time.Now().Add(aheadFirst), came: make(chan struct{})}
 	}
 	return s, nil
 }

@@ -49,7 +49,7 @@ func (n *Node) Together(ctx context.Context, space string, level httpapi.Durabil
 		return a, err
 	}
 	core := false
-	t := loop.Together{Host: n.writing(ctx, store.Intake), Core: func() bool { return core }}
+	t := loop.Together{Host: n.writing(ctx, store.Intake, space, ""), Core: func() bool { return core }}
 	t.Do(func(w loop.Writing) error {
 		core = level == httpapi.Core
 		return do(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == httpapi.Core }})

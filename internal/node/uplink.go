@@ -53,8 +53,14 @@ func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err e
 }
 
 func (h uplinkHost) Noticed(f protocol.Fact) {
-	if granted, ok := f.(protocol.AttachGranted); ok {
-		h.s.parts.Store(int64(granted.Partitions))
+	switch f := f.(type) {
+	case protocol.AttachGranted:
+		h.s.parts.Store(int64(f.Partitions))
+		if h.s.cfg.fetches() {
+			h.s.node.ahead.attached(f)
+		}
+	case protocol.AttachFailed, protocol.AttachmentLost:
+		h.s.node.ahead.parted()
 	}
 	if h.s.cfg.OnFact != nil {
 		h.s.cfg.OnFact(f)

@@ -21,6 +21,7 @@ const modulePath = "github.com/causeway-sync/causeway"
 var layers = map[string]int{
 	"vclock":                       0,
 	"clocksync":                    0,
+	"internal/rawjson":             0,
 	"conflict":                     10,
 	"internal/modelapi":            10, // how messages look in the requests of models
 	"internal/wire":                10, // how messages are written as bytes
@@ -49,6 +50,7 @@ var layers = map[string]int{
 	"internal/trust":               40, // follows protocol/peers
 	"clocksync/source":             60,
 	"internal":                     60, // adapters: store, httpapi, gossip
+	"internal/ahead":               65, // lies over internal/store/kv
 	"internal/link":                65, // follows gossip
 	"internal/backup":              65, // copies what store and files keep
 	"internal/httpapi/httpapitest": 65, // a service over a store in memory
@@ -70,8 +72,8 @@ var layers = map[string]int{
 // pure names the packages that do no IO.
 var pure = []string{
 	"vclock", "clocksync", "conflict", "session", "protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive", "sim/netem",
-	"internal/loop", "internal/intake", "internal/refusal", "internal/rollout", "internal/fedavg", "internal/chatfile", "internal/modelapi",
-	"internal/token", "internal/trust", "internal/wire", "internal/store/kv", "internal/store/journal",
+	"internal/ahead", "internal/loop", "internal/intake", "internal/refusal", "internal/rollout", "internal/fedavg", "internal/chatfile", "internal/modelapi",
+	"internal/token", "internal/trust", "internal/wire", "internal/rawjson", "internal/store/kv", "internal/store/journal",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds

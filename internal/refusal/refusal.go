@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -88,6 +89,7 @@ var codes = []struct {
 	{ErrReadOnly, "read_only"},
 	{ErrOverloaded, "overloaded"},
 	{ErrUnavailable, "unavailable"},
+	{replica.ErrOvertakes, "unavailable"},
 	{session.ErrCorrupt, "record_damaged"},
 	{session.ErrNoSession, "session_not_found"},
 	{session.ErrSessionExists, "session_exists"},

@@ -190,6 +190,51 @@ func TestRoam(t *testing.T) {
 	roam(t, 20, 1)
 }
 
+// TestLargeSpaceElsewhere: a person comes to an edge behind a thin link, where the space of his
+// conversation takes minutes to arrive. The conversation goes on at once.
+func TestLargeSpaceElsewhere(t *testing.T) {
+	t.Parallel()
+	const batches, size = 100, 256
+	m := newMall(t, 1, "1m")
+	there, here := m.core.URL()+"/v1/spaces/large/sessions", m.edges[0].URL()+"/v1/spaces/large/sessions"
+	rng := rand.New(rand.NewPCG(1, 1))
+	for i := range batches {
+		id := fmt.Sprintf("old-%d", i)
+		var batch []map[string]any
+		for range size {
+			batch = append(batch, map[string]any{"role": "user", "content": fmt.Sprintf("%x%x%x%x%x", rng.Uint64(), rng.Uint64(), rng.Uint64(), rng.Uint64(), rng.Uint64())})
+		}
+		e2etest.Call(t, "POST", there, map[string]any{"id": id}, 201, nil)
+		e2etest.Call(t, "POST", there+"/"+id+"/messages", map[string]any{"messages": batch}, 201, nil)
+	}
+	p := &person{t: t, path: "/v1/spaces/large/sessions/trip"}
+	p.ask("POST", there, map[string]any{"id": "trip"}, &struct{}{})
+	p.say(m.core.URL())
+	m.links[0].Set(linkproxy.State{Up: true, BytesPerSecond: 100_000})
+	p.arrive(m.edges[0].URL())
+	p.say(m.edges[0].URL())
+	if got := e2etest.Messages(t, m.edges[0].URL(), "large", "trip"); len(got) != p.said || got[1].Parent != got[0].ID {
+		t.Errorf("the edge shows %+v, want %d messages in line", got, p.said)
+	}
+	var space struct{ Ops int }
+	for _, s := range e2etest.StatusOf(t, m.edges[0].URL()).Spaces {
+		if s.Space == "large" {
+			space.Ops = int(s.Ops)
+		}
+	}
+	if space.Ops > batches*size/2 {
+		t.Errorf("%d ops of the space are here, want that most are still on their way", space.Ops)
+	}
+	e2etest.Await(t, "the core to have what was said at the edge",
+		func() bool { return len(e2etest.Messages(t, m.core.URL(), "large", "trip")) == p.said })
+	m.links[0].Set(linkproxy.State{Up: true})
+	e2etest.Await(t, "the rest of the space", func() bool { return len(e2etest.Messages(t, m.edges[0].URL(), "large", "old-99")) > 0 })
+	e2etest.Call(t, "GET", here+"/trip", nil, 200, nil)
+	if got := e2etest.Messages(t, m.edges[0].URL(), "large", "trip"); len(got) != p.said {
+		t.Errorf("in the end the edge shows %+v, want %d messages", got, p.said)
+	}
+}
+
 // TestGuestOffline: a space that an edge never had cannot be had while the core is
 // away, and that is what it says. One that somebody used there is there, with the
 // time of the copy, and takes writes, which go up later; then it is released.

@@ -1,16 +1,19 @@
 package quorum
 
 import (
+	"errors"
 	"net/http"
 	"path/filepath"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/porttest"
 )
 
-// TestGrownCluster: a core of one node, which has conversations, becomes one of three.
-// Nothing is lost, the new nodes get everything, and any one of them may then die.
+// TestGrownCluster: a core of one node, which has conversations, becomes one of three. One of the
+// new nodes begins with a backup of the first. Nothing is lost, the new nodes get everything, and any
+// one of them may then die.
 func TestGrownCluster(t *testing.T) {
 	t.Parallel() // it waits most of its time, until JetStream has cleared the old streams
 	f := e2etest.NewFleet(t, 1, 1)
@@ -21,6 +24,14 @@ func TestGrownCluster(t *testing.T) {
 	f.Converge()
 
 	first := f.Cores[0]
+	copied, err := http.Get(first.URL() + "/v1/backup")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, err = backup.Restore(copied.Body, filepath.Join(filepath.Dir(first.Config.Data), "core-2"), true)
+	if err = errors.Join(err, copied.Body.Close()); err != nil {
+		t.Fatal(err)
+	}
 	if err := first.Terminate(); err != nil {
 		t.Fatal(err)
 	}

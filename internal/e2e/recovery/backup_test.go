@@ -42,7 +42,7 @@ func TestRestoreOfABackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }() // it is only read
-	if _, _, err := backup.Restore(file, s.Dir); err != nil {
+	if _, _, err := backup.Restore(file, s.Dir, false); err != nil {
 		t.Fatal(err)
 	}
 	s.Cut(false)

@@ -169,6 +169,9 @@ func (s *Service) Covers(space, id string, since vclock.Vector) (whole bool, err
 	return whole, err
 }
 
+// Behind says that nothing is on its way.
+func (s *Service) Behind(string) bool { return false }
+
 // HasMessage looks among the messages.
 func (s *Service) HasMessage(space, id, message string) (has bool, err error) {
 	err = s.view(func(r session.Reader) error {

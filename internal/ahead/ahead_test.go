@@ -1,0 +1,315 @@
+package ahead_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/ahead"
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/purity"
+	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+func TestPure(t *testing.T) { purity.Check(t) }
+
+const space = "shop"
+
+// peer is a replica on a store in memory, with sessions ahead of its space.
+type peer struct {
+	t      *rapid.T
+	name   string
+	starts int
+	disk   *memstore.Mem
+	r      *replica.Replica
+	wall   uint64
+	set    *ahead.Set
+}
+
+func newPeer(t *rapid.T, name string) *peer {
+	p := &peer{t: t, disk: memstore.New(), wall: 1_000_000, name: name}
+	p.start()
+	return p
+}
+
+// start begins anew with what the store has.
+func (p *peer) start() {
+	p.t.Helper()
+	p.starts++
+	run, err := loop.Start{
+		Identity: drive.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
+		Update:   p.disk.Update,
+	}.Do()
+	if err != nil {
+		p.t.Fatalf("start: %v", err)
+	}
+	p.r, p.set = run.Replica, nil
+}
+
+func (p *peer) stored(fn func(session.Reader) error) {
+	p.t.Helper()
+	if err := p.disk.View(fn); err != nil {
+		p.t.Fatalf("view: %v", err)
+	}
+}
+
+// shown is what clients see.
+func (p *peer) shown(fn func(session.Reader) error) {
+	p.t.Helper()
+	p.stored(func(r session.Reader) error { return fn(p.set.Over(r)) })
+}
+
+func (p *peer) now() replica.Now { return replica.Now{Wall: p.wall} }
+
+func (p *peer) write(cmd session.Command) error {
+	p.wall++
+	cmd.Space = space
+	next := p.set
+	err := p.disk.Update(func(tx session.Tx) (err error) {
+		write := func(tx session.Tx) error {
+			_, err := drive.Write(tx, p.r, p.now(), cmd)
+			return err
+		}
+		if p.set.Of(space, "") == nil {
+			return write(tx)
+		}
+		next, err = p.set.Write(tx, p.r, p.now(), space, write)
+		return err
+	})
+	if err == nil {
+		p.set = next
+	}
+	return err
+}
+
+// draw writes something; what a client would be refused is fine.
+func (p *peer) draw(id string) {
+	var doc session.Document
+	p.shown(func(r session.Reader) (err error) {
+		if doc, err = session.View(r, space, id); errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
+			err = nil
+		}
+		return err
+	})
+	what := fmt.Sprint(p.r.Origin(), p.wall)
+	var do session.Action = session.OpenSession{}
+	if doc.Version != "" {
+		var messages []session.Message
+		p.shown(func(r session.Reader) (err error) {
+			messages, _, err = session.Messages(r, space, id, session.Query{Limit: 5})
+			return err
+		})
+		n := rapid.IntRange(0, 9).Draw(p.t, "action")
+		switch {
+		case n == 0 && len(messages) > 0:
+			do = session.EditMessage{ID: messages[0].ID, Content: fmt.Appendf(nil, "%q", "edited "+what)}
+		case n == 1 && len(messages) > 0:
+			do = session.RedactMessage{ID: messages[len(messages)-1].ID}
+		case n == 2:
+			do = session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d": %q}`, p.wall%3, what)}
+		case n == 3:
+			do = session.EditText{Name: "doc", Edits: []text.Edit{{Ins: what}}}
+		default:
+			do = session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", what)}}}
+		}
+	}
+	key := rapid.SampledFrom([]string{"", what}).Draw(p.t, "key")
+	err := p.write(session.Command{Session: id, Key: key, Do: do})
+	if errors.Is(err, replica.ErrOvertakes) && p.set == nil {
+		return // the node writes it to the session that is ahead then
+	}
+	if err != nil && !errors.Is(err, session.ErrMessageRedacted) {
+		p.t.Fatalf("%T in %s: %v", do, id, err)
+	}
+	if key == "" {
+		return
+	}
+	before := p.digest(id)
+	if err := p.write(session.Command{Session: id, Key: key, Do: do}); err == nil && p.digest(id) != before {
+		p.t.Fatalf("%T in %s had an effect again under the same key", do, id)
+	}
+}
+
+// fetch gets a session from the core as an edge does.
+func (p *peer) fetch(core *peer, id string) {
+	one := p.set.Of(space, id)
+	if one == nil {
+		one = ahead.New(space, id)
+		p.take(&one, p, id) // what it has itself may not be at the core
+	}
+	p.take(&one, core, id)
+	p.stored(func(r session.Reader) error {
+		waiting, err := replica.WaitingOps(r, space, id)
+		if err == nil {
+			one, err = one.TakeReady(waiting)
+		}
+		return err
+	})
+	if held, err := one.Vector(); err != nil || held.IsEmpty() {
+		return
+	}
+	p.set, _ = p.set.With(one)
+}
+
+func (p *peer) take(one **ahead.Session, from *peer, id string) {
+	p.t.Helper()
+	for more := true; more; {
+		held, err := (*one).Vector()
+		if err != nil {
+			p.t.Fatalf("vector: %v", err)
+		}
+		var told protocol.SessionOps
+		from.stored(func(r session.Reader) (err error) {
+			told, err = drive.SessionOps(r, protocol.SessionAsk{Space: space, Session: id, Held: held})
+			return err
+		})
+		if !told.Whole {
+			p.t.Fatalf("session %s is not whole", id)
+		}
+		if *one, err = (*one).Take(told.Ops); err != nil {
+			p.t.Fatalf("take: %v", err)
+		}
+		more = told.More
+	}
+}
+
+// pull takes what another replica has, as much as the budget allows.
+func (p *peer) pull(from *peer, ops int) {
+	p.t.Helper()
+	var after vclock.Vector
+	p.stored(func(r session.Reader) (err error) {
+		after, err = replica.Vector(r, space)
+		return err
+	})
+	var frames []*protocol.Frame
+	from.stored(func(r session.Reader) (err error) {
+		frames, _, _, err = replica.Missing(r, space, after, replica.Budget{Ops: ops, Bytes: 1 << 20})
+		return err
+	})
+	for _, f := range frames {
+		err := p.disk.Update(func(tx session.Tx) error {
+			_, err := p.r.Ingest(tx, p.now(), f)
+			return err
+		})
+		if err != nil {
+			p.t.Fatalf("ingest: %v", err)
+		}
+	}
+}
+
+func (p *peer) digest(id string) (sum [32]byte) {
+	p.t.Helper()
+	p.shown(func(r session.Reader) error {
+		d, _, err := drive.Digest(r, protocol.DigestAsk{Space: space, Session: id})
+		sum = d.Sum
+		return err
+	})
+	return sum
+}
+
+// follow counts what followers of the space are told, which is each op once.
+func (p *peer) follow() int {
+	p.t.Helper()
+	var seen vclock.Vector
+	told := map[string]bool{}
+	for more, n := true, 0; more; n++ {
+		if n > 100_000 { // more pages than there can be ops
+			p.t.Fatalf("the list of changes has no end")
+		}
+		p.stored(func(r session.Reader) error {
+			var list []session.Change
+			var err error
+			list, seen, more, err = drive.Changes(r, space, "", seen, session.Bounds{Count: 3, Bytes: 1 << 20})
+			for _, c := range list {
+				if told[c.Dot] {
+					p.t.Fatalf("%s was told twice", c.Dot)
+				}
+				told[c.Dot] = true
+			}
+			return err
+		})
+	}
+	return len(told)
+}
+
+// An edge that has little of a space shows sessions of it as the core does, and takes writes to
+// them. In the end its store has everything by itself, and nothing waits.
+func TestSessionsAheadOfTheirSpace(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		core, other, edge := newPeer(t, "core"), newPeer(t, "other"), newPeer(t, "edge")
+		late := newPeer(t, "late") // has what the edge wrote before what that depends on
+		sessions := []string{"s1", "s2", "s3"}
+		for range rapid.IntRange(1, 60).Draw(t, "steps") {
+			id := rapid.SampledFrom(sessions).Draw(t, "session")
+			switch rapid.IntRange(0, 12).Draw(t, "what") {
+			case 10:
+				edge.start()
+				edge.follow()
+			case 11: // a write that began before the session was here ahead of its space
+				set := edge.set
+				edge.set = nil
+				edge.draw(id)
+				edge.set = set
+			case 12:
+				late.pull(edge, 1)
+			case 0, 1, 2:
+				core.draw(id)
+			case 3:
+				other.pull(core, 1000)
+				other.draw(id)
+				core.pull(other, 1000)
+			case 4:
+				edge.pull(core, 1)
+			case 5, 6:
+				core.pull(edge, 1000)
+				edge.fetch(core, id)
+				core.pull(edge, 1000)
+				if got, want := edge.digest(id), core.digest(id); got != want {
+					t.Fatalf("%s ahead of its space: digest %x, want %x", id, got[:4], want[:4])
+				}
+			default:
+				edge.draw(id)
+			}
+		}
+		core.pull(edge, 1000)
+		edge.pull(core, 1000)
+		for _, one := range edge.set.All() {
+			held, err := one.Vector()
+			if err != nil {
+				t.Fatal(err)
+			}
+			edge.stored(func(r session.Reader) error {
+				if has, err := session.Vector(r, space, one.ID); err != nil || !has.Includes(held) {
+					t.Errorf("the store has %v of %s, %v, want %v and more", has, one.ID, err, held)
+				}
+				return nil
+			})
+		}
+		edge.set = nil
+		late.pull(core, 1000)
+		for _, id := range sessions {
+			want := core.digest(id)
+			for _, p := range []*peer{edge, late} {
+				if got := p.digest(id); got != want {
+					t.Errorf("%s shows %s in the end: digest %x, want %x", p.name, id, got[:4], want[:4])
+				}
+			}
+		}
+		edge.stored(func(r session.Reader) error {
+			totals, err := replica.Count(r, space)
+			if told := edge.follow(); totals.Waiting != 0 || told != int(totals.Ops) {
+				t.Errorf("%d ops wait, %d of %d were told, want none and all", totals.Waiting, told, totals.Ops)
+			}
+			return err
+		})
+	})
+}

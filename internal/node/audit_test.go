@@ -1,0 +1,76 @@
+package node_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// The first start after an upgrade reports ops that were repaired before. A sound store and later starts report none.
+func TestUpgradeReportsRepairedOps(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	n, stop := openAt(t, "edge-1", dir)
+	write(t, n, "s", session.OpenSession{})
+	write(t, n, "s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"x"`)}}})
+	restart := func(before func(session.Tx) error) (reported string) {
+		t.Helper()
+		if err := n.Update(t.Context(), before); err != nil {
+			t.Fatal(err)
+		}
+		stop()
+		n, stop = openAt(t, "edge-1", dir)
+		awaitAudit(t, n)
+		status, err := n.Status(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range status.Degraded {
+			if d.Name == "repairs_unverified" {
+				return d.Detail
+			}
+		}
+		return ""
+	}
+	if got := restart(drive.LookAgain); got != "" {
+		t.Errorf("a sound store reports %q", got)
+	}
+	_, second := frames(t, n)[0].Split(1)
+	got := restart(func(tx session.Tx) error {
+		return errors.Join(tx.Put(session.OpKey(second.Space, second.Origin, 2), []byte("no record")),
+			replica.Restore(tx, second, true), drive.LookAgain(tx))
+	})
+	if !strings.Contains(got, "1 in all, first op 2 of "+string(second.Origin)) {
+		t.Errorf("a store with a repaired op reports %q", got)
+	}
+	if got := restart(func(session.Tx) error { return nil }); got != "" {
+		t.Errorf("the next start reports %q", got)
+	}
+}
+
+func awaitAudit(t *testing.T, n *node.Node) {
+	t.Helper()
+	for late, tick := time.After(30*time.Second), time.Tick(5*time.Millisecond); ; {
+		var due *drive.Audit
+		if err := n.View(func(r session.Reader) (err error) {
+			due, err = drive.BeginAudit(r)
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
+		if due == nil {
+			return
+		}
+		select {
+		case <-tick:
+		case <-late:
+			t.Fatal("the audit does not end")
+		}
+	}
+}

@@ -1,0 +1,46 @@
+package node
+
+import (
+	"io/fs"
+	"math"
+	"os"
+	"runtime/debug"
+	"testing"
+	"testing/fstest"
+
+	"github.com/causeway-sync/causeway/internal/config"
+)
+
+func TestMemoryUsed(t *testing.T) {
+	t.Parallel()
+	statm := func(text string) fs.FS { return fstest.MapFS{"proc/self/statm": {Data: []byte(text)}} }
+	if got, want := memoryUsed(statm("900 12 5 1 0 300 0\n")), uint64(7*os.Getpagesize()); got != want {
+		t.Errorf("got %d bytes, want %d: resident pages without those of files", got, want)
+	}
+	for _, root := range []fs.FS{fstest.MapFS{}, statm("garbage"), statm("900 1 0 0 0 0 0")} {
+		if got := memoryUsed(root); got < 1<<20 {
+			t.Errorf("%v: got %d bytes, want what the runtime holds", root, got)
+		}
+	}
+}
+
+// This test is not parallel: the collector's limit belongs to the process.
+func TestLimitCollector(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
+	for _, memory := range []config.Bytes{10 << 30, 20 << 30} { // the second call finds a limit, as with GOMEMLIMIT
+		c := LimitsConfig{Memory: memory}
+		defer LimitCollector(&c)()
+		if got := debug.SetMemoryLimit(-1); got != 7<<30 || c.Memory != memory {
+			t.Errorf("with %v: the collector aims at %d and the node has %v, want 7 GiB and no change", memory, got, c.Memory)
+		}
+	}
+}
+
+func TestCollectorKeepsRoomAboveTheLiveHeap(t *testing.T) {
+	t.Parallel()
+	for live, want := range map[uint64]uint64{20: 70, 48: 70, 80: 110} {
+		if got := collectorAim(100, live, 10); got != want {
+			t.Errorf("with %d of 100 live the aim is %d, want %d", live, got, want)
+		}
+	}
+}
