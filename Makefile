@@ -72,7 +72,7 @@ APIDIFF  := $(GO) tool -modfile=.ci/go.mod apidiff -m
 
 lint: .ci/node_modules integrations/js/node_modules
 	@out=$$(gofmt -l $$(git ls-files '*.go')) || exit 1; if [ -n "$$out" ]; then echo "gofmt would change:"; echo "$$out"; exit 1; fi
-	@out=$$($(GO) fix -diff ./... 2>&1); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
+	@out=$$($(GO) fix -diff ./... 2>&1 | grep -v '^go: downloading'); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
 	$(GO) vet ./...
 	$(GO) tool staticcheck ./...
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
@@ -122,8 +122,8 @@ fuzz:
 	    echo "fuzz $$pkg $$f"; $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
 	  done; done
 
-bench:
-	$(GO) run ./internal/bench $(ARGS)
+bench: build
+	$(GO) run ./internal/bench -binary $(BIN) $(ARGS)
 
 SOAK ?= ./internal/gossip ./internal/e2e/... ./sim/live
 # The first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.

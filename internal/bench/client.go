@@ -94,6 +94,22 @@ const sessionsPath = "/v1/spaces/default/sessions"
 
 // open opens sessions named prefix0 to prefix(n-1).
 func open(host, prefix string, n int) error {
+	return callEach(host, 0, n, func(i int) call { return call{method: "POST", body: fmt.Sprintf(`{"id":"%s%d"}`, prefix, i)} })
+}
+
+// call is a request below the path of the sessions.
+type call struct{ what, method, path, body string }
+
+func (c call) do(client *httpraw.Client) error {
+	status, err := client.Do(client.Request(c.method, sessionsPath+c.path, []byte(c.body)))
+	if err == nil && status/100 != 2 {
+		err = fmt.Errorf("%s %s: status %d: %s", c.method, sessionsPath+c.path, status, client.Body)
+	}
+	return err
+}
+
+// callEach makes a call for each number in [from, to), many at a time.
+func callEach(host string, from, to int, each func(i int) call) error {
 	var all sync.WaitGroup
 	errs := make([]error, 64)
 	for w := range errs {
@@ -104,12 +120,8 @@ func open(host, prefix string, n int) error {
 				return
 			}
 			defer c.Conn.Close()
-			for i := w; i < n && errs[w] == nil; i += len(errs) {
-				body := fmt.Sprintf(`{"id":"%s%d"}`, prefix, i)
-				status, err := c.Do(c.Request(http.MethodPost, sessionsPath, []byte(body)))
-				if errs[w] = err; err == nil && status != http.StatusCreated {
-					errs[w] = fmt.Errorf("open session: status %d: %s", status, c.Body)
-				}
+			for i := from + w; i < to && errs[w] == nil; i += len(errs) {
+				errs[w] = each(i).do(c)
 			}
 		})
 	}

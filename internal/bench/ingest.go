@@ -65,7 +65,7 @@ func makeOps(f protocol.Feed, count int) ([][]byte, error) {
 	var last vclock.Dot
 	for i := range ops {
 		op := session.Op{
-			Dot: vclock.Dot{Origin: f.Origin, Seq: last.Seq + 1}, Space: f.Space, Session: "talk",
+			Dot: vclock.Dot{Origin: f.Origin, Seq: last.Seq + 1}, Space: f.Space, Session: "talk-" + f.Origin.Node(),
 			Stamp: clocksync.Stamp{Wall: uint64(time.Now().UnixMilli()), Logical: uint16(last.Seq)},
 			Body:  session.Open{},
 		}

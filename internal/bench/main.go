@@ -48,6 +48,9 @@ func lines() []line {
 		{"14", identityLine},
 		{"15", protocolLine},
 		{"16", fileLine},
+		{"17", sharedLine},
+		{"18", fleetLine},
+		{"19", growthLine},
 		{"overload", overloadLine},
 	}
 }
@@ -71,6 +74,7 @@ func run(ctx context.Context, args []string) (err error) {
 	only := fs.String("only", "", "comma-separated numbers of the lines to measure; all when empty")
 	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; the median counts")
 	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
+	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; built from this source when empty")
 	fs.StringVar(&b.data, "data", conversations(), "directory of recorded conversations")
 	if err := fs.Parse(args); err != nil {
 		return err

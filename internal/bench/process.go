@@ -19,8 +19,11 @@ import (
 	"time"
 )
 
-// build makes the program that is measured.
+// build makes the program that is measured, unless one is given.
 func (b *bench) build(ctx context.Context) error {
+	if b.binary != "" {
+		return nil
+	}
 	b.binary = filepath.Join(b.dir, "causeway")
 	c := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, "./cmd/causeway")
 	c.Env = append(os.Environ(), "CGO_ENABLED=0")
