@@ -103,6 +103,15 @@ func TestRateIsSmooth(t *testing.T) {
 	}
 }
 
+func TestRateOfTinyCorrelations(t *testing.T) {
+	t.Parallel()
+	for _, rho := range []float64{math.SmallestNonzeroFloat64, 1e-309, 1e-100, 1e-9, 1e-8} {
+		if got := netem.Rate(netem.Chance{P: 0.25, Correlation: rho}); !(math.Abs(got-0.25) < 1e-6) {
+			t.Errorf("Rate(0.25) = %g at correlation %g, want 0.25", got, rho)
+		}
+	}
+}
+
 func TestRateRises(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

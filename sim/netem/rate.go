@@ -2,6 +2,10 @@ package netem
 
 import "math"
 
+// leastCorrelation is where a correlation begins to count. A smaller one moves the rate by less than itself, and
+// dividing by it can overflow.
+const leastCorrelation = 1e-9
+
 // Rate gives the share of decisions that hit in the long run. For the kernel's
 // formula that is the chance that its correlated number is at most P:
 //
@@ -13,7 +17,7 @@ import "math"
 func Rate(c Chance) float64 {
 	p, rho := min(max(c.P, 0), 1), min(max(c.Correlation, 0), 1)
 	switch {
-	case c.MeanPreserving, p == 0, p == 1, rho == 0:
+	case c.MeanPreserving, p == 0, p == 1, rho < leastCorrelation:
 		return p
 	case rho == 1:
 		return p // one number for ever: all or nothing, in the mean P
