@@ -31,10 +31,16 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once
 	giveUp(ctx, os.Exit)
-	code := run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	code := run(context.WithValue(ctx, processKey{}, true), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	stop()
 	os.Exit(code)
 }
+
+type processKey struct{}
+
+// ownsProcess reports whether a command has the process to itself. Only then may it tune the garbage collector: a
+// node takes the collector's memory limit for its own, and tests run many commands and nodes in one process.
+func ownsProcess(ctx context.Context) bool { return ctx.Value(processKey{}) != nil }
 
 // stopMax is how long a command may take to end after the first signal.
 const stopMax = 9500 * time.Millisecond

@@ -72,7 +72,9 @@ func runNode[T interface{ Validate() error }](
 		return err
 	}
 	outlast()
-	defer node.LimitCollector(key.limits)()
+	if ownsProcess(ctx) {
+		defer node.LimitCollector(key.limits)()
+	}
 	lines := newLogQueue(std.err)
 	defer lines.Close()
 	log, level, err := newLog(lines, *key.log)

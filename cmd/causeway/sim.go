@@ -33,8 +33,10 @@ const (
 )
 
 func runSim(ctx context.Context, args []string, std streams) error {
-	debug.SetGCPercent(simGCPercent)
-	debug.SetMemoryLimit(simMemory)
+	if ownsProcess(ctx) {
+		debug.SetGCPercent(simGCPercent)
+		debug.SetMemoryLimit(min(simMemory, debug.SetMemoryLimit(-1))) // GOMEMLIMIT may be lower
+	}
 	return dispatch(ctx, []command{
 		{"run", "run a scenario in virtual time", runSimRun},
 		{"explore", "run many clusters under faults drawn from seeds", runSimExplore},

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -58,6 +59,15 @@ func TestSimRun(t *testing.T) {
 	}
 	if html, err := os.ReadFile(page); err != nil || !bytes.Contains(html, []byte("--seed 7")) {
 		t.Errorf("report does not name the command that repeats it (%v, %d bytes)", err, len(html))
+	}
+}
+
+// A simulation does not set the memory limit of the nodes that other tests run in this process.
+func TestSimLeavesTheMemoryLimit(t *testing.T) {
+	t.Parallel()
+	ok(t, "sim", "list")
+	if got := debug.SetMemoryLimit(-1); got == simMemory {
+		t.Errorf("the memory limit of the process is %d, that of simulations", got)
 	}
 }
 
