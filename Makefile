@@ -45,7 +45,8 @@ dev: build
 	./$(BIN) dev $(ARGS)
 
 # The simulated worlds of sim/scenario run in one goroutine each, and package sim has the race detector on them: there it
-# would cost five minutes more.
+# would cost five minutes more. Property tests draw the same cases each time; `make soak` draws new ones.
+test: export RAPID_SEED ?= 1
 test:
 	@[ -n "$(RACE)" ] || echo "no C compiler here: testing WITHOUT the race detector"
 	$(GO) vet ./...
@@ -131,8 +132,9 @@ FIRST_SEED = $$(date +%s)000
 sim: build
 	./$(BIN) sim explore --first-seed $(FIRST_SEED) --seeds 2000 $(ARGS)
 
-# Ever new seeds for ten minutes, the big scenarios, followers for ten minutes, a live run, then the kill test without end.
+# Property tests with new cases, new seeds for ten minutes, the big scenarios, followers for ten minutes, a live run, then the kill test without end.
 soak: build
+	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory/ {print $$1}')
 	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12
