@@ -13,6 +13,7 @@ type SessionAsk struct {
 type SessionOps struct {
 	Space, Session string
 	Ops            []Entry // at most [MaxSessionOps]; only emptied ones have a Hash
+	Heads          []Head  // where the feed of each op ends with it
 	More           bool    // there are further ones
 	Whole          bool    // the session can be shown so: it is not erased, and nothing of it was forgotten
 }
@@ -21,7 +22,8 @@ type SessionOps struct {
 func SessionSubject(core string) string { return "cw.session." + Token(core) }
 
 func checkSessionOps(m SessionOps) error {
-	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"))
+	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"),
+		need(len(m.Heads) == len(m.Ops), "a head for each op"))
 	for i := range m.Ops {
 		err = first(err, need(len(m.Ops[i].Bytes) > 0, "op"))
 	}

@@ -82,7 +82,8 @@ func samples() []Message {
 		FileHeld{File{"default", "s", fileID}, 7, 2, true},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart},
 		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3})},
-		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}}, true, true},
+		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
+			[]Head{{1, Chain{2}}, {3, Chain{4}}}, true, true},
 	}
 }
 

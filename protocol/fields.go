@@ -250,6 +250,7 @@ func (m *SessionOps) fields(c *wire.Codec) {
 	wire.List(c, 3, &m.Ops, MaxSessionOps, (*Entry).fields)
 	c.Bool(4, &m.More)
 	c.Bool(5, &m.Whole)
+	wire.List(c, 6, &m.Heads, MaxSessionOps, (*Head).fields)
 }
 
 func (m *RolloutUse) fields(c *wire.Codec) {

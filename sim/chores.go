@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -29,6 +30,11 @@ func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 }
 
 func (h repairHost) Fetch(ask protocol.OpAsk, then func(answer []byte, err error)) {
+	h.n.firstAnswer(drive.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, ask, answered) }, then)
+}
+
+// firstAnswer asks, and calls then with the first answer, or with an error if none comes in time.
+func (n *node) firstAnswer(timeout time.Duration, ask func(answered func([]byte)), then func(answer []byte, err error)) {
 	done := false
 	once := func(answer []byte, err error) {
 		if !done {
@@ -36,8 +42,8 @@ func (h repairHost) Fetch(ask protocol.OpAsk, then func(answer []byte, err error
 			then(answer, err)
 		}
 	}
-	h.n.w.bus.askOp(h.n, ask, func(answer []byte) { h.n.run(func() { once(answer, nil) }) })
-	h.n.later(drive.FetchTimeout, func() { once(nil, errDown) })
+	ask(func(answer []byte) { n.run(func() { once(answer, nil) }) })
+	n.later(timeout, func() { once(nil, errDown) })
 }
 
 func (h repairHost) Touch(heads []protocol.FeedHead) {
@@ -179,21 +185,35 @@ func (n *node) write(cmd session.Command, done func(drive.Answer, error)) {
 // writeAs is write for a class of writes. It tells which session is written to before
 // anybody knows whether the commit will last.
 func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(drive.Answer, error)) {
-	w := loop.Write{Host: writeHost{n, c, told}, Cmd: cmd}
+	w := loop.Write{Host: writeHost{n, c, topic{cmd.Space, cmd.Session}, told}, Cmd: cmd}
 	w.Do(func(out loop.Outcome, err error) { done(out.Answer, err) })
 }
+
+// topic names a session.
+type topic struct{ space, id string }
 
 // writeHost implements [loop.WriteHost]. Nobody claims tool calls.
 type writeHost struct {
 	*node
 	class class
+	to    topic
 	told  func(id string)
 }
 
-func (h writeHost) View(read func(session.Reader) error) error { return h.view(read) }
+func (h writeHost) View(read func(session.Reader) error) error { return h.shown(read) }
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
-	h.update(h.class, func(tx session.Tx) error { return do(tx, h.rep, h.now()) }, then)
+	var set *ahead.Set
+	h.update(h.class, func(tx session.Tx) error {
+		now := h.now()
+		set = h.half.ahead
+		return set.Write(tx, h.rep, now, h.to.space, h.to.id, func(tx session.Tx) error { return do(tx, h.rep, now) })
+	}, func(err error) {
+		if err == nil && (set.Of(h.to.space, "") != nil || h.half.ahead.Of(h.to.space, "") != nil) {
+			h.half.loop.Wrote(h.to.space)
+		}
+		then(err)
+	})
 }
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(c, then) }
@@ -202,7 +222,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 	h.told(a.Session)
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {
-		h.checkOwnOrder(tx, a.Grown)
+		h.checkOwnOrder(tx, a.Grown, a.Session)
 	}
 	h.time.wrote()
 }
@@ -210,6 +230,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 func (h writeHost) Written(a *drive.Answer) {
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)
+	h.noteAhead(a)
 	h.w.noteTimes(a.Ops)
 	h.committed("write", []protocol.FeedHead{a.Grown})
 	h.moved(a.Grown)

@@ -102,7 +102,7 @@ func (w *world) talkAndClear(n *node, clear bool) {
 
 // clearedNow reads the newest session of the name.
 func (n *node) clearedNow() (id string, texts []string, err error) {
-	err = n.view(func(r session.Reader) error {
+	err = n.shown(func(r session.Reader) error {
 		if id, err = session.Locate(r, "default", clearedName); err != nil {
 			return err
 		}

@@ -218,6 +218,7 @@ func (w *world) serveRead(in *intent, n *node, id int) (*check.Seen, error) {
 	w.clients.Answered(in.Want, n.lane, c.Version)
 	w.say(Event{Kind: EvAnswer, Node: n.lane, Peer: in.Call.Client, What: "read", Session: c.Session, Space: c.Space,
 		Cause: in.asked})
+	n.checkOwnShown(c)
 	switch {
 	case w.mixed(n):
 		w.facts["read_in_fork"]++
@@ -248,6 +249,13 @@ func (w *world) decide(in *intent, n *node) bool {
 			return false
 		}
 		var err error
+		if n.half.loop.MayHide(in.Call.Space) { // the look is a request like others; one that has to wait is given up
+			err = errDown
+			n.half.loop.Visit(loop.Visit{Space: in.Call.Space, Session: in.Call.Session, Serve: func(_ uint64, e error) { err = e }})()
+		}
+		if err != nil {
+			return false
+		}
 		if seen, err = w.serveRead(look, n, id); err != nil {
 			return false
 		}

@@ -54,10 +54,10 @@ func Facts() []string {
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",
 		"op_in_between", "op_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",
 		"origin_not_renewed", "origin_renewed", "read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired",
-		"session_cleared", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
+		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "unknown_op_kept", "unreachable", "version_back", "version_started", "version_used",
-		"write_came_late",
+		"write_came_late", "written_ahead",
 	}
 	for _, f := range [...]protocol.Fact{
 		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.Ignored{}, protocol.Resending{},

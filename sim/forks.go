@@ -311,9 +311,12 @@ func (n *node) checkLeft(tx session.Reader) {
 
 // checkOwnOrder is an oracle: nobody writes behind ops of its own feed that wait.
 // Of one origin a session takes no earlier op after a later one.
-func (n *node) checkOwnOrder(tx session.Reader, grown protocol.FeedHead) {
-	of := []byte(string(grown.Origin) + "\x00")
-	for e, err := range tx.Scan(session.WaitsPrefix(grown.Space), nil, false) {
+func (n *node) checkOwnOrder(tx session.Reader, grown protocol.FeedHead, id string) {
+	of, prefix := []byte(string(grown.Origin)+"\x00"), session.WaitsPrefix(grown.Space)
+	if n.half.loop.MayHide(grown.Space) { // ops of other sessions may wait for the space
+		prefix = session.WaitPrefix(grown.Space, id)
+	}
+	for e, err := range tx.Scan(prefix, nil, false) {
 		if err != nil {
 			return
 		}

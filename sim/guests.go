@@ -5,89 +5,62 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// guestRequest is a request that waits for a space.
-type guestRequest struct {
-	call  *Call
-	whole bool // the space was taken for it, and all core nodes showed the session then
-	begun time.Duration
-	serve func(stale bool, err error)
-}
-
-// visit has a request served when its space is here, or cannot be had.
+// visit has a request served when its space or session is here, or cannot be had.
 func (n *node) visit(c *Call, serve func(stale bool, err error)) {
-	h := &n.half
-	if n.configured(c.Space) || !h.loop.TakesGuests() {
+	u := n.half.loop
+	id, begun := session.SessionOf(session.NameOf(c.Session)), n.w.now
+	guest, whole := !n.configured(c.Space) && u.TakesGuests(), false
+	if guest && !u.Carries(c.Space) {
+		n.w.facts["guest_taken"]++
+		whole = n.w.shownByAll(c.Space, c.Session)
+	}
+	if c.Kind == CallChanges {
+		id = ""
+	}
+	if !guest && u.Complete() {
 		serve(false, nil)
 		return
 	}
-	a := &guestRequest{call: c, begun: n.w.now, serve: serve}
-	if !h.loop.Carries(c.Space) {
-		n.w.facts["guest_taken"]++
-		a.whole = n.w.shownByAll(c.Space, c.Session)
-	}
-	if err := h.loop.Enter(c.Space); err != nil {
-		if errors.Is(err, drive.ErrManyGuests) {
+	var leave func()
+	served := false
+	leave = u.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+		switch {
+		case errors.Is(err, drive.ErrManyGuests):
 			n.w.problem("there is room for guests", n.lane, "%v", err) // nobody uses so many spaces
-		}
-		serve(false, err)
-		return
-	}
-	h.waits = append(h.waits, a)
-	n.serveGuests()
-}
-
-// serveGuests serves the requests whose wait is over.
-func (n *node) serveGuests() {
-	h := &n.half
-	if h.loop == nil {
-		return
-	}
-	at := n.instant()
-	var over []*guestRequest
-	h.waits = slices.DeleteFunc(h.waits, func(a *guestRequest) bool {
-		s := h.loop.Standing(a.call.Space)
-		if s.Current || at >= s.Until {
-			over = append(over, a)
-			return true
-		}
-		n.later(time.Duration(s.Until-at)+time.Millisecond, n.serveGuests) // its clock may be slow
-		return false
-	})
-	for _, a := range over {
-		switch s := h.loop.Standing(a.call.Space); {
-		case s.Current:
-			n.checkWhole(a)
-			a.serve(false, nil)
-		case s.Seen == 0:
+		case errors.Is(err, refusal.ErrSpaceAway):
 			n.w.facts["guest_turned_away"]++
-			a.serve(false, refusal.ErrSpaceAway)
-		default:
+		case seen != 0:
 			n.w.facts["guest_served_offline"]++
-			a.serve(true, nil)
+		case whole && err == nil && u.Standing(c.Space).Current:
+			n.checkWhole(c, begun)
 		}
-		if h.loop == nil { // the node has ended
-			return
+		serve(seen != 0, err)
+		if served = true; leave != nil {
+			leave()
 		}
-		h.loop.Leave(a.call.Space)
+	}})
+	if served {
+		leave()
 	}
 }
 
 // checkWhole is an oracle: a space that was fetched just now has what all core nodes
 // showed before.
-func (n *node) checkWhole(a *guestRequest) {
-	if !a.whole || n.fell > 0 || n.clone != nil || n.w.anyFell() {
+func (n *node) checkWhole(c *Call, begun time.Duration) {
+	if n.fell > 0 || n.clone != nil || n.w.anyFell() {
 		return
 	}
 	n.look(func(r session.Reader) error {
-		v, err := session.Vector(r, a.call.Space, a.call.Session)
+		v, err := session.Vector(n.half.ahead.Over(r), c.Space, c.Session)
 		if err == nil && v.IsEmpty() {
 			n.w.problem("what is fetched is whole", n.lane, "%s of %s is not there, and every core node showed it at %v",
-				a.call.Session, a.call.Space, a.begun)
+				c.Session, c.Space, begun)
 		}
 		return err
 	})

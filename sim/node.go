@@ -74,6 +74,8 @@ type node struct {
 	fell     time.Duration // when its storage fell back last; zero: never
 	remade   time.Duration // when it made ops again after a fork last; zero: never
 	stamped  stamped       // by this storage
+
+	wroteAhead map[topic]vclock.Vector // see checkOwnShown
 }
 
 // waiter is a write at level core whose answer waits for the quorum.
@@ -88,7 +90,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.clock = clock{from: w.now, base: w.now, ppb: int64(p.Drift * 1000), offset: p.Offset}
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
-	n.consumed = map[drive.StreamID]uint64{}
+	n.consumed, n.wroteAhead = map[drive.StreamID]uint64{}, map[topic]vclock.Vector{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
 	}

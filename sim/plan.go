@@ -41,6 +41,8 @@ type Plan struct {
 	// SpreadLeaders has any core node lead a stream among those with equal copies; else the
 	// first of them leads.
 	SpreadLeaders bool
+	// WholeSpaces has edges fetch no session ahead of its space, as those of the first release.
+	WholeSpaces bool
 	// Retention is how long after their end sessions are forgotten; zero: never.
 	Retention time.Duration
 	// Clears is how often people write to one session, which they clear now and then. It does not

@@ -34,7 +34,7 @@ func (n *node) checkRecords(space string) {
 // checkWoken is an oracle: an op is applied in the commit that makes it ready. The sweep would hide a mistake
 // there. It has something to do only after forks and damage.
 func (n *node) checkWoken() {
-	if w := n.w; len(w.history.Resets)+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
+	if w := n.w; len(w.history.Resets)-w.facts["session_dropped"]+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
 		return
 	}
 	var due []drive.Repair

@@ -464,6 +464,8 @@ func (n *node) holds(space string) (v vclock.Vector, todo string, err error) {
 	switch {
 	case len(n.disk.waiting) > 0 || n.disk.busy:
 		todo = "writes are under way"
+	case n.half.ahead != nil:
+		todo = "sessions are shown ahead of their spaces"
 	case len(n.repairs.Open()) > 0:
 		todo = fmt.Sprintf("records are being repaired: %q", n.repairs.Open())
 	}

@@ -17,7 +17,7 @@ import (
 // show gives a session as the node's API shows it.
 func (n *node) show(space, id string) (*check.Seen, error) {
 	var s *check.Seen
-	err := n.view(func(r session.Reader) error {
+	err := n.shown(func(r session.Reader) error {
 		doc, err := session.View(r, space, id)
 		if gone := observe.Gone(err); gone != "" {
 			s = &check.Seen{Gone: gone}
@@ -47,6 +47,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 	gone := erasures{}
 	err := n.view(func(r session.Reader) error {
 		after, more := vclock.Vector{}, true
+		var before vclock.Vector // what is listed
 		for more {
 			var frames []*protocol.Frame
 			var err error
@@ -64,6 +65,9 @@ func (n *node) ops(space string) ([]check.Op, error) {
 						return fmt.Errorf("op of %s of %s: %w", f.Origin, space, err)
 					}
 					o := l.shown
+					if n.w.facts["session_ahead"] > 0 && own(n.name, f.Origin) {
+						o.Ahead = !before.Includes(l.op.Deps.Without(f.Origin))
+					}
 					if n.w.beside(l.op.Session) {
 						o.Kind, o.Values = "erased", nil
 					}
@@ -74,6 +78,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 					}
 					list = append(list, o)
 				}
+				before = before.With(vclock.Dot{Origin: f.Origin, Seq: f.To()})
 			}
 		}
 		return nil

@@ -59,6 +59,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.commitOps()
 	d.rng = split(seed, "plan", "leaders")
 	p.SpreadLeaders = d.one(6)
+	d.rng = split(seed, "plan", "ahead")
+	d.ahead()
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")

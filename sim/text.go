@@ -48,7 +48,7 @@ func (w *world) readText(in *intent, n *node, seen *check.Seen) bool {
 	}
 	base, _ := versionOf(seen.Version)
 	var seal session.Seal
-	err := n.view(func(r session.Reader) (err error) {
+	err := n.shown(func(r session.Reader) (err error) {
 		seal, err = session.SealOf(r, in.Call.Space, base)
 		return err
 	})
@@ -73,7 +73,7 @@ func (w *world) typed(in *intent, n *node, a drive.Answer) {
 		return
 	}
 	var shown session.Text
-	err = n.view(func(r session.Reader) (err error) {
+	err = n.shown(func(r session.Reader) (err error) {
 		shown, err = session.ReadText(r, &n.texts, in.Call.Space, in.Call.Session, in.Target)
 		return err
 	})

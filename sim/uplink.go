@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
@@ -25,7 +26,7 @@ type uplink struct {
 	wakeAt   protocol.Instant
 	alarm    alarm
 	met      bool // the other core nodes
-	waits    []*guestRequest
+	ahead    *ahead.Set
 
 	again  map[protocol.Feed]resent
 	kept   map[protocol.Feed]bool // that forked and stay as they are
@@ -56,7 +57,9 @@ func (n *node) startHalves() error {
 	lc := loop.Config{Machine: cfg}
 	n.startNear(&lc)
 	if n.core == nil {
-		lc.GuestIdle = n.plan.Guests
+		if lc.GuestIdle = n.plan.Guests; !n.w.plan.WholeSpaces {
+			lc.Ahead = h
+		}
 	} else if len(n.w.cores) > 1 {
 		lc.Refill = drive.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
 		lc.Refill.Every = t.scale(lc.Refill.Every)
@@ -91,7 +94,10 @@ func (h *uplink) end() {
 	if h.loop != nil {
 		h.loop.End()
 	}
-	h.loop = nil
+	if h.ahead != nil {
+		h.fellBack()
+	}
+	h.loop, h.ahead = nil, nil
 }
 
 // alarm wakes a machine when it asked for it. One wake-up is planned at a time;
@@ -172,11 +178,7 @@ func (h *uplink) Problem(drive.Problem)    {}
 func (h *uplink) Solved(string)            {}
 func (h *uplink) Filling(string, int, int) {}
 
-func (h *uplink) GuestsMoved() {
-	if len(h.waits) > 0 {
-		h.n.later(0, h.n.serveGuests)
-	}
-}
+func (h *uplink) After(d time.Duration, then func()) { h.n.later(d, then) }
 
 func (h *uplink) View(read func(session.Reader) error) error { return h.n.view(read) }
 

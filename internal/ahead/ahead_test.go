@@ -1,6 +1,7 @@
 package ahead_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"testing"
@@ -72,22 +73,25 @@ func (p *peer) now() replica.Now { return replica.Now{Wall: p.wall} }
 func (p *peer) write(cmd session.Command) error {
 	p.wall++
 	cmd.Space = space
-	next := p.set
-	err := p.disk.Update(func(tx session.Tx) (err error) {
-		write := func(tx session.Tx) error {
+	err := p.disk.Update(func(tx session.Tx) error {
+		return p.set.Write(tx, p.r, p.now(), space, cmd.Session, func(tx session.Tx) error {
 			_, err := drive.Write(tx, p.r, p.now(), cmd)
 			return err
-		}
-		if p.set.Of(space, "") == nil {
-			return write(tx)
-		}
-		next, err = p.set.Write(tx, p.r, p.now(), space, write)
-		return err
+		})
 	})
-	if err == nil {
-		p.set = next
+	for _, one := range p.set.All() {
+		p.set = p.set.With(p.catchUp(one))
 	}
 	return err
+}
+
+func (p *peer) catchUp(one *ahead.Session) *ahead.Session {
+	p.t.Helper()
+	p.stored(func(r session.Reader) (err error) {
+		one, err = one.CatchUp(r, p.name, ahead.MaxBytes)
+		return err
+	})
+	return one
 }
 
 // draw writes something; what a client would be refused is fine.
@@ -140,45 +144,34 @@ func (p *peer) draw(id string) {
 
 // fetch gets a session from the core as an edge does.
 func (p *peer) fetch(core *peer, id string) {
-	one := p.set.Of(space, id)
-	if one == nil {
-		one = ahead.New(space, id)
-		p.take(&one, p, id) // what it has itself may not be at the core
+	p.t.Helper()
+	one := p.catchUp(cmp.Or(p.set.Of(space, id), ahead.New(space, id)))
+	for told := (protocol.SessionOps{More: true}); told.More; {
+		core.stored(func(r session.Reader) (err error) {
+			told, err = drive.SessionOps(r, protocol.SessionAsk{Space: space, Session: id, Held: one.Vector()})
+			return err
+		})
+		p.stored(func(r session.Reader) (err error) {
+			one, err = one.Take(r, p.r.Origin(), told, ahead.MaxBytes)
+			return err
+		})
 	}
-	p.take(&one, core, id)
-	p.stored(func(r session.Reader) error {
-		waiting, err := replica.WaitingOps(r, space, id)
+	if !one.Vector().IsEmpty() {
+		p.set = p.set.With(p.catchUp(one))
+	}
+}
+
+// seal is what clients of shared texts send back with a version.
+func (p *peer) seal(id string) (seal session.Seal) {
+	p.t.Helper()
+	p.shown(func(r session.Reader) error {
+		v, err := session.Vector(r, space, id)
 		if err == nil {
-			one, err = one.TakeReady(waiting)
+			seal, err = session.SealOf(r, space, v)
 		}
 		return err
 	})
-	if held, err := one.Vector(); err != nil || held.IsEmpty() {
-		return
-	}
-	p.set, _ = p.set.With(one)
-}
-
-func (p *peer) take(one **ahead.Session, from *peer, id string) {
-	p.t.Helper()
-	for more := true; more; {
-		held, err := (*one).Vector()
-		if err != nil {
-			p.t.Fatalf("vector: %v", err)
-		}
-		var told protocol.SessionOps
-		from.stored(func(r session.Reader) (err error) {
-			told, err = drive.SessionOps(r, protocol.SessionAsk{Space: space, Session: id, Held: held})
-			return err
-		})
-		if !told.Whole {
-			p.t.Fatalf("session %s is not whole", id)
-		}
-		if *one, err = (*one).Take(told.Ops); err != nil {
-			p.t.Fatalf("take: %v", err)
-		}
-		more = told.More
-	}
+	return seal
 }
 
 // pull takes what another replica has, as much as the budget allows.
@@ -276,6 +269,9 @@ func TestSessionsAheadOfTheirSpace(t *testing.T) {
 				if got, want := edge.digest(id), core.digest(id); got != want {
 					t.Fatalf("%s ahead of its space: digest %x, want %x", id, got[:4], want[:4])
 				}
+				if got, want := edge.seal(id), core.seal(id); got != want {
+					t.Fatalf("%s ahead of its space: seal %s, want %s", id, got, want)
+				}
 			default:
 				edge.draw(id)
 			}
@@ -283,10 +279,7 @@ func TestSessionsAheadOfTheirSpace(t *testing.T) {
 		core.pull(edge, 1000)
 		edge.pull(core, 1000)
 		for _, one := range edge.set.All() {
-			held, err := one.Vector()
-			if err != nil {
-				t.Fatal(err)
-			}
+			held := one.Vector()
 			edge.stored(func(r session.Reader) error {
 				if has, err := session.Vector(r, space, one.ID); err != nil || !has.Includes(held) {
 					t.Errorf("the store has %v of %s, %v, want %v and more", has, one.ID, err, held)

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -15,138 +18,161 @@ import (
 // ErrNotAhead says that a session cannot be had ahead of its space: it comes with that.
 var ErrNotAhead = errors.New("ahead: the session comes with its space")
 
-// Bounds of what is fetched of one session, and of the ops of a [Set] when a session comes to it. They lie
-// in memory. What is written at the node has the rest, up to MaxAllBytes.
+// Bounds in bytes of ops, which lie in memory.
 const (
-	MaxOps      = 8192
-	MaxBytes    = 4 << 20
-	MaxSetBytes = 8 << 20
-	MaxAllBytes = 32 << 20
+	MaxBytes    = 4 << 20  // of a session when it is fetched
+	MaxSetBytes = 8 << 20  // of a [Set] when a session is added
+	MaxAllBytes = 32 << 20 // of a set with what was written since
+	opBytes     = 512      // that an op counts at least, for its records
 )
 
-// ErrFull says that a write has no room: the session takes it when its space is here.
-var ErrFull = errors.New("ahead: too much was written to sessions that are here ahead of their spaces")
-
-// Session is one session, with the ops that were fetched and those that were written to it since.
+// Session is one session, with the ops that were fetched and those that the store has.
 type Session struct {
 	Space, ID string
 
-	prefixes [2][]byte // of its records, and of the answers kept for retries
-	records  session.Reader
-	layers   int // changes that lie over each other in records
-	ops      int
-	bytes    int
-	fetched  int // ops of these that came by [Session.Take]
-	taken    int // their bytes
+	prefix  []byte // of its records
+	records session.Reader
+	layers  int // changes that lie over each other in records
+	held    vclock.Vector
+	bytes   int
 }
 
 // New gives a session without ops.
 func New(space, id string) *Session {
-	return &Session{Space: space, ID: id, records: none{},
-		prefixes: [2][]byte{session.Prefix(space, id), append([]byte("y/"+space+"\x00"+id), 0)}}
+	return &Session{Space: space, ID: id, records: none{}, prefix: session.Prefix(space, id)}
 }
 
-// Take adds ops, which come in an order in which they can be applied. Those that are here
-// already are skipped.
-func (s *Session) Take(ops []protocol.Entry) (*Session, error) {
-	b := newBatch(s.records)
-	next := *s
-	for _, e := range ops {
+// Vector has the ops that are applied.
+func (s *Session) Vector() vclock.Vector { return s.held }
+
+// Take adds the ops that a core node sent, and skips those that are here already. It returns [ErrNotAhead] if the
+// session gets more than most bytes, and if the store r disagrees with the core about an op. That includes ops of own,
+// the node's origin, that r lacks: the node is a copy then, and must write nothing upon them.
+func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.SessionOps, most int) (*Session, error) {
+	if !told.Whole || told.Session != s.ID {
+		return s, fmt.Errorf("session %s is erased, or its name was used again: %w", s.ID, ErrNotAhead)
+	}
+	b, next := newBatch(s.records), *s
+	for i, e := range told.Ops {
 		op, err := session.DecodeOp(e.Bytes)
 		if err != nil {
 			return s, fmt.Errorf("op of session %s: %w", s.ID, err)
 		}
-		if op.Space != s.Space || op.Session != s.ID {
-			return s, fmt.Errorf("op %v of session %s in session %s: %w", op.Dot, op.Session, s.ID, protocol.ErrUnexpected)
-		}
-		done, err := session.Apply(b, op)
+		chain, stored, err := replica.ChainAt(r, protocol.Feed{Space: s.Space, Origin: op.Dot.Origin}, op.Dot.Seq)
 		if err != nil {
-			return s, fmt.Errorf("session %s ahead of its space: %w", s.ID, err)
+			return s, err
 		}
-		if done.Gone || done.Unknown {
-			return s, fmt.Errorf("session %s: %w", s.ID, ErrNotAhead)
+		if stored && chain.Differs(told.Heads[i].Chain) || !stored && op.Dot.Origin == own {
+			return s, fmt.Errorf("the store does not fit op %v of the core: %w", op.Dot, ErrNotAhead)
 		}
-		if done.Duplicate {
-			continue
-		}
-		rec := session.Record{Slot: done.Slot, Bytes: e.Bytes, Hollow: e.Hollow, Hash: e.Hash}
-		if err := session.PutAlone(b, s.Space, op.Dot, rec); err != nil {
+		rec := session.Record{Bytes: e.Bytes, Hollow: e.Hollow, Hash: e.Hash, Chain: told.Heads[i].Chain}
+		if err := next.apply(b, op, rec); err != nil {
 			return s, err
 		}
 	}
-	if err := next.keep(b); err != nil {
-		return s, err
-	}
-	next.fetched += next.ops - s.ops
-	next.taken += next.bytes - s.bytes
-	if next.fetched > MaxOps || next.taken > MaxBytes {
+	if next.bytes > most {
 		return s, fmt.Errorf("session %s is too large: %w", s.ID, ErrNotAhead)
 	}
-	return &next, nil
+	return &next, next.keep(b)
 }
 
-// TakeReady is Take for ops in any order. Those that depend on ops which are not here are left out.
-func (s *Session) TakeReady(ops []protocol.Entry) (*Session, error) {
-	for {
-		var left []protocol.Entry
-		for i := range ops {
-			next, err := s.Take(ops[i : i+1])
-			if errors.Is(err, session.ErrNotReady) {
-				left = append(left, ops[i])
-			} else if err != nil {
-				return s, err
-			}
-			s = next
+// CatchUp adds what the store r has more of the session: the ops that are applied there, and the node's own ones
+// that wait there, as far as they are ready here. It returns s itself if there is nothing to add.
+func (s *Session) CatchUp(r session.Reader, node string, most int) (*Session, error) {
+	stored, err := session.Vector(r, s.Space, s.ID)
+	for err == nil && !s.held.Includes(stored) {
+		var told protocol.SessionOps
+		if told, err = drive.SessionOps(r, protocol.SessionAsk{Space: s.Space, Session: s.ID, Held: s.held}); err == nil {
+			s, err = s.Take(r, "", told, most)
 		}
-		if len(left) == len(ops) {
-			return s, nil
+		if !told.More {
+			break
 		}
-		ops = left
 	}
+	if err != nil {
+		return s, err
+	}
+	waiting, err := s.lacks(r, node)
+	if len(waiting) == 0 || err != nil {
+		return s, err
+	}
+	b, next := newBatch(s.records), *s
+	for before := 0; before != len(waiting); {
+		before = len(waiting)
+		if waiting, err = next.applyReady(b, r, waiting); err != nil {
+			return s, err
+		}
+	}
+	if next.bytes == s.bytes {
+		return s, nil
+	}
+	return &next, next.keep(b)
 }
 
-// Vector has the ops that are applied.
-func (s *Session) Vector() (vclock.Vector, error) { return session.Vector(s.records, s.Space, s.ID) }
+// lacks lists the ops of a node that wait in the store r and are not applied here.
+func (s *Session) lacks(r session.Reader, node string) ([]vclock.Dot, error) {
+	waiting, err := replica.WaitingDots(r, s.Space, s.ID, s.held)
+	return slices.DeleteFunc(waiting, func(d vclock.Dot) bool { return d.Origin.Node() != node }), err
+}
 
-// owns reports whether a key is of the session, but for its ops.
-func (s *Session) owns(key []byte) bool {
-	return bytes.HasPrefix(key, s.prefixes[0]) || bytes.HasPrefix(key, s.prefixes[1])
+// applyReady applies ops of the store r, and gives those that are not ready.
+func (s *Session) applyReady(b *kv.Batch, r session.Reader, dots []vclock.Dot) (left []vclock.Dot, err error) {
+	for _, dot := range dots {
+		rec, held, err := session.RecordAt(r, s.Space, dot)
+		if err != nil {
+			return nil, err
+		}
+		if !held || rec.Fold != nil {
+			return nil, fmt.Errorf("op %v was forgotten: %w", dot, ErrNotAhead)
+		}
+		op, err := session.DecodeOp(rec.Bytes)
+		if err == nil {
+			err = s.apply(b, op, rec)
+		}
+		if errors.Is(err, session.ErrNotReady) {
+			left = append(left, dot)
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	return left, nil
+}
+
+// apply applies an op in b, unless it is there already. Only a copy that nobody else has may be changed so.
+func (s *Session) apply(b *kv.Batch, op session.Op, rec session.Record) error {
+	if op.Space != s.Space || op.Session != s.ID {
+		return fmt.Errorf("op %v of session %s in session %s: %w", op.Dot, op.Session, s.ID, ErrNotAhead)
+	}
+	done, err := session.Apply(b, op)
+	switch {
+	case errors.Is(err, session.ErrNotReady) || err == nil && done.Unknown:
+		return errors.Join(err, fmt.Errorf("op %v of session %s: %w", op.Dot, s.ID, ErrNotAhead))
+	case err != nil || done.Duplicate:
+		return err
+	}
+	s.bytes += max(len(rec.Bytes), opBytes)
+	rec.Slot = done.Slot
+	return session.PutAlone(b, s.Space, op.Dot, rec)
 }
 
 // maxLayers bounds how many changes a read looks through.
 const maxLayers = 16
 
-// keep takes over from b what is of the session. Its entries in the indexes of the space come with that.
-func (s *Session) keep(b *kv.Batch) error {
-	over := newBatch(s.records)
-	for w := range b.All() {
-		key := []byte(w.Key)
-		wrote := s.wrote(key, w.Value)
-		if wrote {
-			s.ops++
-			s.bytes += len(w.Value)
-		}
-		if !wrote && !s.owns(key) {
-			continue
-		}
-		change := func() error { return over.Put(key, w.Value) }
-		if w.Deleted {
-			change = func() error { return over.Delete(key) }
-		}
-		if err := change(); err != nil {
-			return err
-		}
-	}
-	if over.Size().Entries == 0 {
+// keep takes over the ops and the records of the session from b. Its entries in the indexes of the space come with that.
+func (s *Session) keep(b *kv.Batch) (err error) {
+	if b.Size().Entries == 0 {
 		return nil
 	}
-	s.records = over
+	s.records = b
+	if s.held, err = session.Vector(b, s.Space, s.ID); err != nil {
+		return err
+	}
 	if s.layers++; s.layers < maxLayers {
 		return nil
 	}
 	flat := newBatch(none{})
-	for e, err := range over.Scan(nil, nil, false) {
-		if err == nil {
+	for e, err := range b.Scan(nil, nil, false) {
+		if err == nil && (bytes.HasPrefix(e.Key, s.prefix) || bytes.HasPrefix(e.Key, opPrefix)) {
 			err = flat.Put(e.Key, e.Value)
 		}
 		if err != nil {
@@ -155,19 +181,6 @@ func (s *Session) keep(b *kv.Batch) error {
 	}
 	s.records, s.layers = flat, 1
 	return nil
-}
-
-// wrote reports whether a record is that of an op of the session.
-func (s *Session) wrote(key, value []byte) bool {
-	if !bytes.HasPrefix(key, session.OpsPrefix(s.Space)) || value == nil {
-		return false
-	}
-	rec, err := session.ParseRecord(key, value)
-	if err != nil {
-		return false
-	}
-	op, err := session.DecodeOp(rec.Bytes)
-	return err == nil && op.Session == s.ID
 }
 
 // newBatch is for changes that no store takes: where a value would lie there does not matter.

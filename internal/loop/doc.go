@@ -8,7 +8,7 @@
 // There is an object for each job:
 //
 //   - [Uplink] sends what is written here and takes what others wrote. New origins, forks, guest spaces, visits to
-//     other core nodes and neighbours are its work too.
+//     other core nodes and neighbours are its work too. [Uplink.Visit] holds a request until its space or session is here.
 //   - [Delivery], at core nodes, gives those who are attached what they lack; [Stream] takes one stream into the store.
 //   - [Repairs] mends damaged records; [Sweep] expires, purges and forgets sessions.
 //   - [Files] brings files to a core node; [Fetch] gets one from there.

@@ -1,6 +1,8 @@
 package loop
 
 import (
+	"time"
+
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -21,6 +23,8 @@ type Host interface {
 	// Wake has [Uplink.Wake] called at that time, or a little later; zero: not before
 	// something happens. The last call counts.
 	Wake(at protocol.Instant)
+	// After calls then when so much time has passed.
+	After(d time.Duration, then func())
 
 	// Told is called before the machine gets an input, and Stepped after it, with the
 	// error for which the machine refused the input.
@@ -33,8 +37,6 @@ type Host interface {
 	// Problem puts a degraded mode in force, and Solved takes it out of force.
 	Problem(p drive.Problem)
 	Solved(name string)
-	// GuestsMoved is called when a guest space has become current, or ceases to be.
-	GuestsMoved()
 	// Filling says what a core node still fetches from another one; see [drive.Refill.Incomplete].
 	Filling(from string, feeds, spaces int)
 }

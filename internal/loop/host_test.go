@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
@@ -35,7 +36,7 @@ type stub struct {
 	later   vclock.Origin      // that the node has taken; empty: none
 	again   []protocol.FeedSeq // asked to be made again
 	renewed int
-	guests  int // calls of GuestsMoved
+	alarms  []alarm
 	gaveWay []protocol.FeedSeq
 	// rewritten answers the last question to give way.
 	rewritten func(drive.Reissued, error)
@@ -115,7 +116,6 @@ func (s *stub) Told(in protocol.EdgeInput)     { s.inputs = append(s.inputs, in)
 func (s *stub) Noticed(protocol.Fact)          {}
 func (s *stub) Problem(drive.Problem)          {}
 func (s *stub) Solved(string)                  {}
-func (s *stub) GuestsMoved()                   { s.guests++ }
 func (s *stub) Filling(string, int, int)       {}
 func (s *stub) Publish(protocol.Publish)       {}
 func (s *stub) Ask(protocol.AskSubject)        {}
@@ -125,6 +125,30 @@ func (s *stub) Acked(protocol.FeedSeq)         {}
 func (s *stub) Fail(doing string, err error)   { s.t.Errorf("%s: %v", doing, err) }
 
 func (s *stub) Stepped(protocol.EdgeInput, *protocol.EdgeOutput, error) {}
+
+// alarm is something that is to be called at a time.
+type alarm struct {
+	at   protocol.Instant
+	then func()
+}
+
+func (s *stub) After(d time.Duration, then func()) {
+	s.alarms = append(s.alarms, alarm{s.now.Later(d), then})
+}
+
+// pass lets time pass.
+func (s *stub) pass(d time.Duration) {
+	s.now = s.now.Later(d)
+	due := s.alarms
+	s.alarms = nil
+	for _, a := range due {
+		if a.at > s.now {
+			s.alarms = append(s.alarms, a)
+		} else {
+			a.then()
+		}
+	}
+}
 
 func (s *stub) Keep(_ string, do func(session.Tx) error) { s.update(do) }
 

@@ -56,6 +56,14 @@ func leftOut(spaces []string, everything bool) drive.Problem {
 		len(spaces), what, spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
 }
 
+// begin stops the machine for a [Rewrite], until goOn.
+func (u *Uplink) begin(kind RewriteKind) {
+	u.writing = true
+	if kind != Renew && u.fetcher != nil {
+		u.fetcher.dropAll()
+	}
+}
+
 // goOn continues after a write. The machine first gets the inputs that tell of it. If
 // another write follows at once, it gets those of both afterwards, in their order.
 func (u *Uplink) goOn(told ...protocol.EdgeInput) {
@@ -72,7 +80,7 @@ func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 // reissue makes ops of our own again under a new origin. If a damaged record or a full
 // disk is in the way, it is tried again.
 func (u *Uplink) reissue(what drive.Reaction) {
-	u.writing = true
+	u.begin(Reissue)
 	before, at := u.host.Origin(), *what.Reissue
 	u.host.Rewrite(Rewrite{Kind: Reissue, At: at, Why: what.Why, Do: func(
 		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
@@ -139,7 +147,7 @@ func (u *Uplink) giveWay(f protocol.FeedSeq) {
 
 // rewrite makes a change that is not tried again, and goes on.
 func (u *Uplink) rewrite(r Rewrite) {
-	u.writing = true
+	u.begin(r.Kind)
 	before := u.host.Origin()
 	u.host.Rewrite(r, func(done drive.Reissued, err error) {
 		if err != nil {
@@ -175,7 +183,7 @@ func (u *Uplink) giveUpLost() bool {
 		if !u.lost.Unanswered(u.host.Now(), ask, known, told) {
 			continue
 		}
-		u.writing = true
+		u.begin(GiveUp)
 		before := u.host.Origin()
 		Abandon(u.host, ask, func(done drive.GivingUp) { // if it failed, the next try tells of it again
 			u.goOn(done.Inputs(before)...)

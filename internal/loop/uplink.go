@@ -25,6 +25,8 @@ type Config struct {
 	// whom to ask.
 	Near       NearHost
 	Neighbours *peers.Neighbours
+	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
+	Ahead AheadHost
 }
 
 // Uplink keeps a node in step with the core: what is written here goes up, what others
@@ -60,6 +62,11 @@ type Uplink struct {
 	refill     *drive.Refill // nil: no other core nodes
 	guests     *drive.Guests // nil: none are taken
 	near       *near         // nil: no neighbours
+
+	fetcher  *fetcher // nil: no session comes ahead of its space
+	lack     lack
+	visitors []*visitor // that wait
+	stirred  bool       // something has happened for which they may wait
 }
 
 // NewUplink makes a loop. Nothing is done before [Uplink.Start].
@@ -71,6 +78,12 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, machine: m, refill: cfg.Refill, origin: cfg.Machine.Origin}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
+	}
+	if cfg.Ahead != nil {
+		u.fetcher = newFetcher(u, cfg.Ahead)
+		if err := host.View(func(r session.Reader) error { return u.lack.start(host.Now(), r) }); err != nil {
+			return nil, err
+		}
 	}
 	if cfg.GuestIdle > 0 && !cfg.Machine.Everything {
 		err = u.startGuests()
@@ -95,7 +108,10 @@ func (u *Uplink) Start() error {
 		u.host.Acked(r)
 		u.inputs = append(u.inputs, p)
 	}
-	u.started = true
+	if u.fetcher != nil {
+		u.fetcher.start(held)
+	}
+	u.started, u.stirred = true, true
 	return nil
 }
 
@@ -142,6 +158,7 @@ func (u *Uplink) run() {
 	u.looping = false
 	if !u.ended {
 		u.host.Wake(u.due())
+		u.serve()
 	}
 }
 
@@ -218,12 +235,16 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	if err != nil {
 		return
 	}
-	if renewed, ok := in.(protocol.NewOrigin); ok {
-		u.origin = renewed.Origin
+	switch in := in.(type) {
+	case protocol.NewOrigin:
+		u.origin = in.Origin
+	case protocol.Persisted:
+		u.stirred = true
 	}
 	u.wake = out.WakeAt
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
+	u.tellFetcher(in, out.Facts)
 	u.near.told(u.host.Now(), in, out.Facts)
 	u.carryOut(&out)
 }
@@ -298,6 +319,10 @@ func (u *Uplink) Tick() {
 		u.host.Keep("outbox cursors", func(tx session.Tx) error { return drive.KeepCursors(tx, list) })
 	}
 	u.keepGuests()
+	if u.fetcher != nil {
+		u.fetcher.tick()
+		u.lack.keep(u.host)
+	}
 	if u.near != nil {
 		u.near.look = true // others may have come
 	}

@@ -100,14 +100,19 @@ func TestGuestIsCurrent(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
 	u := s.uplink(Config{GuestIdle: time.Minute})
-	if err := u.Enter("market"); err != nil {
-		t.Fatal(err)
-	}
+	served := 0
+	defer u.Visit(Visit{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
+		if served++; seen != 0 || err != nil {
+			t.Errorf("got %d, %v, want a space that is current", seen, err)
+		}
+	}})()
+	before := served
 	u.tellGuests(protocol.Incoming{}, &protocol.EdgeOutput{Facts: []protocol.Fact{
 		protocol.AttachGranted{Core: "core-1"}, protocol.PublishUnsettled{},
 	}})
-	if s.guests != 1 || !u.Standing("market").Current {
-		t.Errorf("got %d calls and %+v, want one and a space that is current", s.guests, u.Standing("market"))
+	u.Wake()
+	if s.pass(time.Hour); before != 0 || served != 1 {
+		t.Errorf("the request is served %d times before the space is here and %d in all, want never and once", before, served)
 	}
 }
 

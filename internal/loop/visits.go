@@ -128,9 +128,7 @@ func (u *Uplink) tellGuests(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 	for _, f := range out.Facts {
 		news = u.guests.Note(at, f) || news
 	}
-	if news {
-		u.host.GuestsMoved()
-	}
+	u.stirred = u.stirred || news
 }
 
 // keepGuests writes down who is here. Losing that costs no more than a new fetch.

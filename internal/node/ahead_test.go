@@ -3,7 +3,9 @@ package node_test
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // texts are the messages of a session, oldest first.
@@ -72,30 +75,95 @@ func exchange(t *testing.T, to, from *node.Node) {
 	}
 }
 
-// bringAhead has somebody ask an edge for a session of a space that is on its way from the core.
-func bringAhead(t *testing.T, edge, core *node.Node, id string) {
+// slowCore is a link to a core node that lets an edge in and has three ops for it, which never come.
+type slowCore struct {
+	ctx  context.Context
+	sync *node.Sync
+	has  vclock.Origin
+}
+
+var errNoStream = errors.New("there is no stream")
+
+func (slowCore) PublishFrame(context.Context, string, []byte, string, uint64) (uint64, bool, error) {
+	return 0, false, errNoStream
+}
+
+func (slowCore) SubjectHead(context.Context, string, string) (uint64, map[string][]string, []byte, error) {
+	return 0, nil, nil, errNoStream
+}
+
+func (c *slowCore) Publish(_ string, data []byte) error {
+	m, err := protocol.DecodeMessage(data)
+	if ask, ok := m.(protocol.Attach); ok {
+		feed := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: c.has, Head: protocol.Head{Seq: 3, Chain: protocol.Chain{1}}}}
+		c.sync.Input(c.ctx, protocol.Received{Message: protocol.Attached{
+			Request: ask.Request, Attachment: ask.Request, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 1,
+			Quiet: protocol.MaxQuiet, Spaces: []protocol.SpaceState{{Space: "default", Feeds: []protocol.FeedState{feed}}},
+		}})
+	}
+	return err
+}
+
+// newEdge runs an edge whose link to a slow core comes up when link is called.
+func newEdge(t *testing.T, core *node.Node, dir string) (edge *node.Node, link, stop func()) {
 	t.Helper()
+	edge, stopNode := openAt(t, "edge-1", dir)
 	edge.AskThrough(func(_ context.Context, _ string, data []byte) (answer []byte, err error) {
 		core.AnswerSession(data, "reply", func(_ string, data []byte) error { answer = data; return nil })
 		return answer, nil
 	})
-	of := protocol.Feed{Space: "default", Origin: core.Origin()}
-	edge.Attached(protocol.AttachGranted{Core: "core-1", Behind: []protocol.FeedSeq{{Feed: of, Seq: 3}}})
-	_, leave, err := edge.Visit(t.Context(), "default", id)
-	if err != nil {
+	ctx, cancel := context.WithCancel(context.Background())
+	conn, m := &slowCore{ctx: ctx, has: core.Origin()}, protocol.DefaultEdgeConfig()
+	m.Node, m.Instance, m.Cluster, m.Origin, m.Everything, m.Quiet = "edge-1", "i1", "test", edge.Origin(), true, protocol.MaxQuiet
+	var err error
+	if conn.sync, err = node.NewSync(edge, conn, node.SyncConfig{
+		Machine: m, Classify: func(error) protocol.FailureKind { return protocol.Unknown },
+		Compression: func() protocol.Compression { return protocol.Plain },
+	}); err != nil {
 		t.Fatal(err)
 	}
-	leave()
-	if !edge.IsAhead("default", id) {
-		t.Fatalf("session %s is not at the edge", id)
+	done := make(chan error, 1)
+	go func() { done <- conn.sync.Run(ctx) }()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		if err := <-done; !errors.Is(err, context.Canceled) {
+			t.Error(err)
+		}
+		stopNode()
+	})
+	t.Cleanup(stop)
+	return edge, func() { conn.sync.Input(ctx, protocol.LinkUp{Core: "core-1"}) }, stop
+}
+
+// withAhead gives a core node, and an edge at which its session is ahead of the space.
+func withAhead(t *testing.T) (core, edge *node.Node) {
+	t.Helper()
+	core = withSession(t)
+	edge, link, _ := newEdge(t, core, t.TempDir())
+	bringAhead(t, edge, link)
+	return core, edge
+}
+
+// bringAhead links an edge, and has somebody ask it for the session "s" until that is there.
+func bringAhead(t *testing.T, edge *node.Node, link func()) {
+	t.Helper()
+	link()
+	for late := time.Now().Add(30 * time.Second); !edge.IsAhead("default", "s"); runtime.Gosched() {
+		if _, leave, err := edge.Visit(t.Context(), "default", "s"); err == nil {
+			leave()
+		} else if !errors.Is(err, refusal.ErrSessionAway) {
+			t.Fatal(err)
+		}
+		if time.Now().After(late) {
+			t.Fatal("the session is not at the edge")
+		}
 	}
 }
 
 // A session that is erased at the core is not shown any longer at an edge where it is ahead of its space.
 func TestErasedAhead(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	core, edge := withAhead(t)
 	write(t, core, "s", session.EraseSession{})
 	await(t, edge, "s", "the edge does not show it", func() bool {
 		_, err := edge.Session(t.Context(), "default", "s")
@@ -103,34 +171,11 @@ func TestErasedAhead(t *testing.T) {
 	})
 }
 
-// After a restart without a core an edge does not say that a session which somebody wrote to does not exist.
-func TestAheadThenOffline(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	core := withSession(t)
-	edge, stop := openAt(t, "edge-1", dir)
-	bringAhead(t, edge, core, "s")
-	write(t, edge, "s", say("from the edge"))
-	stop()
-	edge, _ = openAt(t, "edge-1", dir)
-	if _, _, err := edge.Visit(t.Context(), "default", "s"); !errors.Is(err, refusal.ErrSessionAway) {
-		t.Errorf("without a core the edge says %v, want that the session is away", err)
-	}
-	if _, _, err := edge.Visit(t.Context(), "default", "never"); err != nil {
-		t.Errorf("a session that never was: %v, want that it can be asked for", err)
-	}
-	bringAhead(t, edge, core, "s")
-	if got, want := texts(t, edge, "s"), []string{`"hello"`, `"from the edge"`}; !slices.Equal(got, want) {
-		t.Errorf("the edge shows %s, want %s", got, want)
-	}
-}
-
 // An edge that has nothing of a space yet shows a session that is asked for, takes writes to it,
 // and learns what others write to it. When the space is here, nothing of that is missing or twice.
 func TestSessionAheadOfItsSpace(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	core, edge := withAhead(t)
 	if got := texts(t, edge, "s"); !slices.Equal(got, []string{`"hello"`}) || !edge.Behind("default") {
 		t.Errorf("the edge shows %s, behind: %v; want hello, and that the rest of the space is on its way", got, edge.Behind("default"))
 	}
@@ -173,32 +218,4 @@ func TestSessionAheadOfItsSpace(t *testing.T) {
 	}); err != nil {
 		t.Error(err)
 	}
-}
-
-// Nothing stands in the way of a core node that does not know the question, or does not answer.
-func TestNoSessionAhead(t *testing.T) {
-	t.Parallel()
-	core, edge := open(t, "core-1"), open(t, "edge-1")
-	write(t, core, "s", session.OpenSession{})
-	asked := make(chan struct{}, 10)
-	edge.AskThrough(func(context.Context, string, []byte) ([]byte, error) {
-		asked <- struct{}{}
-		return nil, errors.New("no responders")
-	})
-	of := protocol.Feed{Space: "default", Origin: core.Origin()}
-	edge.Attached(protocol.AttachGranted{Core: "core-1", Behind: []protocol.FeedSeq{{Feed: of, Seq: 1}}})
-	visit := func() {
-		_, leave, err := edge.Visit(t.Context(), "default", "s")
-		if err != nil {
-			t.Fatal(err)
-		}
-		leave()
-	}
-	visit()
-	visit()
-	if _, err := edge.Session(t.Context(), "default", "s"); !errors.Is(err, session.ErrNoSession) || len(asked) != 1 {
-		t.Errorf("the edge says %v after %d questions, want that there is no session, after one", err, len(asked))
-	}
-	write(t, edge, "s", session.OpenSession{})
-	exchange(t, edge, core)
 }

@@ -25,8 +25,7 @@ import (
 // that is ahead of its space, and whichever comes first to the node.
 func TestPipelinedWritesAhead(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	_, edge := withAhead(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	var line inorder.Line
@@ -55,11 +54,11 @@ func TestPipelinedWritesAhead(t *testing.T) {
 // partOf is an edge that has the beginning of a session, which then came ahead of its space.
 func partOf(t *testing.T, core *node.Node, dir string) (edge *node.Node, stop func()) {
 	t.Helper()
-	edge, stop = openAt(t, "edge-1", dir)
+	edge, link, stop := newEdge(t, core, dir)
 	if _, refused, err := edge.Ingest(t.Context(), framesOf(t, core, 2)[:1], nil); errors.Join(append(refused, err)...) != nil {
 		t.Fatal(refused, err)
 	}
-	bringAhead(t, edge, core, "s")
+	bringAhead(t, edge, link)
 	return edge, stop
 }
 
@@ -70,7 +69,7 @@ func TestPartAheadThenOffline(t *testing.T) {
 	edge, stop := partOf(t, core, dir)
 	write(t, edge, "s", say("from the edge"))
 	stop()
-	edge, _ = openAt(t, "edge-1", dir)
+	edge, link, _ := newEdge(t, core, dir)
 	if _, _, err := edge.Visit(t.Context(), "default", "s"); !errors.Is(err, refusal.ErrSessionAway) {
 		t.Errorf("without a core the edge says %v, want that the session is away", err)
 	}
@@ -82,36 +81,10 @@ func TestPartAheadThenOffline(t *testing.T) {
 			t.Errorf("a client of Redis reads %s: %v, want %v", id, err, want)
 		}
 	}
-	bringAhead(t, edge, core, "s")
+	bringAhead(t, edge, link)
 	if got, want := texts(t, edge, "s"), []string{`"hello"`, `"from the edge"`}; !slices.Equal(got, want) {
 		t.Errorf("the edge shows %s, want %s", got, want)
 	}
-}
-
-// An edge that was being filled says so after a restart, until the core has told what there is.
-func TestBehindAfterRestart(t *testing.T) {
-	t.Parallel()
-	dir, core := t.TempDir(), withSession(t)
-	edge, stop := openAt(t, "edge-1", dir)
-	bringAhead(t, edge, core, "s")
-	for range 10_000 {
-		if edge.RemembersLack() {
-			break
-		}
-		write(t, edge, "s", say("time passes"))
-	}
-	stop()
-	edge, _ = openAt(t, "edge-1", dir)
-	if edge.Behind("default") {
-		t.Error("an edge that has no core is behind")
-	}
-	edge.ExpectCore()
-	if !edge.Behind("default") {
-		t.Error("an edge that was being filled is not behind")
-	}
-	bringAhead(t, edge, core, "s")
-	exchange(t, edge, core)
-	await(t, edge, "s", "nothing is lacking", func() bool { return !edge.Behind("default") })
 }
 
 // A file is kept that is named by a message which waits for the rest of its session.
@@ -142,8 +115,7 @@ func TestFileOfSessionAhead(t *testing.T) {
 // However much is written at an edge to a session that is ahead of its space, what others write to it comes too.
 func TestMuchWrittenAhead(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	core, edge := withAhead(t)
 	long := strings.Repeat("x", 200_000)
 	for range 25 {
 		write(t, edge, "s", say(long))
@@ -155,8 +127,7 @@ func TestMuchWrittenAhead(t *testing.T) {
 // Those who follow a space hear at once of all that is written at the edge, and clients of Redis see it.
 func TestFollowersAhead(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	_, edge := withAhead(t)
 	write(t, edge, "s", say("from the edge"))
 	write(t, edge, "new", session.OpenSession{})
 	changes, _, err := edge.Changes(t.Context(), "default", "", vclock.Vector{}, 100, 0)
@@ -181,8 +152,8 @@ func TestWritesAheadOfManyRuns(t *testing.T) {
 	dir, core := t.TempDir(), withSession(t)
 	want := []string{`"hello"`}
 	for run := range 7 {
-		edge, stop := openAt(t, "edge-1", dir)
-		bringAhead(t, edge, core, "s")
+		edge, link, stop := newEdge(t, core, dir)
+		bringAhead(t, edge, link)
 		if got := texts(t, edge, "s"); !slices.Equal(got, want) {
 			t.Fatalf("run %d shows %s, want %s", run, got, want)
 		}
@@ -195,8 +166,7 @@ func TestWritesAheadOfManyRuns(t *testing.T) {
 // An opening that waits for the core's answer does not count as a write in progress.
 func TestOpeningAheadKeepsNobodyOut(t *testing.T) {
 	t.Parallel()
-	core, edge := withSession(t), open(t, "edge-1")
-	bringAhead(t, edge, core, "s")
+	core, edge := withAhead(t)
 	inside := make(chan int, 1)
 	edge.AskThrough(func(ctx context.Context, _ string, data []byte) (answer []byte, err error) {
 		if strings.Contains(string(data), "brand-new") {

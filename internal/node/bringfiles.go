@@ -375,3 +375,26 @@ func (h *fetchHost) Add(part protocol.FilePart) (int64, bool, error) {
 func (n *Node) OtherCores(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == n.cfg.Name })
 }
+
+// awaitSession waits for a session that may still be on its way.
+func (n *Node) awaitSession(ctx context.Context, space, id string, left time.Duration) {
+	if id == "" || left <= 0 {
+		return
+	}
+	woken, wake := waker()
+	defer n.hub.watch(topic{space, id}, wake)()
+	timer := time.NewTimer(left)
+	defer timer.Stop()
+	for {
+		if at, err := n.Held(space, id); err != nil || !at.IsEmpty() {
+			return // whoever reads the session reports a fault
+		}
+		select {
+		case <-woken:
+		case <-timer.C:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}

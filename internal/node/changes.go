@@ -85,7 +85,12 @@ func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err er
 	if err := n.carried(space); err != nil {
 		return false, err
 	}
-	return n.ahead.covers(space, id, since)
+	set := n.ahead.Load()
+	err = n.View(func(r session.Reader) error {
+		whole, err = set.Covers(r, space, id, since)
+		return err
+	})
+	return whole, err
 }
 
 // HasMessage implements [httpapi.Service].

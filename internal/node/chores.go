@@ -121,7 +121,6 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.mu.Unlock()
 	n.files.changed(space, sessions...)
 	n.rollouts.changed(space, sessions...)
-	n.ahead.hurry()
 	n.hub.notify(space, sessions...)
 }
 

@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"sync"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/config"
 )
@@ -28,8 +29,15 @@ func LimitCollector(c *LimitsConfig) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var aiming sync.WaitGroup
 	aiming.Go(func() {
-		for pauseFor(ctx, intakeEvery, nil) {
-			aim()
+		tick := time.NewTicker(intakeEvery)
+		defer tick.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick.C:
+				aim()
+			}
 		}
 	})
 	return func() {

@@ -23,14 +23,8 @@ func (n *Node) FillSlots() (free func()) {
 	}
 }
 
-// Attached has the node believe that a core node lets it in.
-func (n *Node) Attached(to protocol.AttachGranted) { n.ahead.attached(to) }
-
 // IsAhead reports whether a session is here ahead of its space.
-func (n *Node) IsAhead(space, id string) bool { return n.ahead.has(space, id) }
-
-// ExpectCore has an edge wait for a core that did not answer in time.
-func (n *Node) ExpectCore() { n.ahead.first = &firstAttach{came: make(chan struct{})} }
+func (n *Node) IsAhead(space, id string) bool { return n.ahead.Load().Of(space, id) != nil }
 
 // TidyFiles removes the files of a session that are not needed, and counts the others.
 func (n *Node) TidyFiles(space, id string) (int, error) {
@@ -43,9 +37,6 @@ func (n *Node) TidyFiles(space, id string) (int, error) {
 func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.Reader) error) error {
 	return redisStore{n}.Look(ctx, space, read)
 }
-
-// RemembersLack reports whether the store says that something is lacking.
-func (n *Node) RemembersLack() bool { return n.ahead.part.Load() }
 
 // Files keeps the files of sessions.
 func (n *Node) Files() httpapi.FileStore { return n.files }

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // fileKeeper has the files of sessions, and knows which of them too few core nodes have. It
@@ -454,7 +455,8 @@ func (k *fileKeeper) tidyAll(space, id string, entries []files.Entry, all bool) 
 	gone, known := false, true
 	err := k.node.View(func(r session.Reader) (err error) {
 		named, gone, err = session.FilesNamed(r, space, id)
-		waits, bad := replica.Waiting(r, space, id, k.node.ahead.wrote) // what waits may name further ones
+		own := func(o vclock.Origin) bool { return o.Node() == k.node.cfg.Name }
+		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones
 		known = !waits
 		return errors.Join(err, bad)
 	})

@@ -8,8 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
-	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -40,134 +38,54 @@ func (n *Node) Carry(space string) (bool, error) {
 	return err == nil, err
 }
 
-func (s *Sync) standing(space string) (at drive.Standing, moved <-chan struct{}) {
-	s.call(func(u *loop.Uplink) { at, moved = u.Standing(space), s.moved })
-	return at, moved
-}
-
-func (s *Sync) now() protocol.Instant { return protocol.Instant(time.Since(s.started)) }
-
-// await waits until a guest is current, as long as that makes sense.
-func (s *Sync) await(ctx context.Context, space string) drive.Standing {
-	for {
-		at, moved := s.standing(space)
-		left := time.Duration(at.Until - s.now())
-		if at.Current || left <= 0 || ctx.Err() != nil {
-			return at
-		}
-		timer := time.NewTimer(left)
-		select {
-		case <-moved:
-		case <-timer.C:
-		case <-ctx.Done():
-		}
-		timer.Stop()
-	}
-}
-
 // Visit implements [httpapi.Host].
 func (n *Node) Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error) {
-	if n.configured(space) || n.guests == nil || !n.mayRead(space) {
-		if id != "" && n.mayRead(space) {
-			err = n.hasten(ctx, space, id)
-		}
-		return seen, func() {}, err // what is not carried is refused when it is asked for
+	s, guest := n.uplink, n.isGuest(space)
+	if !guest && (s == nil || s.complete.Load()) || !n.mayRead(space) {
+		return seen, func() {}, nil // what is not carried is refused when it is asked for
 	}
-	leave, err = n.guests.enter(space)
+	served := make(chan error, 1)
+	var at uint64
+	var gone func()
+	s.call(func(u *loop.Uplink) {
+		gone = u.Visit(loop.Visit{Space: space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
+			at = seen
+			served <- err
+		}})
+	})
+	leave = sync.OnceFunc(func() { s.call(func(*loop.Uplink) { gone() }) })
+	select {
+	case err = <-served:
+	case <-ctx.Done():
+		err = context.Cause(ctx)
+	case <-s.ended:
+		err = fmt.Errorf("the node stops: %w", refusal.ErrUnavailable)
+	}
 	if err != nil {
-		return seen, nil, err
-	}
-	if s, _ := n.guests.standing(space); !s.Current && id != "" && n.ahead.fetch(ctx, space, id, drive.GuestPatience) {
-		return n.ahead.asOf(space, id), leave, nil
-	}
-	s := n.guests.await(ctx, space)
-	switch {
-	case s.Current:
-		n.awaitSession(ctx, space, id, time.Duration(s.Coming-n.guests.now()))
-		return seen, leave, nil
-	case s.Seen == 0:
-		leave()
-		return seen, nil, fmt.Errorf("space %q: %w", space, refusal.ErrSpaceAway)
-	}
-	if err := n.ahead.away(space, id); err != nil {
 		leave()
 		return seen, nil, err
 	}
-	return time.UnixMilli(int64(s.Seen)).UTC(), leave, nil
+	if at != 0 {
+		seen = time.UnixMilli(int64(at)).UTC()
+	}
+	return seen, leave, nil
 }
 
-// Behind implements [httpapi.Service].
-func (n *Node) Behind(space string) bool {
-	if n.incomplete != nil && n.incomplete() {
-		return true
-	}
-	return n.ahead.starts() || n.ahead.behind(space) || n.ahead.first != nil && !n.ahead.heard.Load() && n.ahead.part.Load()
-}
-
-// LacksWhile says when a core node lacks something that its peers have. Call it before the API is served.
-func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }
-
-// hasten gets a session ahead of a space that is always carried, if that is on its way.
-func (n *Node) hasten(ctx context.Context, space, id string) error {
-	starts, behind := n.ahead.starts(), n.ahead.behind(space)
-	if starts || behind {
-		held, err := n.Held(space, id)
-		if err != nil {
-			return nil // whoever reads the session reports it
-		}
-		wait := aheadWait
-		if held.IsEmpty() {
-			wait = drive.GuestPatience
-		}
-		if starts && held.IsEmpty() {
-			n.ahead.await(ctx)
-		}
-		if n.ahead.behind(space) {
-			n.ahead.fetch(ctx, space, id, wait)
-		}
-	}
-	return n.ahead.away(space, id)
-}
-
-// awaitSession waits for a session that may still be on its way.
-func (n *Node) awaitSession(ctx context.Context, space, id string, left time.Duration) {
-	if id == "" || left <= 0 {
-		return
-	}
-	woken, wake := waker()
-	defer n.hub.watch(topic{space, id}, wake)()
-	timer := time.NewTimer(left)
-	defer timer.Stop()
-	for {
-		if at, err := n.Held(space, id); err != nil || !at.IsEmpty() {
-			return // whoever reads the session reports a fault
-		}
-		select {
-		case <-woken:
-		case <-timer.C:
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
+// isGuest reports whether a space is one that the node carries while clients use it.
+func (n *Node) isGuest(space string) bool {
+	return n.guests != nil && !n.configured(space) && n.mayRead(space)
 }
 
 // Prefetch implements [httpapi.Host].
 func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err error) {
-	current := n.configured(space)
-	if !current {
-		if n.guests == nil || !n.mayRead(space) {
-			return false, n.carried(space)
-		}
-		leave, err := n.guests.enter(space)
-		if err != nil {
-			return false, err
-		}
-		defer leave()
-		s, _ := n.guests.standing(space)
-		if current = s.Current || n.ahead.has(space, id); !current {
-			n.ahead.begin(topic{space, id})
-		}
+	current := true
+	if n.isGuest(space) {
+		n.guests.call(func(u *loop.Uplink) { current, err = u.Prefetch(space, id) })
+	} else {
+		err = n.carried(space)
+	}
+	if err != nil {
+		return false, err
 	}
 	err = n.look(func(r session.Reader) error {
 		v, err := session.Vector(r, space, id)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
@@ -122,7 +123,8 @@ type Node struct {
 	traces   *telemetry.Tracer // nil: nobody asked for traces
 
 	guests *Sync // nil: there are none; set before the API is served
-	ahead  *fetched
+	uplink *Sync // of an edge, else nil; set before the API is served
+	ahead  atomic.Pointer[ahead.Set]
 
 	incomplete func() bool // nil: see [Node.LacksWhile]
 }
@@ -155,13 +157,10 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Limits = DefaultLimitsConfig()
 	}
 	n.admission, n.guard = newAdmission(cfg.Limits), n.newGuard()
-	n.files, n.ahead = newFileKeeper(n), newFetched(n)
+	n.files = newFileKeeper(n)
 	n.live.Store(configured(&cfg))
 	n.clockAhead.Store(true) // an earlier run may have had a wrong clock
 	if err := n.settle(); err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	if err := n.ahead.recall(); err != nil && !errors.Is(err, session.ErrCorrupt) {
 		return nil, errors.Join(err, s.Close())
 	}
 	if n.rollouts, err = newRollouts(n); err != nil {
@@ -215,7 +214,6 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "files", Run: n.keepFiles},
 		lifecycle.Part{Name: "wanted files", Run: n.fetchWanted},
-		lifecycle.Part{Name: "sessions ahead", Run: n.ahead.Run},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.watch},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
@@ -329,7 +327,6 @@ func (n *Node) Watch() *Progress {
 }
 
 func (n *Node) moved(h protocol.FeedHead) {
-	n.ahead.moved(h)
 	n.mu.Lock()
 	watch := n.watch
 	n.mu.Unlock()

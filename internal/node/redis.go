@@ -88,8 +88,10 @@ func (s redisStore) Look(ctx context.Context, space string, read func(session.Re
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
-	if ahead := s.node.ahead; ahead.mayHide(space) {
-		return s.node.show(ctx, func(r session.Reader) error { return read(awayReader{r, ahead, space}) })
+	hides := false
+	s.node.unlessComplete(func(u *loop.Uplink) { hides = u.MayHide(space) })
+	if set := s.node.ahead.Load(); hides {
+		return s.node.read(ctx, func(r session.Reader) error { return read(set.Guarded(r, s.node.cfg.Name, space)) })
 	}
 	return s.node.show(ctx, read)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
@@ -94,27 +95,27 @@ func (n *Node) usual(cmd session.Command) session.Command {
 // [loop.Write.Do] returns.
 type writeHost struct {
 	*Node
-	space   string // that is written to
-	fetched bool   // sessions of it that are written to may be here ahead of it
-	ctx     context.Context
-	class   store.Class // forgetting goes on although the disk is nearly full
-	begun   int64       // see [telemetry.Tracer.Now]
+	space, id string // that is written to; without an id, perhaps several sessions
+	ctx       context.Context
+	class     store.Class // forgetting goes on although the disk is nearly full
+	begun     int64       // see [telemetry.Tracer.Now]
 }
 
-// id is the session that is written to; empty: perhaps several.
 func (n *Node) writing(ctx context.Context, class store.Class, space, id string) writeHost {
-	return writeHost{Node: n, space: space, fetched: n.ahead.has(space, id), ctx: ctx, class: class, begun: n.traces.Now()}
+	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now()}
 }
 
 func (h writeHost) View(read func(session.Reader) error) error { return h.show(h.ctx, read) }
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
-	err := replica.ErrOvertakes
-	if !h.fetched {
-		err = h.store.Update(h.ctx, h.class, func(tx session.Tx) error { return do(tx, h.replica, h.now()) })
-	}
-	if errors.Is(err, replica.ErrOvertakes) { // also where the session came ahead just now
-		err = h.ahead.write(h, do)
+	var set *ahead.Set
+	err := h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
+		now := h.now()
+		set = h.ahead.Load()
+		return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error { return do(tx, h.replica, now) })
+	})
+	if err == nil && (set.Of(h.space, "") != nil || h.ahead.Load().Of(h.space, "") != nil) {
+		h.uplink.call(func(u *loop.Uplink) { u.Wrote(h.space) })
 	}
 	then(h.seen(err))
 }

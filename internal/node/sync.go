@@ -47,10 +47,6 @@ type SyncConfig struct {
 	Near loop.NearHost
 }
 
-// fetches reports whether sessions are fetched ahead of their spaces: a core node takes spaces
-// whole from its peers, or has none to take them from.
-func (c *SyncConfig) fetches() bool { return !c.Refill && !c.Machine.UploadOnly }
-
 // Sync runs a [loop.Uplink]: an edge over its link, a core node over the connection to
 // its own bus.
 type Sync struct {
@@ -66,12 +62,12 @@ type Sync struct {
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
 	frames   atomic.Int64 // on their way to the core
+	complete atomic.Bool  // see [loop.Uplink.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
 	loop   *loop.Uplink
 	ctx    context.Context // of Run, for the work that the loop asks for
 	failed error           // why the node cannot go on
-	moved  chan struct{}   // closed and replaced when a guest becomes current, or ceases to be
 }
 
 // NewSync makes the loop. Nothing runs before Run.
@@ -79,7 +75,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	s := &Sync{
 		node: n, conn: conn, cfg: cfg, progress: n.Watch(), started: time.Now(),
 		inputs: make(chan protocol.EdgeInput, loop.MaxUplinkInputs), outcomes: make(chan func()),
-		ended: make(chan struct{}), moved: make(chan struct{}), timer: time.NewTimer(time.Hour),
+		ended: make(chan struct{}), timer: time.NewTimer(time.Hour),
 	}
 	s.parts.Store(int64(cfg.Partitions))
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
@@ -90,6 +86,9 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
 	}
+	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
+		lc.Ahead, n.uplink = uplinkHost{s}, s
+	}
 	var err error
 	if s.loop, err = loop.NewUplink(uplinkHost{s}, lc, rng()); err != nil {
 		return nil, err
@@ -97,9 +96,6 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *loop.Uplink) { u.Unanswered(ask) }) })
 	if s.loop.TakesGuests() {
 		n.guests = s
-	}
-	if cfg.fetches() {
-		n.ahead.first = &firstAttach{until: time.Now().Add(aheadFirst), came: make(chan struct{})}
 	}
 	return s, nil
 }
@@ -112,6 +108,7 @@ func (s *Sync) call(do func(*loop.Uplink)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	do(s.loop)
+	s.complete.Store(s.loop.Complete())
 }
 
 // Input hands an input to the loop; it waits while the loop is behind, and

@@ -39,6 +39,10 @@ func (h uplinkHost) Wake(at protocol.Instant) {
 	h.s.timer.Reset(max(time.Duration(at)-time.Since(h.s.started), 0))
 }
 
+func (h uplinkHost) After(d time.Duration, then func()) {
+	time.AfterFunc(d, func() { h.s.call(func(*loop.Uplink) { then() }) })
+}
+
 func (h uplinkHost) Told(protocol.EdgeInput) {}
 
 func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err error) {
@@ -53,14 +57,8 @@ func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err e
 }
 
 func (h uplinkHost) Noticed(f protocol.Fact) {
-	switch f := f.(type) {
-	case protocol.AttachGranted:
-		h.s.parts.Store(int64(f.Partitions))
-		if h.s.cfg.fetches() {
-			h.s.node.ahead.attached(f)
-		}
-	case protocol.AttachFailed, protocol.AttachmentLost:
-		h.s.node.ahead.parted()
+	if granted, ok := f.(protocol.AttachGranted); ok {
+		h.s.parts.Store(int64(granted.Partitions))
 	}
 	if h.s.cfg.OnFact != nil {
 		h.s.cfg.OnFact(f)
@@ -76,11 +74,6 @@ func (h uplinkHost) Fail(doing string, err error) {
 func (h uplinkHost) Problem(p drive.Problem) { h.s.node.Degrade(p.Name, p.Detail) }
 
 func (h uplinkHost) Solved(name string) { h.s.node.Recover(name) }
-
-func (h uplinkHost) GuestsMoved() {
-	close(h.s.moved)
-	h.s.moved = make(chan struct{})
-}
 
 // Filling keeps the degraded mode of a core node that is being filled.
 func (h uplinkHost) Filling(from string, feeds, spaces int) {

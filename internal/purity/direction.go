@@ -33,6 +33,8 @@ var layers = map[string]int{
 	"protocol/peers":               35,
 	"protocol/replica":             40,
 	"protocol/drive":               45,
+	"internal/store/kv":            25, // follows session
+	"internal/ahead":               47, // follows protocol/drive
 	"internal/config":              50,
 	"internal/console":             50, // text only
 	"internal/inorder":             50,
@@ -50,7 +52,6 @@ var layers = map[string]int{
 	"internal/trust":               40, // follows protocol/peers
 	"clocksync/source":             60,
 	"internal":                     60, // adapters: store, httpapi, gossip
-	"internal/ahead":               65, // lies over internal/store/kv
 	"internal/link":                65, // follows gossip
 	"internal/backup":              65, // copies what store and files keep
 	"internal/httpapi/httpapitest": 65, // a service over a store in memory

@@ -40,7 +40,22 @@ func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.Sessio
 		}
 		size += len(rec.Bytes)
 		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
+		told.Heads = append(told.Heads, protocol.Head{Seq: dot.Seq, Chain: rec.Chain})
 	}
 	told.Whole = true
 	return told, nil
+}
+
+// AnswerSession is [SessionOps] for a question and an answer as they are on the wire.
+func AnswerSession(r session.Reader, question []byte) ([]byte, error) {
+	m, err := protocol.DecodeMessage(question)
+	ask, ok := m.(protocol.SessionAsk)
+	if err != nil || !ok {
+		return nil, errors.Join(err, protocol.ErrUnexpected)
+	}
+	told, err := SessionOps(r, ask)
+	if err != nil {
+		return nil, err
+	}
+	return protocol.AppendMessage(nil, told)
 }

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"encoding/binary"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -58,23 +59,21 @@ func Waiting(r session.Reader, space, id string, of func(vclock.Origin) bool) (b
 	return false, nil
 }
 
-// WaitingOps gives the ops that wait in a session, of each origin in their order.
-func WaitingOps(r session.Reader, space, id string) (list []protocol.Entry, err error) {
-	for e, err := range r.Scan(session.WaitPrefix(space, id), nil, false) {
+// WaitingDots lists the ops that wait in a session and that held does not cover, of each origin in their order.
+func WaitingDots(r session.Reader, space, id string, held vclock.Vector) (list []vclock.Dot, err error) {
+	prefix := session.WaitPrefix(space, id)
+	for from := prefix; ; {
+		key, err := first(r, prefix, from)
+		if key == nil || err != nil {
+			return list, err
+		}
+		dot, err := session.ParseWaitKey(space, id, key)
 		if err != nil {
 			return nil, err
 		}
-		dot, err := session.ParseWaitKey(space, id, e.Key)
-		if err != nil {
-			return nil, err
+		if !held.Covers(dot) {
+			list = append(list, dot)
 		}
-		rec, err := record(r, protocol.Feed{Space: space, Origin: dot.Origin}, dot.Seq)
-		if err != nil {
-			return nil, err
-		}
-		if rec.Fold == nil {
-			list = append(list, entryOf(rec))
-		}
+		from = append(binary.BigEndian.AppendUint64(key[:len(key)-8], uint64(max(dot.Seq, held.At(dot.Origin)))), 0)
 	}
-	return list, nil
 }

@@ -66,7 +66,7 @@ func (s *session) expiredBy(o *Op, expiries []*Op) bool {
 		}
 		places := s.ix.authorsList(s.space, e.Origin)
 		mine, theirs := places[e.dot()], places[o.dot()]
-		if mine == 0 || theirs < mine {
+		if mine == 0 || theirs < mine || s.ix.finals[s.ix.authors[e.Origin]].Ops[s.space][mine-1].Ahead {
 			return true
 		}
 	}

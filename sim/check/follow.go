@@ -24,17 +24,17 @@ type listed struct {
 type listedOp struct {
 	origin string
 	at     int32
+	ahead  bool
 }
 
-// by gives the place of the op that an origin made of a write; not ok if there
-// is none.
-func (l *listed) by(origin string, w int32) (at int32, ok bool) {
+// by gives the op that an origin made of a write; not ok if there is none.
+func (l *listed) by(origin string, w int32) (_ listedOp, ok bool) {
 	for _, op := range l.ops[w] {
 		if op.origin == origin {
-			return op.at, true
+			return op, true
 		}
 	}
-	return 0, false
+	return listedOp{}, false
 }
 
 // mayFollow reports whether the author of y can have seen x. It cannot if
@@ -72,7 +72,7 @@ func (s *session) saw(y int32, by string, x int32, of string) bool {
 	}
 	mine, ok := l.by(by, y)
 	other, held := l.by(of, x)
-	return !ok || !held || other < mine
+	return !ok || !held || mine.ahead || other.at < mine.at
 }
 
 // mayReplace reports whether y can have taken the place of the op of x that
@@ -127,7 +127,7 @@ func (s *session) listOp(f *Final, op *Op, at int32) {
 				none: newBitset(len(s.writes))}
 			s.lists[f.Node] = l
 		}
-		l.ops[w] = append(l.ops[w], listedOp{op.Origin, at})
+		l.ops[w] = append(l.ops[w], listedOp{op.Origin, at, op.Ahead})
 		l.keys = l.keys || op.Key != ""
 		s.ix.attribute(op.Origin, s.writes[w].req)
 	})

@@ -183,6 +183,9 @@ type Op struct {
 	// Ops says that so many ops were forgotten with their sessions, this one last; kind is
 	// "forgotten", and nothing else of them is told. Else it is 0.
 	Ops uint64
+	// Ahead says that the node wrote it while it showed the session ahead of its space: it had seen ops that stand
+	// behind it in the list.
+	Ahead bool
 }
 
 // Final is what a healthy node shows when the run is over.

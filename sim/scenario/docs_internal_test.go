@@ -89,6 +89,8 @@ var facts = [...]struct{ names, noticed string }{
 		"what was done about it"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},
+	{"session_ahead written_ahead session_dropped",
+		"an edge shows a session ahead of its space; takes a write meanwhile; drops one before its store has it"},
 	{"message_lost message_copied message_dropped message_refused message_forbidden messages_missing stream_replaced",
 		"by a link; damaged; senseless; not allowed; missing in a stream; another stream than before"},
 	{"frame_refused frame_dropped subject_head_unreadable",

@@ -120,6 +120,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.SpreadLeaders {
 		w.line("spread_leaders: true")
 	}
+	if p.WholeSpaces {
+		w.line("whole_spaces: true")
+	}
 	if p.Retention > 0 {
 		w.line("retention: %s", show(p.Retention))
 	}

@@ -1,5 +1,6 @@
 # A client edits a message at one copy of an edge and tries again at the other, where the same number is another message.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 38.881195426s

@@ -1,5 +1,6 @@
 # Two copies of an edge make the same ops again, under an origin each.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m23.322925486s

@@ -1,5 +1,6 @@
 # Attempts to use an erased name again, sent while the node slept, are all about the new session.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m3.941064572s

@@ -1,5 +1,6 @@
 # A core node asks for a stream that has no leader yet, and sends nothing for a quarter of a minute.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 31.730527628s

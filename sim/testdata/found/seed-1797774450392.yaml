@@ -1,5 +1,6 @@
 # A core of one grows while an edge is cut off: the receipt of one store must not free its outbox.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 2m21.370525359s

@@ -1,5 +1,6 @@
 # A slow disk held up expiries; the clock was put back meanwhile, and one was written for a session that did not count as idle any more.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 7.095627329s

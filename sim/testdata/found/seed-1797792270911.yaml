@@ -1,5 +1,6 @@
 # A damaged message in a stream was dropped, and one core node lacked its op until the next visit of its peers, minutes later.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m44.126634514s

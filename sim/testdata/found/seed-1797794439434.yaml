@@ -1,5 +1,6 @@
 # A write long after the faults was the first to meet a damaged record, and was refused, though the record could be repaired at once.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m6.827376541s

@@ -1,5 +1,6 @@
 # A client writes to an edge that is out of the cluster for good, after the faults.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m16.049840791s

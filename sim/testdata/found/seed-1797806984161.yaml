@@ -1,5 +1,6 @@
 # A core node's time wanders within its bound, and an edge learns the rate of its own clock from that.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 4m39.882642949s

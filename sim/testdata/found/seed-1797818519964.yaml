@@ -1,5 +1,6 @@
 # The stream loses what a neighbour carried before a core node reads it, and the author is gone for good.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 45.286908603s

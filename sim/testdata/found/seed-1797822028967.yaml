@@ -1,5 +1,6 @@
 # A damaged op of a session that the core has forgotten left a message without content.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m6.674889758s

@@ -1,5 +1,6 @@
 # An edge did not know after a restart that the core had what it was asked about.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m19.866720828s

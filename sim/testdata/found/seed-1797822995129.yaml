@@ -1,5 +1,6 @@
 # A stream that was cut short gave its numbers to other messages, and a reader took them for those that it had read.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m6.08707804s

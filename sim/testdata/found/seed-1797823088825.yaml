@@ -1,5 +1,6 @@
 # The only sound copy of an op went with its author, beside a neighbour whose record of it was damaged.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 39.468240504s

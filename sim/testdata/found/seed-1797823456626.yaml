@@ -1,5 +1,6 @@
 # The core was taken to have what an edge wrote into a space that it does not carry.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 50.332899739s

@@ -1,5 +1,6 @@
 # A machine died when its disk had the time put back, and before it knew: what it wrote then came before.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 6.725493793s

@@ -1,5 +1,6 @@
 # What a core node read behind a gap was taken to be safe when its author lost it.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 29.018454545s

@@ -1,5 +1,6 @@
 # A damaged op was taken to be mendable by an edge that was revoked.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 28.015719304s

@@ -1,5 +1,6 @@
 # The copies that could mend an op of an edge were lost after its record was damaged.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 33.651093396s

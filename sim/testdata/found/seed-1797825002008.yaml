@@ -1,5 +1,6 @@
 # What one core node had wanted went up again over a thin link long after all had it.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m52.5s

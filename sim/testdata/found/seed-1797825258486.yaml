@@ -1,5 +1,6 @@
 # An edge took stamps behind those of a write that was lost afterwards.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m22.205581768s

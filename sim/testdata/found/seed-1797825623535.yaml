@@ -1,5 +1,6 @@
 # A core node was put back to an older copy, and visited its peer before that had stored what it had been sent.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 27.62282888s

@@ -1,5 +1,6 @@
 # A damaged op could be mended when another record was, and waited half a minute for its next try.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 23.983462174s

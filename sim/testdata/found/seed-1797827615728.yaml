@@ -1,5 +1,6 @@
 # Over a slow link a publication was given up before its answer could come.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m27.368395543s

@@ -1,5 +1,6 @@
 # The core lost everything, and so did the last edge that had a session: what followed it in time to be at the core waits for ever.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 56.689069728s

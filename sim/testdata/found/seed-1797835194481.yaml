@@ -1,5 +1,6 @@
 # After a suspension two of four sources that lied alike were believed, as the old answers of the others agreed with anything.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 3.791859807s

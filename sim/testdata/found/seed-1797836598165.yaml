@@ -1,5 +1,6 @@
 # Two copies of an edge parted before a damaged record, and what the one that ended had written alone counted as held by the other.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 13.157972259s

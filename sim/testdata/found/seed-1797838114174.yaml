@@ -1,5 +1,6 @@
 # Who was asked for the last op of a feed sent up all of it, and kept its author from writing on.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 21.676878716s

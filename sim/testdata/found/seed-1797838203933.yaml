@@ -1,5 +1,6 @@
 # A core grew while its new node was cut off: what the smaller core had released was in one store for longer than a minute.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m47.710876464s

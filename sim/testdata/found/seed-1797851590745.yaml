@@ -1,5 +1,6 @@
 # The core lost everything, and an edge had more spaces than an attach has room for: it did not send up the others.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 14.968992797s

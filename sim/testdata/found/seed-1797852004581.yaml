@@ -1,5 +1,6 @@
 # Half of a frame off a stream was committed, then what was missing before it came from a peer, then the other half.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 8.986302437s

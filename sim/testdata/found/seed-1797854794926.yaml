@@ -1,5 +1,6 @@
 # A copy of an edge wrote last, and the receipts of its ops got lost: the edge never heard of them.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 20.801626542s

@@ -1,5 +1,6 @@
 # The judge thought that a core node would take from a stream what it refuses, as it holds other content.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 20.999886429s

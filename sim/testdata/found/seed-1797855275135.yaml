@@ -1,5 +1,6 @@
 # What an edge had lost came back from a neighbour while it wrote on: what followed it went up first.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 12.381932099s

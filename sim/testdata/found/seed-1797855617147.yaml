@@ -1,5 +1,6 @@
 # The judge held the stamps of a copy against a clock that had been put back since the copy was taken.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 5.341472035s

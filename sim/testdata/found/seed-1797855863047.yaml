@@ -1,5 +1,6 @@
 # Ops that were made again stood behind later ones: one before them had its stamp from an op of a clock that was ahead.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 23.497537486s

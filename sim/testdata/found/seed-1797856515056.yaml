@@ -1,5 +1,6 @@
 # A copy of an edge wrote while its attach was under way: it did not see that the core had other content there, and took what followed it.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 17.816369261s

@@ -1,5 +1,6 @@
 # The judge held it against a value that two copies of an edge had made again, each by itself, that it stood beside what replaced it.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 16.666715846s

@@ -1,5 +1,6 @@
 # The judge took a version that a copy of an edge had named, and that was lost with it, for that of another op under the same number.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 21.710914109s

@@ -1,5 +1,6 @@
 # A damaged op that other nodes had folded could not be repaired: what proves it came with an op of a session that was damaged too.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 39.430578066s

@@ -1,5 +1,6 @@
 # The judge: an edge that was revoked for good wrote this just before it was killed, and answered it after the others had healed.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 25.757027802s

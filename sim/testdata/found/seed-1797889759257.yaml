@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "The author of a write loses it, then all copies of the streams do, before a core node has read it."
 length: 13.192270169s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "The record of a session is damaged, and so is an op from which it is made again."
 length: 42.914286988s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "A core node learns from another core node that an origin has forked, and lets it attach."
 length: 16.2656733s

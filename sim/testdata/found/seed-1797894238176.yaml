@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "An op that its author lost is durable at an edge only after the edge has attached again."
 length: 9.619951129s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "Two copies of an edge write different ops under one number, and the core has forgotten the first one."
 length: 26.610340279s

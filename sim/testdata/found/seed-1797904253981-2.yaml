@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "Who wrote at a core node had seen an op of a copied edge, under whose number another session has the op that stayed."
 length: 21.021331969s

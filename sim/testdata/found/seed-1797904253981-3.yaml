@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "A reply came to a core node while a copied edge had other content in the place of what it replies to."
 length: 21.021331969s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "An op that a copied edge wrote is at one core node only, which gives way to the others when the copy is gone."
 length: 16.094457288s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "All streams lose their end while a core node starts that has not read it, and nothing more is written: the node was never ready."
 length: 15.10346889s

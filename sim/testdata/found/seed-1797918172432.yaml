@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "Damaged ops are mended by forgetting their session, not by a repair: an edge that came meanwhile was never sent the rest."
 length: 42.578258238s

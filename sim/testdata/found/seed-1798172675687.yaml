@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "A neighbour offers an edge its lost ops while earlier ones of that feed wait to be made again."
 length: 48.815289382s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "An edge with neighbours restarts before it has purged an erased session of a space that it has released."
 length: 1m52.859603672s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "Two of five time sources lie while an edge wakes up and has not heard the core again."
 length: 31.900583363s

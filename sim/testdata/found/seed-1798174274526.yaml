@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "A late retry at level core waits behind a backlog that goes up one op a frame over a slow link."
 length: 3m45s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "A core node whose visits fail stays with its own server."
 length: 48.726663082s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+whole_spaces: true
 name: ""
 shows: "The only store that differs from an edge gives way while the edge searches for the fork."
 length: 1m3.611009387s

@@ -1,5 +1,6 @@
 # A clone writes where the original could not yet leave its origin: the disk is full, in two spaces.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 50s

@@ -1,5 +1,6 @@
 # An edge that lost what it wrote gets it back from a neighbour after it has written on.
 drawn: true
+whole_spaces: true
 name: ""
 shows: ""
 length: 1m34.27642218s

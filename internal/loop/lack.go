@@ -1,0 +1,146 @@
+package loop
+
+import (
+	"errors"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// firstAttach is how long after its start an edge may be about to hear what the core has.
+const firstAttach = 2 * time.Second
+
+// partKey is in the store as long as something that the core showed is lacking. An edge that starts without a core
+// goes by it.
+var partKey = []byte("n/part")
+
+// lack is what an edge does not hold yet of what a core node showed at the last attach.
+type lack struct {
+	core   string                                  // that the edge is attached to; empty: none
+	heard  bool                                    // a core node has told what it has
+	first  protocol.Instant                        // until when that is waited for
+	part   bool                                    // the store has partKey
+	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
+	since  protocol.Instant                        // of the attach
+	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
+}
+
+func (l *lack) start(at protocol.Instant, r session.Reader) error {
+	b, err := r.Get(partKey)
+	l.first, l.part = at.Later(firstAttach), b != nil
+	if errors.Is(err, session.ErrCorrupt) {
+		l.part, err = true, nil // until the core tells
+	}
+	return err
+}
+
+func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted) {
+	l.core, l.heard, l.since = g.Core, true, at
+	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
+	for _, b := range g.Behind {
+		if l.spaces[b.Space] == nil {
+			l.spaces[b.Space] = map[vclock.Origin]vclock.Seq{}
+		}
+		l.spaces[b.Space][b.Origin] = b.Seq
+	}
+}
+
+func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
+	feeds := l.spaces[p.Space]
+	if want, lacks := feeds[p.Origin]; !lacks || p.Seq < want {
+		return
+	}
+	if delete(feeds, p.Origin); len(feeds) == 0 {
+		delete(l.spaces, p.Space)
+		l.came[p.Space] = at
+	}
+}
+
+// starts reports whether the edge has just started, and may be about to attach.
+func (l *lack) starts(at protocol.Instant) bool { return !l.heard && at < l.first }
+
+func (l *lack) of(space string) bool { return l.spaces[space] != nil }
+
+// overdue reports whether the edge has been attached for [aheadAfter] with all that the core showed of a space.
+func (l *lack) overdue(at protocol.Instant, space string) bool {
+	return l.core != "" && !l.of(space) && at >= max(l.since, l.came[space]).Later(aheadAfter)
+}
+
+// keep has the store say whether something is lacking.
+func (l *lack) keep(host Store) {
+	lacks := len(l.spaces) > 0
+	if !l.heard || lacks == l.part {
+		return
+	}
+	l.part = lacks
+	host.Keep("that spaces are on their way", func(tx session.Tx) error {
+		if lacks {
+			return tx.Put(partKey, []byte{1})
+		}
+		return tx.Delete(partKey)
+	})
+}
+
+// Behind reports whether a part of a space is still on its way from the core.
+func (u *Uplink) Behind(space string) bool {
+	return u.fetcher != nil && (u.lack.starts(u.host.Now()) || u.lack.of(space) || !u.lack.heard && u.lack.part)
+}
+
+// MayHide reports whether a session of a space may be away; see [ahead.Set.Away].
+func (u *Uplink) MayHide(space string) bool { return u.fetcher != nil && u.fetcher.hides(space) }
+
+// Complete reports that nothing is on its way. Until the next call of the loop, [Uplink.Behind] and [Uplink.MayHide] are
+// false, and [Uplink.Visit] has nothing to do, for the spaces that the node always carries.
+func (u *Uplink) Complete() bool {
+	if u.fetcher == nil {
+		return true
+	}
+	for space := range u.fetcher.owed { // in any order: each for itself
+		if u.takes(space) {
+			return false
+		}
+	}
+	return u.started && !u.Behind("") && len(u.lack.spaces) == 0 && u.fetcher.set == nil && len(u.fetcher.asking) == 0
+}
+
+// Wrote is called after a write to a space of which sessions are shown ahead, or were during the write. Then the
+// client is answered.
+func (u *Uplink) Wrote(space string) {
+	if f := u.fetcher; f != nil {
+		f.owed[space] = true // the session may have been dropped while the write was under way
+		f.moved(space)
+	}
+}
+
+// tellFetcher says what the machine was told and what it noticed.
+func (u *Uplink) tellFetcher(in protocol.EdgeInput, facts []protocol.Fact) {
+	f := u.fetcher
+	if f == nil {
+		return
+	}
+	switch in := in.(type) {
+	case protocol.Persisted:
+		u.lack.persisted(u.host.Now(), in)
+		f.moved(in.Space)
+	case protocol.LinkDown:
+		u.lack.core = ""
+		f.forget()
+	}
+	for _, fact := range facts {
+		switch fact := fact.(type) {
+		case protocol.AttachGranted:
+			if fact.Core != u.lack.core {
+				f.forget()
+				f.pause = 0
+			}
+			clear(f.later)
+			u.lack.granted(u.host.Now(), fact)
+			u.stirred = true
+		case protocol.AttachFailed, protocol.AttachmentLost:
+			u.lack.core = ""
+			f.forget()
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package sim
+
+import (
+	"errors"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/ahead"
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/sim/check"
+)
+
+// AskSession implements [loop.AheadHost].
+func (h *uplink) AskSession(core string, ask protocol.SessionAsk, then func(answer []byte, err error)) {
+	n := h.n
+	n.firstAnswer(loop.AheadTimeout, func(answered func([]byte)) {
+		n.w.bus.request(n, protocol.SessionSubject(core), ask, "session", n.w.byName[core], (*node).answerSession, answered)
+	}, then)
+}
+
+func (n *node) answerSession(question []byte, reply func([]byte)) {
+	var answer []byte
+	err := n.view(func(r session.Reader) (err error) {
+		answer, err = drive.AnswerSession(r, question)
+		return err
+	})
+	if err == nil {
+		reply(answer)
+	} else if !errors.Is(err, session.ErrCorrupt) {
+		n.w.facts["message_dropped"]++
+	}
+}
+
+// Show implements [loop.AheadHost].
+func (h *uplink) Show(set *ahead.Set, space, id string, dropped error) {
+	if h.ahead.Of(space, id) == nil {
+		h.n.w.facts["session_ahead"]++
+	}
+	if h.ahead = set; dropped != nil {
+		h.n.w.say(Event{Kind: EvFact, Node: h.n.lane, What: "session_dropped", Space: space, Session: id, Detail: dropped.Error()})
+		h.fellBack()
+	}
+}
+
+// fellBack notes that the node may show less of a session than it did. That never goes for what it wrote itself: see
+// checkOwnShown.
+func (h *uplink) fellBack() {
+	w := h.n.w
+	w.facts["session_dropped"]++
+	w.history.Resets = append(w.history.Resets, check.Reset{Node: h.n.lane, At: w.now})
+}
+
+// shown is view for what clients see.
+func (n *node) shown(fn func(session.Reader) error) error {
+	return n.view(func(r session.Reader) error { return fn(n.half.ahead.Over(r)) })
+}
+
+// noteAhead remembers an op that was acknowledged while sessions were shown ahead.
+func (n *node) noteAhead(a *drive.Answer) {
+	if n.half.ahead != nil && len(a.Ops) > 0 {
+		op := &a.Ops[len(a.Ops)-1]
+		n.w.facts["written_ahead"]++
+		n.wroteAhead[topic{op.Space, op.Session}] = n.wroteAhead[topic{op.Space, op.Session}].With(op.Dot)
+	}
+}
+
+// checkOwnShown is an oracle: a node shows a session with all that it wrote to it ahead of its space, or not at all.
+// That holds across restarts, as long as no storage lost anything.
+func (n *node) checkOwnShown(c *check.Call) {
+	wrote := n.wroteAhead[topic{c.Space, c.Session}]
+	if wrote.IsEmpty() || c.Do != check.Read || n.fell > 0 || n.clone != nil || n.remade > 0 || n.rotten || len(n.w.lost) > 0 {
+		return
+	}
+	if shown, _ := versionOf(c.Seen.Version); c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote) {
+		n.w.problem("a node shows what it has acknowledged (I6)", n.lane, "%s of %s is shown at %q, without %s",
+			c.Session, c.Space, c.Seen.Version, wrote)
+	}
+}
+
+// ahead has sessions come ahead of their spaces in most plans. In some of these, edges are away and restart while
+// deliveries bring one op at a time, so that they lag for long.
+func (d *drawing) ahead() {
+	p := &d.plan
+	p.WholeSpaces = d.one(4)
+	if p.WholeSpaces || !d.one(8) || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
+		return
+	}
+	p.Budget, p.Net.Delay = 1, max(p.Net.Delay, 50*time.Millisecond)
+	p.Workload.Roam = max(p.Workload.Roam, 0.3)
+	for range 1 + d.rng.IntN(3) {
+		away := Fault{Kind: Partition, At: d.upTo(p.Length / 2), For: d.upTo(p.Length / 2), Nodes: []string{d.edge()}}
+		p.Faults = append(p.Faults, away)
+		if back := away.At + away.For + d.upTo(15*time.Second); d.one(2) && back < p.Length {
+			p.Faults = append(p.Faults, Fault{Kind: Crash, At: back, For: time.Second + d.upTo(time.Second), Nodes: away.Nodes})
+		}
+	}
+}
