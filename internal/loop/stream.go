@@ -163,7 +163,7 @@ func (s *Stream) refuse(frames []*protocol.Frame, refused []error, then func()) 
 		case err != nil:
 			s.Host.Fail("look into a refused frame", err)
 			return
-		case errors.Is(why, replica.ErrFork):
+		case errors.Is(why, replica.ErrFork) || seen.Ours.Differs(seen.Theirs): // other content may have filled its gap
 			s.insist(func(then func(error)) {
 				s.Host.Update(func(tx session.Tx) error { return drive.KeepEvidence(tx, f) }, then)
 			}, func() {

@@ -164,7 +164,7 @@ func (c *Fill) Add(f *protocol.Frame) bool {
 // RefusedFrame tells the core half of a frame that [Ingest] refused. After an
 // error that wraps [session.ErrCorrupt] it is forgotten: the record is repaired,
 // and the frame comes again if it is needed. Else, if the refusal is a
-// [replica.ErrFork], [KeepEvidence] comes before the machine is told.
+// [replica.ErrFork] or the chains differ, [KeepEvidence] comes before the machine is told.
 func RefusedFrame(r session.Reader, f *protocol.Frame) (protocol.FrameSeen, error) {
 	seen := protocol.FrameSeen{Feed: f.Feed, From: f.From, To: f.To()}
 	head, err := replica.HeadOf(r, f.Feed)
