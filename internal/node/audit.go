@@ -12,7 +12,7 @@ import (
 // runAudit runs a [drive.Audit] if one is due, while the node serves its clients.
 func (n *Node) runAudit(ctx context.Context) error {
 	if err := n.audit(ctx); err != nil && ctx.Err() == nil {
-		n.cfg.Log.Warn("search for repaired ops put off until the next start", slog.Any("error", err))
+		n.cfg.Log.Warn("search for faults of an earlier version put off until the next start", slog.Any("error", err))
 	}
 	<-ctx.Done()
 	return ctx.Err()
@@ -32,7 +32,7 @@ func (n *Node) audit(ctx context.Context) error {
 			return err
 		}
 	}
-	if p := a.Problem(); p != nil {
+	for _, p := range a.Problems() {
 		n.named(p.Name, true, "%s", p.Detail)
 	}
 	return n.Update(ctx, a.End)

@@ -15,13 +15,16 @@ var auditKey = []byte("n/audit")
 // auditBatch bounds the records that one step reads.
 const auditBatch = 1024
 
-// Audit looks for repaired ops in a store that an earlier version wrote. That version could replace a damaged op
-// with content that no chain proved. Only a comparison with another node shows whether it did.
+// Audit looks for what the faults of an earlier version may have left in a store. That version could replace a damaged
+// op with content that no chain proved; only a comparison with another node shows whether it did. And it could store
+// a message twice.
 type Audit struct {
 	feeds []protocol.Feed // left to read
 	next  vclock.Seq      // of the first of them
 	count int             // of repaired ops
 	first protocol.FeedSeq
+
+	doubles doubles
 }
 
 // BeginAudit returns nil if no audit is due.
@@ -32,16 +35,22 @@ func BeginAudit(r session.Reader) (*Audit, error) {
 	}
 	a := &Audit{next: 1}
 	return a, eachHead(r, func(h protocol.FeedHead) error {
+		if len(a.feeds) > 0 {
+			a.doubles.note(a.feeds[len(a.feeds)-1], h.Feed)
+		}
 		a.feeds = append(a.feeds, h.Feed)
 		return nil
 	})
 }
 
-// Done reports whether all feeds were read.
-func (a *Audit) Done() bool { return len(a.feeds) == 0 }
+// Done reports whether everything was read.
+func (a *Audit) Done() bool { return len(a.feeds)+len(a.doubles.spaces) == 0 }
 
 // Step reads some more records of an audit that is not done.
 func (a *Audit) Step(r session.Reader) error {
+	if len(a.feeds) == 0 {
+		return a.doubles.step(r)
+	}
 	found, next, err := replica.Repaired(r, a.feeds[0], a.next, auditBatch)
 	if err != nil {
 		return err
@@ -56,15 +65,25 @@ func (a *Audit) Step(r session.Reader) error {
 	return nil
 }
 
-// Problem returns the degraded mode for what was found; nil if no op was repaired.
-func (a *Audit) Problem() *Problem {
-	if a.count == 0 {
-		return nil
+// Problems returns the degraded modes for what was found.
+func (a *Audit) Problems() (list []Problem) {
+	if a.count > 0 {
+		list = append(list, Problem{"repairs_unverified", fmt.Sprintf("an earlier version repaired damaged ops here and may have "+
+			"taken wrong content (%d in all, first op %d of %s in space %s): run causeway verify",
+			a.count, a.first.Seq, a.first.Origin, a.first.Space)})
 	}
-	return &Problem{"repairs_unverified", fmt.Sprintf("an earlier version repaired damaged ops here and may have taken "+
-		"wrong content (%d in all, first op %d of %s in space %s): run causeway verify",
-		a.count, a.first.Seq, a.first.Origin, a.first.Space)}
+	if d := &a.doubles; d.count > 0 {
+		list = append(list, Problem{"messages_doubled", fmt.Sprintf("an earlier version stored messages twice "+
+			"(%d in all, first %s): redact it", d.count, d.first)})
+	}
+	return list
 }
 
-// End records that the audit is not due any more.
-func (a *Audit) End(tx session.Tx) error { return tx.Delete(auditKey) }
+// End records that the audit is not due any more. While messages stand twice it stays due, so that the next start
+// names the next one.
+func (a *Audit) End(tx session.Tx) error {
+	if a.doubles.count > 0 {
+		return nil
+	}
+	return tx.Delete(auditKey)
+}
