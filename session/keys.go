@@ -22,6 +22,7 @@ const (
 	recCounter     = 'n' // + path
 	recSet         = 'e' // + path
 	recUnknown     = 'u'
+	recAlone       = 'a' // never in a store: see PutAlone
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	recSystem      = 'y' // + slot of a message of the system
 	recTool        = 'b' // + key: ledger of a tool call

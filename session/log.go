@@ -118,7 +118,7 @@ func locateOther(r Reader, space, session string, m *meta, id string, applied vc
 	if !own || dot == applied || !m.vector.Covers(dot) {
 		return located{}, false, nil
 	}
-	op, rec, err := opAt(r, space, dot)
+	op, rec, err := coveredOp(r, space, session, dot)
 	if err != nil {
 		return located{}, false, err
 	}

@@ -3,6 +3,7 @@ package session
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -45,9 +46,12 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	return nil
 }
 
-// PutAlone is [PutRecord] for an op that is here without those beside it in its feed. An emptied
-// one has no pack then: it gets a record of its own, as earlier versions wrote them.
-func PutAlone(tx Tx, space string, dot vclock.Dot, rec Record) error {
+// PutAlone is [PutRecord] for an op of a session that is here without the other sessions of its space. An emptied
+// op has no pack then: it gets a record of its own, as earlier versions wrote them.
+func PutAlone(tx Tx, space, session string, dot vclock.Dot, rec Record) error {
+	if err := tx.Put(namedKey(space, session, recAlone, ""), []byte{1}); err != nil {
+		return fmt.Errorf("store op %v: %w", dot, err)
+	}
 	if !rec.Hollow {
 		return PutRecord(tx, space, dot, rec)
 	}
@@ -124,6 +128,18 @@ func opAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 		return Op{}, Record{}, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: repairHint}
 	}
 	return op, rec, nil
+}
+
+// coveredOp is opAt for a dot that the vector of a session covers, and that may be of another session. If the session
+// is here alone, such an op may be absent: the result is then of no session.
+func coveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, error) {
+	op, rec, err := opAt(r, space, dot)
+	if errors.Is(err, ErrCorrupt) {
+		if alone, _ := r.Get(namedKey(space, session, recAlone, "")); alone != nil { // else err stands
+			return Op{}, Record{}, nil
+		}
+	}
+	return op, rec, err
 }
 
 // hollow returns rec without what the op said: who wrote when, after what, stays.

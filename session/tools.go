@@ -179,7 +179,7 @@ func claimAt(r Reader, space, session string, held vclock.Vector, dot vclock.Dot
 	if !held.Covers(dot) {
 		return Claim{}, false, nil
 	}
-	op, _, err := opAt(r, space, dot)
+	op, _, err := coveredOp(r, space, session, dot)
 	if err != nil {
 		return Claim{}, false, err
 	}

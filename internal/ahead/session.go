@@ -52,7 +52,7 @@ func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.Sessio
 	if !told.Whole || told.Session != s.ID {
 		return s, fmt.Errorf("session %s is erased, or its name was used again: %w", s.ID, ErrNotAhead)
 	}
-	b, next := newBatch(s.records), *s
+	b, next, last := newBatch(s.records), *s, s.held
 	for i, e := range told.Ops {
 		op, err := session.DecodeOp(e.Bytes)
 		if err != nil {
@@ -65,6 +65,10 @@ func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.Sessio
 		if stored && chain.Differs(told.Heads[i].Chain) || !stored && op.Dot.Origin == own {
 			return s, fmt.Errorf("the store does not fit op %v of the core: %w", op.Dot, ErrNotAhead)
 		}
+		if at := last.At(op.Dot.Origin); at < op.Dot.Seq && at > op.Deps.At(op.Dot.Origin) {
+			return s, fmt.Errorf("op %v of the core does not follow op %d, which is here: %w", op.Dot, at, ErrNotAhead)
+		}
+		last = last.With(op.Dot)
 		rec := session.Record{Bytes: e.Bytes, Hollow: e.Hollow, Hash: e.Hash, Chain: told.Heads[i].Chain}
 		if err := next.apply(b, op, rec); err != nil {
 			return s, err
@@ -147,12 +151,14 @@ func (s *Session) apply(b *kv.Batch, op session.Op, rec session.Record) error {
 	switch {
 	case errors.Is(err, session.ErrNotReady) || err == nil && done.Unknown:
 		return errors.Join(err, fmt.Errorf("op %v of session %s: %w", op.Dot, s.ID, ErrNotAhead))
-	case err != nil || done.Duplicate:
-		return err
+	case err != nil: // no damage, which would be repaired in the store: b is in memory
+		return fmt.Errorf("op %v of session %s: %s: %w", op.Dot, s.ID, err.Error(), ErrNotAhead)
+	case done.Duplicate:
+		return nil
 	}
 	s.bytes += max(len(rec.Bytes), opBytes)
 	rec.Slot = done.Slot
-	return session.PutAlone(b, s.Space, op.Dot, rec)
+	return session.PutAlone(b, s.Space, s.ID, op.Dot, rec)
 }
 
 // maxLayers bounds how many changes a read looks through.

@@ -157,6 +157,22 @@ func TestSessionComesAhead(t *testing.T) {
 	e.shows("hello", "from the edge", "later")
 }
 
+// The id of a message of another session, which is still on its way, is no damage.
+func TestIDOfAnotherSessionAhead(t *testing.T) {
+	t.Parallel()
+	e := newNewcomer(t)
+	e.core.write(shop, "other")
+	e.core.do(shop, "s", saying("again"))
+	e.fetch()
+	err := e.View(func(r session.Reader) error {
+		_, err := session.MessageByID(e.set.Over(r), shop, "s", fmt.Sprint(e.core.Origin(), ".3"))
+		return err
+	})
+	if !errors.Is(err, session.ErrNoMessage) {
+		t.Errorf("got %v, want that there is no such message", err)
+	}
+}
+
 // A core node that does not answer holds a request up for a while, and later ones not at all.
 func TestNoAnswerForASession(t *testing.T) {
 	t.Parallel()

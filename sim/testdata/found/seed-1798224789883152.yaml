@@ -1,0 +1,322 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "A copy of an edge fetches a session ahead in which it has written other ops than the core holds."
+length: 45.565857375s
+settle: 4m
+required: 0
+messages: true
+window: 1
+retention: 4.36220678s
+timing: {}
+nodes:
+  - {core: core-1, drift: -20.5ppm}
+  - {core: core-2, drift: -19.25ppm}
+  - {core: core-3, drift: 0.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -14.25ppm, ntp: true}
+  - {edge: edge-3, drift: -41.5ppm}
+links:
+  default: {delay: 112.384071ms, jitter: 53.917438ms, loss: 8.966442097676604%, burst: {enter: 0.4116355644840806%, leave: 29.65779621653261%, bad: 39.17238969491065%, good: 0%}, reorder: 11.566037444703536%, reorder_gap: 4, corrupt: 0.9321314572750842%}
+time: {poll: 1.128920497s, servers: [{name: ntp-3, delay: 32.512134ms, jitter: 3.628003ms, conduct: mute, from: 14.522837953s, for: 58.895577845s}, {name: ntp-1, delay: 1.000571ms, jitter: 209.858µs}, {name: ntp-2, delay: 48.171475ms, jitter: 16.149389ms}, {name: ntp-4, delay: 12.386075ms, jitter: 9.229711ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-3, open: s0, space: default, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 2ms, client: opener, node: edge-3, open: s1, space: default, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 3ms, client: opener, node: edge-3, open: s2, space: default, keyed: true, order: chat, ttl: 8.985786185s}
+  - {at: 4ms, client: opener, node: edge-3, open: s3, space: default, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 68.596335ms, client: c2, node: edge-3, open: o2, space: default, target: 5, order: chat, ttl: 8.985786185s}
+  - {at: 1.912462219s, client: c3, node: edge-3, add: s0, space: default, target: 5}
+  - {at: 1.957476008s, client: c5, node: edge-3, read: s0, space: default, target: 1}
+  - {at: 1.981361438s, client: c0, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 4.02s}, {after: 11.27s, always: true}]}
+  - {at: 2.045320507s, client: c4, node: edge-3, read: s0, space: default, target: 5, core: true}
+  - {at: 2.096584547s, client: c0, node: edge-3, append: s1, space: default, target: 7, batch: 2, core: true}
+  - {at: 2.149655516s, client: c0, node: edge-3, append: o2, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 2.171884397s, client: c4, node: edge-3, append: o1, space: default, batch: 1, core: true, keyed: true}
+  - {at: 2.504385915s, client: c2, node: edge-3, read: s0, space: default, target: 6, core: true}
+  - {at: 2.516381208s, client: c2, node: edge-3, insert: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 8.331s, always: true}, {after: 13.997s, node: edge-3}]}
+  - {at: 2.521760513s, client: c5, node: edge-3, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 9.075s, always: true}]}
+  - {at: 2.559800776s, client: c5, node: edge-3, patch: s0, space: default, keyed: true}
+  - {at: 2.561534877s, client: c1, node: edge-3, open: s0, space: default, target: 5, order: turns, ttl: 8.985786185s}
+  - {at: 2.577752296s, client: c1, node: edge-3, insert: s0, space: default, target: 6, core: true}
+  - {at: 2.63164518s, client: c3, node: edge-3, add: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 3.333s, always: true}]}
+  - {at: 2.637570206s, client: c3, node: edge-3, open: o0, space: default, target: 1, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 2.666255415s, client: c0, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 2.683781407s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2}
+  - {at: 2.724064893s, client: c4, node: edge-3, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 8.586s, node: edge-3, always: true}]}
+  - {at: 2.867080236s, client: c0, node: edge-3, patch: s0, space: default, keyed: true}
+  - {at: 3.081462582s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.723s}]}
+  - {at: 3.108807059s, client: c0, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 1.236s}, {after: 4.858s, always: true}]}
+  - {at: 3.194690144s, client: c5, node: edge-3, changes: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 3.312540677s, client: c2, node: edge-3, open: s0, space: default, target: 5, order: turns, ttl: 8.985786185s}
+  - {at: 3.32810908s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 1}
+  - {at: 3.41392604s, client: c2, node: edge-3, patch: s0, space: default, target: 5, core: true}
+  - {at: 3.750439786s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 3.908002286s, client: c3, node: edge-3, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 4.262s}, {after: 8.866s, node: edge-3}]}
+  - {at: 3.938852186s, client: c3, node: edge-3, append: s0, space: default, batch: 2, core: true}
+  - {at: 3.983241529s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 4.125253445s, client: c0, node: edge-3, read: s0, space: default, target: 7, core: true}
+  - {at: 4.144749467s, client: c5, node: edge-3, edit: s0, space: default, target: 5, keyed: true}
+  - {at: 4.183879668s, client: c2, node: edge-3, append: s0, space: default, batch: 1}
+  - {at: 4.239300245s, client: c0, node: edge-3, append: s0, space: default, target: 3, batch: 1}
+  - {at: 4.321503468s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 2, reuse: true}
+  - {at: 4.410304742s, client: c3, node: edge-3, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 4.77612955s, client: c4, node: edge-3, append: s0, space: default, target: 6, batch: 2}
+  - {at: 4.802353328s, client: c2, node: edge-3, move: o1, space: default, target: 4, to: reopened}
+  - {at: 5.033612702s, client: c3, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 2.227s, node: edge-3}, {after: 9.278s}]}
+  - {at: 5.054872111s, client: c3, node: edge-3, append: o2, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 7.065s, node: edge-3, always: true}, {after: 13.762s, node: edge-3}]}
+  - {at: 5.123355324s, client: c5, node: edge-3, open: s0, space: default, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 5.577994613s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 5.611886867s, client: c2, node: edge-3, append: s3, space: default, target: 3, batch: 2, keyed: true}
+  - {at: 5.821243517s, client: c4, node: edge-3, patch: s0, space: default, target: 2}
+  - {at: 5.875141534s, client: c0, node: edge-3, move: s0, space: default, to: active}
+  - {at: 6.058718925s, client: c2, node: edge-3, patch: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 6.08130588s, client: c5, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 6.234704017s, client: c4, node: edge-3, open: o1, space: default, target: 4, core: true, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 6.25235443s, client: c4, node: edge-3, open: s0, space: default, target: 1, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 6.253226981s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 2.604s, node: edge-3}, {after: 10.626s}]}
+  - {at: 6.328308427s, client: c1, node: edge-3, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 8.155s, node: edge-3}]}
+  - {at: 6.340526843s, client: c1, node: edge-3, redact: s0, space: default, target: 1, core: true}
+  - {at: 6.355864841s, client: c0, node: edge-3, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 6.492607909s, client: c1, node: edge-3, add: s0, space: default, core: true}
+  - {at: 6.607242761s, client: c1, node: edge-3, patch: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 6.734326608s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 6.73493428s, client: c5, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, reuse: true}
+  - {at: 6.779081229s, client: c1, node: edge-3, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 7.256s, always: true}]}
+  - {at: 6.875873472s, client: c4, node: edge-3, read: o0, space: default, core: true}
+  - {at: 6.902670336s, client: c0, node: edge-3, append: s0, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 6.910577408s, client: c1, node: edge-3, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 7.312s}]}
+  - {at: 7.383499562s, client: c5, node: edge-3, add: s0, space: default, core: true, keyed: true, retries: [{after: 3.784s, node: edge-3}]}
+  - {at: 7.529578445s, client: c3, node: edge-3, edit: s0, space: default, target: 4, core: true}
+  - {at: 7.576430379s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 1}
+  - {at: 7.704976417s, client: c3, node: edge-3, edit: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 6.494s, always: true}]}
+  - {at: 7.837582964s, client: c1, node: edge-3, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 4.321s, node: edge-3}]}
+  - {at: 7.8428216s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 371ms, node: edge-3, always: true}, {after: 2.991s, node: edge-3}]}
+  - {at: 7.910901759s, client: c4, node: edge-3, read: s0, space: default, target: 6, keyed: true}
+  - {at: 7.942477154s, client: c3, node: edge-3, open: o0, space: default, target: 5, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 7.945034152s, client: c1, node: edge-3, edit: s2, space: default, target: 4}
+  - {at: 8.004916173s, client: c0, node: edge-3, add: s0, space: default}
+  - {at: 8.009268634s, client: c3, node: edge-3, read: s0, space: default, target: 6}
+  - {at: 8.116862006s, client: c4, node: edge-3, open: o0, space: default, target: 6, order: chat, ttl: 8.985786185s}
+  - {at: 8.144732079s, client: c2, node: edge-3, append: s0, space: default, batch: 1, core: true}
+  - {at: 8.208740924s, client: c4, node: edge-3, patch: s0, space: default, target: 7, core: true}
+  - {at: 8.304591314s, client: c2, node: edge-3, append: s0, space: default, batch: 2, core: true, reuse: true}
+  - {at: 8.340428948s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 5.191s, node: edge-3, always: true}]}
+  - {at: 8.443950762s, client: c0, node: edge-3, insert: s0, space: default}
+  - {at: 8.538769185s, client: c5, node: edge-3, patch: s0, space: default, target: 3, core: true}
+  - {at: 8.724417323s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 2.12s, always: true}]}
+  - {at: 8.842722803s, client: c1, node: edge-3, edit: s0, space: default, core: true, keyed: true, retries: [{after: 4.464s, always: true}]}
+  - {at: 8.966056301s, client: c2, node: edge-3, patch: s0, space: default, keyed: true, retries: [{after: 7.103s, node: edge-3}]}
+  - {at: 9.092582859s, client: c0, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 9.169560348s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, reuse: true}
+  - {at: 9.216124749s, client: c0, node: edge-3, read: s0, space: default, target: 2, core: true}
+  - {at: 9.312308972s, client: c4, node: edge-3, edit: s0, space: default}
+  - {at: 9.703772747s, client: c5, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 9.711848769s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 2}
+  - {at: 9.777393643s, client: c5, node: edge-3, append: o2, space: default, target: 1, batch: 1, core: true}
+  - {at: 9.792243103s, client: c2, node: edge-3, insert: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 6.305s, always: true}]}
+  - {at: 9.855175895s, client: c4, node: edge-3, move: s0, space: default, target: 7, keyed: true, to: reopened, retries: [{after: 8.106s, always: true}, {after: 13.444s}]}
+  - {at: 10.090788727s, client: c0, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true, reuse: true}
+  - {at: 10.222054038s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 10.22980222s, client: c4, node: edge-3, patch: s0, space: default, target: 2}
+  - {at: 10.256034688s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 10.611172158s, client: c2, node: edge-3, changes: s0, space: default, target: 5}
+  - {at: 10.734441871s, client: c5, node: edge-3, changes: o0, space: default, target: 6, core: true}
+  - {at: 10.73707775s, client: c4, node: edge-3, move: o0, space: default, target: 1, keyed: true, to: active, retries: [{after: 2.198s, node: edge-3}, {after: 9.406s}]}
+  - {at: 10.886799133s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 4.218s, always: true}]}
+  - {at: 10.941773498s, client: c0, node: edge-3, open: s0, space: default, target: 1, keyed: true, order: turns, ttl: 8.985786185s, retries: [{after: 345ms, node: edge-3}]}
+  - {at: 10.982346553s, client: c5, node: edge-3, move: o1, space: default, to: active}
+  - {at: 20.748211014s, client: c3, node: edge-3, append: s0, space: default, target: 3, batch: 1}
+  - {at: 20.750911197s, client: c4, node: edge-3, patch: o0, space: default, keyed: true, retries: [{after: 3.568s}, {after: 12.573s}]}
+  - {at: 20.995495935s, client: c3, node: edge-3, edit: s0, space: default, target: 5, core: true}
+  - {at: 21.017364136s, client: c3, node: edge-3, redact: s0, space: default, target: 3, keyed: true, retries: [{after: 8.788s}, {after: 15.945s, always: true}]}
+  - {at: 21.0197357s, client: c3, node: edge-3, insert: s0, space: default, keyed: true, retries: [{after: 1.786s}, {after: 4.654s}]}
+  - {at: 21.098616686s, client: c2, node: edge-3, add: s0, space: default, target: 4, core: true}
+  - {at: 21.228990492s, client: c2, node: edge-3, read: s0, space: default, target: 4, keyed: true}
+  - {at: 21.293436105s, client: c4, node: edge-3, patch: s0, space: default, target: 5, core: true}
+  - {at: 21.317699834s, client: c0, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 21.598159863s, client: c3, node: edge-3, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.081s, always: true}]}
+  - {at: 21.82494879s, client: c5, node: edge-3, read: s0, space: default, target: 5, core: true}
+  - {at: 21.926993251s, client: c3, node: edge-3, append: s2, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 6.16s, node: edge-3}]}
+  - {at: 22.011643639s, client: c5, node: edge-3, append: s0, space: default, target: 7, batch: 2}
+  - {at: 22.044951048s, client: c4, node: edge-3, move: s0, space: default, target: 2, core: true, to: active}
+  - {at: 22.065917607s, client: c2, node: edge-3, patch: s0, space: default, target: 1, core: true}
+  - {at: 22.070220813s, client: c3, node: edge-3, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 2.424s, node: edge-3}]}
+  - {at: 22.089140321s, client: c0, node: edge-3, append: s0, space: default, target: 6, batch: 2}
+  - {at: 22.147118712s, client: c3, node: edge-3, append: s0, space: default, batch: 2}
+  - {at: 22.17057616s, client: c3, node: edge-3, remove: s0, space: default, target: 2, core: true}
+  - {at: 22.223356569s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 22.26077232s, client: c5, node: edge-3, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 8.128s, node: edge-3, always: true}, {after: 11.586s, node: edge-3}]}
+  - {at: 22.272270649s, client: c1, node: edge-3, append: s0, space: default, target: 1, batch: 2}
+  - {at: 22.289176718s, client: c3, node: edge-3, add: s0, space: default, target: 6, keyed: true, retries: [{after: 5.232s}, {after: 9.005s, node: edge-3}]}
+  - {at: 22.34333358s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2}
+  - {at: 22.38703046s, client: c3, node: edge-3, append: s1, space: default, target: 6, batch: 2, core: true}
+  - {at: 22.576542569s, client: c1, node: edge-3, patch: s0, space: default, target: 7, core: true}
+  - {at: 22.611038535s, client: c0, node: edge-3, add: s0, space: default, core: true}
+  - {at: 22.764399682s, client: c5, node: edge-3, remove: s0, space: default, target: 7, core: true}
+  - {at: 22.861828506s, client: c2, node: edge-3, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 1.258s}]}
+  - {at: 22.917385264s, client: c1, node: edge-3, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 24.035667655s, client: c3, node: edge-3, move: s0, space: default, target: 7, core: true, keyed: true, to: paused, retries: [{after: 1.433s, always: true}, {after: 2.471s, always: true}]}
+  - {at: 24.133222544s, client: c0, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 24.180790552s, client: c4, node: edge-3, move: o2, space: default, target: 3, keyed: true, to: paused, retries: [{after: 2.834s, always: true}, {after: 7.788s}]}
+  - {at: 24.245604787s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 24.518707539s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.663s}]}
+  - {at: 24.557912588s, client: c2, node: edge-3, add: s0, space: default, target: 6}
+  - {at: 24.597835233s, client: c0, node: edge-3, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.801s, always: true}, {after: 14.87s, node: edge-3}]}
+  - {at: 24.603001739s, client: c5, node: edge-3, open: o2, space: default, target: 5, core: true, keyed: true, order: chat, ttl: 8.985786185s, retries: [{after: 5.191s, node: edge-3}, {after: 9.998s}]}
+  - {at: 24.652490751s, client: c1, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 6.422s, node: edge-3}, {after: 9.845s}]}
+  - {at: 24.673711659s, client: c0, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 24.734976626s, client: c1, node: edge-3, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 24.759674865s, client: c2, node: edge-3, open: s0, space: default, target: 5, order: turns, ttl: 8.985786185s}
+  - {at: 24.772360867s, client: c3, node: edge-3, append: s3, space: default, target: 6, batch: 1}
+  - {at: 24.776162205s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 2}
+  - {at: 24.832134423s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 24.844898443s, client: c1, node: edge-3, move: s0, space: default, target: 5, core: true, to: active}
+  - {at: 24.894032019s, client: c1, node: edge-3, read: s0, space: default, target: 2, core: true}
+  - {at: 24.917887202s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 24.987575331s, client: c0, node: edge-3, read: s1, space: default, target: 7}
+  - {at: 24.994775941s, client: c5, node: edge-3, read: s0, space: default, core: true, keyed: true}
+  - {at: 25.368999555s, client: c1, node: edge-3, edit: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 25.409474223s, client: c5, node: edge-3, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 25.463960402s, client: c3, node: edge-3, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 413ms, always: true}, {after: 3.797s, always: true}]}
+  - {at: 25.51912153s, client: c5, node: edge-3, append: s0, space: default, target: 4, batch: 1, reuse: true}
+  - {at: 25.657646064s, client: c4, node: edge-3, edit: s0, space: default, target: 3, core: true}
+  - {at: 25.665283128s, client: c1, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 25.672021568s, client: c4, node: edge-3, insert: s0, space: default, target: 4}
+  - {at: 25.744941341s, client: c3, node: edge-3, open: s0, space: default, target: 5, order: turns, ttl: 8.985786185s}
+  - {at: 25.784738482s, client: c0, node: edge-3, move: s0, space: default, target: 6, core: true, to: reopened}
+  - {at: 25.885116945s, client: c0, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 675ms}, {after: 2.569s, always: true}]}
+  - {at: 25.92209243s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 113ms}]}
+  - {at: 26.019165146s, client: c2, node: edge-3, open: o0, space: default, target: 3, keyed: true, order: chat, ttl: 8.985786185s, retries: [{after: 4.79s, node: edge-3}, {after: 6.355s}]}
+  - {at: 26.047839837s, client: c1, node: edge-3, patch: s0, space: default, target: 4}
+  - {at: 26.100655477s, client: c3, node: edge-3, remove: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 404ms, node: edge-3, always: true}]}
+  - {at: 26.153883408s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 26.631756035s, client: c1, node: edge-3, insert: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 4.962s}, {after: 7.444s, node: edge-3}]}
+  - {at: 26.650901939s, client: c0, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true}
+  - {at: 26.667646243s, client: c0, node: edge-3, open: s0, space: default, target: 4, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 26.815686742s, client: c4, node: edge-3, open: o1, space: default, target: 5, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 26.838554281s, client: c1, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 26.861634131s, client: c0, node: edge-3, patch: s0, space: default, target: 2, core: true, reuse: true, if_match: true}
+  - {at: 27.127240009s, client: c5, node: edge-3, append: o2, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 1.982s}, {after: 7.868s}]}
+  - {at: 27.175540649s, client: c0, node: edge-3, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 4.818s, always: true}, {after: 13.532s}]}
+  - {at: 27.197105718s, client: c0, node: edge-3, edit: s0, space: default, target: 7}
+  - {at: 27.224045587s, client: c5, node: edge-3, append: s0, space: default, batch: 2}
+  - {at: 27.29208071s, client: c3, node: edge-3, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 27.306881515s, client: c0, node: edge-3, append: s0, space: default, target: 2, batch: 1}
+  - {at: 27.307571023s, client: c0, node: edge-3, patch: o0, space: default, target: 4, core: true}
+  - {at: 27.332277332s, client: c1, node: edge-3, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 7.321s, node: edge-3}]}
+  - {at: 27.339804541s, client: c0, node: edge-3, append: s1, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 27.745602088s, client: c1, node: edge-3, edit: s0, space: default, target: 7, core: true}
+  - {at: 27.875419186s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 27.989318708s, client: c1, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 27.990109536s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 2, reuse: true}
+  - {at: 28.026537028s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 1, reuse: true}
+  - {at: 28.031212947s, client: c3, node: edge-3, add: s0, space: default, target: 7, core: true}
+  - {at: 28.058306951s, client: c0, node: edge-3, append: s0, space: default, target: 4, batch: 1}
+  - {at: 28.35466519s, client: c1, node: edge-3, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 8.475s, node: edge-3, always: true}, {after: 16.746s, node: edge-3, always: true}]}
+  - {at: 28.432767594s, client: c1, node: edge-3, append: s0, space: default, batch: 1, core: true}
+  - {at: 28.537428699s, client: c5, node: edge-3, open: o0, space: default, target: 2, keyed: true, order: chat, ttl: 8.985786185s, retries: [{after: 332ms, always: true}, {after: 8.403s}]}
+  - {at: 28.59675476s, client: c0, node: edge-3, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 4.023s}, {after: 9.727s, always: true}]}
+  - {at: 28.826102687s, client: c2, node: edge-3, edit: s1, space: default, core: true}
+  - {at: 28.970660484s, client: c0, node: edge-3, append: s0, space: default, target: 3, batch: 1}
+  - {at: 29.06817201s, client: c0, node: edge-3, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 5.745s, node: edge-3}, {after: 9.495s}]}
+  - {at: 30.820548929s, client: c1, node: edge-3, patch: s0, space: default, target: 6, core: true}
+  - {at: 30.870378941s, client: c5, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, reuse: true}
+  - {at: 31.014412828s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 31.027215505s, client: c3, node: edge-3, append: s0, space: default, target: 1, batch: 1, reuse: true}
+  - {at: 31.087549823s, client: c5, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 31.191562483s, client: c1, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 33.15945003s, client: c1, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 1.764s}, {after: 10.251s, node: edge-3}]}
+  - {at: 33.312752614s, client: c0, node: edge-3, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.143s}, {after: 10.465s}]}
+  - {at: 33.348023669s, client: c4, node: edge-3, patch: s0, space: default, target: 4, reuse: true, if_match: true}
+  - {at: 33.352105708s, client: c5, node: edge-3, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 1.195s}]}
+  - {at: 33.602901384s, client: c4, node: edge-3, append: o1, space: default, batch: 2}
+  - {at: 33.614895024s, client: c1, node: edge-3, add: s0, space: default, target: 7, core: true}
+  - {at: 33.661210161s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 5.186s}]}
+  - {at: 33.681344086s, client: c3, node: edge-3, move: o2, space: default, target: 3, to: paused}
+  - {at: 33.70892133s, client: c4, node: edge-3, append: o2, space: default, target: 6, batch: 2, core: true}
+  - {at: 33.758113109s, client: c1, node: edge-3, redact: s0, space: default}
+  - {at: 33.975583346s, client: c1, node: edge-3, append: s0, space: default, target: 6, batch: 1}
+  - {at: 34.031749546s, client: c3, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 34.235045817s, client: c1, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 34.261666211s, client: c2, node: edge-3, add: s0, space: default, target: 3, keyed: true, retries: [{after: 657ms}]}
+  - {at: 34.290836829s, client: c0, node: edge-3, patch: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 1.519s}, {after: 2.916s}]}
+  - {at: 34.317542411s, client: c5, node: edge-3, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 8.542s}]}
+  - {at: 34.425160801s, client: c0, node: edge-3, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 3.61s}, {after: 8.572s, node: edge-3}]}
+  - {at: 34.463805293s, client: c1, node: edge-3, edit: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 8.049s, always: true}, {after: 12.848s}]}
+  - {at: 34.473132128s, client: c3, node: edge-3, edit: s0, space: default, target: 4, core: true}
+  - {at: 34.557696964s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 34.627982047s, client: c5, node: edge-3, move: s0, space: default, to: active}
+  - {at: 34.636555468s, client: c5, node: edge-3, append: s0, space: default, target: 5, batch: 2}
+  - {at: 34.638258927s, client: c0, node: edge-3, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 34.797050249s, client: c4, node: edge-3, patch: s0, space: default}
+  - {at: 34.812604623s, client: c0, node: edge-3, append: s0, space: default, target: 7, batch: 1, reuse: true}
+  - {at: 34.901609567s, client: c5, node: edge-3, add: s0, space: default, target: 4, core: true}
+  - {at: 35.148879756s, client: c4, node: edge-3, append: s3, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 4.019s, node: edge-3, always: true}]}
+  - {at: 35.167522211s, client: c0, node: edge-3, append: o2, space: default, batch: 2, core: true, keyed: true, retries: [{after: 7.508s, always: true}]}
+  - {at: 35.176386606s, client: c4, node: edge-3, move: s0, space: default, to: active}
+  - {at: 35.178274359s, client: c5, node: edge-3, open: s0, space: default, target: 1, order: turns, ttl: 8.985786185s}
+  - {at: 35.19284259s, client: c3, node: edge-3, read: s0, space: default, target: 2, core: true}
+  - {at: 35.22129825s, client: c4, node: edge-3, append: o2, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 4.305s, node: edge-3}]}
+  - {at: 35.280250551s, client: c0, node: edge-3, append: s0, space: default, target: 1, batch: 1}
+  - {at: 35.351736202s, client: c3, node: edge-3, patch: s0, space: default, target: 3, reuse: true}
+  - {at: 35.383597013s, client: c1, node: edge-3, open: o0, space: default, target: 2, core: true, keyed: true, order: chat, ttl: 8.985786185s}
+  - {at: 35.400450455s, client: c1, node: edge-3, read: s0, space: default, target: 4}
+  - {at: 35.424850659s, client: c0, node: edge-3, append: s3, space: default, target: 1, batch: 1}
+  - {at: 35.626698811s, client: c0, node: edge-3, read: s0, space: default, target: 1}
+  - {at: 35.679012258s, client: c3, node: edge-3, patch: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 35.744587072s, client: c2, node: edge-3, patch: s0, space: default, target: 5}
+  - {at: 35.807254392s, client: c5, node: edge-3, patch: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 35.811565917s, client: c2, node: edge-3, patch: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 7.055s}]}
+  - {at: 35.933980331s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 35.981084649s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 35.983144013s, client: c2, node: edge-3, patch: s0, space: default, target: 6, core: true, if_match: true}
+  - {at: 36.04638753s, client: c3, node: edge-3, append: s0, space: default, batch: 2, core: true}
+  - {at: 36.152638194s, client: c2, node: edge-3, append: s1, space: default, target: 6, batch: 1, core: true}
+  - {at: 36.238298528s, client: c3, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 36.324442384s, client: c0, node: edge-3, add: s0, space: default, target: 5}
+  - {at: 36.613959683s, client: c2, node: edge-3, patch: s0, space: default, target: 6, core: true}
+  - {at: 36.663627674s, client: c2, node: edge-3, append: o0, space: default, target: 5, batch: 1}
+  - {at: 36.688083938s, client: c0, node: edge-3, add: s2, space: default, target: 3, keyed: true, retries: [{after: 1.493s, node: edge-3, always: true}, {after: 7.495s}]}
+  - {at: 36.770072743s, client: c0, node: edge-3, move: s0, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 2.758s, node: edge-3}]}
+  - {at: 36.820586704s, client: c5, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 36.835083668s, client: c5, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, reuse: true}
+  - {at: 36.837987291s, client: c2, node: edge-3, read: o1, space: default, target: 7, keyed: true}
+  - {at: 36.862372971s, client: c3, node: edge-3, add: s0, space: default, target: 2}
+  - {at: 36.906062745s, client: c1, node: edge-3, patch: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 36.920630588s, client: c2, node: edge-3, append: o1, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 1.878s, node: edge-3}, {after: 4.548s}]}
+  - {at: 37.104687254s, client: c4, node: edge-3, open: s0, space: default, target: 4, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 37.129878732s, client: c4, node: edge-3, open: s0, space: default, target: 5, order: turns, ttl: 8.985786185s}
+  - {at: 37.156020836s, client: c0, node: edge-3, remove: s0, space: default, target: 5}
+  - {at: 37.18157921s, client: c0, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 37.246905623s, client: c0, node: edge-3, open: s0, space: default, target: 1, core: true, keyed: true, order: turns, ttl: 8.985786185s}
+  - {at: 37.247026341s, client: c0, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 4.628s}, {after: 11.322s, node: edge-3}]}
+  - {at: 37.276446631s, client: c4, node: edge-3, move: s0, space: default, to: reopened}
+  - {at: 37.291924671s, client: c4, node: edge-3, edit: s0, space: default, target: 7}
+  - {at: 37.417204158s, client: c5, node: edge-3, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 37.432824962s, client: c2, node: edge-3, move: s0, space: default, target: 2, to: active}
+  - {at: 37.571353014s, client: c2, node: edge-3, patch: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 37.623113152s, client: c5, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 37.691080631s, client: c4, node: edge-3, open: s0, space: default, core: true, order: turns, ttl: 8.985786185s}
+  - {at: 37.777809572s, client: c1, node: edge-3, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 5.844s}]}
+  - {at: 37.902649799s, client: c5, node: edge-3, edit: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 5.771s}, {after: 13.45s, node: edge-3}]}
+  - {at: 37.976397453s, client: c2, node: edge-3, read: s0, space: default, core: true}
+  - {at: 40.029883999s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 4.929s}]}
+  - {at: 40.059233235s, client: c5, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 40.193080159s, client: c1, node: edge-3, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 7.133s}]}
+  - {at: 40.224285474s, client: c0, node: edge-3, append: o0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 6.051s, node: edge-3}, {after: 13.699s, node: edge-3}]}
+  - {at: 40.283357932s, client: c3, node: edge-3, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 3.306s}]}
+  - {at: 40.444303781s, client: c2, node: edge-3, read: s1, space: default, target: 6}
+  - {at: 40.482596556s, client: c0, node: edge-3, append: o2, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 5.405s, always: true}, {after: 8.558s, always: true}]}
+  - {at: 40.610069406s, client: c3, node: edge-3, append: o2, space: default, target: 6, batch: 1, core: true}
+  - {at: 40.834781199s, client: c0, node: edge-3, insert: s0, space: default, target: 3}
+  - {at: 40.897026468s, client: c5, node: edge-3, edit: s0, space: default, target: 3}
+  - {at: 40.950744196s, client: c4, node: edge-3, patch: o2, space: default, target: 4, reuse: true}
+  - {at: 41.015122707s, client: c5, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 41.53185267s, client: c1, node: edge-3, add: s0, space: default, target: 1, keyed: true, retries: [{after: 7.819s, always: true}, {after: 15.245s}]}
+  - {at: 41.777587276s, client: c5, node: edge-3, edit: s0, space: default, target: 4, keyed: true, retries: [{after: 7.557s}]}
+  - {at: 41.847204952s, client: c1, node: edge-3, read: o2, space: default, target: 2, core: true}
+faults:
+  - {at: 21.046033641s, trespass: {nodes: [edge-1]}}
+  - {at: 27.304899496s, for: 4.479359192s, clog: {nodes: [core-1, core-2, edge-3], direction: from}}
+  - {at: 33.653875758s, for: 2.794886795s, partition: {nodes: [edge-3]}}
+  - {at: 34.877144703s, for: 25.677714344s, clone: {nodes: [edge-3], ago: 2.8480301s, silent: true}}
+expect: {converge: true}
