@@ -80,14 +80,15 @@ func (n *node) checkOwnShown(c *check.Call) {
 }
 
 // ahead has sessions come ahead of their spaces in most plans. In some of these, edges are away and restart while
-// deliveries bring one op at a time, so that they lag for long.
-func (d *drawing) ahead() {
+// deliveries bring one op at a time, so that they lag for long; it reports that.
+func (d *drawing) ahead() (lags bool) {
 	p := &d.plan
-	p.WholeSpaces = d.one(4)
+	p.WholeSpaces = d.one(4) || d.shape.WholeSpaces
 	if p.WholeSpaces || !d.one(8) || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
-		return
+		return false
 	}
-	p.Budget, p.Net.Delay = 1, max(p.Net.Delay, 50*time.Millisecond)
+	p.Budget, p.Links = 1, nil
+	p.Net = Quality{Delay: d.about(50*time.Millisecond, 150*time.Millisecond), Jitter: d.upTo(20 * time.Millisecond)}
 	p.Workload.Roam = max(p.Workload.Roam, 0.3)
 	for range 1 + d.rng.IntN(3) {
 		away := Fault{Kind: Partition, At: d.upTo(p.Length / 2), For: d.upTo(p.Length / 2), Nodes: []string{d.edge()}}
@@ -96,4 +97,5 @@ func (d *drawing) ahead() {
 			p.Faults = append(p.Faults, Fault{Kind: Crash, At: back, For: time.Second + d.upTo(time.Second), Nodes: away.Nodes})
 		}
 	}
+	return true
 }

@@ -35,7 +35,7 @@
 // Each seed draws a cluster, a workload and a mix of faults, most kinds of which are absent in one run (swarm
 // testing). Half of the seeds have a focus beside that, one thing that goes wrong again and again; in calm ones
 // nothing goes wrong, and then nothing may be lost, asked for or given up either. In a quarter of the plans the
-// edges stand at one site, or at two. Plans in which a promise was once broken are in testdata/found, seeds in
+// edges stand at one site, or at two; in three quarters they fetch sessions ahead of their spaces. Plans in which a promise was once broken are in testdata/found, seeds in
 // testdata/seeds.txt; tests run both.
 //
 // # What the world itself checks
@@ -51,7 +51,8 @@
 //
 // # What is not seen
 //
-// Three things pass without a violation: what two nodes of one name, or a store put back unnoticed, show until the
+// Four things pass without a violation: that an edge shows less of what others wrote after it dropped a session that
+// had come ahead of its space; what two nodes of one name, or a store put back unnoticed, show until the
 // fork is found, and what a node shows of an erased session while its emptied changes still wait; a change that waits
 // for ever for one that a fork took away, and so keeps its content when its session is erased; sessions that a node
 // with a fast clock expires too early.

@@ -11,6 +11,7 @@ import (
 type Shape struct {
 	Cores, Edges int
 	Length       time.Duration // of the safety phase at most; zero: two minutes
+	WholeSpaces  bool          // in all plans, not in some: see [Plan.WholeSpaces]
 }
 
 // settleTime is how long healed nodes of a drawn plan have to agree. The longest
@@ -60,7 +61,7 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.rng = split(seed, "plan", "leaders")
 	p.SpreadLeaders = d.one(6)
 	d.rng = split(seed, "plan", "ahead")
-	d.ahead()
+	lags := d.ahead()
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")
@@ -72,6 +73,9 @@ func Draw(seed uint64, shape Shape) *Plan {
 		each := 4 * (p.Net.Delay + p.Net.Jitter + 50*time.Millisecond)
 		p.Workload.Every = max(p.Workload.Every, each*time.Duration(p.Workload.Clients*max(p.Workload.Batch, 1)/p.Budget))
 		d.thin(each / time.Duration(p.Budget))
+	}
+	if lags {
+		p.Window = 1
 	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	return p

@@ -28,6 +28,7 @@ type visitor struct {
 	Visit
 	until protocol.Instant // for so long it waits for its session to be fetched; zero: that was not asked for
 	alarm protocol.Instant // when it is looked at again in any case
+	over  bool             // it is served, or has left
 }
 
 // Visit serves a request when what it asks for is here, or cannot be had in time. It has the space of a guest carried
@@ -40,11 +41,11 @@ func (u *Uplink) Visit(visit Visit) (leave func()) {
 		}
 	}
 	v := &visitor{Visit: visit}
-	u.visitors = append(u.visitors, v)
-	u.look(v)
+	if u.look(v); !v.over {
+		u.visitors = append(u.visitors, v)
+	}
 	return func() {
-		u.visitors = slices.DeleteFunc(u.visitors, func(other *visitor) bool { return other == v })
-		if v.Guest {
+		if v.over = true; v.Guest {
 			u.Leave(v.Space)
 		}
 	}
@@ -52,6 +53,7 @@ func (u *Uplink) Visit(visit Visit) (leave func()) {
 
 // serve looks at the requests that wait, if something has happened that may concern them.
 func (u *Uplink) serve() {
+	u.visitors = slices.DeleteFunc(u.visitors, func(v *visitor) bool { return v.over })
 	if u.stirred {
 		u.stirred = false
 		for _, v := range slices.Clone(u.visitors) {
@@ -62,7 +64,7 @@ func (u *Uplink) serve() {
 
 // look serves a request unless it still has to wait.
 func (u *Uplink) look(v *visitor) {
-	if u.ended || !slices.Contains(u.visitors, v) {
+	if u.ended || v.over {
 		return
 	}
 	at := u.host.Now()
@@ -73,7 +75,7 @@ func (u *Uplink) look(v *visitor) {
 		}
 		return
 	}
-	u.visitors = slices.DeleteFunc(u.visitors, func(other *visitor) bool { return other == v })
+	v.over = true
 	v.Serve(u.outcome(v))
 }
 

@@ -37,7 +37,7 @@ func (h uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(a
 func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	n := h.s.node
 	n.ahead.Store(set)
-	n.hub.notify(space, id)
+	go n.hub.notify(space, id) // not under the lock of the loop, which followers take too
 	if dropped != nil {
 		n.cfg.Log.Debug("session waits for its space", slog.String("space", space), slog.String("session", id), slog.Any("error", dropped))
 	}
