@@ -41,7 +41,7 @@ func Restore(tx session.Tx, f *protocol.Frame, own bool) error {
 		if _, err := record(tx, f.Feed, f.From); !errors.Is(err, session.ErrCorrupt) {
 			return err // it is sound again
 		}
-		return refold(tx, f, head, session.Fold{})
+		return refold(tx, f, head, session.Fold{}, own)
 	}
 	last, err := damagedThrough(tx, f.Feed, f.From, min(f.To(), head.Seq))
 	if err != nil {
@@ -131,7 +131,7 @@ func proved(r session.Reader, f protocol.Feed, at, head protocol.Head) error {
 // around it.
 func completeFold(tx session.Tx, f *protocol.Frame, head protocol.Head, held session.Fold) error {
 	if held.Chain == [32]byte{} && held.Last == f.From {
-		return refold(tx, f, head, held)
+		return refold(tx, f, head, held, false)
 	}
 	if held.Before != [32]byte{} || held.First == 1 || held.First != f.From {
 		return nil
@@ -153,14 +153,24 @@ func completeFold(tx session.Tx, f *protocol.Frame, head protocol.Head, held ses
 // chain is lost, and those behind it that the frame folds too and of which nothing is left
 // here either. The chain must be the one that is held where the frame ends, or lead to what is
 // behind. Where the frame goes further than our feed, nobody can tell it yet: the rest is on its
-// way. A frame that tells nothing new, or another history, is a *[ForkError]: somebody else
-// may know more.
-func refold(tx session.Tx, f *protocol.Frame, head protocol.Head, held session.Fold) error {
+// way. Not so in our own feed after the storage fell back: the rest comes when our last ops were made
+// again, and that waits for this repair. There the outbox cursor proves that the core held, and so forgot,
+// the very ops that we have. A frame that tells nothing new, or another history, is a *[ForkError]: somebody
+// else may know more.
+func refold(tx session.Tx, f *protocol.Frame, head protocol.Head, held session.Fold, own bool) error {
 	last, chain, err := emptyThrough(tx, f, head.Seq)
 	if err != nil {
 		return err
 	}
-	if err := foldProved(tx, f, last, head); err != nil {
+	err = foldProved(tx, f, last, head)
+	if own && f.To() > head.Seq && errors.Is(err, ErrFork) {
+		if released, damage := releasedHead(tx, f.Feed); damage == nil && released.Seq >= last {
+			if err = nil; released.Seq == last {
+				chain = released.Chain
+			}
+		}
+	}
+	if err != nil {
 		return err
 	}
 	if told, _ := f.ChainAt(last); told != (protocol.Chain{}) {
