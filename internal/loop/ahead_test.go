@@ -121,10 +121,10 @@ func (e *newcomer) shows(want ...string) {
 	}
 }
 
-// deliver brings all that the core has into the store.
-func (e *newcomer) deliver() {
+// deliver brings the first ops of the core into the store.
+func (e *newcomer) deliver(ops int) {
 	e.t.Helper()
-	m := e.core.message(1, 1, 100)
+	m := e.core.message(1, 1, ops)
 	f, err := drive.DecodeFrame(m.Subject, m.Data, 1)
 	if err != nil {
 		e.t.Fatal(err)
@@ -150,7 +150,9 @@ func TestSessionComesAhead(t *testing.T) {
 	e.u.Tick()
 	e.answer(nil)
 	e.shows("hello", "from the edge", "later")
-	e.deliver()
+	e.deliver(1)
+	e.shows("hello", "from the edge", "later")
+	e.deliver(3)
 	if e.u.Tick(); e.set != nil || e.u.Behind(shop) || !e.u.Complete() {
 		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Behind(shop), e.u.Complete())
 	}
