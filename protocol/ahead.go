@@ -12,10 +12,11 @@ type SessionAsk struct {
 // SessionOps has ops of a session in an order in which they can be applied.
 type SessionOps struct {
 	Space, Session string
-	Ops            []Entry // at most [MaxSessionOps]; only emptied ones have a Hash
-	Heads          []Head  // where the feed of each op ends with it
-	More           bool    // there are further ones
-	Whole          bool    // the session can be shown so: it is not erased, and nothing of it was forgotten
+	Ops            []Entry      // at most [MaxSessionOps]; only emptied ones have a Hash
+	Heads          []Head       // where the feed of each op ends with it
+	Causes         []OriginHead // the latest ops that these depend on among those of the asker, who may have other content there
+	More           bool         // there are further ones
+	Whole          bool         // the session can be shown so: it is not erased, and nothing of it was forgotten
 }
 
 // SessionSubject is where a core node hears a [SessionAsk].
@@ -24,6 +25,9 @@ func SessionSubject(core string) string { return "cw.session." + Token(core) }
 func checkSessionOps(m SessionOps) error {
 	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"),
 		need(len(m.Heads) == len(m.Ops), "a head for each op"))
+	for _, h := range m.Causes {
+		err = first(err, need(h.Origin != "" && h.Seq > 0, "cause"))
+	}
 	for i := range m.Ops {
 		err = first(err, need(len(m.Ops[i].Bytes) > 0, "op"))
 	}

@@ -83,7 +83,7 @@ func samples() []Message {
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart},
 		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3})},
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
-			[]Head{{1, Chain{2}}, {3, Chain{4}}}, true, true},
+			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
 	}
 }
 

@@ -251,6 +251,7 @@ func (m *SessionOps) fields(c *wire.Codec) {
 	c.Bool(4, &m.More)
 	c.Bool(5, &m.Whole)
 	wire.List(c, 6, &m.Heads, MaxSessionOps, (*Head).fields)
+	wire.List(c, 7, &m.Causes, MaxFeedsPerAttach, (*OriginHead).fields)
 }
 
 func (m *RolloutUse) fields(c *wire.Codec) {

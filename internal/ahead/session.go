@@ -45,12 +45,16 @@ func New(space, id string) *Session {
 // Vector has the ops that are applied.
 func (s *Session) Vector() vclock.Vector { return s.held }
 
-// Take adds the ops that a core node sent, and skips those that are here already. It returns [ErrNotAhead] if the
-// session gets more than most bytes, and if the store r disagrees with the core about an op. That includes ops of own,
-// the node's origin, that r lacks: the node is a copy then, and must write nothing upon them.
+// Take adds the ops that a core node sent, and skips those that are here already; own is the node's origin. It returns
+// [ErrNotAhead] if the session gets more than most bytes, and if the store r disagrees with the core about an op.
 func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.SessionOps, most int) (*Session, error) {
 	if !told.Whole || told.Session != s.ID {
 		return s, fmt.Errorf("session %s is erased, or its name was used again: %w", s.ID, ErrNotAhead)
+	}
+	for _, cause := range told.Causes {
+		if err := s.holds(r, cause); err != nil {
+			return s, err
+		}
 	}
 	b, next, last := newBatch(s.records), *s, s.held
 	for i, e := range told.Ops {
@@ -58,15 +62,8 @@ func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.Sessio
 		if err != nil {
 			return s, fmt.Errorf("op of session %s: %w", s.ID, err)
 		}
-		chain, stored, err := replica.ChainAt(r, protocol.Feed{Space: s.Space, Origin: op.Dot.Origin}, op.Dot.Seq)
-		if err != nil {
+		if err := fits(r, own, last, &op, told.Heads[i].Chain); err != nil {
 			return s, err
-		}
-		if stored && chain.Differs(told.Heads[i].Chain) || !stored && op.Dot.Origin == own {
-			return s, fmt.Errorf("the store does not fit op %v of the core: %w", op.Dot, ErrNotAhead)
-		}
-		if at := last.At(op.Dot.Origin); at < op.Dot.Seq && at > op.Deps.At(op.Dot.Origin) {
-			return s, fmt.Errorf("op %v of the core does not follow op %d, which is here: %w", op.Dot, at, ErrNotAhead)
 		}
 		last = last.With(op.Dot)
 		rec := session.Record{Bytes: e.Bytes, Hollow: e.Hollow, Hash: e.Hash, Chain: told.Heads[i].Chain}
@@ -78,6 +75,48 @@ func (s *Session) Take(r session.Reader, own vclock.Origin, told protocol.Sessio
 		return s, fmt.Errorf("session %s is too large: %w", s.ID, ErrNotAhead)
 	}
 	return &next, next.keep(b)
+}
+
+// fits returns [ErrNotAhead] if an op, with the chain after it, may be of another history than what the store r and
+// the session have; held is the vector of the session.
+//
+// That is also so if r lacks an op of a feed that this node wrote: the node is a copy then, or was restored. It makes
+// what it wrote since again, and with it all that it writes upon ops beyond the fork, without those causes.
+func fits(r session.Reader, own vclock.Origin, held vclock.Vector, op *session.Op, chain protocol.Chain) error {
+	feed := protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}
+	head, err := replica.HeadOf(r, feed)
+	if err != nil {
+		return err
+	}
+	var other bool
+	if op.Dot.Seq > head.Seq {
+		before := held.At(feed.Origin)
+		other = feed.Origin == own || head.Seq > 0 && feed.Origin.Node() == own.Node() ||
+			before < op.Dot.Seq && before > op.Deps.At(feed.Origin)
+	} else {
+		ours, _, err := replica.ChainAt(r, feed, op.Dot.Seq)
+		if err != nil {
+			return err
+		}
+		other = ours.Differs(chain)
+	}
+	if other {
+		return fmt.Errorf("the store does not fit op %v of the core: %w", op.Dot, ErrNotAhead)
+	}
+	return nil
+}
+
+// holds returns [ErrNotAhead] unless the session has an op with the same content, in memory or in the store r.
+func (s *Session) holds(r session.Reader, cause protocol.OriginHead) error {
+	dot := vclock.Dot{Origin: cause.Origin, Seq: cause.Seq}
+	rec, held, err := session.RecordAt(s.records, s.Space, dot)
+	if err == nil && !held {
+		rec, held, err = session.RecordAt(r, s.Space, dot)
+	}
+	if err == nil && (!held || rec.Chain != cause.Chain) {
+		err = fmt.Errorf("op %v has other content here: %w", dot, ErrNotAhead)
+	}
+	return err
 }
 
 // CatchUp adds what the store r has more of the session: the ops that are applied there, and the node's own ones

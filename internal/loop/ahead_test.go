@@ -256,6 +256,25 @@ func TestCopyFetchesNoSession(t *testing.T) {
 	}
 }
 
+// Ops of others that depend on what a copy of the edge wrote do not fit what the edge itself wrote under those numbers.
+func TestOpsUponAnotherCopy(t *testing.T) {
+	t.Parallel()
+	e, twin := newNewcomer(t), newStub(t, "edge-1")
+	e.write(shop, "s")
+	twin.wall++
+	twin.write(shop, "s")
+	f, err := drive.DecodeFrame(twin.message(1, 1, 1).Subject, twin.message(1, 1, 1).Data, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e.core.Ingest([]*protocol.Frame{f}, func([]replica.Ingested, []error, error) {})
+	e.core.do(shop, "s", saying("to the copy"))
+	served := e.visit("s")
+	if e.answer(nil); e.set != nil || *served != nil {
+		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
+	}
+}
+
 func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)

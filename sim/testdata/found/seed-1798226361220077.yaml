@@ -1,0 +1,283 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "An edge fetches a session ahead in which others have answered what a copy of the edge wrote: words that it typed then were torn."
+length: 42.132496152s
+settle: 4m
+required: 0
+messages: true
+retention: 2.114147969s
+timing: {}
+nodes:
+  - {core: core-1, drift: -43.25ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 8.5ppm, ntp: true}
+  - {edge: edge-2, spaces: ["*"], drift: 19ppm, ntp: true}
+links:
+  default: {delay: 43.79925ms, jitter: 42.359109ms, burst: {enter: 1.7454614424658125%, leave: 29.98806362560667%, bad: 35.427437735754336%, good: 0%}}
+time: {poll: 10.919547897s, servers: [{name: ntp-1, delay: 19.69329ms, jitter: 1.887304ms}, {name: ntp-2, delay: 4.228057ms, jitter: 111.25µs, loss: 29.1724621319647%}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: default, keyed: true, order: turns}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: default, keyed: true, order: chat}
+  - {at: 4ms, client: opener, node: edge-2, open: s3, space: default, keyed: true, order: turns}
+  - {at: 590.852305ms, client: c1, node: edge-2, append: s0, space: default, batch: 2}
+  - {at: 828.913444ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 841.207297ms, client: c2, node: edge-1, append: s1, space: default, target: 7, batch: 3}
+  - {at: 860.369568ms, client: c1, node: edge-2, insert: o1, space: default, target: 1}
+  - {at: 947.424417ms, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.118136715s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.225398068s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.308648987s, client: c0, node: edge-1, patch: s1, space: default, target: 6}
+  - {at: 1.473290671s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 3, core: true}
+  - {at: 1.479052559s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 1.525068475s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 1.795318953s, client: c2, node: edge-1, append: s0, space: default, batch: 2, if_match: true}
+  - {at: 2.042142072s, client: c2, node: edge-1, append: s3, space: default, batch: 2, keyed: true, retries: [{after: 4.707s}, {after: 13.518s}]}
+  - {at: 2.125316578s, client: c1, node: edge-2, read: o2, space: default, target: 3}
+  - {at: 2.128798177s, client: c1, node: edge-2, append: o0, space: default, target: 1, batch: 1, if_match: true}
+  - {at: 2.467516967s, client: c1, node: edge-2, append: s0, space: default, target: 2, batch: 3, core: true, if_match: true}
+  - {at: 2.775142149s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 2.779004616s, client: c2, node: edge-1, insert: s0, space: default, target: 6}
+  - {at: 3.90031183s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.24s, always: true}]}
+  - {at: 4.078301332s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.21973011s, client: c0, node: edge-1, patch: s0, space: default, target: 2, keyed: true, if_match: true}
+  - {at: 4.271907835s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 4.275758532s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 487ms, node: edge-1}]}
+  - {at: 4.313456713s, client: c1, node: edge-2, changes: s0, space: default, target: 7, keyed: true}
+  - {at: 4.363206351s, client: c0, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 4.964400655s, client: c2, node: edge-1, append: o2, space: default, target: 7, batch: 2, core: true}
+  - {at: 4.974476978s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 5.012166402s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.217977591s, client: c0, node: edge-1, append: s2, space: default, target: 4, batch: 1}
+  - {at: 5.88336836s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.908956778s, client: c2, node: edge-1, append: o1, space: default, target: 2, batch: 3, keyed: true, if_match: true, retries: [{after: 9.016s}]}
+  - {at: 6.1202501s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.223800122s, client: c0, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 6.330085201s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.168s}, {after: 10.982s}]}
+  - {at: 6.570336723s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.848722473s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 6.912088079s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.281118966s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.448s}, {after: 8.134s, always: true}]}
+  - {at: 8.425499339s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.567094061s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 8.723050668s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 8.889837496s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 8.967765748s, client: c0, node: edge-1, move: s2, space: default, target: 2, to: ended}
+  - {at: 9.175011643s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.223064945s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.159s, node: edge-2}, {after: 14.328s}]}
+  - {at: 9.276164594s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 9.637302312s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.039s, node: edge-2}, {after: 6.639s, node: edge-1, always: true}]}
+  - {at: 9.783467247s, client: c2, node: edge-1, insert: s3, space: default, target: 3, if_match: true}
+  - {at: 9.836592478s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.18021144s, client: c1, node: edge-2, append: s2, space: default, target: 2, batch: 3, if_match: true}
+  - {at: 10.190787037s, client: c0, node: edge-1, patch: s0, space: default, target: 3}
+  - {at: 10.330289043s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.611451968s, client: c2, node: edge-1, append: s3, space: default, target: 2, batch: 2}
+  - {at: 10.614546243s, client: c0, node: edge-1, append: s2, space: default, target: 4, batch: 3, if_match: true}
+  - {at: 10.632220024s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 10.643912201s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.66218936s, client: c0, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 10.91602495s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 10.947666354s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 11.044555546s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 3}
+  - {at: 11.065707498s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.626900196s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.482s, always: true}, {after: 2.35s}]}
+  - {at: 11.657419019s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.872708196s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.932506417s, client: c2, node: edge-1, add: s0, space: default, target: 6, core: true}
+  - {at: 12.150527396s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 12.218730098s, client: c0, node: edge-1, add: s0, space: default, core: true}
+  - {at: 12.221353969s, client: c0, node: edge-1, patch: s0, space: default, target: 1, core: true}
+  - {at: 12.313654418s, client: c2, node: edge-1, append: s1, space: default, target: 6, batch: 2}
+  - {at: 12.3759887s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.435524843s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 12.483502515s, client: c0, node: edge-1, move: s1, space: default, target: 3, if_match: true, to: reopened}
+  - {at: 12.614332319s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 12.891471228s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, if_match: true}
+  - {at: 12.945130192s, client: c1, node: edge-2, read: s2, space: default, keyed: true}
+  - {at: 13.03478859s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.038250545s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 6.872s, node: edge-1}]}
+  - {at: 13.220410463s, client: c0, node: edge-1, patch: s3, space: default, target: 4, core: true}
+  - {at: 13.445775577s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.968s}]}
+  - {at: 13.575918611s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 13.787818317s, client: c1, node: edge-2, add: s0, space: default, target: 4}
+  - {at: 13.845557094s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.303s, node: edge-2, always: true}, {after: 9.099s, node: edge-1}]}
+  - {at: 14.084069831s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.191229046s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.483122052s, client: c1, node: edge-2, read: s0, space: default, target: 4, core: true}
+  - {at: 14.534575371s, client: c2, node: edge-1, read: s0, space: default, target: 2}
+  - {at: 14.569060078s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.727528559s, client: c2, node: edge-1, read: s3, space: default, target: 2}
+  - {at: 14.739954982s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 14.864889657s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.041665393s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.111725348s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.115415019s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.581s}, {after: 16.861s, node: edge-2}]}
+  - {at: 15.298129119s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.348914533s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 15.389147766s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.45241215s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 15.465496903s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.123144204s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 16.145287621s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.782s, node: edge-1}]}
+  - {at: 16.179178458s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.274063786s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.404189964s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.440437072s, client: c2, node: edge-1, append: s2, space: default, target: 7, batch: 2}
+  - {at: 16.57634312s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.665765496s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.755381653s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 16.927118816s, client: c0, node: edge-1, add: s3, space: default, target: 1, core: true}
+  - {at: 17.026825767s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.971s, node: edge-2}]}
+  - {at: 17.122466658s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.172853086s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 17.194152142s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.1s}, {after: 7.89s}]}
+  - {at: 17.362029364s, client: c0, node: edge-1, add: s0, space: default, target: 4}
+  - {at: 17.421289842s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.175s, always: true}, {after: 9.831s, always: true}]}
+  - {at: 17.447741592s, client: c2, node: edge-1, append: o2, space: default, target: 1, batch: 1}
+  - {at: 17.605592836s, client: c0, node: edge-1, append: s2, space: default, batch: 1, keyed: true, if_match: true, retries: [{after: 3.307s}]}
+  - {at: 17.635345537s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 17.702868803s, client: c0, node: edge-1, patch: s0, space: default, target: 3, core: true}
+  - {at: 18.067001217s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.257254715s, client: c1, node: edge-2, read: s0, space: default, target: 1, core: true}
+  - {at: 18.258439014s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.853s}]}
+  - {at: 18.69168011s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.913973223s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.559354824s, client: c2, node: edge-1, open: s0, space: default, target: 1, core: true, keyed: true, order: turns, retries: [{after: 4.275s}]}
+  - {at: 19.571778993s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.756844831s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.671s, node: edge-2}]}
+  - {at: 19.804149052s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.28s}, {after: 3.868s, always: true}]}
+  - {at: 20.140638035s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 3, if_match: true}
+  - {at: 20.308860365s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 20.31182716s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.315770146s, client: c0, node: edge-1, append: o1, space: default, target: 5, batch: 3, if_match: true}
+  - {at: 20.470316611s, client: c1, node: edge-2, open: o0, space: default, target: 2, order: chat}
+  - {at: 22.435485414s, client: c0, node: edge-2, read: s1, space: default, target: 3}
+  - {at: 22.488274391s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.461s}]}
+  - {at: 22.555694805s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 22.81326135s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 1.081s, node: edge-2}]}
+  - {at: 22.981178713s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.989308202s, client: c0, node: edge-1, patch: s2, space: default, target: 2}
+  - {at: 22.999658357s, client: c2, node: edge-2, patch: s0, space: default, target: 7}
+  - {at: 23.048865512s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 23.114613086s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.595513787s, client: c0, node: edge-1, read: s3, space: default, target: 7}
+  - {at: 23.837762992s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.852s, node: edge-2}, {after: 12.39s}]}
+  - {at: 23.870719128s, client: c2, node: edge-2, patch: s0, space: default, target: 1}
+  - {at: 24.1201354s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.726s, always: true}]}
+  - {at: 24.208677921s, client: c1, node: edge-2, erase: s3, space: default, target: 2}
+  - {at: 24.280966721s, client: c0, node: edge-1, patch: s3, space: default, target: 1}
+  - {at: 24.303785363s, client: c2, node: edge-2, append: o0, space: default, target: 5, batch: 1, core: true, if_match: true}
+  - {at: 24.464402792s, client: c1, node: edge-2, append: s0, space: default, batch: 1, if_match: true}
+  - {at: 24.486514167s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 769ms}, {after: 8.026s, node: edge-2}]}
+  - {at: 24.537019249s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.663974396s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.879s, node: edge-1, always: true}]}
+  - {at: 24.764632354s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.850274764s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.922250669s, client: c1, node: edge-2, read: o2, space: default, target: 2}
+  - {at: 25.12979161s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.148703329s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 25.467276258s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.693963266s, client: c0, node: edge-1, patch: s0, space: default, target: 7}
+  - {at: 25.813660988s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 25.961158792s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.53s, node: edge-1}]}
+  - {at: 26.004821067s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.595s, always: true}]}
+  - {at: 26.045284984s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.792s, node: edge-2, always: true}, {after: 12.835s, node: edge-1, always: true}]}
+  - {at: 26.496712575s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.554938541s, client: c1, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 26.576246264s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 3}
+  - {at: 26.594385939s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 26.66588841s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 3, core: true}
+  - {at: 26.733120153s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 26.990704641s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.214999943s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.283990968s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 27.349971018s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.465s, node: edge-2}]}
+  - {at: 27.358744762s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.726263738s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.797578958s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.914415768s, client: c2, node: edge-2, open: s0, space: default, core: true, order: turns}
+  - {at: 28.019917657s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.032660697s, client: c2, node: edge-2, patch: s0, space: default, target: 1}
+  - {at: 28.294721272s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.308321068s, client: c2, node: edge-2, insert: s0, space: default, target: 7, core: true}
+  - {at: 28.373578727s, client: c0, node: edge-1, patch: s1, space: default, target: 4, keyed: true, if_match: true, retries: [{after: 1.31s, always: true}, {after: 8.204s}]}
+  - {at: 28.375693778s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 28.457650253s, client: c1, node: edge-2, read: s0, space: default, target: 5}
+  - {at: 28.561338398s, client: c1, node: edge-2, append: s0, space: default, batch: 1}
+  - {at: 28.578468415s, client: c1, node: edge-2, read: s1, space: default, target: 2, core: true}
+  - {at: 28.60378231s, client: c1, node: edge-2, patch: s1, space: default, target: 7, keyed: true, retries: [{after: 2.216s}, {after: 5.346s}]}
+  - {at: 28.783414054s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.874220911s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.927565163s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 3}
+  - {at: 28.966018863s, client: c0, node: edge-1, insert: s0, space: default, target: 6}
+  - {at: 29.122334537s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 128ms}, {after: 1.261s}]}
+  - {at: 29.451088398s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 29.827560937s, client: c2, node: edge-2, open: o0, space: default, target: 6, order: turns}
+  - {at: 29.936112881s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 30.262453311s, client: c1, node: edge-2, append: s0, space: default, target: 4, batch: 1}
+  - {at: 30.329043483s, client: c1, node: edge-2, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 30.379734924s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.392173872s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 8.781s}, {after: 10.195s}]}
+  - {at: 30.880720518s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.972s}]}
+  - {at: 30.914426743s, client: c2, node: edge-2, read: s0, space: default, target: 2}
+  - {at: 31.065893339s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.386691694s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.258s}, {after: 11.099s}]}
+  - {at: 31.569178947s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 31.607158779s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 5.746s, always: true}, {after: 13.846s}]}
+  - {at: 31.796783719s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.93197502s, client: c1, node: edge-2, append: s2, space: default, target: 1, batch: 1, if_match: true}
+  - {at: 31.968546548s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.026294243s, client: c0, node: edge-1, append: s3, space: default, target: 4, batch: 1, core: true}
+  - {at: 32.129470136s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.162s}]}
+  - {at: 32.270189317s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 3}
+  - {at: 32.470216631s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, core: true}
+  - {at: 32.534882078s, client: c1, node: edge-2, add: o2, space: default, target: 2}
+  - {at: 32.906367323s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.265737548s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.311915071s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.356001529s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 585ms, always: true}]}
+  - {at: 33.37506106s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 33.785456597s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 34.164296174s, client: c1, node: edge-2, read: s2, space: default, core: true}
+  - {at: 34.21168034s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.699665875s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 34.842708518s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.664s}, {after: 10.801s}]}
+  - {at: 35.142631078s, client: typist2, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.382s}]}
+  - {at: 35.295503161s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 533ms}, {after: 4.716s, always: true}]}
+  - {at: 35.304484289s, client: c2, node: edge-1, append: o1, space: default, target: 1, batch: 3, core: true, if_match: true}
+  - {at: 35.32884747s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 35.41895625s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 3, if_match: true}
+  - {at: 35.791098101s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 35.791390053s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.809329379s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.618s, node: edge-1}]}
+  - {at: 36.063870572s, client: c2, node: edge-2, append: o2, space: default, target: 3, batch: 3}
+  - {at: 36.185289145s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 36.189642033s, client: c2, node: edge-1, open: s3, space: default, target: 6, order: turns}
+  - {at: 36.274374904s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 5.488s, node: edge-1}, {after: 7.262s}]}
+  - {at: 36.346453188s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 2.448s}, {after: 8.713s, node: edge-1}]}
+  - {at: 36.553466805s, client: c1, node: edge-2, open: s0, space: default, target: 4, order: turns}
+  - {at: 36.642502375s, client: c1, node: edge-2, add: s0, space: default, target: 1, core: true}
+  - {at: 36.667639403s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.718s}]}
+  - {at: 36.693619234s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 36.752642499s, client: c1, node: edge-2, append: s2, space: default, target: 1, batch: 2}
+  - {at: 36.925630774s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 37.599610396s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 37.949213564s, client: c1, node: edge-2, read: s0, space: default, core: true}
+  - {at: 38.083642292s, client: c1, node: edge-2, append: s0, space: default, target: 3, batch: 1}
+  - {at: 38.086357243s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.165934133s, client: typist2, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 38.329598643s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.902s}, {after: 12.187s, always: true}]}
+  - {at: 38.401251398s, client: typist2, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 38.552956681s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 38.593454335s, client: c1, node: edge-2, append: s0, space: default, target: 1, batch: 2}
+  - {at: 38.878542692s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.118980207s, client: c1, node: edge-2, append: s2, space: default, batch: 1}
+  - {at: 41.158043054s, client: c1, node: edge-2, open: o2, space: default, core: true, order: turns}
+  - {at: 41.347991536s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.68s, always: true}]}
+  - {at: 41.407428957s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+faults:
+  - {at: 20.423336494s, for: 49.420170548s, move_link: {nodes: [edge-2], to: [core-1]}}
+  - {at: 30.006425411s, for: 5.170707496s, partition: {nodes: [edge-1], from: [core-1]}}
+  - {at: 37.9594339s, for: 38.269208885s, clone: {nodes: [edge-1], ago: 4.314698349s, silent: true}}
+expect: {converge: true}
