@@ -77,14 +77,15 @@ func (g GivingUp) Go(tx session.Tx) (GivingUp, error) {
 }
 
 // Inputs gives what the machine is told, also when a step failed, if the node
-// wrote under the origin before until then.
+// wrote under the origin before until then. The feed is replaced twice: from the op on nobody else has it, and
+// it goes on to its head. A Persisted would say that the core gave these ops back.
 func (g GivingUp) Inputs(before vclock.Origin) []protocol.EdgeInput {
 	var ins []protocol.EdgeInput
 	if g.Origin != "" && g.Origin != before {
 		ins = append(ins, protocol.NewOrigin{Origin: g.Origin})
 	}
 	if g.Head.Seq > 0 {
-		ins = append(ins, protocol.Replaced{Feed: g.Feed, Head: g.Cut})
+		ins = append(ins, protocol.Replaced{Feed: g.Feed, Head: g.Cut}, protocol.Replaced{Feed: g.Feed, Head: g.Head})
 	}
 	return ins
 }

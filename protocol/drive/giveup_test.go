@@ -103,7 +103,8 @@ func TestGiveUp(t *testing.T) {
 	if head := p.head(f); head != g.Head || head.Seq != 8 || g.Cut.Seq != 2 {
 		t.Errorf("head %v, want %v at 8, cut %v at 2", head, g.Head, g.Cut)
 	}
-	want := []protocol.EdgeInput{protocol.NewOrigin{Origin: g.Origin}, protocol.Replaced{Feed: f, Head: g.Cut}}
+	want := []protocol.EdgeInput{protocol.NewOrigin{Origin: g.Origin}, protocol.Replaced{Feed: f, Head: g.Cut},
+		protocol.Replaced{Feed: f, Head: g.Head}}
 	if got := g.Inputs(f.Origin); !reflect.DeepEqual(got, want) {
 		t.Errorf("Inputs = %+v, want %+v", got, want)
 	}

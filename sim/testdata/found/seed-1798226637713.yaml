@@ -1,0 +1,579 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "An edge gives up a damaged op while no repair is under way: the rest of the feed never went up."
+length: 1m0.075921344s
+settle: 4m
+required: 0
+messages: false
+window: 1
+files: 10
+rollouts: 1
+timing: {}
+nodes:
+  - {core: core-1, drift: -20.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 31ppm}
+  - {edge: edge-2, drift: -17.5ppm, ntp: true}
+links:
+  default: {delay: 43.80086ms, jitter: 41.577714ms, loss: 8.052731468369073%, reorder: 17.699333758014546%, reorder_gap: 4, corrupt: 0.4411834007726407%}
+time: {poll: 3.531572791s, servers: [{name: ntp-4, delay: 7.113069ms, jitter: 3.321909ms, loss: 18.473360042759593%, conduct: denying, from: 22.918230904s, for: 2.123468132s}, {name: ntp-3, delay: 9.792772ms, jitter: 6.240622ms, conduct: denying, from: 26.283674319s, for: 25.437377424s}, {name: ntp-1, delay: 10.514331ms, jitter: 2.314787ms}, {name: ntp-5, delay: 18.443266ms, jitter: 5.7525ms}, {name: ntp-2, delay: 3.58923ms, jitter: 2.982256ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: store-42, keyed: true, order: turns}
+  - {at: 34.025331ms, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 3.762s}, {after: 5.761s, always: true}]}
+  - {at: 480.781598ms, client: c2, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: active, retries: [{after: 7.207s}, {after: 7.8s, node: edge-2}]}
+  - {at: 519.363149ms, client: c2, node: edge-2, move: s0, space: default, target: 7, core: true, keyed: true, to: paused, retries: [{after: 1.597s}]}
+  - {at: 634.011764ms, client: c1, node: edge-1, move: s0, space: store-42, target: 3, keyed: true, to: paused}
+  - {at: 681.386446ms, client: c1, node: edge-2, insert: o0, space: store-42, target: 5, keyed: true, retries: [{after: 5.357s, always: true}, {after: 12.887s}]}
+  - {at: 907.370851ms, client: c1, node: edge-2, remove: o2, space: store-42, target: 5, core: true, keyed: true, retries: [{after: 282ms, node: edge-2}, {after: 3.093s, node: edge-1}]}
+  - {at: 947.162132ms, client: c3, node: edge-2, move: s0, space: store-42, keyed: true, to: active, retries: [{after: 4.736s}]}
+  - {at: 1.145955713s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 4.843s, node: edge-1}]}
+  - {at: 1.175183198s, client: c2, node: edge-2, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 1.360872824s, client: c2, node: edge-1, move: s0, space: default, target: 3, core: true, to: ended}
+  - {at: 1.456816049s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, keyed: true, reuse: true}
+  - {at: 1.465230187s, client: c3, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 1.553988017s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 8.698s}, {after: 12.588s, always: true}]}
+  - {at: 1.61019818s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 6.308s}, {after: 14.781s}]}
+  - {at: 1.616250817s, client: c2, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 6.668s, node: edge-1}, {after: 13.01s, node: edge-1}]}
+  - {at: 1.683311156s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 1.844627893s, client: c3, node: edge-2, move: s0, space: store-42, target: 5, core: true, keyed: true, to: active, retries: [{after: 7.805s}]}
+  - {at: 1.86570013s, client: c0, node: edge-1, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 1.922142269s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 1.959917791s, client: c1, node: edge-2, read: s0, space: store-42, target: 5, keyed: true}
+  - {at: 2.016035236s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 4.889s, node: edge-1}]}
+  - {at: 2.076322227s, client: c1, node: edge-2, move: s0, space: store-42, target: 1, core: true, keyed: true, to: active}
+  - {at: 2.09838899s, client: c1, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 2.113886249s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 2.162577979s, client: c2, node: edge-1, edit: o0, space: default, target: 4, core: true, keyed: true, retries: [{after: 2.682s, always: true}, {after: 6.094s, node: edge-2, always: true}]}
+  - {at: 2.168875755s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 2.210346132s, client: c1, node: edge-2, move: s0, space: store-42, target: 1, keyed: true, to: active}
+  - {at: 2.245040734s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.144s, node: edge-1}]}
+  - {at: 2.277051503s, client: c2, node: edge-1, append: s0, space: default, batch: 1, keyed: true, reuse: true}
+  - {at: 2.291131039s, client: c2, node: edge-1, add: s0, space: default, target: 5, keyed: true}
+  - {at: 2.297207025s, client: c3, node: edge-1, add: s0, space: store-42, keyed: true, retries: [{after: 7.316s, always: true}]}
+  - {at: 2.310226663s, client: c2, node: edge-1, move: s0, space: default, target: 7, keyed: true, to: reopened}
+  - {at: 2.358936843s, client: c0, node: edge-1, move: s0, space: default, core: true, to: reopened}
+  - {at: 2.449877427s, client: c1, node: edge-2, insert: s0, space: store-42, keyed: true, retries: [{after: 4.334s}]}
+  - {at: 2.540403436s, client: c1, node: edge-2, edit: s0, space: store-42, core: true, keyed: true, retries: [{after: 8.576s, node: edge-2, always: true}, {after: 11.197s}]}
+  - {at: 2.711726214s, client: c1, node: edge-2, edit: s0, space: store-42, target: 1, core: true, keyed: true, retries: [{after: 8.482s}]}
+  - {at: 2.762721718s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 3.776s, node: edge-2}]}
+  - {at: 3.140283104s, client: c3, node: edge-1, move: s0, space: store-42, target: 1, keyed: true, to: active, retries: [{after: 8.495s, node: edge-2, always: true}]}
+  - {at: 3.175916065s, client: c3, node: edge-1, move: s0, space: store-42, keyed: true, to: ended, retries: [{after: 7.086s}]}
+  - {at: 3.217196162s, client: c0, node: edge-1, edit: s0, space: default, target: 5, keyed: true}
+  - {at: 3.261404337s, client: c2, node: edge-1, append: o0, space: default, target: 3, batch: 1, core: true, reuse: true}
+  - {at: 3.619083185s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 7.878s}]}
+  - {at: 3.775579816s, client: c3, node: edge-1, append: o2, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 5.976s, node: edge-2}, {after: 11.596s, always: true}]}
+  - {at: 3.840405826s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 3.920607361s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 7.491s, node: edge-2, always: true}]}
+  - {at: 3.942309059s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 8.511s, node: edge-1}]}
+  - {at: 4.047228889s, client: c2, node: edge-1, add: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 4.361s, node: edge-2}, {after: 12.507s}]}
+  - {at: 4.157054028s, client: c0, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: active}
+  - {at: 4.316428214s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 100ms, node: edge-2}]}
+  - {at: 4.428141309s, client: c0, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 4.43469589s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 4.476976642s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, reuse: true}
+  - {at: 4.675324471s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 7.592s}]}
+  - {at: 4.831572366s, client: c3, node: edge-1, move: o0, space: store-42, keyed: true, to: paused, retries: [{after: 2.774s, node: edge-2}]}
+  - {at: 4.975821093s, client: c2, node: edge-1, move: s0, space: default, target: 1, keyed: true, to: ended}
+  - {at: 5.016228548s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 5.532s, always: true}, {after: 10.306s, always: true}]}
+  - {at: 5.17623118s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1}
+  - {at: 5.279886543s, client: c2, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 5.281300676s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 7.419s, node: edge-1}]}
+  - {at: 5.309204317s, client: c1, node: edge-2, insert: s0, space: store-42, target: 6, keyed: true, retries: [{after: 8.194s}]}
+  - {at: 5.617827087s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 7.852s}]}
+  - {at: 5.622212296s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: active, retries: [{after: 8.401s}]}
+  - {at: 5.827286979s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, reuse: true}
+  - {at: 5.828051335s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, keyed: true, to: ended, retries: [{after: 4.224s}, {after: 10.671s, node: edge-2}]}
+  - {at: 5.929522165s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 6.011264876s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 1.371s, always: true}]}
+  - {at: 6.104222812s, client: c1, node: edge-2, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.29s}]}
+  - {at: 6.299373049s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 198ms}, {after: 4.161s, node: edge-1}]}
+  - {at: 6.454631088s, client: c0, node: edge-1, edit: s0, space: default, target: 7, keyed: true}
+  - {at: 6.468848802s, client: c2, node: edge-2, open: s0, space: default, target: 5, keyed: true, order: turns}
+  - {at: 6.740971035s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 6.79s}, {after: 10.972s, always: true}]}
+  - {at: 7.094629611s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 1.66s}]}
+  - {at: 7.163214217s, client: c2, node: edge-2, append: o2, space: default, target: 1, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 7.191347998s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, keyed: true}
+  - {at: 7.283930217s, client: c1, node: edge-2, move: o0, space: store-42, target: 3, core: true, keyed: true, to: reopened, retries: [{after: 8.301s}, {after: 11.539s, node: edge-2}]}
+  - {at: 7.315651361s, client: c2, node: edge-2, add: o2, space: default, target: 4, core: true, keyed: true, retries: [{after: 6.364s, node: edge-1}]}
+  - {at: 7.322619937s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 2.489s, node: edge-1}]}
+  - {at: 7.330207355s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 6.141s}]}
+  - {at: 7.332202521s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 869ms}]}
+  - {at: 7.602721566s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, reuse: true}
+  - {at: 7.602860862s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 2.899s, node: edge-1, always: true}, {after: 4.321s}]}
+  - {at: 7.656829332s, client: c3, node: edge-1, move: s0, space: store-42, core: true, keyed: true, to: active, retries: [{after: 3.47s}]}
+  - {at: 7.694502215s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 531ms, always: true}, {after: 1.446s}]}
+  - {at: 7.725903082s, client: c1, node: edge-2, edit: s0, space: store-42, target: 3, keyed: true}
+  - {at: 7.829001931s, client: c0, node: edge-2, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 7.902802578s, client: c2, node: edge-2, add: s0, space: default, target: 6, keyed: true, retries: [{after: 5.648s, always: true}, {after: 14.688s}]}
+  - {at: 8.053685145s, client: c2, node: edge-1, move: s0, space: default, target: 2, core: true, keyed: true, to: paused}
+  - {at: 8.118040726s, client: c1, node: edge-2, remove: s0, space: store-42, target: 6, keyed: true, retries: [{after: 2.904s}, {after: 8.12s}]}
+  - {at: 8.14852658s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 7.282s}, {after: 9.218s, node: edge-2, always: true}]}
+  - {at: 8.152698718s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 8.261590964s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2.517s}]}
+  - {at: 8.291996695s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 7.363s}, {after: 7.8s, node: edge-1}]}
+  - {at: 8.307883907s, client: c1, node: edge-2, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 8.333064228s, client: c2, node: edge-1, edit: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 7.866s, always: true}]}
+  - {at: 8.346997466s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 5.147s}, {after: 8.881s, node: edge-1}]}
+  - {at: 8.359757549s, client: c3, node: edge-1, append: s0, space: store-42, batch: 1, keyed: true}
+  - {at: 8.398832886s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 4.873s}]}
+  - {at: 8.709282243s, client: c1, node: edge-2, add: s0, space: store-42, target: 7, keyed: true}
+  - {at: 8.804714771s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 230ms, node: edge-2}]}
+  - {at: 8.893737171s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, reuse: true}
+  - {at: 8.938510134s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 4.689s, node: edge-1, always: true}, {after: 9.254s}]}
+  - {at: 9.092219593s, client: c1, node: edge-2, move: o1, space: store-42, target: 1, keyed: true, to: paused}
+  - {at: 9.104801758s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 9.204019711s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 1.243s, always: true}]}
+  - {at: 9.248553452s, client: c2, node: edge-1, edit: s0, space: default, target: 7, keyed: true, retries: [{after: 3.354s, always: true}, {after: 10.295s}]}
+  - {at: 9.625127593s, client: c2, node: edge-2, add: s0, space: default, target: 6, core: true}
+  - {at: 9.735718328s, client: c3, node: edge-2, move: o1, space: store-42, target: 5, core: true, keyed: true, to: paused}
+  - {at: 9.794992098s, client: c1, node: edge-2, move: s0, space: store-42, core: true, to: paused}
+  - {at: 9.847709746s, client: c3, node: edge-2, read: s0, space: store-42, target: 2, keyed: true}
+  - {at: 9.957655579s, client: c2, node: edge-2, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 9.968453755s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 9.976593639s, client: c3, node: edge-2, move: o1, space: store-42, target: 2, core: true, keyed: true, to: active}
+  - {at: 10.024051069s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 5.748s}, {after: 5.988s}]}
+  - {at: 10.078242854s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 10.085969239s, client: c0, node: edge-1, add: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 4.974s}, {after: 8.92s, node: edge-1}]}
+  - {at: 10.13727267s, client: c2, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: reopened, retries: [{after: 6.042s}, {after: 12.798s, always: true}]}
+  - {at: 10.187376017s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 3.369s, node: edge-2}, {after: 6.455s, node: edge-1, always: true}]}
+  - {at: 10.20350344s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 10.267544255s, client: c0, node: edge-1, edit: s0, space: default, target: 4, keyed: true}
+  - {at: 10.393277044s, client: c1, node: edge-2, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 10.415544681s, client: c0, node: edge-1, move: s0, space: default, target: 7, core: true, to: paused}
+  - {at: 10.564084752s, client: c3, node: edge-2, move: s0, space: store-42, target: 6, keyed: true, to: active, retries: [{after: 4.078s}]}
+  - {at: 10.682668974s, client: c0, node: edge-1, move: o2, space: default, target: 3, core: true, keyed: true, to: reopened, retries: [{after: 4.446s}, {after: 13.182s}]}
+  - {at: 10.716917269s, client: c0, node: edge-1, move: s0, space: default, target: 5, core: true, keyed: true, to: active, retries: [{after: 4.372s, node: edge-1}, {after: 8.018s}]}
+  - {at: 10.773044325s, client: c1, node: edge-1, edit: s0, space: store-42, target: 1, keyed: true, retries: [{after: 1.909s}, {after: 10.371s, node: edge-1}]}
+  - {at: 10.865613214s, client: c2, node: edge-2, add: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 615ms}]}
+  - {at: 11.016806168s, client: c0, node: edge-1, read: o0, space: default, target: 7, core: true, keyed: true}
+  - {at: 11.389181561s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 5.305s, always: true}, {after: 13.817s}]}
+  - {at: 11.598168714s, client: c1, node: edge-1, edit: s0, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 6.404s}, {after: 13.2s, node: edge-2}]}
+  - {at: 11.730621567s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1}
+  - {at: 11.859779468s, client: c1, node: edge-1, move: s0, space: store-42, target: 7, core: true, keyed: true, to: paused, retries: [{after: 3.071s, node: edge-2}, {after: 9.087s, always: true}]}
+  - {at: 11.920825935s, client: c3, node: edge-1, move: s0, space: store-42, core: true, keyed: true, to: reopened}
+  - {at: 11.974205584s, client: c1, node: edge-1, edit: s0, space: store-42, target: 2, core: true, keyed: true, retries: [{after: 2.511s}]}
+  - {at: 12.035626579s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 5.215s, node: edge-1}, {after: 7.135s}]}
+  - {at: 12.051967047s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 8.785s}]}
+  - {at: 12.089039494s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 789ms, node: edge-2, always: true}]}
+  - {at: 12.348948884s, client: c3, node: edge-1, append: o2, space: store-42, batch: 1, keyed: true}
+  - {at: 12.367628051s, client: c2, node: edge-2, read: s0, space: default, keyed: true}
+  - {at: 12.473094847s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.728s, always: true}, {after: 4.922s}]}
+  - {at: 12.53394696s, client: c1, node: edge-1, move: s0, space: store-42, target: 7, core: true, keyed: true, to: active, retries: [{after: 7.847s, always: true}, {after: 12.787s, node: edge-1, always: true}]}
+  - {at: 12.546356828s, client: c3, node: edge-1, move: o2, space: store-42, keyed: true, to: paused, retries: [{after: 1.958s, always: true}]}
+  - {at: 12.551838118s, client: c1, node: edge-1, move: s0, space: store-42, target: 3, core: true, keyed: true, to: paused}
+  - {at: 12.619054047s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 3.451s}]}
+  - {at: 12.622013747s, client: c3, node: edge-1, move: s0, space: store-42, target: 1, core: true, keyed: true, to: active, retries: [{after: 1.938s}, {after: 3.644s, always: true}]}
+  - {at: 12.653039878s, client: c2, node: edge-2, append: o1, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 6.09s, node: edge-1}]}
+  - {at: 12.659019018s, client: c2, node: edge-2, add: s0, space: default, target: 7, core: true}
+  - {at: 12.667786845s, client: c2, node: edge-2, move: o2, space: default, target: 4, core: true, keyed: true, to: paused}
+  - {at: 12.683713113s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true, keyed: true, retries: [{after: 5.036s, node: edge-2}]}
+  - {at: 12.858630315s, client: c2, node: edge-2, insert: s0, space: default, target: 6, keyed: true}
+  - {at: 12.872289445s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 13.124741318s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 7.209s}, {after: 11.169s, node: edge-1, always: true}]}
+  - {at: 13.184662457s, client: c2, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: reopened}
+  - {at: 13.422392763s, client: c1, node: edge-1, edit: o2, space: store-42, target: 2, keyed: true, retries: [{after: 5.864s}, {after: 9.008s, node: edge-1}]}
+  - {at: 13.507084499s, client: c2, node: edge-2, edit: s0, space: default, target: 5, keyed: true}
+  - {at: 13.545516157s, client: c0, node: edge-1, append: o2, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.545s, node: edge-1, always: true}, {after: 11.004s, node: edge-2}]}
+  - {at: 13.561521553s, client: c2, node: edge-2, move: s0, space: default, target: 3, core: true, keyed: true, to: ended, retries: [{after: 4.281s, node: edge-2}]}
+  - {at: 13.770791991s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 1.258s, always: true}]}
+  - {at: 13.875389956s, client: c1, node: edge-1, remove: s0, space: store-42, target: 7, core: true, keyed: true}
+  - {at: 13.879446619s, client: c3, node: edge-1, append: o2, space: store-42, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 7.225s, node: edge-2}]}
+  - {at: 13.953880523s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 5.982s}, {after: 9.958s}]}
+  - {at: 14.032096865s, client: c2, node: edge-2, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 8.937s}, {after: 17.519s}]}
+  - {at: 14.099308919s, client: c3, node: edge-1, move: o0, space: store-42, target: 6, core: true, keyed: true, to: active, retries: [{after: 4.6s}, {after: 7.625s, always: true}]}
+  - {at: 14.226592566s, client: c3, node: edge-1, add: s0, space: store-42, core: true, keyed: true, retries: [{after: 7.37s, always: true}, {after: 8.355s}]}
+  - {at: 14.257510824s, client: c3, node: edge-1, move: s0, space: store-42, keyed: true, to: active}
+  - {at: 14.367146683s, client: c3, node: edge-1, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 14.546753079s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 14.558944326s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 7.953s}]}
+  - {at: 14.575381068s, client: c2, node: edge-2, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 14.620488887s, client: c2, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: paused}
+  - {at: 14.670999557s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 14.803251158s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 2.502s, node: edge-2}]}
+  - {at: 15.052563176s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 1.411s, always: true}]}
+  - {at: 15.084949078s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true}
+  - {at: 15.156184026s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 15.18931676s, client: c0, node: edge-1, edit: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 15.293728209s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 6.254s, always: true}, {after: 8.004s}]}
+  - {at: 15.306209651s, client: c2, node: edge-1, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 15.313765494s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 1.547s}]}
+  - {at: 15.388450395s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 4.208s, node: edge-2, always: true}]}
+  - {at: 15.450554192s, client: c1, node: edge-1, edit: s0, space: store-42, target: 4, keyed: true, retries: [{after: 7.543s, node: edge-2, always: true}]}
+  - {at: 15.491685578s, client: c2, node: edge-1, edit: s0, space: default, keyed: true, retries: [{after: 6.622s}]}
+  - {at: 15.515075806s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, keyed: true, reuse: true}
+  - {at: 15.62771271s, client: c0, node: edge-1, move: s0, space: default, target: 5, core: true, keyed: true, to: active, retries: [{after: 2.139s, node: edge-1, always: true}]}
+  - {at: 15.675783781s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 4.473s, node: edge-1, always: true}]}
+  - {at: 15.806442933s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 8.51s, always: true}]}
+  - {at: 15.810055149s, client: c3, node: edge-2, insert: s0, space: store-42, target: 1, keyed: true, retries: [{after: 1.763s, always: true}, {after: 8.549s}]}
+  - {at: 16.035539141s, client: c1, node: edge-2, append: o1, space: store-42, target: 2, batch: 1, keyed: true}
+  - {at: 16.121929739s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 1.791s}, {after: 7.58s}]}
+  - {at: 16.139310003s, client: c2, node: edge-2, move: s0, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 6.23s, node: edge-2}]}
+  - {at: 16.170247401s, client: c3, node: edge-2, edit: o0, space: store-42, target: 4, keyed: true, retries: [{after: 7.49s}, {after: 12.462s}]}
+  - {at: 16.174866771s, client: c1, node: edge-1, move: s0, space: store-42, target: 1, keyed: true, to: paused, retries: [{after: 5.976s}, {after: 13.687s}]}
+  - {at: 16.207041262s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 3.448s, node: edge-1}]}
+  - {at: 16.210825531s, client: c0, node: edge-1, read: s0, space: default, core: true, keyed: true}
+  - {at: 16.271397352s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 16.278834882s, client: c0, node: edge-2, edit: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 16.315196373s, client: c1, node: edge-1, append: o0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 7.181s, node: edge-1}]}
+  - {at: 16.347701762s, client: c1, node: edge-1, append: o2, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 8.478s}]}
+  - {at: 16.412077742s, client: c0, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 8.822s}]}
+  - {at: 16.498870072s, client: c3, node: edge-2, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 8.037s}, {after: 12.144s}]}
+  - {at: 16.580916856s, client: c2, node: edge-2, edit: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 858ms, node: edge-2}]}
+  - {at: 16.594252942s, client: c2, node: edge-2, read: s0, space: default, target: 7, keyed: true}
+  - {at: 16.597454623s, client: c2, node: edge-2, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 8.605s}, {after: 16.926s, node: edge-2, always: true}]}
+  - {at: 16.668405197s, client: c3, node: edge-2, move: s0, space: store-42, target: 3, keyed: true, to: paused, retries: [{after: 5.854s, always: true}, {after: 10.939s}]}
+  - {at: 16.782188991s, client: c2, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: active}
+  - {at: 16.807770781s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 16.871747745s, client: c0, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: active, retries: [{after: 2.855s}, {after: 4.969s}]}
+  - {at: 17.026996886s, client: c1, node: edge-1, move: s0, space: store-42, core: true, keyed: true, to: reopened}
+  - {at: 17.103828883s, client: c2, node: edge-2, remove: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 5.983s, always: true}]}
+  - {at: 17.282127124s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, keyed: true, to: active, retries: [{after: 8.946s}, {after: 10.142s}]}
+  - {at: 17.463191097s, client: c1, node: edge-1, read: o1, space: store-42, target: 7, keyed: true}
+  - {at: 17.488428567s, client: c2, node: edge-2, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 17.628578373s, client: c1, node: edge-1, append: o1, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.577s}, {after: 4.309s, always: true}]}
+  - {at: 17.818241253s, client: c0, node: edge-2, move: o0, space: default, keyed: true, to: reopened, retries: [{after: 2.111s}]}
+  - {at: 17.818318218s, client: c0, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 17.894277827s, client: c2, node: edge-2, open: o2, space: default, keyed: true, order: chat, retries: [{after: 8.361s, always: true}]}
+  - {at: 17.906063085s, client: c1, node: edge-1, move: s0, space: store-42, target: 1, keyed: true, to: active, retries: [{after: 6.114s}, {after: 6.481s}]}
+  - {at: 18.015527121s, client: c3, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 18.13136044s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 18.175298155s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 18.235167363s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 7.725s, node: edge-2}, {after: 13.926s, always: true}]}
+  - {at: 18.304671853s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 6.692s}, {after: 14.691s}]}
+  - {at: 18.307096738s, client: c3, node: edge-2, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 18.402670834s, client: c3, node: edge-2, append: s0, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 5.136s}, {after: 10.739s, node: edge-1}]}
+  - {at: 18.562845642s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 6.646s}, {after: 13.835s, node: edge-2}]}
+  - {at: 18.628664041s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 943ms, node: edge-1}]}
+  - {at: 18.707700231s, client: c0, node: edge-2, move: s0, space: default, target: 6, core: true, keyed: true, to: active, retries: [{after: 4.779s, node: edge-1, always: true}]}
+  - {at: 18.913424109s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true}
+  - {at: 18.948041988s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 8.557s}, {after: 16.678s, node: edge-2}]}
+  - {at: 19.134517351s, client: c3, node: edge-2, move: s0, space: store-42, target: 7, core: true, keyed: true, to: paused, retries: [{after: 107ms, node: edge-1}, {after: 990ms}]}
+  - {at: 19.159548105s, client: c2, node: edge-2, remove: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 6.445s}, {after: 12.278s}]}
+  - {at: 19.174104153s, client: c0, node: edge-2, add: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 4.128s, always: true}]}
+  - {at: 19.276195658s, client: c0, node: edge-2, append: o2, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.219s}]}
+  - {at: 19.277002077s, client: c3, node: edge-1, move: s0, space: store-42, target: 1, keyed: true, to: active, retries: [{after: 2.556s}, {after: 8.844s}]}
+  - {at: 19.311216268s, client: c1, node: edge-1, edit: s0, space: store-42, target: 6, core: true, keyed: true, retries: [{after: 7.674s, node: edge-2}, {after: 13.457s, node: edge-2, always: true}]}
+  - {at: 19.426415049s, client: c0, node: edge-2, read: s0, space: default, target: 5, keyed: true}
+  - {at: 19.577636621s, client: c2, node: edge-2, move: s0, space: default, target: 1, core: true, keyed: true, to: paused}
+  - {at: 19.598186676s, client: c2, node: edge-2, move: s0, space: default, target: 6, core: true, keyed: true, to: ended, retries: [{after: 961ms}]}
+  - {at: 19.690517284s, client: c1, node: edge-1, insert: s0, space: store-42, target: 7, core: true, keyed: true, retries: [{after: 2.491s}, {after: 5.482s, node: edge-1}]}
+  - {at: 19.691278077s, client: c1, node: edge-1, move: o0, space: store-42, target: 3, keyed: true, to: active, retries: [{after: 8.974s}, {after: 17.543s, always: true}]}
+  - {at: 19.804274045s, client: c2, node: edge-2, move: s0, space: default, target: 7, core: true, keyed: true, to: active, retries: [{after: 2.901s}]}
+  - {at: 19.893542297s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true}
+  - {at: 19.993647346s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, keyed: true, to: active, retries: [{after: 1.947s}, {after: 2.834s}]}
+  - {at: 20.010727087s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 5.303s}, {after: 13.67s}]}
+  - {at: 20.036019077s, client: c3, node: edge-1, open: s0, space: store-42, target: 3, core: true, keyed: true, order: turns, retries: [{after: 7.205s, always: true}, {after: 11.526s}]}
+  - {at: 20.046555377s, client: c3, node: edge-1, changes: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 20.183953817s, client: c0, node: edge-2, append: o0, space: default, target: 7, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 20.239530676s, client: c0, node: edge-2, add: s0, space: default, keyed: true, retries: [{after: 7.156s, node: edge-2, always: true}]}
+  - {at: 20.315303092s, client: c2, node: edge-2, move: s0, space: default, target: 1, keyed: true, to: reopened, retries: [{after: 6.725s, node: edge-2}]}
+  - {at: 20.383050049s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 551ms}, {after: 4.973s, always: true}]}
+  - {at: 20.409384466s, client: c1, node: edge-1, move: s0, space: store-42, core: true, keyed: true, to: active}
+  - {at: 20.482488596s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 972ms, node: edge-1, always: true}, {after: 6.362s, node: edge-1}]}
+  - {at: 20.821476363s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 20.877029804s, client: c3, node: edge-1, open: s0, space: store-42, target: 6, core: true, keyed: true, order: turns}
+  - {at: 20.880701435s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 20.981313141s, client: c0, node: edge-2, move: s0, space: default, target: 6, core: true, keyed: true, to: active}
+  - {at: 21.004101874s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 1.513s, node: edge-1}]}
+  - {at: 21.020419724s, client: c2, node: edge-2, move: s0, space: default, core: true, keyed: true, to: paused}
+  - {at: 21.277105262s, client: c0, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 3.005s}]}
+  - {at: 21.447624954s, client: c1, node: edge-1, move: s0, space: store-42, target: 7, keyed: true, to: active}
+  - {at: 21.481716211s, client: c3, node: edge-1, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 21.82490828s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, core: true, keyed: true, to: active, retries: [{after: 7.015s, node: edge-2, always: true}, {after: 8.109s, always: true}]}
+  - {at: 21.852838496s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1}
+  - {at: 21.929636333s, client: c0, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: ended, retries: [{after: 1.212s, node: edge-1, always: true}]}
+  - {at: 21.934387115s, client: c2, node: edge-2, move: s0, space: default, core: true, keyed: true, to: reopened, retries: [{after: 6.905s, always: true}, {after: 11.445s, always: true}]}
+  - {at: 22.040668541s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 1.52s, node: edge-2}, {after: 5.951s, always: true}]}
+  - {at: 22.095254224s, client: c2, node: edge-2, open: o1, space: default, target: 5, core: true, keyed: true, order: turns}
+  - {at: 22.257313449s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 8.334s}]}
+  - {at: 22.298471107s, client: c1, node: edge-2, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 22.322104484s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: reopened}
+  - {at: 22.379595135s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 22.474141602s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, reuse: true}
+  - {at: 22.578520494s, client: c2, node: edge-2, add: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 4.857s, node: edge-1, always: true}]}
+  - {at: 22.648167702s, client: c0, node: edge-2, edit: s0, space: default, target: 6, keyed: true, retries: [{after: 2.924s, node: edge-1, always: true}, {after: 5.557s}]}
+  - {at: 22.663972313s, client: c0, node: edge-2, move: s0, space: default, target: 2, core: true, keyed: true, to: active}
+  - {at: 22.669507155s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 22.811351527s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 3.63s, node: edge-1}, {after: 9.591s, node: edge-2}]}
+  - {at: 22.966147123s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 7.665s}, {after: 13.953s, node: edge-2}]}
+  - {at: 23.006277039s, client: c3, node: edge-1, add: s0, space: store-42, target: 5, keyed: true, retries: [{after: 6.976s}]}
+  - {at: 23.093544993s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 7.304s}, {after: 15.256s}]}
+  - {at: 23.128611597s, client: c2, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active}
+  - {at: 24.300647307s, client: c3, node: edge-1, changes: o0, space: store-42, target: 6, keyed: true}
+  - {at: 24.387043149s, client: c0, node: edge-1, insert: s0, space: default, core: true, keyed: true}
+  - {at: 24.551250229s, client: c1, node: edge-2, read: s0, space: store-42, keyed: true}
+  - {at: 24.620674347s, client: c1, node: edge-2, edit: s0, space: store-42, target: 2, keyed: true}
+  - {at: 24.760956974s, client: c1, node: edge-2, move: s0, space: store-42, target: 5, core: true, keyed: true, to: reopened, retries: [{after: 6.929s}, {after: 12.713s}]}
+  - {at: 24.771809602s, client: c3, node: edge-1, move: s0, space: store-42, target: 7, core: true, keyed: true, to: ended, retries: [{after: 2.442s}, {after: 10.281s, always: true}]}
+  - {at: 24.846630432s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 335ms}]}
+  - {at: 24.889643525s, client: c3, node: edge-1, edit: s0, space: store-42, target: 7, core: true, keyed: true, retries: [{after: 4.17s, always: true}, {after: 9.061s}]}
+  - {at: 25.02548082s, client: c2, node: edge-2, append: o1, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 249ms, always: true}]}
+  - {at: 25.184211755s, client: c0, node: edge-1, open: s0, space: default, core: true, keyed: true, order: turns, retries: [{after: 7.115s}, {after: 9.109s}]}
+  - {at: 25.213778683s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 6.778s, node: edge-2}, {after: 12.102s}]}
+  - {at: 25.328992805s, client: c2, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 25.545565267s, client: c0, node: edge-1, move: s0, space: default, target: 5, keyed: true, to: ended, retries: [{after: 6.481s}, {after: 8.249s, always: true}]}
+  - {at: 25.600911122s, client: c0, node: edge-2, append: s0, space: default, batch: 1, core: true}
+  - {at: 25.639499477s, client: c2, node: edge-2, insert: s0, space: default, target: 4, keyed: true}
+  - {at: 25.657062746s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 25.668843346s, client: c3, node: edge-2, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 5.257s, node: edge-1}, {after: 9.781s, node: edge-2}]}
+  - {at: 25.73196614s, client: c2, node: edge-2, remove: o0, space: default, target: 6, keyed: true, retries: [{after: 6.92s}]}
+  - {at: 26.209468091s, client: c1, node: edge-2, edit: s0, space: store-42, target: 4, keyed: true, retries: [{after: 5.102s}, {after: 5.476s, node: edge-2}]}
+  - {at: 26.302534336s, client: c1, node: edge-2, edit: s0, space: store-42, target: 6, keyed: true}
+  - {at: 26.471832729s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.503s}]}
+  - {at: 26.494342803s, client: c3, node: edge-2, move: s0, space: store-42, target: 2, core: true, keyed: true, to: active, retries: [{after: 7.319s}, {after: 12.007s, node: edge-2, always: true}]}
+  - {at: 26.535051152s, client: c0, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: active, retries: [{after: 3.884s}]}
+  - {at: 26.568295161s, client: c3, node: edge-2, move: s0, space: store-42, target: 5, keyed: true, to: active, retries: [{after: 6.867s, always: true}, {after: 12.067s, always: true}]}
+  - {at: 26.599998149s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 2.972s, node: edge-2}]}
+  - {at: 26.811555058s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 299ms, node: edge-1}, {after: 964ms}]}
+  - {at: 26.848444705s, client: c2, node: edge-2, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 26.870937124s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 750ms}, {after: 4.707s, node: edge-2}]}
+  - {at: 27.036639359s, client: c3, node: edge-2, append: o2, space: store-42, target: 4, batch: 1, keyed: true}
+  - {at: 27.074145528s, client: c1, node: edge-2, move: s0, space: store-42, target: 1, core: true, keyed: true, to: reopened}
+  - {at: 27.114795947s, client: c3, node: edge-2, add: s0, space: store-42, target: 5, keyed: true}
+  - {at: 27.135428471s, client: c3, node: edge-1, append: s0, space: store-42, batch: 1, core: true, keyed: true, retries: [{after: 3.397s}]}
+  - {at: 27.273670508s, client: c2, node: edge-2, add: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 6.706s, node: edge-2}, {after: 12.158s, node: edge-1}]}
+  - {at: 27.322972998s, client: c3, node: edge-1, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 27.600166996s, client: c0, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 27.620046422s, client: c0, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: ended, retries: [{after: 5.024s, node: edge-1}]}
+  - {at: 31.214653536s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 1, reuse: true}
+  - {at: 31.266447481s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 31.360677888s, client: c1, node: edge-1, remove: o2, space: store-42, target: 7, keyed: true, retries: [{after: 8.44s, node: edge-2}]}
+  - {at: 31.361110044s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true, keyed: true, retries: [{after: 9.043s, node: edge-2}, {after: 16.992s, node: edge-2}]}
+  - {at: 31.380294338s, client: c2, node: edge-2, append: o2, space: default, target: 1, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 31.602743656s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 8.437s}, {after: 10.255s}]}
+  - {at: 31.725473162s, client: c3, node: edge-1, read: s0, space: store-42, keyed: true}
+  - {at: 31.726065309s, client: c3, node: edge-1, move: s0, space: store-42, target: 7, keyed: true, to: reopened}
+  - {at: 31.809222327s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 7.726s}]}
+  - {at: 31.908185171s, client: c1, node: edge-1, move: o2, space: store-42, target: 1, core: true, keyed: true, to: reopened, retries: [{after: 6.404s, node: edge-1}]}
+  - {at: 31.99286745s, client: c0, node: edge-1, move: s0, space: default, core: true, keyed: true, to: active, retries: [{after: 8.384s}]}
+  - {at: 32.142424843s, client: c2, node: edge-2, move: s0, space: default, target: 2, keyed: true, to: ended, retries: [{after: 7.529s, always: true}, {after: 9.713s, node: edge-1}]}
+  - {at: 32.173662533s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, core: true, keyed: true, to: reopened}
+  - {at: 32.210092329s, client: c1, node: edge-1, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 32.220412472s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 32.266780558s, client: c1, node: edge-1, move: s0, space: store-42, target: 3, core: true, keyed: true, to: paused}
+  - {at: 32.275845755s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 1.686s, node: edge-1}, {after: 9.858s}]}
+  - {at: 32.312084334s, client: c3, node: edge-2, append: s0, space: store-42, batch: 1, keyed: true, reuse: true}
+  - {at: 32.369289519s, client: c3, node: edge-2, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 32.385507237s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 5.599s, node: edge-1}, {after: 14.531s}]}
+  - {at: 32.441560479s, client: c2, node: edge-2, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 32.475879667s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 32.516546035s, client: c0, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 32.601707697s, client: c2, node: edge-2, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 4.615s}]}
+  - {at: 32.645747361s, client: c3, node: edge-2, append: s0, space: store-42, batch: 1, core: true, keyed: true}
+  - {at: 32.773511981s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 1.116s}, {after: 1.75s}]}
+  - {at: 32.880736739s, client: c3, node: edge-2, add: s0, space: store-42, target: 5, core: true, keyed: true, retries: [{after: 8.511s}, {after: 8.7s, node: edge-2}]}
+  - {at: 32.945353415s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 123ms, always: true}, {after: 6.538s}]}
+  - {at: 32.969253477s, client: c0, node: edge-1, move: s0, space: default, keyed: true, to: active}
+  - {at: 33.002396847s, client: c1, node: edge-1, open: s0, space: store-42, core: true, keyed: true, order: turns, retries: [{after: 3.032s}]}
+  - {at: 33.205665013s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 679ms, node: edge-1}]}
+  - {at: 33.385928969s, client: c3, node: edge-2, insert: s0, space: store-42, target: 6, keyed: true, retries: [{after: 717ms}, {after: 6.268s, node: edge-1, always: true}]}
+  - {at: 33.424195414s, client: c3, node: edge-2, open: o0, space: store-42, core: true, keyed: true, order: turns, retries: [{after: 5.867s}, {after: 10.848s, always: true}]}
+  - {at: 33.426117156s, client: c0, node: edge-1, move: s0, space: default, target: 7, core: true, keyed: true, to: active}
+  - {at: 33.638709765s, client: c2, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: reopened, retries: [{after: 4.954s}, {after: 11.28s}]}
+  - {at: 33.686419576s, client: c0, node: edge-1, move: s0, space: default, core: true, keyed: true, to: active, retries: [{after: 7.295s}, {after: 14.72s}]}
+  - {at: 33.702770594s, client: c1, node: edge-1, move: o0, space: store-42, target: 6, keyed: true, to: reopened, retries: [{after: 704ms}]}
+  - {at: 34.172064062s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 1.96s, always: true}]}
+  - {at: 34.263671969s, client: c3, node: edge-2, append: o0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 7.382s}]}
+  - {at: 34.35552158s, client: c3, node: edge-1, move: s0, space: store-42, target: 4, core: true, keyed: true, to: active, retries: [{after: 7.139s}, {after: 13.618s}]}
+  - {at: 34.410356021s, client: c0, node: edge-1, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 8.918s, always: true}]}
+  - {at: 34.480954645s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 34.615002581s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 34.630899229s, client: c0, node: edge-1, edit: s0, space: default, target: 5, keyed: true, retries: [{after: 8.287s, node: edge-1}]}
+  - {at: 34.686995922s, client: c1, node: edge-1, add: s0, space: store-42, target: 1, core: true, keyed: true, retries: [{after: 6.642s}, {after: 10.829s}]}
+  - {at: 34.69239579s, client: c2, node: edge-1, insert: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 34.708480102s, client: c1, node: edge-1, redact: s0, space: store-42, target: 6, keyed: true, retries: [{after: 5.771s, node: edge-1}]}
+  - {at: 34.838754863s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 8.13s, always: true}]}
+  - {at: 34.92070925s, client: c3, node: edge-1, insert: s0, space: store-42, target: 2, core: true, keyed: true, retries: [{after: 8.536s, node: edge-1}, {after: 13.493s}]}
+  - {at: 35.031847327s, client: c1, node: edge-1, move: s0, space: store-42, target: 7, keyed: true, to: active}
+  - {at: 35.129187984s, client: c3, node: edge-1, open: o0, space: store-42, target: 7, keyed: true, order: turns}
+  - {at: 35.15742213s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 8.919s}, {after: 14.509s}]}
+  - {at: 35.231233746s, client: c3, node: edge-1, move: s0, space: store-42, target: 7, keyed: true, to: reopened}
+  - {at: 35.352702907s, client: c2, node: edge-2, add: o0, space: default, target: 4, core: true, keyed: true, retries: [{after: 205ms}, {after: 2.469s, node: edge-2}]}
+  - {at: 35.366604167s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.964s}]}
+  - {at: 35.403069367s, client: c3, node: edge-1, redact: s0, space: store-42, core: true, keyed: true}
+  - {at: 35.418268538s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 3.876s, node: edge-2}]}
+  - {at: 35.488988682s, client: c3, node: edge-1, insert: s0, space: store-42, target: 3, core: true, keyed: true, retries: [{after: 1.907s, node: edge-1}]}
+  - {at: 35.49959401s, client: c0, node: edge-1, open: s0, space: default, target: 6, core: true, keyed: true, order: turns, retries: [{after: 7.487s, always: true}, {after: 14.615s}]}
+  - {at: 35.593100493s, client: c2, node: edge-2, insert: o0, space: default, target: 5, keyed: true, retries: [{after: 2.449s, node: edge-2}]}
+  - {at: 35.655900285s, client: c1, node: edge-1, append: o0, space: store-42, target: 4, batch: 1, keyed: true}
+  - {at: 35.762993389s, client: c0, node: edge-1, move: s0, space: default, target: 7, keyed: true, to: reopened, retries: [{after: 8.474s, node: edge-2, always: true}]}
+  - {at: 35.811164086s, client: c1, node: edge-1, move: s0, space: store-42, target: 3, core: true, keyed: true, to: paused}
+  - {at: 36.012924975s, client: c1, node: edge-1, move: s0, space: store-42, target: 1, core: true, to: ended}
+  - {at: 36.176684883s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 36.179566027s, client: c0, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: reopened, retries: [{after: 835ms}, {after: 1.415s, node: edge-1}]}
+  - {at: 36.342474018s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.2s}, {after: 9.298s}]}
+  - {at: 36.389467234s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: active, retries: [{after: 3.634s, node: edge-1}, {after: 11.933s}]}
+  - {at: 36.494572817s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 2.638s, node: edge-2}]}
+  - {at: 36.535388641s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 3.739s, node: edge-2}, {after: 10.346s}]}
+  - {at: 36.595347946s, client: c2, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: reopened, retries: [{after: 1.031s}, {after: 4.548s, always: true}]}
+  - {at: 36.628001958s, client: c0, node: edge-1, append: o0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 1.838s}]}
+  - {at: 36.769308542s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 7.153s}]}
+  - {at: 36.794286731s, client: c2, node: edge-2, move: o1, space: default, target: 2, core: true, keyed: true, to: ended}
+  - {at: 36.82241205s, client: c1, node: edge-1, move: s0, space: store-42, target: 5, core: true, keyed: true, to: paused, retries: [{after: 2.489s}]}
+  - {at: 36.82377226s, client: c3, node: edge-1, move: s0, space: store-42, target: 1, keyed: true, to: active, retries: [{after: 4.539s}, {after: 7.545s}]}
+  - {at: 36.830555214s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, keyed: true, reuse: true}
+  - {at: 36.855654647s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 3.084s, always: true}]}
+  - {at: 36.940365035s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 3.4s, node: edge-2}, {after: 10.574s}]}
+  - {at: 37.135149895s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 37.221250704s, client: c3, node: edge-2, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 37.226678922s, client: c3, node: edge-2, append: o2, space: store-42, batch: 1, keyed: true, retries: [{after: 1.566s, node: edge-1}, {after: 6.48s}]}
+  - {at: 37.250144791s, client: c0, node: edge-2, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 37.293388535s, client: c1, node: edge-2, move: s0, space: store-42, target: 1, core: true, keyed: true, to: active}
+  - {at: 37.316190593s, client: c1, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.663s, always: true}, {after: 8.952s, node: edge-2}]}
+  - {at: 37.334722677s, client: c3, node: edge-2, redact: s0, space: store-42, target: 5, core: true, keyed: true}
+  - {at: 37.368938607s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 37.45573208s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 3.059s}]}
+  - {at: 37.523436264s, client: c1, node: edge-2, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 37.732722878s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 37.880639548s, client: c3, node: edge-2, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 38.013406531s, client: c2, node: edge-1, append: o2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 8.892s, node: edge-1, always: true}]}
+  - {at: 38.094332089s, client: c3, node: edge-2, move: s0, space: store-42, target: 7, keyed: true, to: active, retries: [{after: 257ms, always: true}, {after: 4.987s}]}
+  - {at: 38.159115083s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 7.103s}]}
+  - {at: 38.343838644s, client: c3, node: edge-2, move: s0, space: store-42, target: 3, core: true, keyed: true, to: active, retries: [{after: 5.138s}]}
+  - {at: 38.417586315s, client: c2, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: reopened}
+  - {at: 38.428519411s, client: c3, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 2.592s}, {after: 8.247s}]}
+  - {at: 38.429394386s, client: c0, node: edge-2, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 5.324s, node: edge-2, always: true}]}
+  - {at: 38.552330572s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 38.604719529s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 5.154s}, {after: 11.515s}]}
+  - {at: 38.662656849s, client: c3, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, keyed: true}
+  - {at: 38.695250676s, client: c2, node: edge-1, edit: s0, space: default, core: true, keyed: true, retries: [{after: 8.146s}]}
+  - {at: 38.696835482s, client: c1, node: edge-2, move: s0, space: store-42, target: 7, core: true, to: active}
+  - {at: 38.765854032s, client: c1, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.809s}]}
+  - {at: 38.790394572s, client: c0, node: edge-2, redact: s0, space: default, keyed: true, retries: [{after: 6.023s}]}
+  - {at: 38.815378693s, client: c0, node: edge-2, edit: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 495ms}]}
+  - {at: 38.818192383s, client: c2, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 6.323s, node: edge-1}, {after: 12.335s, node: edge-1, always: true}]}
+  - {at: 38.873206672s, client: c3, node: edge-2, move: s0, space: store-42, target: 4, keyed: true, to: paused}
+  - {at: 38.894518493s, client: c1, node: edge-2, insert: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 38.973087403s, client: c2, node: edge-1, add: s0, space: default, target: 6, keyed: true, retries: [{after: 3.732s, node: edge-1}, {after: 4.169s, always: true}]}
+  - {at: 39.03626762s, client: c3, node: edge-1, move: s0, space: store-42, target: 6, core: true, keyed: true, to: active}
+  - {at: 39.165351216s, client: c3, node: edge-1, move: o0, space: store-42, target: 1, core: true, keyed: true, to: active}
+  - {at: 39.188688875s, client: c0, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: active, retries: [{after: 6.309s, node: edge-2}]}
+  - {at: 39.209884469s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 2.483s, node: edge-1, always: true}, {after: 9.062s}]}
+  - {at: 39.243095193s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 4.576s, always: true}, {after: 13.661s, node: edge-2, always: true}]}
+  - {at: 39.274391812s, client: c3, node: edge-1, move: s0, space: store-42, target: 5, keyed: true, to: ended, retries: [{after: 7.551s, always: true}, {after: 11.209s, node: edge-2}]}
+  - {at: 39.325357506s, client: c2, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 39.501276411s, client: c3, node: edge-1, edit: s0, space: store-42, target: 2, keyed: true, retries: [{after: 3.829s, always: true}, {after: 7.704s, node: edge-1}]}
+  - {at: 39.505332974s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 39.54010112s, client: c0, node: edge-2, move: o0, space: default, target: 7, keyed: true, to: paused, retries: [{after: 2.55s, node: edge-2}]}
+  - {at: 39.627439863s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 3.04s}]}
+  - {at: 39.767362324s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 39.783573404s, client: c1, node: edge-2, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 6.932s, always: true}]}
+  - {at: 39.837743346s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 3.279s}]}
+  - {at: 39.85753941s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 1.946s, node: edge-2}]}
+  - {at: 39.925204368s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 2.252s}]}
+  - {at: 39.940796064s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 4.985s}]}
+  - {at: 39.962255141s, client: c3, node: edge-1, move: s0, space: store-42, target: 7, keyed: true, to: ended, retries: [{after: 6.997s}, {after: 12.149s, node: edge-1}]}
+  - {at: 39.998202848s, client: c1, node: edge-2, add: o0, space: store-42, target: 4, keyed: true, retries: [{after: 7.639s}, {after: 16.155s}]}
+  - {at: 40.021942035s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true, reuse: true}
+  - {at: 40.141899276s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 626ms, node: edge-1}, {after: 807ms, always: true}]}
+  - {at: 40.152833914s, client: c3, node: edge-1, append: o0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 40.358868617s, client: c3, node: edge-2, move: o1, space: store-42, target: 3, core: true, keyed: true, to: reopened, retries: [{after: 3.93s}, {after: 5.995s, always: true}]}
+  - {at: 40.451255036s, client: c1, node: edge-2, remove: s0, space: store-42, target: 3, keyed: true, retries: [{after: 8.436s, always: true}, {after: 9.209s, always: true}]}
+  - {at: 40.501740986s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 3.307s, node: edge-2}]}
+  - {at: 40.631305067s, client: c2, node: edge-2, move: s0, space: default, target: 1, keyed: true, to: active, retries: [{after: 2.702s, node: edge-2}]}
+  - {at: 40.648612809s, client: c2, node: edge-2, move: s0, space: default, target: 2, keyed: true, to: ended, retries: [{after: 5.716s, always: true}]}
+  - {at: 40.686225116s, client: c3, node: edge-2, move: s0, space: store-42, target: 3, keyed: true, to: paused, retries: [{after: 8.947s}, {after: 16.707s, always: true}]}
+  - {at: 40.702556802s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 1}
+  - {at: 40.75480428s, client: c2, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: reopened}
+  - {at: 40.904080666s, client: c1, node: edge-2, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 4.88s, node: edge-1, always: true}, {after: 9.722s, node: edge-2}]}
+  - {at: 40.966685529s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 41.231983138s, client: c3, node: edge-2, move: s0, space: store-42, target: 6, keyed: true, to: ended, retries: [{after: 8.244s, always: true}]}
+  - {at: 41.441918837s, client: c1, node: edge-2, move: o0, space: store-42, target: 7, keyed: true, to: active, retries: [{after: 7.051s}, {after: 15.984s}]}
+  - {at: 41.455377947s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 4.865s, always: true}]}
+  - {at: 41.519738899s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 4.073s}, {after: 5.254s, node: edge-2}]}
+  - {at: 41.608333376s, client: c3, node: edge-2, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 2.908s}]}
+  - {at: 41.663048707s, client: c3, node: edge-1, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 41.666824943s, client: c3, node: edge-1, append: o2, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 8.431s}, {after: 14.64s}]}
+  - {at: 41.669380292s, client: c0, node: edge-1, move: s0, space: default, core: true, keyed: true, to: paused, retries: [{after: 3.917s, always: true}]}
+  - {at: 41.71900235s, client: c3, node: edge-1, read: o1, space: store-42, core: true, keyed: true}
+  - {at: 41.735678031s, client: c3, node: edge-1, add: s0, space: store-42, target: 2, keyed: true, retries: [{after: 6.008s, node: edge-2, always: true}, {after: 15.04s}]}
+  - {at: 41.776608247s, client: c1, node: edge-1, move: s0, space: store-42, target: 1, core: true, keyed: true, to: active}
+  - {at: 41.804337182s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 1.918s, node: edge-2, always: true}]}
+  - {at: 41.832459913s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 41.832583126s, client: c3, node: edge-1, append: o2, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 7.828s, node: edge-2}, {after: 10.091s, node: edge-2}]}
+  - {at: 41.850813944s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 41.856243587s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.831s, node: edge-1, always: true}]}
+  - {at: 41.903256221s, client: c0, node: edge-1, append: o1, space: default, batch: 1, core: true, keyed: true, retries: [{after: 3.061s}, {after: 7.303s, always: true}]}
+  - {at: 41.925748061s, client: c1, node: edge-1, read: o2, space: store-42, target: 1, core: true, keyed: true}
+  - {at: 42.001604778s, client: c3, node: edge-1, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 42.008392236s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 5.493s}, {after: 14.36s, always: true}]}
+  - {at: 42.058393987s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 596ms}, {after: 8.193s}]}
+  - {at: 42.099475199s, client: c0, node: edge-1, move: s0, space: default, target: 1, keyed: true, to: reopened}
+  - {at: 42.128691561s, client: c1, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: reopened, retries: [{after: 3.097s}, {after: 9.37s, node: edge-1, always: true}]}
+  - {at: 42.278325363s, client: c0, node: edge-2, move: s0, space: default, target: 2, keyed: true, to: active}
+  - {at: 42.338721117s, client: c0, node: edge-2, add: s0, space: default, target: 5, keyed: true, retries: [{after: 3.379s, always: true}]}
+  - {at: 42.361266643s, client: c1, node: edge-2, add: s0, space: store-42, target: 6, keyed: true, retries: [{after: 7.563s, node: edge-1, always: true}]}
+  - {at: 42.387993281s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 7.508s, always: true}, {after: 13.302s}]}
+  - {at: 42.426899165s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 137ms, node: edge-2}]}
+  - {at: 42.489127461s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true, reuse: true}
+  - {at: 42.54396607s, client: c0, node: edge-2, add: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 3.81s, always: true}, {after: 5.4s}]}
+  - {at: 42.634164756s, client: c0, node: edge-2, open: o1, space: default, target: 6, core: true, keyed: true, order: turns, retries: [{after: 193ms}]}
+  - {at: 42.640035645s, client: c2, node: edge-2, move: s0, space: default, target: 2, core: true, keyed: true, to: active}
+  - {at: 42.847303574s, client: c1, node: edge-2, open: o0, space: store-42, target: 6, keyed: true, order: chat, retries: [{after: 2.676s, node: edge-2}, {after: 11.423s}]}
+  - {at: 42.900915316s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 42.993618205s, client: c3, node: edge-1, append: o2, space: store-42, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 43.055399623s, client: c1, node: edge-2, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 302ms, node: edge-1, always: true}]}
+  - {at: 43.080685185s, client: c0, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: reopened, retries: [{after: 3.845s, node: edge-1, always: true}, {after: 6.172s, always: true}]}
+  - {at: 43.202943272s, client: c3, node: edge-1, insert: o1, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 43.215920414s, client: c2, node: edge-2, append: o2, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 3.79s}, {after: 9.634s, node: edge-1}]}
+  - {at: 43.335138567s, client: c2, node: edge-2, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 4.943s}]}
+  - {at: 43.451788144s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.603s}]}
+  - {at: 43.493377951s, client: c0, node: edge-2, read: s0, space: default, target: 6, keyed: true}
+  - {at: 43.606342686s, client: c0, node: edge-2, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 43.645887653s, client: c2, node: edge-2, add: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 3.07s}]}
+  - {at: 43.647891189s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: active}
+  - {at: 43.744342401s, client: c1, node: edge-2, remove: s0, space: store-42, core: true, keyed: true, retries: [{after: 8.452s, node: edge-1, always: true}]}
+  - {at: 43.824937478s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 5.561s, node: edge-2, always: true}]}
+  - {at: 43.835327693s, client: c3, node: edge-1, insert: s0, space: store-42, target: 5, keyed: true, retries: [{after: 2.959s}]}
+  - {at: 43.868096926s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 1.599s}, {after: 7.72s, node: edge-2}]}
+  - {at: 43.896156378s, client: c2, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: ended, retries: [{after: 8.163s}, {after: 9.266s}]}
+  - {at: 43.949873757s, client: c0, node: edge-2, add: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 43.999002384s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true, reuse: true}
+  - {at: 44.081845371s, client: c0, node: edge-2, move: s0, space: default, core: true, keyed: true, to: active, retries: [{after: 6.802s, always: true}, {after: 9.115s}]}
+  - {at: 44.143837901s, client: c1, node: edge-2, move: s0, space: store-42, target: 5, core: true, keyed: true, to: active, retries: [{after: 5.756s}]}
+  - {at: 44.168152281s, client: c1, node: edge-2, append: o0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 883ms}, {after: 6.051s, node: edge-2}]}
+  - {at: 44.213414874s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 6.527s, node: edge-1, always: true}, {after: 9.548s, always: true}]}
+  - {at: 44.388928694s, client: c1, node: edge-2, move: o2, space: store-42, target: 5, core: true, keyed: true, to: active, retries: [{after: 2.091s, node: edge-2, always: true}, {after: 10.938s, node: edge-2, always: true}]}
+  - {at: 44.486442933s, client: c3, node: edge-1, append: o1, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 365ms}]}
+  - {at: 44.521447445s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 4.844s, node: edge-2}, {after: 6.167s, node: edge-1}]}
+  - {at: 44.60222312s, client: c2, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: reopened, retries: [{after: 1.743s, node: edge-1, always: true}]}
+  - {at: 44.613424521s, client: c2, node: edge-1, move: s0, space: default, target: 4, keyed: true, to: reopened, retries: [{after: 2.59s, always: true}]}
+  - {at: 44.696069505s, client: c3, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: active, retries: [{after: 5.683s}, {after: 10.807s, node: edge-2, always: true}]}
+  - {at: 44.950356147s, client: c1, node: edge-2, add: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 45.009484023s, client: c1, node: edge-2, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 7.484s}, {after: 9.755s, always: true}]}
+  - {at: 45.12753511s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 3.546s}]}
+  - {at: 45.149485322s, client: c2, node: edge-1, insert: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 45.664498789s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 45.786478486s, client: c2, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 45.805661721s, client: c1, node: edge-2, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 1.036s, node: edge-2}, {after: 7.261s}]}
+  - {at: 45.838016075s, client: c1, node: edge-2, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 1.312s, node: edge-2}, {after: 3.587s, always: true}]}
+  - {at: 46.333968924s, client: c3, node: edge-2, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 1.684s, node: edge-2, always: true}, {after: 3.34s}]}
+  - {at: 46.43389992s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 46.494908542s, client: c1, node: edge-2, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 46.662866492s, client: c0, node: edge-2, append: o2, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 5.045s}]}
+  - {at: 47.257780655s, client: c0, node: edge-1, append: o2, space: default, batch: 1, keyed: true, reuse: true}
+  - {at: 47.374889428s, client: c3, node: edge-2, append: o1, space: store-42, batch: 1, keyed: true}
+  - {at: 47.423715178s, client: c2, node: edge-1, move: s0, space: default, target: 5, keyed: true, to: reopened, retries: [{after: 2.632s, node: edge-2}]}
+  - {at: 47.592007504s, client: c1, node: edge-2, move: s0, space: store-42, target: 2, core: true, to: active}
+  - {at: 47.594936751s, client: c0, node: edge-1, remove: s0, space: default, target: 5, keyed: true}
+  - {at: 47.645981452s, client: c2, node: edge-1, edit: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 3.71s}]}
+  - {at: 47.679902794s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 8.807s, node: edge-2}, {after: 17.074s}]}
+  - {at: 47.705515154s, client: c2, node: edge-1, move: s0, space: default, keyed: true, to: ended, retries: [{after: 6.022s, node: edge-2, always: true}]}
+  - {at: 47.789315463s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 47.813157886s, client: c3, node: edge-2, redact: s0, space: store-42, target: 1, core: true, keyed: true}
+  - {at: 47.891875324s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 5.692s, always: true}]}
+  - {at: 47.932014434s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 4.902s, node: edge-2, always: true}, {after: 12.724s}]}
+faults:
+  - {at: 16.818960263s, for: 7.800029842s, crash: {nodes: [core-1]}}
+  - {at: 19.941913341s, for: 14.54191271s, partition: {nodes: [core-1]}}
+  - {at: 20.666301386s, for: 695.853845ms, lose_synced: {nodes: [edge-1], ago: 20.175962129s}}
+  - {at: 26.445240141s, for: 17.023722508s, crash: {nodes: [core-1]}}
+  - {at: 29.600070925s, for: 22.363374639s, pause: {nodes: [edge-1], suspend: true}}
+  - {at: 45.698760182s, for: 15.825247333s, clone: {nodes: [edge-1], ago: 3.138278713s, silent: true}}
+  - {at: 46.671385713s, for: 1.57690501s, crash: {nodes: [core-1]}}
+  - {at: 46.824398865s, for: 13.372306959s, crash: {nodes: [edge-2]}}
+  - {at: 47.214489992s, for: 20.208120202s, disk_full: {nodes: [core-1]}}
+  - {at: 48.332684034s, for: 176.637463ms, bit_flip: {nodes: [edge-1], class: any}}
+  - {at: 52.998691402s, for: 2.229840216s, partition: {nodes: [edge-1]}}
+expect: {converge: true}
