@@ -92,7 +92,7 @@ func (f *fetcher) want(t topic) {
 
 // next asks the questions for which there is room.
 func (f *fetcher) next() {
-	for len(f.queue) > 0 && len(f.asking)-len(f.queue) < aheadAtOnce {
+	for !f.u.ended && len(f.queue) > 0 && len(f.asking)-len(f.queue) < aheadAtOnce {
 		q := f.queue[0]
 		f.queue = f.queue[1:]
 		f.ask(q)

@@ -1,10 +1,12 @@
 package loop
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -148,7 +150,17 @@ func (u *Uplink) away(t topic) error {
 	if err := u.fetcher.catchUp(t); err != nil {
 		return err
 	}
-	return u.host.View(func(r session.Reader) error { return u.fetcher.set.Away(r, u.cfg.Machine.Node, t.space, t.id) })
+	return u.host.View(func(r session.Reader) error {
+		set, node := u.fetcher.set, u.cfg.Machine.Node
+		if one := set.Of(t.space, t.id); one != nil { // another write may be committed by now, and is not answered yet
+			one, err := one.CatchUp(r, node, ahead.MaxAllBytes)
+			if err != nil && !errors.Is(err, ahead.ErrNotAhead) {
+				return err
+			}
+			set = set.With(one)
+		}
+		return set.Away(r, node, t.space, t.id)
+	})
 }
 
 // outcome is what a request is told that waits no longer.

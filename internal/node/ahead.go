@@ -78,6 +78,11 @@ func (n *Node) unlessComplete(do func(*loop.Uplink)) {
 	}
 }
 
+func (n *Node) mayHide(space string) (yes bool) {
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayHide(space) })
+	return yes
+}
+
 // Behind implements [httpapi.Service].
 func (n *Node) Behind(space string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.Behind(space) })

@@ -51,6 +51,32 @@ func TestPipelinedWritesAhead(t *testing.T) {
 	}
 }
 
+// Writers at one session that is ahead of its space are not refused because of each other, and read what they wrote.
+func TestWritersSideBySideAhead(t *testing.T) {
+	t.Parallel()
+	_, edge := withAhead(t)
+	var all sync.WaitGroup
+	for writer := range 8 {
+		all.Go(func() {
+			for i := range 50 {
+				_, leave, err := edge.Visit(t.Context(), "default", "s")
+				if err != nil {
+					t.Error(err)
+					return
+				}
+				id := fmt.Sprint("m", writer, "-", i)
+				do := session.Append{Messages: []session.Draft{{ID: id, Role: "user", Content: []byte(`"x"`)}}}
+				_, err = edge.Write(t.Context(), session.Command{Space: "default", Session: "s", Do: do}, httpapi.Local)
+				if has, bad := edge.HasMessage("default", "s", id); !has {
+					t.Errorf("message %s is not shown: %v, %v", id, err, bad)
+				}
+				leave()
+			}
+		})
+	}
+	all.Wait()
+}
+
 // partOf is an edge that has the beginning of a session, which then came ahead of its space.
 func partOf(t *testing.T, core *node.Node, dir string) (edge *node.Node, stop func()) {
 	t.Helper()
@@ -80,6 +106,10 @@ func TestPartAheadThenOffline(t *testing.T) {
 		}); !errors.Is(err, want) {
 			t.Errorf("a client of Redis reads %s: %v, want %v", id, err, want)
 		}
+	}
+	batch := []session.Command{{Space: "default", Session: "s", Do: say("upon the old part")}}
+	if _, err := edge.WriteAll(t.Context(), batch, httpapi.Local); !errors.Is(err, refusal.ErrSessionAway) {
+		t.Errorf("a batch, or a client of Redis, writes to it: %v, want that the session is away", err)
 	}
 	bringAhead(t, edge, link)
 	if got, want := texts(t, edge, "s"), []string{`"hello"`, `"from the edge"`}; !slices.Equal(got, want) {

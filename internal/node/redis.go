@@ -88,9 +88,8 @@ func (s redisStore) Look(ctx context.Context, space string, read func(session.Re
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
-	hides := false
-	s.node.unlessComplete(func(u *loop.Uplink) { hides = u.MayHide(space) })
-	if set := s.node.ahead.Load(); hides {
+	if s.node.mayHide(space) {
+		set := s.node.ahead.Load()
 		return s.node.read(ctx, func(r session.Reader) error { return read(set.Guarded(r, s.node.cfg.Name, space)) })
 	}
 	return s.node.show(ctx, read)

@@ -54,7 +54,7 @@ func (r *rollouts) versions(ctx context.Context, at topic) (list []rollout.Versi
 	if err := r.node.carried(at.space); err != nil {
 		return nil, nil, err
 	}
-	err = r.node.read(ctx, func(v session.Reader) (err error) {
+	err = r.node.show(ctx, func(v session.Reader) (err error) {
 		list, old, err = rollout.Load(v, at.space, at.session)
 		return err
 	})

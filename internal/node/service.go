@@ -114,8 +114,16 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 		set = h.ahead.Load()
 		return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error { return do(tx, h.replica, now) })
 	})
-	if err == nil && (set.Of(h.space, "") != nil || h.ahead.Load().Of(h.space, "") != nil) {
+	switch {
+	case err != nil:
+	case set.Of(h.space, "") != nil:
 		h.uplink.call(func(u *loop.Uplink) { u.Wrote(h.space) })
+	default:
+		h.unlessComplete(func(u *loop.Uplink) {
+			if h.ahead.Load().Of(h.space, "") != nil { // it came during the commit, perhaps without this write
+				u.Wrote(h.space)
+			}
+		})
 	}
 	then(h.seen(err))
 }

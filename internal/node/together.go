@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -48,10 +49,12 @@ func (n *Node) Together(ctx context.Context, space string, level httpapi.Durabil
 	if err := n.writable(space); err != nil {
 		return a, err
 	}
-	core := false
+	core, hides := false, n.mayHide(space)
 	t := loop.Together{Host: n.writing(ctx, store.Intake, space, ""), Core: func() bool { return core }}
 	t.Do(func(w loop.Writing) error {
-		core = level == httpapi.Core
+		if core = level == httpapi.Core; hides {
+			w = guardedWriting{w, n.cfg.Name, space}
+		}
 		return do(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == httpapi.Core }})
 	}, func(out loop.Outcome, e error) { a, err = httpapi.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
 	return a, err
@@ -69,4 +72,21 @@ func (l levelled) Write(cmd session.Command) (drive.Answer, error) {
 		l.look(&cmd)
 	}
 	return a, err
+}
+
+// guardedWriting refuses sessions that are away; see [ahead.Set.Away]. Writing shows the sessions in memory already.
+type guardedWriting struct {
+	loop.Writing
+	node, space string
+}
+
+func (g guardedWriting) Get(key []byte) ([]byte, error) {
+	return new(ahead.Set).Guarded(g.Writing, g.node, g.space).Get(key)
+}
+
+func (g guardedWriting) Write(cmd session.Command) (drive.Answer, error) {
+	if err := new(ahead.Set).Away(g.Writing, g.node, g.space, cmd.Session); err != nil {
+		return drive.Answer{}, err
+	}
+	return g.Writing.Write(cmd)
 }
