@@ -84,7 +84,14 @@ func (n *node) checkOwnShown(c *check.Call) {
 func (d *drawing) ahead() (lags bool) {
 	p := &d.plan
 	p.WholeSpaces = d.one(4) || d.shape.WholeSpaces
-	if p.WholeSpaces || !d.one(8) || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
+	if p.WholeSpaces {
+		return false
+	}
+	lags = d.one(8)
+	if lags || !d.one(4) {
+		p.AheadOps = 1
+	}
+	if !lags || p.Expect.Within > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
 		return false
 	}
 	p.Budget, p.Links = 1, nil

@@ -43,6 +43,8 @@ type Plan struct {
 	SpreadLeaders bool
 	// WholeSpaces has edges fetch no session ahead of its space, as those of the first release.
 	WholeSpaces bool
+	// AheadOps is how many ops an edge must lack to fetch them; zero: the product's number, which small loads never reach.
+	AheadOps int
 	// Retention is how long after their end sessions are forgotten; zero: never.
 	Retention time.Duration
 	// Clears is how often people write to one session, which they clear now and then. It does not

@@ -58,7 +58,7 @@ func (n *node) startHalves() error {
 	n.startNear(&lc)
 	if n.core == nil {
 		if lc.GuestIdle = n.plan.Guests; !n.w.plan.WholeSpaces {
-			lc.Ahead = h
+			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
 	} else if len(n.w.cores) > 1 {
 		lc.Refill = drive.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))

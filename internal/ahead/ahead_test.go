@@ -208,10 +208,10 @@ func (p *peer) digest(id string) (sum [32]byte) {
 	return sum
 }
 
-// follow counts what followers of the space are told, which is each op once.
+// follow counts what followers of the space are told, which is each op once, and behind its causes that are here.
 func (p *peer) follow() int {
 	p.t.Helper()
-	var seen vclock.Vector
+	var seen, listed vclock.Vector
 	told := map[string]bool{}
 	for more, n := true, 0; more; n++ {
 		if n > 100_000 { // more pages than there can be ops
@@ -226,11 +226,30 @@ func (p *peer) follow() int {
 					p.t.Fatalf("%s was told twice", c.Dot)
 				}
 				told[c.Dot] = true
+				listed = p.behindCauses(r, c.Dot, listed)
 			}
 			return err
 		})
 	}
 	return len(told)
+}
+
+// behindCauses fails if the store has a cause of an op that listed lacks. It gives listed with the op.
+func (p *peer) behindCauses(r session.Reader, name string, listed vclock.Vector) vclock.Vector {
+	p.t.Helper()
+	dot, err := vclock.ParseDot(name)
+	rec, _, missing := session.RecordAt(r, space, dot)
+	op, bad := session.DecodeOp(rec.Bytes)
+	held, unread := replica.Vector(r, space)
+	if err := errors.Join(err, missing, bad, unread); err != nil {
+		p.t.Fatal(err)
+	}
+	for origin, seq := range op.Deps.All() {
+		if listed.At(origin) < min(seq, held.At(origin)) {
+			p.t.Fatalf("%s is told before op %d of %s", name, seq, origin)
+		}
+	}
+	return listed.With(dot)
 }
 
 // An edge that has little of a space shows sessions of it as the core does, and takes writes to

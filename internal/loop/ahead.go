@@ -23,6 +23,10 @@ type AheadHost interface {
 	Show(set *ahead.Set, space, id string, dropped error)
 }
 
+// AheadOps is how many ops of a space an edge must lack to fetch sessions ahead of it. Fewer come soon by themselves,
+// and until then followers of the space would hear of a write to such a session before its causes.
+const AheadOps = 2000
+
 // Times and bounds of sessions that come ahead of their spaces.
 const (
 	AheadTimeout = 10 * time.Second      // for one answer of the core node, also over a thin link

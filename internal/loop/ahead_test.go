@@ -38,7 +38,7 @@ func saying(text string) session.Append {
 	return session.Append{Messages: []session.Draft{{Role: "user", Content: fmt.Appendf(nil, "%q", text)}}}
 }
 
-func (e *newcomer) start() { e.set, e.asked, e.u = nil, nil, e.uplink(Config{Ahead: e}) }
+func (e *newcomer) start() { e.set, e.asked, e.u = nil, nil, e.uplink(Config{Ahead: e, AheadOps: 2}) }
 
 // attach has the core say that it has so many ops more.
 func (e *newcomer) attach(ops int) {
@@ -157,6 +157,24 @@ func TestSessionComesAhead(t *testing.T) {
 		t.Errorf("sessions %v are still ahead, behind %v, complete %v", e.set.All(), e.u.Behind(shop), e.u.Complete())
 	}
 	e.shows("hello", "from the edge", "later")
+}
+
+// An edge that lacks little waits for its space. Only a session that it does not have at all is fetched, if that
+// takes long.
+func TestLittleIsLacking(t *testing.T) {
+	t.Parallel()
+	e := newNewcomer(t)
+	e.u.cfg.AheadOps = 3
+	e.write(shop, "mine")
+	unknown, known := e.visit("s"), e.visit("mine")
+	if *unknown != errWaits || *known != nil || len(e.asked) > 0 {
+		t.Fatalf("got %v and %v after %d questions, want that the unknown session waits, after none", *unknown, *known, len(e.asked))
+	}
+	e.pass(2 * aheadWait)
+	if e.answer(nil); *unknown != nil || *e.visit("mine") != nil || len(e.asked) > 0 {
+		t.Errorf("got %v and %d more questions, want the session and none", *unknown, len(e.asked))
+	}
+	e.shows("hello")
 }
 
 // The id of a message of another session, which is still on its way, is no damage.

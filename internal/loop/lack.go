@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"math"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -23,6 +24,7 @@ type lack struct {
 	first  protocol.Instant                        // until when that is waited for
 	part   bool                                    // the store has partKey
 	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
+	ops    map[string]int                          // of spaces that were lacking at the attach
 	since  protocol.Instant                        // of the attach
 	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
 }
@@ -36,10 +38,12 @@ func (l *lack) start(at protocol.Instant, r session.Reader) error {
 	return err
 }
 
-func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted) {
+func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq) {
 	l.core, l.heard, l.since = g.Core, true, at
 	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
+	l.ops = map[string]int{}
 	for _, b := range g.Behind {
+		l.ops[b.Space] += int(min(b.Seq-min(b.Seq, held(b.Feed)), math.MaxInt16))
 		if l.spaces[b.Space] == nil {
 			l.spaces[b.Space] = map[vclock.Origin]vclock.Seq{}
 		}
@@ -136,7 +140,7 @@ func (u *Uplink) tellFetcher(in protocol.EdgeInput, facts []protocol.Fact) {
 				f.pause = 0
 			}
 			clear(f.later)
-			u.lack.granted(u.host.Now(), fact)
+			u.lack.granted(u.host.Now(), fact, u.told.Through)
 			u.stirred = true
 		case protocol.AttachFailed, protocol.AttachmentLost:
 			u.lack.core = ""

@@ -27,6 +27,8 @@ type Config struct {
 	Neighbours *peers.Neighbours
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
+	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
+	AheadOps int
 }
 
 // Uplink keeps a node in step with the core: what is written here goes up, what others

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,7 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// aheadWait is how long a request waits for more of a session of which the store has something.
+// aheadWait is how long a request waits for more of a session of which the store has something. One of which it has
+// nothing is fetched so long after the attach, however little is lacking: the link may be thin.
 const aheadWait = time.Second
 
 // Visit is a client's request for a space, or for one session of it.
@@ -29,6 +31,7 @@ type Visit struct {
 type visitor struct {
 	Visit
 	until protocol.Instant // for so long it waits for its session to be fetched; zero: that was not asked for
+	slow  protocol.Instant // until then it waits for a space of which little is lacking
 	alarm protocol.Instant // when it is looked at again in any case
 	over  bool             // it is served, or has left
 }
@@ -99,7 +102,15 @@ func (u *Uplink) wait(v *visitor) protocol.Instant {
 		if !v.Guest && u.lack.starts(at) && u.unknown(t) {
 			return u.lack.first
 		}
-		if v.Guest && !s.Current || u.lack.of(t.space) || v.until == 0 && u.away(t) != nil {
+		lacks := u.lack.of(t.space)
+		little := lacks && !u.lacksMuch(t.space)
+		if v.slow == 0 && little {
+			v.slow = u.lack.since.Later(aheadWait)
+		}
+		if little && u.lack.core != "" && at < v.slow && u.unknown(t) {
+			return v.slow
+		}
+		if lacks && (!little || u.unknown(t)) || v.until == 0 && u.away(t) != nil {
 			if until := u.fetch(v); at < until {
 				return until
 			}
@@ -130,6 +141,10 @@ func (u *Uplink) fetch(v *visitor) protocol.Instant {
 		return 0
 	}
 	return v.until
+}
+
+func (u *Uplink) lacksMuch(space string) bool {
+	return u.lack.ops[space] >= cmp.Or(u.cfg.AheadOps, AheadOps)
 }
 
 // unknown reports whether the store has nothing of a session. Whoever reads it next meets the damage, if there is any.
@@ -193,7 +208,9 @@ func (u *Uplink) Prefetch(space, id string) (current bool, err error) {
 	if current = u.Standing(space).Current; current || u.fetcher == nil {
 		return current, nil
 	}
-	u.fetcher.want(topic{space, id})
+	if u.lack.of(space) && u.lacksMuch(space) {
+		u.fetcher.want(topic{space, id})
+	}
 	return u.fetcher.set.Of(space, id) != nil, nil
 }
 

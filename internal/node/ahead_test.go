@@ -75,11 +75,11 @@ func exchange(t *testing.T, to, from *node.Node) {
 	}
 }
 
-// slowCore is a link to a core node that lets an edge in and has three ops for it, which never come.
+// slowCore is a link to a core node that lets an edge in and has ops for it, which never come.
 type slowCore struct {
 	ctx  context.Context
 	sync *node.Sync
-	has  vclock.Origin
+	has  vclock.Dot
 }
 
 var errNoStream = errors.New("there is no stream")
@@ -95,7 +95,7 @@ func (slowCore) SubjectHead(context.Context, string, string) (uint64, map[string
 func (c *slowCore) Publish(_ string, data []byte) error {
 	m, err := protocol.DecodeMessage(data)
 	if ask, ok := m.(protocol.Attach); ok {
-		feed := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: c.has, Head: protocol.Head{Seq: 3, Chain: protocol.Chain{1}}}}
+		feed := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: c.has.Origin, Head: protocol.Head{Seq: c.has.Seq, Chain: protocol.Chain{1}}}}
 		c.sync.Input(c.ctx, protocol.Received{Message: protocol.Attached{
 			Request: ask.Request, Attachment: ask.Request, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 1,
 			Quiet: protocol.MaxQuiet, Spaces: []protocol.SpaceState{{Space: "default", Feeds: []protocol.FeedState{feed}}},
@@ -104,8 +104,8 @@ func (c *slowCore) Publish(_ string, data []byte) error {
 	return err
 }
 
-// newEdge runs an edge whose link to a slow core comes up when link is called.
-func newEdge(t *testing.T, core *node.Node, dir string) (edge *node.Node, link, stop func()) {
+// newEdge runs an edge whose link to a slow core with so many ops comes up when link is called.
+func newEdge(t *testing.T, core *node.Node, ops vclock.Seq, dir string) (edge *node.Node, link, stop func()) {
 	t.Helper()
 	edge, stopNode := openAt(t, "edge-1", dir)
 	edge.AskThrough(func(_ context.Context, _ string, data []byte) (answer []byte, err error) {
@@ -113,7 +113,7 @@ func newEdge(t *testing.T, core *node.Node, dir string) (edge *node.Node, link, 
 		return answer, nil
 	})
 	ctx, cancel := context.WithCancel(context.Background())
-	conn, m := &slowCore{ctx: ctx, has: core.Origin()}, protocol.DefaultEdgeConfig()
+	conn, m := &slowCore{ctx: ctx, has: vclock.Dot{Origin: core.Origin(), Seq: ops}}, protocol.DefaultEdgeConfig()
 	m.Node, m.Instance, m.Cluster, m.Origin, m.Everything, m.Quiet = "edge-1", "i1", "test", edge.Origin(), true, protocol.MaxQuiet
 	var err error
 	if conn.sync, err = node.NewSync(edge, conn, node.SyncConfig{
@@ -139,7 +139,7 @@ func newEdge(t *testing.T, core *node.Node, dir string) (edge *node.Node, link, 
 func withAhead(t *testing.T) (core, edge *node.Node) {
 	t.Helper()
 	core = withSession(t)
-	edge, link, _ := newEdge(t, core, t.TempDir())
+	edge, link, _ := newEdge(t, core, 3, t.TempDir())
 	bringAhead(t, edge, link)
 	return core, edge
 }

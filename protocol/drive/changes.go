@@ -3,6 +3,7 @@ package drive
 import (
 	"fmt"
 
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -56,32 +57,88 @@ func Number(changes []session.Change, since vclock.Vector) error {
 	return nil
 }
 
-// spaceChanges lists the changes of a space, without their versions.
+// spaceChanges lists the changes of a space, without their versions. The order is that of arrival, but an op that came
+// before its causes stands behind them as soon as the store has them.
 func spaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds) (
 	[]session.Change, vclock.Vector, bool, error,
 ) {
-	frames, next, more, err := replica.Missing(r, space, since, replica.Budget{Ops: b.Count, Bytes: b.Bytes})
-	if err != nil {
-		return nil, since, false, err
-	}
-	var changes []session.Change
-	shown := session.ChangesIn(r)
-	for _, f := range frames {
-		if f.Folded > 0 {
-			last := vclock.Dot{Origin: f.Origin, Seq: f.To()}
-			changes = append(changes, session.Change{Type: "forgotten", Dot: last.String(), Origin: string(f.Origin), Ops: f.Folded})
+	l := lister{r: r, space: space, since: since, shown: session.ChangesIn(r), listed: map[vclock.Origin]vclock.Seq{}}
+	for {
+		before := l.skipped
+		frames, _, more, err := replica.Missing(r, space, since.Merge(before), replica.Budget{Ops: b.Count, Bytes: b.Bytes})
+		for i := 0; i < len(frames) && err == nil; i++ {
+			err = l.take(frames[i])
 		}
-		for _, e := range f.Entries {
-			op, err := session.DecodeOp(e.Bytes)
-			if err != nil {
-				return nil, since, false, fmt.Errorf("op of %s of %s: %w", f.Origin, space, err)
-			}
-			c, err := shown(&op)
-			if err != nil {
-				return nil, since, false, err
-			}
-			changes = append(changes, c)
+		switch {
+		case err != nil:
+			return nil, since, false, err
+		case len(l.changes) > 0 || l.skipped.IsEmpty():
+			return l.changes, l.next(), more || !l.skipped.IsEmpty(), nil
+		case l.skipped.Len() == before.Len(): // after a fork, ops can name each other as causes
+			l.skipped, l.anyOrder = vclock.Vector{}, true
 		}
 	}
-	return changes, next, more, nil
+}
+
+// lister makes one page of the changes of a space.
+type lister struct {
+	r     session.Reader
+	space string
+	since vclock.Vector
+	shown func(*session.Op) (session.Change, error)
+
+	changes  []session.Change
+	listed   map[vclock.Origin]vclock.Seq
+	skipped  vclock.Vector // covers the feeds that go on in a later page
+	anyOrder bool
+}
+
+func (l *lister) take(f *protocol.Frame) error {
+	if l.skipped.At(f.Origin) > 0 {
+		return nil
+	}
+	if f.Folded > 0 {
+		last := vclock.Dot{Origin: f.Origin, Seq: f.To()}
+		l.changes = append(l.changes, session.Change{Type: "forgotten", Dot: last.String(), Origin: string(f.Origin), Ops: f.Folded})
+		l.listed[f.Origin] = last.Seq
+	}
+	for _, e := range f.Entries {
+		op, err := session.DecodeOp(e.Bytes)
+		if err != nil {
+			return fmt.Errorf("op of %s of %s: %w", f.Origin, l.space, err)
+		}
+		if early, err := l.early(&op); early || err != nil {
+			l.skipped = l.skipped.With(vclock.Dot{Origin: f.Origin, Seq: protocol.MaxSeq})
+			return err
+		}
+		c, err := l.shown(&op)
+		if err != nil {
+			return err
+		}
+		l.changes, l.listed[f.Origin] = append(l.changes, c), op.Dot.Seq
+	}
+	return nil
+}
+
+// early reports whether the store has a cause of an op that is not listed yet.
+func (l *lister) early(op *session.Op) (bool, error) {
+	for origin, seq := range op.Deps.All() {
+		through := max(l.listed[origin], l.since.At(origin))
+		if seq <= through || l.anyOrder {
+			continue
+		}
+		head, err := replica.HeadOf(l.r, protocol.Feed{Space: l.space, Origin: origin})
+		if err != nil || head.Seq > through {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+func (l *lister) next() vclock.Vector {
+	dots := make([]vclock.Dot, 0, len(l.listed))
+	for origin, seq := range l.listed { // in any order: Of sorts them
+		dots = append(dots, vclock.Dot{Origin: origin, Seq: seq})
+	}
+	return l.since.Merge(vclock.Of(dots...))
 }

@@ -111,6 +111,9 @@ func (t *Told) Stale(in protocol.EdgeInput) bool {
 	return false
 }
 
+// Through is how far the machine was told that a feed is held.
+func (t *Told) Through(f protocol.Feed) vclock.Seq { return t.heads[f] }
+
 // Begin says of the heads that tell of a feed for the first time when it was begun.
 // A node may get feeds that it wrote and lost from a neighbour, which go up in order.
 func (t *Told) Begin(r session.Reader, ins []protocol.Persisted) (err error) {

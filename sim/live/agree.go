@@ -210,7 +210,7 @@ func (r *run) final(ctx context.Context, m *member, digests map[[2]string]digest
 	if err != nil {
 		return f, err
 	}
-	f.Unordered = s.Store.Repairs > 0 || !m.plan.Core // the API does not tell which ops an edge wrote ahead of a space
+	f.Unordered = s.Store.Repairs > 0
 	for _, sp := range s.Spaces {
 		f.Backlog[sp.Space], f.Waiting[sp.Space] = sp.Backlog, sp.Waiting
 	}

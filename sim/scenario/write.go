@@ -123,6 +123,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.WholeSpaces {
 		w.line("whole_spaces: true")
 	}
+	if p.AheadOps > 0 {
+		w.line("ahead_ops: %d", p.AheadOps)
+	}
 	if p.Retention > 0 {
 		w.line("retention: %s", show(p.Retention))
 	}

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+ahead_ops: 1
 name: ""
 shows: "A copy of an edge fetches a session ahead in which it has written other ops than the core holds."
 length: 45.565857375s

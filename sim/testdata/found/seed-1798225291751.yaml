@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+ahead_ops: 1
 name: ""
 shows: "An edge that lost commits holds a damaged op of a session that the core has forgotten: repair and fork waited for each other."
 length: 1m3.302191468s

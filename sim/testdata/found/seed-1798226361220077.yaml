@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+ahead_ops: 1
 name: ""
 shows: "An edge fetches a session ahead in which others have answered what a copy of the edge wrote: words that it typed then were torn."
 length: 42.132496152s

@@ -1,5 +1,6 @@
 # Written by the simulator.
 drawn: true
+ahead_ops: 1
 name: ""
 shows: "An edge gives up a damaged op while no repair is under way: the rest of the feed never went up."
 length: 1m0.075921344s
