@@ -14,7 +14,7 @@ import (
 // sees it. If that commit fails, it runs again, and does not.
 func TestRunsAgainWithoutWhatWasNotWritten(t *testing.T) {
 	t.Parallel()
-	s, err := Open(Options{Dir: t.TempDir(), MaxGroupOps: 256, MaxGroupBytes: 1 << 20})
+	s, err := Open(Options{Dir: t.TempDir(), MaxGroupOps: 1, MaxGroupBytes: 1 << 20}) // or both writes may share a group
 	if err != nil {
 		t.Fatal(err)
 	}
