@@ -85,7 +85,7 @@ func (w *world) excuse(n *node, kept *memstore.Mem) {
 				if own(n.name, h.Origin) && safe < h.Seq { // what it wrote since under another origin may wait for ever
 					w.excuseBetween(n, h.Feed, safe, "")
 				}
-				w.excuseRotten(n, h.Feed, safe)
+				w.excuseRotten(n, h.Feed, h.Seq) // not up to safe, which is 0 if the head is damaged
 			}
 		}
 		return nil
