@@ -7,10 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -19,70 +17,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/porttest"
 )
 
-// freeBase finds a base port for causeway dev with one core node and two edges, and more.
+// freeBase reserves the ports of causeway dev with up to three core nodes and two edges, and more.
 func freeBase(t *testing.T, more ...int) int {
 	t.Helper()
-	for {
-		var taken []net.Listener
-		listen := func(port int) bool {
-			l, err := net.Listen("tcp", fmt.Sprintf("%s:%d", devHost, port))
-			if err == nil {
-				taken = append(taken, l)
-			}
-			return err == nil
-		}
-		at, err := netip.ParseAddrPort(porttest.Address(t)) // no outgoing connection gets one of these
-		if err != nil {
-			t.Fatal(err)
-		}
-		base := int(at.Port())
-		free := listen(base+1) && listen(base+101) && listen(base+102) && listen(base+201)
-		for _, n := range more {
-			free = free && listen(base+n)
-		}
-		for _, l := range taken {
-			if err := l.Close(); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if free {
-			return base
-		}
-	}
+	return porttest.Base(t, append(more, 1, 2, 3, 101, 102, 201, 202, 203, 301, 302, 303, 401, 402, 403, 451, 452)...)
 }
 
-// dev runs causeway dev until the function that it returns is called.
+// dev starts causeway dev and waits for its greeting. It runs until stop is called.
 func dev(t *testing.T, base int, data string, more ...string) (stop func()) {
-	t.Helper()
-	end, _ := startDev(t, base, data, more...)
-	return func() {
-		if err := end(); err != nil && !errors.Is(err, context.Canceled) {
-			t.Errorf("causeway dev ended with %v", err)
-		}
-	}
-}
-
-// devSomewhere is dev at ports that nobody took before it could.
-func devSomewhere(t *testing.T, data string) (base int, stop func()) {
-	t.Helper()
-	for {
-		base := freeBase(t)
-		end, started := startDev(t, base, data)
-		if started {
-			return base, func() {
-				if err := end(); err != nil && !errors.Is(err, context.Canceled) {
-					t.Errorf("causeway dev ended with %v", err)
-				}
-			}
-		}
-		if err := end(); !strings.Contains(fmt.Sprint(err), "in use") {
-			t.Fatalf("causeway dev did not start: %v", err)
-		}
-	}
-}
-
-// startDev starts causeway dev, and says whether it did until it greets. end ends it.
-func startDev(t *testing.T, base int, data string, more ...string) (end func() error, started bool) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	out, greeting := io.Pipe()
@@ -91,14 +33,20 @@ func startDev(t *testing.T, base int, data string, more ...string) (end func() e
 		err := runDev(ctx, append([]string{"--data", data, "--base-port", fmt.Sprint(base)}, more...), greeting, t.Output())
 		ended <- errors.Join(err, greeting.Close())
 	}()
-	lines := bufio.NewScanner(out)
+	lines, started := bufio.NewScanner(out), false
 	for !started && lines.Scan() {
 		started = strings.HasPrefix(lines.Text(), "Stop with")
 	}
-	return func() error {
+	if !started {
 		cancel()
-		return <-ended
-	}, started
+		t.Fatalf("causeway dev did not start: %v", <-ended)
+	}
+	return func() {
+		cancel()
+		if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
+			t.Errorf("causeway dev ended with %v", err)
+		}
+	}
 }
 
 // say sends a request to a node as somebody else than the page.

@@ -93,9 +93,9 @@ func TestConsole(t *testing.T) {
 	if os.Getenv("CAUSEWAY_PICTURES") != "" {
 		edges = 19
 	}
-	ports := []int{2, 3, 202, 203, 301, 302, 303, 401, 402, 403}
+	var ports []int
 	for i := 1; i <= edges; i++ {
-		ports = append(ports, 102+i, 450+i)
+		ports = append(ports, 100+i, 450+i)
 	}
 	base := freeBase(t, ports...)
 	defer dev(t, base, filepath.Join(t.TempDir(), "dev"), "--cores", "3", "--edges", fmt.Sprint(edges), "--log", "error")()

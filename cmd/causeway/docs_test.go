@@ -89,8 +89,8 @@ func pages(t *testing.T) []string {
 func TestDocs(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	base, stop := devSomewhere(t, filepath.Join(dir, "data"))
-	defer stop()
+	base := freeBase(t)
+	defer dev(t, base, filepath.Join(dir, "data"))()
 	here := func(text string) string { return moved(t, text, base) }
 	bin := filepath.Join(dir, "bin")
 	commandHere(t, bin)

@@ -49,7 +49,7 @@ func runUntil(t *testing.T, bin string, e *example, nodes string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	base := freeBase(t, 2, 3, 202, 203, 301, 302, 303, 401, 402, 403) // for three core nodes
+	base := freeBase(t)
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", "set -euo pipefail"+placed+moved(t, e.text, base)+"\nwait")
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"), "SOURCE="+source,

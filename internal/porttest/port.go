@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"testing"
 )
 
@@ -18,19 +19,47 @@ const (
 // though nobody may listen there for a while: tests of other processes find the guard.
 func Address(t testing.TB) string {
 	t.Helper()
+	return address(Base(t))
+}
+
+// Base is Address for a program that counts its ports from one: it keeps that port and those at the offsets from it.
+func Base(t testing.TB, offsets ...int) int {
+	t.Helper()
+	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
 	for {
-		port := first + rand.N(guardStep)
-		guard, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+guardStep))
-		if err != nil {
-			continue
+		base := first + rand.N(guardStep-slices.Max(offsets))
+		var guards []net.Listener
+		for _, n := range offsets {
+			if guard := reserve(base + n); guard != nil {
+				guards = append(guards, guard)
+			}
 		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		if err != nil {
-			_ = guard.Close() // nobody has used it
-			continue
+		release := func() {
+			for _, guard := range guards {
+				_ = guard.Close() // nobody has used it
+			}
 		}
-		defer l.Close()
-		t.Cleanup(func() { _ = guard.Close() }) // the same
-		return l.Addr().String()
+		if len(guards) == len(offsets) {
+			t.Cleanup(release)
+			return base
+		}
+		release()
 	}
 }
+
+// reserve gives the guard of a port, or nil if the port is reserved or in use.
+func reserve(port int) net.Listener {
+	guard, err := net.Listen("tcp", address(port+guardStep))
+	if err != nil {
+		return nil
+	}
+	l, err := net.Listen("tcp", address(port))
+	if err != nil {
+		_ = guard.Close() // nobody has used it
+		return nil
+	}
+	_ = l.Close() // the same
+	return guard
+}
+
+func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
