@@ -107,7 +107,8 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	defer stop()
 	if err := d.open(ctx, log); err != nil {
 		stop()
-		return errors.Join(err, control.Close(), d.shut())
+		log.Debug("nodes stopped before they were ready", "error", d.shut()) // these errors only follow from err
+		return errors.Join(err, control.Close())
 	}
 	srv := &http.Server{Handler: d.control(), ReadHeaderTimeout: 5 * time.Second}
 	d.parts = append(d.parts, lifecycle.Part{Name: "control",
