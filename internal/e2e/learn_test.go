@@ -124,6 +124,11 @@ func TestEdgesLearn(t *testing.T) {
 	if want := model(0.25, 0.75); !bytes.Equal(got[len(got)-8:], want[len(want)-8:]) {
 		t.Errorf("the mean is %x, want %x", got, want)
 	}
+	e2etest.Await(t, "the next version to come to "+c.Sites[0].Name, func() bool {
+		var next struct{ Version string }
+		e2etest.Call(t, "GET", c.Sites[0].URL+rollout+"/version", nil, 200, &next)
+		return next.Version != at.Version
+	})
 	if send(0, at.Version, 1, 200, 1, 0) {
 		t.Error("an update counts although the next version is there")
 	}
