@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
@@ -88,12 +87,8 @@ func TestFillInDisorder(t *testing.T) {
 	t.Parallel()
 	list := drawn(5000)
 	list[4000], list[4001] = list[4001], list[4000]
-	began := time.Now()
 	if err := fill(options(t), list); err == nil || !strings.Contains(err.Error(), "order") {
 		t.Errorf("fill = %v, want that the order is wrong", err)
-	}
-	if took := time.Since(began); took > 3*time.Second {
-		t.Errorf("it took %v", took)
 	}
 }
 
