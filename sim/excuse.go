@@ -85,7 +85,7 @@ func (w *world) excuse(n *node, kept *memstore.Mem) {
 				if own(n.name, h.Origin) && safe < h.Seq { // what it wrote since under another origin may wait for ever
 					w.excuseBetween(n, h.Feed, safe, "")
 				}
-				w.excuseRotten(n, h.Feed, h.Seq) // not up to safe, which is 0 if the head is damaged
+				w.excuseRotten(n, h.Feed, h.Seq)
 			}
 		}
 		return nil
@@ -93,7 +93,7 @@ func (w *world) excuse(n *node, kept *memstore.Mem) {
 }
 
 // headsOf gives the feeds of a space that a node holds, with their numbers. Where
-// a head is damaged, the feeds are those that anybody knows, counted op by op.
+// a head is damaged, the feeds are those that anybody knows.
 func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.FeedHead {
 	heads, err := replica.Heads(r, space)
 	if err == nil {
@@ -113,17 +113,23 @@ func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.Feed
 	slices.Sort(origins)
 	heads = nil
 	for _, o := range slices.Compact(origins) {
-		h := protocol.FeedHead{Feed: protocol.Feed{Space: space, Origin: o}}
-		for {
-			_, ok, err := session.RecordAt(r, space, vclock.Dot{Origin: o, Seq: h.Seq + 1})
-			if err == nil && !ok {
-				break
-			}
-			h.Seq++
-		}
-		heads = append(heads, h)
+		f := protocol.Feed{Space: space, Origin: o}
+		heads = append(heads, protocol.FeedHead{Feed: f, Head: protocol.Head{Seq: lengthOf(r, f)}})
 	}
 	return heads
+}
+
+// lengthOf is how many ops of a feed a storage holds. If the feed's head is damaged, they are counted.
+func lengthOf(r session.Reader, f protocol.Feed) (seq vclock.Seq) {
+	if h, err := replica.HeadOf(r, f); err == nil {
+		return h.Seq
+	}
+	for {
+		if _, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq + 1}); err == nil && !ok {
+			return seq
+		}
+		seq++
+	}
 }
 
 func (w *world) headsAt(n *node, space string) (heads []protocol.FeedHead, err error) {
@@ -215,7 +221,11 @@ func (w *world) chain(n *node, f protocol.Feed, seq vclock.Seq) (c protocol.Chai
 
 func chainIn(m *memstore.Mem, f protocol.Feed, seq vclock.Seq) (c protocol.Chain, ok bool) {
 	err := m.View(func(r session.Reader) (err error) {
-		c, ok, err = replica.ChainAt(r, f, seq)
+		if c, ok, err = replica.ChainAt(r, f, seq); err != nil { // if only the head is damaged, the op's record tells
+			var rec session.Record
+			rec, ok, err = session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
+			c = rec.Chain
+		}
 		return err
 	})
 	return c, ok && err == nil

@@ -73,6 +73,23 @@ func TestWipeExcusesWhatIsGone(t *testing.T) {
 	}
 }
 
+// A damaged feed head excuses no op that another node holds.
+func TestDamagedHeadExcusesNoMore(t *testing.T) {
+	t.Parallel()
+	w := busy(t)
+	w.writes(t, "edge-1") // goes to everybody
+	w.pass(5 * time.Second)
+	w.strike(cutOff("edge-1"))
+	alone := w.writes(t, "edge-1")
+	n := w.byLane["edge-1"]
+	n.disk.mem.Rot(n.disk.pick("feed", w.chance.disk), w.chance.disk)
+	if _, err := w.headsAt(n, "default"); err == nil {
+		t.Fatal("the head can be read")
+	}
+	w.excuse(n, nil)
+	w.wantExcused(t, "damaged head", alone)
+}
+
 // Of a store that falls back only what the copy lacks is excused.
 func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 	t.Parallel()

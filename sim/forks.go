@@ -80,11 +80,11 @@ func (w *world) ownHeads(n *node) (list []protocol.FeedHead) {
 	return list
 }
 
+// headSeq is how many ops of a feed a node's disk holds.
 func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 	n.look(func(r session.Reader) error {
-		h, err := replica.HeadOf(r, f)
-		seq = h.Seq
-		return err
+		seq = lengthOf(r, f)
+		return nil
 	})
 	return seq
 }
