@@ -228,6 +228,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 }
 
 func (h writeHost) Written(a *drive.Answer) {
+	h.checkOrigin(a.Grown.Origin)
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)
 	h.noteAhead(a)

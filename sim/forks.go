@@ -309,6 +309,13 @@ func (n *node) checkLeft(tx session.Reader) {
 	}
 }
 
+// checkOrigin is an oracle: a node writes under the origin that it has stored and told its machine of.
+func (n *node) checkOrigin(written vclock.Origin) {
+	if written != "" && written != n.origin {
+		n.w.problem("a node writes under its stored origin", n.lane, "it writes as %s, and its origin is %s", written, n.origin)
+	}
+}
+
 // checkOwnOrder is an oracle: nobody writes behind ops of its own feed that wait.
 // Of one origin a session takes no earlier op after a later one.
 func (n *node) checkOwnOrder(tx session.Reader, grown protocol.FeedHead, id string) {

@@ -39,6 +39,10 @@ func TestSayingsAreJudged(t *testing.T) {
 			n.checkFormer(&protocol.Frame{Feed: protocol.Feed{Space: feed.Space, Origin: op.Dot.Origin}, From: 1,
 				Entries: []protocol.Entry{{Bytes: b, Hash: protocol.HashOp(b)}}})
 		},
+		"a node writes under its stored origin": func(_ *testing.T, _ *world, n *node) {
+			n.checkOrigin(n.origin)
+			n.checkOrigin(feed.Origin)
+		},
 		"stamps rise (I10)": func(_ *testing.T, _ *world, n *node) {
 			n.stamped = stamped{n.origin, n.reached() + 1}
 			n.checkClock()

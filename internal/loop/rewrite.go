@@ -45,6 +45,9 @@ func Abandon(host Rewriter, ask protocol.OpAsk, then func(drive.GivingUp)) {
 	r.Do = func(tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity) (drive.Reissued, error) {
 		var err error
 		if g.Origin == "" {
+			if err := rep.Settle(tx); err != nil {
+				return drive.Reissued{}, err
+			}
 			before := rep.Origin()
 			if next, err = drive.GiveUp(tx, rep, id, ask); err != nil || next.Origin == before {
 				return drive.Reissued{}, err

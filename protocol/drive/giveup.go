@@ -59,6 +59,9 @@ type GivingUp struct {
 // GiveUp is the first step: nothing is written under the feed any more from its
 // commit on. It does not look at the record: see [LostOps].
 func GiveUp(tx session.Tx, rep *replica.Replica, id Identity, ask protocol.OpAsk) (GivingUp, error) {
+	if err := rep.Settle(tx); err != nil {
+		return GivingUp{}, err
+	}
 	g := GivingUp{Origin: rep.Origin()}
 	var err error
 	if g.StandIn, err = replica.NewStandIn(tx, ask.Feed, ask.Seq); err != nil || ask.Origin != g.Origin {

@@ -89,11 +89,15 @@ func readOwn(r session.Reader, key []byte) (value []byte, damaged bool, err erro
 }
 
 // Renew takes a new origin under which rep writes from now on. The edge half is
-// told with NewOrigin after the commit.
+// told with NewOrigin after the commit. If the commit fails, rep writes on as before: the edge
+// half would take ops of an origin that it was not told of for ones that the core gave back.
 func Renew(tx session.Tx, rep *replica.Replica, id Identity) (vclock.Origin, error) {
+	if err := rep.Settle(tx); err != nil {
+		return "", err
+	}
 	origin, err := Adopt(tx, id, true)
 	if err == nil {
-		rep.Renew(origin)
+		rep.RenewTentatively(origin)
 	}
 	return origin, err
 }
@@ -113,22 +117,14 @@ type Reissued struct {
 // core holds in place of the old; then the node goes on under one more origin:
 // of one origin a session takes no earlier op after a later one. After the
 // commit: [Moved.Reset] each feed to its Cut, then note Grown, then give the machine
-// what [Reissued.Inputs] says. After an error the replica writes on as before, unless
-// that was under the origin of f.
+// what [Reissued.Inputs] says. After an error, also one of the commit, the replica
+// writes on as before.
 func Reissue(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity, f protocol.Feed, after vclock.Seq,
 	known func(protocol.Feed) vclock.Seq,
 ) (Reissued, error) {
-	before := rep.Origin()
-	done, err := reissue(tx, rep, now, id, f, after, known)
-	if err != nil && before != f.Origin {
-		rep.Renew(before) // or it would write under an origin of which the machine is not told
+	if err := rep.Settle(tx); err != nil {
+		return Reissued{}, err
 	}
-	return done, err
-}
-
-func reissue(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity, f protocol.Feed, after vclock.Seq,
-	known func(protocol.Feed) vclock.Seq,
-) (Reissued, error) {
 	if err := leave(tx, rep, id, f); err != nil {
 		return Reissued{}, err
 	}
@@ -150,8 +146,7 @@ func reissue(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity, 
 
 // leave takes a new origin unless the store keeps another one than that of f,
 // under which nothing was written in the space; a transaction that runs again
-// does it again. If it fails in the end, the replica writes under an origin that
-// is not kept and so never used by a later run: numbers stay unique.
+// does it again.
 func leave(tx session.Tx, rep *replica.Replica, id Identity, f protocol.Feed) error {
 	kept, damaged, err := readOwn(tx, replica.OriginKey)
 	if err != nil {

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"errors"
 	"reflect"
 	"slices"
@@ -66,7 +67,7 @@ func TestReissue(t *testing.T) {
 		})
 		return done
 	}
-	// A transaction that is not kept leaves no trace but the replica's origin.
+	// A transaction that is not kept leaves no trace.
 	full := errors.New("disk full")
 	err := p.disk.Update(func(tx session.Tx) error {
 		_, err := Reissue(tx, p.rep, p.now(), p.id, old, 1, nowhere)
@@ -178,8 +179,45 @@ func TestFailedReissueKeepsTheOrigin(t *testing.T) {
 		_, err := Reissue(tx, p.rep, p.now(), p.id, old, 1, nowhere)
 		return err
 	})
-	if !errors.Is(err, session.ErrCorrupt) || p.rep.Origin() != now {
+	if p.must("t", session.OpenSession{}); !errors.Is(err, session.ErrCorrupt) || p.rep.Origin() != now {
 		t.Errorf("Reissue: %v, then it writes under %s, want ErrCorrupt and %s", err, p.rep.Origin(), now)
+	}
+}
+
+// TestFailedCommitKeepsTheOrigin: the disk is full when a new origin is to be stored. What is written
+// afterwards goes under the origin that the machine knows, however often that was tried.
+func TestFailedCommitKeepsTheOrigin(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*peer, session.Tx, protocol.Feed) error{
+		"renew": func(p *peer, tx session.Tx, _ protocol.Feed) error {
+			_, err := Renew(tx, p.rep, p.id)
+			return err
+		},
+		"renew twice": func(p *peer, tx session.Tx, _ protocol.Feed) error {
+			_, first := Renew(tx, p.rep, p.id)
+			_, second := Renew(tx, p.rep, p.id)
+			return errors.Join(first, second)
+		},
+		"reissue": func(p *peer, tx session.Tx, f protocol.Feed) error {
+			_, err := Reissue(tx, p.rep, p.now(), p.id, f, 1, nowhere)
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPeer(t, "edge-1")
+			p.talk("s", 2)
+			known, full := p.feed(), errors.New("disk full")
+			for range 2 {
+				err := p.disk.Update(func(tx session.Tx) error { return cmp.Or(change(p, tx, known), full) })
+				if !errors.Is(err, full) {
+					t.Fatal(err)
+				}
+			}
+			if p.must("s", say("after")); p.feed() != known || p.head(known).Seq != 4 {
+				t.Errorf("it writes under %s, and %s has %d ops, want 4 there", p.rep.Origin(), known.Origin, p.head(known).Seq)
+			}
+		})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -17,11 +18,11 @@ type Replica struct {
 	origin vclock.Origin
 	clock  clocksync.Clock
 	texts  session.Texts
-	before *anchored // as long as it is not known to be over
+	before []former // oldest first; the commit that ended one may have failed
 }
 
-// anchored is how a replica wrote before its clock was put back.
-type anchored struct {
+// former is how a replica wrote before it took a new origin.
+type former struct {
 	origin vclock.Origin
 	clock  clocksync.Clock
 }
@@ -58,6 +59,12 @@ func (r *Replica) Origin() vclock.Origin { return r.origin }
 // Renew makes the replica write under another origin from now on.
 func (r *Replica) Renew(origin vclock.Origin) { r.origin, r.before = origin, nil }
 
+// RenewTentatively is Renew for an origin that the caller stores in the running transaction. If
+// that is not committed, [Replica.Settle] goes back to the origin from before.
+func (r *Replica) RenewTentatively(origin vclock.Origin) {
+	r.origin, r.before = origin, append(r.before, former{r.origin, r.clock})
+}
+
 // Ahead is how far the stamps run ahead of now.
 func (r *Replica) Ahead(now Now) time.Duration { return r.clock.Ahead(now.Wall) }
 
@@ -65,24 +72,24 @@ func (r *Replica) Ahead(now Now) time.Duration { return r.clock.Ahead(now.Wall) 
 // wrong and is right again, and has the replica write under a new origin, which the
 // caller keeps in the same transaction: stamps of one origin never go back.
 func (r *Replica) Reanchor(tx session.Tx, origin vclock.Origin) error {
-	before := &anchored{r.origin, r.clock}
-	r.origin, r.clock, r.before = origin, clocksync.Clock{}, before
+	r.RenewTentatively(origin)
+	r.clock = clocksync.Clock{}
 	return r.KeepBound(tx)
 }
 
 // Anchored reports whether Kept is to be told which origin the store keeps.
-func (r *Replica) Anchored() bool { return r.before != nil }
+func (r *Replica) Anchored() bool { return len(r.before) > 0 }
 
-// Kept makes undone what Reanchor did if its commit has failed: then the store
-// still keeps the origin from before.
+// Kept undoes RenewTentatively and Reanchor if their commit has failed: then the store
+// still keeps an origin from before.
 func (r *Replica) Kept(origin vclock.Origin) {
-	if r.before != nil && origin == r.before.origin {
-		r.origin, r.clock, r.before = r.before.origin, r.before.clock, nil
+	if i := slices.IndexFunc(r.before, func(f former) bool { return f.origin == origin }); i >= 0 {
+		r.origin, r.clock, r.before = origin, r.before[i].clock, r.before[:i]
 	}
 }
 
 // Settle sees to it that the replica writes under the origin that the store keeps, after a
-// Reanchor whose commit may have failed. All who write call it; Write does so itself.
+// change of origin whose commit may have failed. All who write call it; Write does so itself.
 func (r *Replica) Settle(tx session.Reader) error {
 	if !r.Anchored() {
 		return nil
