@@ -38,6 +38,8 @@ type stub struct {
 	renewed int
 	alarms  []alarm
 	gaveWay []protocol.FeedSeq
+	// notRenewed is the error of a new origin.
+	notRenewed error
 	// rewritten answers the last question to give way.
 	rewritten func(drive.Reissued, error)
 }
@@ -179,7 +181,10 @@ func (s *stub) Rewrite(r Rewrite, then func(drive.Reissued, error)) {
 		s.gaveWay, s.rewritten = append(s.gaveWay, r.At), then
 	case Renew:
 		s.renewed++
-		then(drive.Reissued{Origin: s.Origin()}, nil)
+		if s.notRenewed == nil {
+			s.later = "edge-1~epoch002"
+		}
+		then(drive.Reissued{Origin: s.Origin()}, s.notRenewed)
 	default:
 		s.t.Errorf("an op is given up: %v", r.At)
 	}

@@ -124,8 +124,15 @@ func (u *Uplink) Known(f protocol.Feed) vclock.Seq {
 	return through
 }
 
-// renew takes a new origin when the present one is in doubt.
+// leaving is the last origin that the node had to leave, and the reason.
+type leaving struct {
+	origin vclock.Origin
+	why    string
+}
+
+// renew takes a new origin when the present one is in doubt. If the commit fails, [Uplink.Tick] tries again.
 func (u *Uplink) renew(why string) {
+	u.leaving = leaving{u.host.Origin(), why}
 	u.rewrite(Rewrite{Kind: Renew, Why: why, Do: func(
 		tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity,
 	) (done drive.Reissued, err error) {
@@ -145,7 +152,7 @@ func (u *Uplink) giveWay(f protocol.FeedSeq) {
 	}})
 }
 
-// rewrite makes a change that is not tried again, and goes on.
+// rewrite makes a change, and goes on also if that fails.
 func (u *Uplink) rewrite(r Rewrite) {
 	u.begin(r.Kind)
 	before := u.host.Origin()

@@ -100,3 +100,19 @@ func TestNotReissued(t *testing.T) {
 		}
 	}
 }
+
+// TestNotRenewed: a new origin is tried for until the store has one.
+func TestNotRenewed(t *testing.T) {
+	t.Parallel()
+	s := newStub(t, "edge-1")
+	u, before := s.uplink(Config{}), s.Origin()
+	s.notRenewed = errors.New("disk full")
+	u.renew("a fork")
+	u.Tick()
+	s.notRenewed = nil
+	u.Tick()
+	u.Tick()
+	if s.renewed != 3 || s.Origin() == before || u.origin != s.Origin() {
+		t.Errorf("%d tries, want 3; the node writes as %s, before as %s, and the machine knows %s", s.renewed, s.Origin(), before, u.origin)
+	}
+}

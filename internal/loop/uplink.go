@@ -60,6 +60,7 @@ type Uplink struct {
 	unanswered []protocol.OpAsk // ops of our own that are damaged and that nobody had
 	lost       drive.LostOps
 	heldUp     drive.HeldUp
+	leaving    leaving
 	leftOut    bool          // spaces did not fit into the attach that is under way
 	refill     *drive.Refill // nil: no other core nodes
 	guests     *drive.Guests // nil: none are taken
@@ -339,6 +340,9 @@ func (u *Uplink) Tick() {
 	}
 	if what, ok := u.heldUp.Next(u.host.Now()); ok {
 		u.reissue(what)
+		u.run()
+	} else if u.leaving.origin == u.host.Origin() {
+		u.renew(u.leaving.why)
 		u.run()
 	}
 }

@@ -144,6 +144,9 @@ func LeftLost(r session.Reader, key []byte) ([]error, error) {
 
 // remakeOwn writes anew what the node is and how far its clock went.
 func remakeOwn(tx session.Tx, rep *replica.Replica, id Identity, key []byte) error {
+	if err := rep.Settle(tx); err != nil {
+		return err
+	}
 	switch {
 	case bytes.Equal(key, replica.OriginKey):
 		return tx.Put(key, []byte(rep.Origin()))

@@ -53,7 +53,7 @@ func Open(r session.Reader, origin vclock.Origin) (*Replica, error) {
 	return &Replica{origin: origin, clock: clocksync.Restore(bound)}, nil
 }
 
-// Origin is the origin under which Write makes ops.
+// Origin is the origin under which Write makes ops, unless [Replica.Settle] changes it.
 func (r *Replica) Origin() vclock.Origin { return r.origin }
 
 // Renew makes the replica write under another origin from now on.
@@ -90,6 +90,8 @@ func (r *Replica) Kept(origin vclock.Origin) {
 
 // Settle sees to it that the replica writes under the origin that the store keeps, after a
 // change of origin whose commit may have failed. All who write call it; Write does so itself.
+//
+// HAZARD: if the stored origin is damaged as well, the replica stays with the new one.
 func (r *Replica) Settle(tx session.Reader) error {
 	if !r.Anchored() {
 		return nil
