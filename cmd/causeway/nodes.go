@@ -74,6 +74,7 @@ func runNode[T interface{ Validate() error }](
 	outlast()
 	if ownsProcess(ctx) {
 		defer node.LimitCollector(key.limits)()
+		defer node.ReleaseWhenIdle()()
 	}
 	lines := newLogQueue(std.err)
 	defer lines.Close()

@@ -26,24 +26,64 @@ func LimitCollector(c *LimitsConfig) (stop func()) {
 		debug.SetMemoryLimit(int64(collectorAim(limit, live, overhead)))
 	}
 	aim()
+	stopAiming := every(intakeEvery, aim)
+	return func() {
+		stopAiming()
+		debug.SetMemoryLimit(math.MaxInt64)
+	}
+}
+
+// ReleaseWhenIdle returns the garbage of a burst of work to the system when the process has become idle, until stop is
+// called. The runtime would keep it for minutes, since an idle process does not collect.
+func ReleaseWhenIdle() (stop func()) {
+	var b burst
+	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+	return every(time.Second, func() {
+		if metrics.Read(allocated); b.ended(allocated[0].Value.Uint64()) {
+			debug.FreeOSMemory()
+		}
+	})
+}
+
+// Bytes that a process allocates.
+const (
+	idleBytes  = 1 << 20  // in a second, at most, when it is idle
+	burstBytes = 64 << 20 // at least, between two releases
+)
+
+// burst finds the end of a burst of work in the total of allocated bytes.
+type burst struct{ began, last uint64 }
+
+// ended is given the total once a second.
+func (b *burst) ended(total uint64) bool {
+	idle := total-b.last <= idleBytes
+	b.last = total
+	if !idle || total-b.began < burstBytes {
+		return false
+	}
+	b.began = total
+	return true
+}
+
+// every calls do periodically, until stop is called.
+func every(period time.Duration, do func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	var aiming sync.WaitGroup
-	aiming.Go(func() {
-		tick := time.NewTicker(intakeEvery)
+	var running sync.WaitGroup
+	running.Go(func() {
+		tick := time.NewTicker(period)
 		defer tick.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-tick.C:
-				aim()
+				do()
 			}
 		}
 	})
 	return func() {
 		cancel()
-		aiming.Wait()
-		debug.SetMemoryLimit(math.MaxInt64)
+		running.Wait()
 	}
 }
 

@@ -24,6 +24,23 @@ func TestMemoryUsed(t *testing.T) {
 	}
 }
 
+// Memory is released once after a burst, and neither during it nor for the little that an idle node allocates.
+func TestBurstEnds(t *testing.T) {
+	t.Parallel()
+	const mb = 1 << 20
+	var b burst
+	var total uint64
+	for second, step := range []struct {
+		allocated uint64
+		want      bool
+	}{{10 * mb, false}, {0, false}, {100 * mb, false}, {5 * mb, false}, {mb / 2, true}, {mb / 2, false}, {64 * mb, false}, {0, true}} {
+		total += step.allocated
+		if got := b.ended(total); got != step.want {
+			t.Errorf("second %d: ended = %v, want %v", second, got, step.want)
+		}
+	}
+}
+
 // This test is not parallel: the collector's limit belongs to the process.
 func TestLimitCollector(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
