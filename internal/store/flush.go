@@ -19,9 +19,10 @@ var (
 	journalKey = []byte("n/journal")
 )
 
-// Bytes of a memtable, and of a file of the journal, which holds the same commits.
+// Bytes of a memtable, and of a file of the journal, which holds the same commits. Badger takes a memtable in one
+// piece, and the writes of that moment wait for a processor: a larger one raises their p99.
 const (
-	tableEdgeBytes = 2 << 20
+	tableEdgeBytes = 1 << 20
 	tableCoreBytes = 8 << 20
 )
 
