@@ -1,17 +1,18 @@
 # causeway: what people and CI run. `make` alone lists the targets.
 GO      ?= go
 BIN     := bin/causeway
-LDFLAGS := -s -w -funcalign=8
-# Code whose speed is of no matter is not inlined: with the line above that makes the binary 1.9 MB smaller.
+LDFLAGS := -s -w -funcalign=4
+# Code whose speed is of no matter is not inlined: with the line above that makes the binary 2 MB smaller.
 COLD := github.com/causeway-sync/causeway/cmd/... \
-  $(addprefix github.com/causeway-sync/causeway/,client clocksync/... core edge examples/... sim sim/check sim/live sim/report sim/scenario sim/scenarios) \
-  $(addprefix github.com/causeway-sync/causeway/internal/,chatfile config credentials feed files gossip link load mcpserver secret telemetry trust) \
-  github.com/causeway-sync/causeway/protocol/peers \
-  $(addprefix github.com/,danielgtaylor/... goccy/... google/jsonschema-go/... hashicorp/... miekg/... modelcontextprotocol/... \
-    beevik/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
+  $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/peers sim/...) \
+  $(addprefix github.com/causeway-sync/causeway/internal/,ahead backup chatfile config console credentials fedavg feed files gossip link \
+    linkproxy load mcpserver rollout secret telemetry token trust) \
+  $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
+    miekg/... modelcontextprotocol/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
   google.golang.org/protobuf/... maragu.dev/... \
-  archive/... crypto/x509/... encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template internal/profile log/... mime/... net/http/pprof \
-  math/big net/rpc os/exec regexp/... runtime/pprof text/template/...
+  archive/... crypto/rsa crypto/tls crypto/x509/... encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
+  internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
+  vendor/golang.org/x/net/dns/... vendor/golang.org/x/text/...
 RELEASE := -trimpath -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
 FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
