@@ -96,6 +96,9 @@ func (n *node) checkFormer(f *protocol.Frame) {
 				slices.ContainsFunc(n.w.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
 				continue
 			}
+			if n.hasSite() && f.Origin != n.origin && n.w.headSeq(n, former) < seq {
+				continue // a neighbour gave the op back without the one that it follows, which may be gone for good
+			}
 			n.w.problem("what a node wrote goes up in order", n.lane, "%v of %s goes up, and follows op %d of %s, which no core node has",
 				op.Dot, f.Space, seq, o)
 		}
