@@ -15,7 +15,7 @@ const checkEvery = 50 * time.Millisecond
 
 // attachment is a node that takes deliveries.
 //
-// Invariant: credited <= sent <= credited + window; lines ascend by space; at
+// Invariant: credited <= sent <= credited + CoreConfig.Window; lines ascend by space; at
 // most one read is under way.
 type attachment struct {
 	id         uint64
@@ -29,7 +29,7 @@ type attachment struct {
 	sent       uint64
 	credited   uint64
 	sizes      []int   // bytes of ops in each delivery that is sent and not yet credited
-	window     int     // deliveries sent and not yet credited, at most
+	window     int     // deliveries sent and not yet credited, at most, unless they are small
 	budget     int     // bytes of ops for the next delivery
 	timed      uint64  // the delivery whose credit is timed; zero: none
 	timedFrom  Instant // when it was sent
@@ -80,14 +80,21 @@ func (a *attachment) next() *line {
 	return nil
 }
 
-// hasCredit reports whether one more delivery may be sent.
-func (a *attachment) hasCredit() bool {
+// hasCredit reports whether one more delivery may be sent, of at most so many. Small ones exceed
+// the attachment's window as long as they come to less than one full delivery together: each space
+// is a delivery of its own, and many small spaces would take minutes over a link with a long delay.
+func (a *attachment) hasCredit(most int) bool {
 	bytes := 0
 	for _, size := range a.sizes {
 		bytes += size
 	}
-	return a.sent < a.credited+uint64(a.window) && bytes < CreditBytes
+	sent := int(a.sent - a.credited)
+	small := bytes+sent*deliveryBytes < FirstFrameBytes && !slices.Contains(a.sizes, 0) // 0: the driver does not tell
+	return sent < a.window && bytes < CreditBytes || sent < most && small
 }
+
+// deliveryBytes is about what a delivery takes on the wire beside its ops.
+const deliveryBytes = 512
 
 func compareNode(a *attachment, node string) int { return strings.Compare(a.node, node) }
 
@@ -342,7 +349,7 @@ func (c *Core) expire(at Instant, out *CoreOutput) {
 // offer puts an attachment at the end of the queue for reads if there is
 // something to read for it and credit to send it.
 func (c *Core) offer(a *attachment) {
-	if !a.queued && a.reading == nil && a.hasCredit() {
+	if !a.queued && a.reading == nil && a.hasCredit(c.cfg.Window) {
 		a.queued = true
 		c.queue = append(c.queue, a)
 	}

@@ -48,7 +48,7 @@ const (
 // Bounds on what the machines keep.
 const (
 	CreditWindow     = 64      // deliveries sent and not yet credited, per attachment
-	FirstWindow      = 4       // the same as long as a link has not shown that it is quick
+	FirstWindow      = 4       // the same for large ones, as long as a link has not shown that it is quick
 	CreditBytes      = 4 << 20 // with so many bytes of ops not yet credited no delivery follows: they wait in the node's memory
 	MaxAttachments   = 4096    // per core node whose CoreConfig has no Attachments
 	MaxInFlight      = 32      // feeds with a question or a frame on its way, per edge half

@@ -190,6 +190,23 @@ func TestFairness(t *testing.T) {
 	}
 }
 
+// Small deliveries fill the first window by their bytes, not by their number.
+func TestWindowOfSmallDeliveries(t *testing.T) {
+	t.Parallel()
+	for bytes, want := range map[int]int{100: CreditWindow, FirstFrameBytes / 8: 8, FirstFrameBytes: FirstWindow} {
+		c := testCore(t)
+		held := []SpaceState{{"s1", []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
+		out := stepC(t, c, 1, AttachAsked{Attach: attachOf("edge-1", true), Held: held, Ready: true})
+		id, n := sent[Attached](t, out.Send).Attachment, 0
+		for ; len(out.Missing) > 0; n++ {
+			out = stepC(t, c, 2, Read{Attachment: id, Space: "s1", Frames: 1, Bytes: bytes, More: true})
+		}
+		if n != want {
+			t.Errorf("%d deliveries of %d bytes without credit, want %d", n, bytes, want)
+		}
+	}
+}
+
 func TestWindow(t *testing.T) {
 	t.Parallel()
 	c := testCore(t)
