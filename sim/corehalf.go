@@ -127,7 +127,10 @@ func (c *coreHalf) Told(in protocol.CoreInput) {
 
 func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err error) {
 	if err != nil {
-		c.n.refusedMessage(in, err)
+		// A refused frame is compared with the store, which may be a commit ahead of the machine or behind it.
+		if seen, ok := in.(protocol.FrameSeen); !ok || seen.Meet > min(seen.To, c.n.w.headSeq(c.n, seen.Feed)) {
+			c.n.refusedMessage(in, err)
+		}
 		if !drive.CoreExcuses(in, err) {
 			c.n.w.problem("no step fails", c.n.lane, "core half, %T: %v", in, err)
 		}
