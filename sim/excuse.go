@@ -20,6 +20,18 @@ import (
 // its author has lost it, and no core node has read it yet.
 func (w *world) excuseStream(s *stream) { w.excuseMessages(s.messages()) }
 
+// excuseDropped excuses those of some messages that no copy of their stream has any more.
+func (w *world) excuseDropped(s *stream, list []*stored) {
+	if len(list) == 0 {
+		return
+	}
+	left := map[*stored]bool{nil: true}
+	for _, m := range s.messages() {
+		left[m] = true
+	}
+	w.excuseMessages(slices.DeleteFunc(list, func(m *stored) bool { return left[m] }))
+}
+
 // excuseMessages excuses what no disk holds of messages that are gone from all copies of their stream.
 func (w *world) excuseMessages(gone []*stored) {
 	for _, m := range gone {

@@ -129,11 +129,7 @@ func (w *world) loseMessages(f *fault) {
 		if len(f.Nodes) == 0 && s.leader != nil {
 			s.lose(s.leader, f.Count, f.Cut)
 		}
-		left := map[*stored]bool{}
-		for _, m := range s.messages() {
-			left[m] = true
-		}
-		w.excuseMessages(slices.DeleteFunc(before, func(m *stored) bool { return left[m] }))
+		w.excuseDropped(s, before)
 	}
 }
 

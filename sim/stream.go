@@ -259,7 +259,7 @@ func (s *stream) catchUp() {
 			return
 		}
 		for _, o := range s.voters(s.leader) {
-			s.copies[o].follow(s.copies[s.leader], s.committed)
+			s.w.excuseDropped(s, s.copies[o].follow(s.copies[s.leader], s.committed))
 		}
 		for _, r := range s.readers {
 			r.kick()
@@ -268,14 +268,15 @@ func (s *stream) catchUp() {
 }
 
 // follow makes a copy like the leader's up to a number. What the leader lost
-// without knowing, the copy keeps.
-func (c *replicaLog) follow(leader *replicaLog, through uint64) {
+// without knowing, the copy keeps. It returns the messages that the copy gives up
+// because a fault cut the leader's copy short.
+func (c *replicaLog) follow(leader *replicaLog, through uint64) (dropped []*stored) {
 	if c == leader {
-		return
+		return nil
 	}
 	c.term = leader.term
 	if uint64(len(c.log)) > through {
-		c.log = c.log[:through]
+		dropped, c.log = slices.Clone(c.log[through:]), c.log[:through]
 		c.cuts++
 	}
 	for i := range min(through, uint64(len(leader.log))) {
@@ -283,10 +284,11 @@ func (c *replicaLog) follow(leader *replicaLog, through uint64) {
 		switch {
 		case i == uint64(len(c.log)):
 			c.log = append(c.log, m)
-		case m != nil && c.log[i] != nil:
-			c.log[i] = m
+		case m != nil && c.log[i] != nil && m != c.log[i]:
+			dropped, c.log[i] = append(dropped, c.log[i]), m
 		}
 	}
+	return dropped
 }
 
 // propose has the leader take a message.
@@ -390,7 +392,7 @@ func (s *stream) commit(p *proposal) {
 	s.subjects[m.subject] = append(s.subjects[m.subject], p.seq)
 	s.committed = p.seq
 	for _, o := range s.voters(s.leader) {
-		s.copies[o].follow(log, p.seq)
+		s.w.excuseDropped(s, s.copies[o].follow(log, p.seq))
 	}
 	s.w.say(Event{Kind: EvStored, Node: s.leader.lane, What: "frame", Cause: p.cause})
 	p.reply()
