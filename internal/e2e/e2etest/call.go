@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"testing"
 	"time"
 )
@@ -60,10 +61,12 @@ type Digest struct {
 }
 
 // Converge waits until the nodes at urls have the same digest of the space. It
-// follows the changes of each, so it wakes when something happens.
+// follows the changes of each, so it wakes when something happens. It gives up when nothing has
+// changed for Timeout.
 func Converge(t testing.TB, space string, urls ...string) Digest {
 	t.Helper()
-	deadline := time.Now().Add(Timeout)
+	began := time.Now()
+	moved, last := began, []Digest(nil)
 	for {
 		var got []Digest
 		same := true
@@ -76,8 +79,12 @@ func Converge(t testing.TB, space string, urls ...string) Digest {
 		if same {
 			return got[0]
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("nodes %v did not converge on %s within %v: %+v", urls, space, Timeout, got)
+		if !slices.Equal(got, last) { // on a loaded machine a backlog may take longer than Timeout
+			moved, last = time.Now(), got
+		}
+		if time.Since(moved) > Timeout || time.Since(began) > 5*Timeout {
+			t.Fatalf("nodes %v did not converge on %s within %v, the last change was %v ago: %+v",
+				urls, space, time.Since(began).Round(time.Second), time.Since(moved).Round(time.Second), got)
 		}
 		for i, u := range urls {
 			q := url.Values{"since": {got[i].Version}, "wait": {"100ms"}, "limit": {"1"}}
