@@ -25,6 +25,8 @@ export class Talk {
   #later;
   #refused = "";
   #moved = true; // something has changed since the last look
+  #begun = 0; // looks so far
+  #shown = 0; // the look whose answers are shown
   #drawn = false;
   #atEnd = false;
 
@@ -44,6 +46,7 @@ export class Talk {
 
   async #follow() {
     const { version } = await this.#session.document();
+    this.#moved = true; // the first look may have read an older version
     for await (const { change, signal } of this.#session.follow({ since: version, signal: this.#stop.signal })) {
       if (change) this.#again();
       if (!signal?.stream) continue;
@@ -65,15 +68,20 @@ export class Talk {
   }
 
   async look() {
-    if (!this.#moved && !this.unsent?.backlog) return;
+    // No event says that the core has a message. The status may be newer than the messages, so both are asked.
+    const waits = this.unsent?.backlog || this.#messages.some(({ durability }) => durability === "local");
+    if (!this.#moved && !waits) return;
     this.#moved = false;
-    const session = this.#session;
+    const session = this.#session,
+      look = ++this.#begun;
     const [about, messages, unsent, { tools }] = await Promise.all([
       session.document(),
       this.#read(),
       this.#app.ask(`${this.#path}/status`),
       this.#app.ask(`${this.#path}/tools`),
     ]);
+    if (look < this.#shown) return; // a later look was answered first
+    this.#shown = look;
     Object.assign(this, { about, unsent, calls: tools });
     this.#messages = messages;
     for (const { id } of messages) this.#saying.delete(id);
