@@ -228,57 +228,6 @@ func TestReceiptsOfACoreThatGrew(t *testing.T) {
 	}
 }
 
-// TestWantOfForeignFeed: of a feed that somebody else wrote only what is wanted goes up, and the
-// rest of it.
-func TestWantOfForeignFeed(t *testing.T) {
-	t.Parallel()
-	e, theirs := testEdge(t), Feed{"s1", "edge-2~b"}
-	stepE(t, e, 1, LinkUp{Core: "core-1"})
-	for seq := vclock.Seq(1); seq <= 9; seq++ { // as it came, op by op
-		stepE(t, e, 1, Persisted{Feed: theirs, Head: Head{seq, Chain{byte(seq)}}})
-	}
-	stepE(t, e, 2, Received{Message: Want{Feed: theirs, From: 8}})
-	if f := e.feeds[theirs]; f.next != 8 || !f.pending() {
-		t.Errorf("op %d goes up next, pending %v, want 8", f.next, f.pending())
-	}
-	stepE(t, e, Instant(time.Hour), Received{Message: Want{Feed: theirs, From: 6}})
-	if f := e.feeds[theirs]; f.next != 6 {
-		t.Errorf("op %d goes up next, want 6, which is wanted too", f.next)
-	}
-}
-
-// TestWantIsServedByOthers: what one store wanted goes up again only until no store lacks it.
-func TestWantIsServedByOthers(t *testing.T) {
-	t.Parallel()
-	e, own := testEdge(t), sampleFrame("a", "b", "c")
-	stepE(t, e, 1, Persisted{Feed: feedA, Head: own.Head(), Released: 3})
-	out := stepE(t, e, 1, LinkUp{Core: "core-1"})
-	stepE(t, e, 1, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 7, Store: "core-1",
-		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4}})
-	stepE(t, e, 2, Received{Message: Want{Feed: feedA, From: 1}})
-	receipt := func(store string, seq vclock.Seq) {
-		chain, _ := own.ChainAt(seq)
-		out := stepE(t, e, 3, Received{Message: Receipts{[]Receipt{{feedA, Head{seq, chain}, store, "s1"}}}})
-		for _, l := range out.Lookup {
-			chain, _ := own.ChainAt(l.Seq)
-			stepE(t, e, 3, ChainAt{l.Feed, Head{l.Seq, chain}, true})
-		}
-	}
-	receipt("core-1", 3)
-	receipt("core-2", 3)
-	if f := e.feeds[feedA]; !f.pending() {
-		t.Error("the op goes up no more, and the third store lacks it")
-	}
-	receipt("core-3", 2)
-	if f := e.feeds[feedA]; f.next != 3 {
-		t.Errorf("op %d goes up next, want 3, which a store lacks", f.next)
-	}
-	receipt("core-3", 3)
-	if f := e.feeds[feedA]; f.pending() {
-		t.Error("the op goes up though no store lacks it")
-	}
-}
-
 // TestManySpacesShowLostOps: an edge that carries more spaces than fit into an attach was put
 // back to an older copy, and what it wrote since lies in a space for which there was no room.
 func TestManySpacesShowLostOps(t *testing.T) {

@@ -34,7 +34,8 @@
 //     and double while they are acknowledged within 1 s: a big one would block a thin link.
 //  3. A node always sends its own feeds. It sends those of others only when an attached core lacks them or one asks
 //     (Want): after a random pause, unless the stream has them, and again if no core node got them.
-//  4. What is sent again has a fresh nonce, or the stream would take it for a duplicate.
+//  4. What is sent again has a fresh nonce, or the stream would take it for a duplicate. The sender asks for heads
+//     while that lasts, and skips what all stores hold.
 //  5. An op is acknowledged at level core when JetStream has it, and released when enough distinct stores gave a
 //     receipt with our chain. A store that comes back with another incarnation counts from zero. While something
 //     waits, the edge asks for heads, and sends again behind a store's head that does not move.

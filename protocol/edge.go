@@ -399,7 +399,7 @@ func (e *Edge) nextWake(at Instant) Instant {
 				w.add(f.search.next)
 			}
 		}
-		if e.unreleased() {
+		if e.needsReceipts() {
 			w.add(e.nextAsk)
 		}
 	}

@@ -37,6 +37,7 @@ type claim struct {
 type storeCount struct {
 	store string
 	seq   vclock.Seq
+	fresh bool // confirmed since the last resend began: the store may have lost ops before that
 }
 
 // storeSeen is the present incarnation of a store, and former ones.
@@ -51,6 +52,14 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		f := e.feeds[r.Feed]
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)
+		}
+		if f != nil && !f.own && f.resending() && e.present(r.Store, r.Incarnation, out) {
+			*f.countOf(r.Store) = storeCount{r.Store, r.Seq, true}
+			e.touched = f
+			e.spare(f)
+			if f.carry == 0 {
+				continue
+			}
 		}
 		switch {
 		case f == nil && r.Origin == e.cfg.Origin && r.Seq > 0: // as in forgotten
@@ -186,15 +195,20 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 	}
 }
 
-// count takes a store's receipt into account and releases what it may.
-func (e *Edge) count(at Instant, f *upFeed, c claim, out *EdgeOutput) {
-	i, ok := slices.BinarySearchFunc(f.counts, c.store, func(s storeCount, store string) int {
+// countOf gives the count of a store, which begins at zero.
+func (f *upFeed) countOf(store string) *storeCount {
+	i, ok := slices.BinarySearchFunc(f.counts, store, func(s storeCount, store string) int {
 		return strings.Compare(s.store, store)
 	})
 	if !ok {
-		f.counts = slices.Insert(f.counts, i, storeCount{store: c.store})
+		f.counts = slices.Insert(f.counts, i, storeCount{store: store})
 	}
-	n := &f.counts[i]
+	return &f.counts[i]
+}
+
+// count takes a store's receipt into account and releases what it may.
+func (e *Edge) count(at Instant, f *upFeed, c claim, out *EdgeOutput) {
+	n := f.countOf(c.store)
 	if f.phase == publishing && c.Seq >= f.flight && c.store != e.cfg.Node {
 		// The frame arrived; if its acknowledgement got lost, do not wait long.
 		f.deadline = min(f.deadline, at.Later(max(lateAck, 2*time.Duration(at-f.sent))))
@@ -209,17 +223,23 @@ func (e *Edge) count(at Instant, f *upFeed, c claim, out *EdgeOutput) {
 		f.moved, f.stall = at, f.stall+1
 		e.resend(at, f, c.Seq+1, "stalled", out)
 	}
+	n.fresh = true
 	e.release(f, out)
 	e.spare(f)
 }
 
-// spare ends a resend that somebody wanted, as far as no store lacks the ops any more.
+// spare ends a resend, as far as no store lacks the ops any more. While it lasts, new ops
+// of the feed wait behind it, and its author loses the race for the subject to others who resend.
 func (e *Edge) spare(f *upFeed) {
-	if e.all == 0 || len(f.counts) < e.all || f.counted(e.cfg.Node) { // see release
+	if e.all == 0 || len(f.counts) < e.all || slices.ContainsFunc(f.counts, func(c storeCount) bool { return !c.fresh }) {
 		return
 	}
-	least := slices.MinFunc(f.counts, func(a, b storeCount) int { return cmp.Compare(a.seq, b.seq) }).seq
-	if f.next <= least && least <= f.head.Seq {
+	least := min(f.head.Seq, slices.MinFunc(f.counts, func(a, b storeCount) int { return cmp.Compare(a.seq, b.seq) }).seq)
+	if f.next > least {
+		return
+	}
+	f.failures, f.hold = 0, 0             // the pause was for ops that nobody needs
+	if !f.own || !f.counted(e.cfg.Node) { // see release
 		f.next = least + 1
 	}
 }
@@ -259,17 +279,20 @@ func (f *upFeed) counted(store string) bool {
 	return slices.ContainsFunc(f.counts, func(c storeCount) bool { return c.store == store })
 }
 
-func (e *Edge) unreleased() bool { return slices.ContainsFunc(e.busy, (*upFeed).waiting) }
+func (e *Edge) needsReceipts() bool {
+	return slices.ContainsFunc(e.busy, func(f *upFeed) bool { return f.waiting() || f.resending() })
+}
 
-// askHeads asks all core nodes for their heads of feeds whose receipts are late.
+// askHeads asks all core nodes for their heads of feeds whose receipts are late, or whose resend takes long.
 func (e *Edge) askHeads(at Instant, out *EdgeOutput) {
-	if at < e.nextAsk || !e.unreleased() {
+	if at < e.nextAsk || !e.needsReceipts() {
 		return
 	}
 	e.nextAsk = at.Later(e.cfg.AskEvery)
 	var late []Feed
 	for _, f := range e.busy {
-		if f.waiting() && (at >= f.moved.Later(e.cfg.AskEvery) || slices.Contains(e.formers, f)) {
+		if f.waiting() && (at >= f.moved.Later(e.cfg.AskEvery) || slices.Contains(e.formers, f)) ||
+			f.resending() && at >= f.rewound.Later(e.cfg.AskEvery) {
 			late = append(late, f.Feed)
 		}
 	}

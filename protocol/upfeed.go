@@ -31,6 +31,7 @@ type upFeed struct {
 	forced   vclock.Seq // up to here ops go up although the stream had them
 	renewed  vclock.Seq // up to here message ids carry the nonce, lest an earlier try swallow them
 	nonce    uint64
+	rewound  Instant // when the last resend began
 
 	phase    phase
 	attempt  uint64
@@ -82,6 +83,9 @@ func (f *upFeed) target() vclock.Seq {
 }
 
 func (f *upFeed) pending() bool { return !f.halted && f.next <= f.target() }
+
+// resending reports whether the next op goes up because a store lacked it.
+func (f *upFeed) resending() bool { return f.pending() && f.next <= f.renewed }
 
 // waiting reports whether ops were sent that no core store, or too few of them, are
 // known to hold.

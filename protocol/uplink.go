@@ -424,13 +424,22 @@ func (e *Edge) wanted(at Instant, m Want, out *EdgeOutput) error {
 func (e *Edge) resend(at Instant, f *upFeed, from vclock.Seq, why string, out *EdgeOutput) {
 	out.fact(Resending{Feed: f.Feed, From: from, Why: why})
 	f.next = min(f.next, from)
-	f.goal, f.forced, f.renewed = f.head.Seq, f.head.Seq, f.head.Seq
-	f.nonce = e.rng.Uint64() | 1
+	f.forced = f.head.Seq
+	e.beginResend(at, f)
 	if !f.own {
 		f.expected = false
 		f.hold = at.Later(e.spread())
 	}
 	e.list(f)
+}
+
+// beginResend has the ops up to the head go up under a new nonce, until the stores say that they hold them.
+func (e *Edge) beginResend(at Instant, f *upFeed) {
+	f.rewound = at
+	f.goal, f.renewed, f.nonce = f.head.Seq, f.head.Seq, e.rng.Uint64()|1
+	for i := range f.counts {
+		f.counts[i].fresh = false
+	}
 }
 
 // lacking sends up what an attached core lacks, unless the stream has it.
@@ -446,8 +455,8 @@ func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput
 		out.fact(Resending{Feed: f.Feed, From: theirs + 1, Why: "attach"})
 		f.next = theirs + 1
 	}
-	f.expected, f.forced, f.goal = false, 0, f.head.Seq
-	f.renewed, f.nonce = f.head.Seq, e.rng.Uint64()|1
+	f.expected, f.forced = false, 0
+	e.beginResend(at, f)
 	if !f.own {
 		f.hold = at.Later(e.spread())
 		f.carried(at)

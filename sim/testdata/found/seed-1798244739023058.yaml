@@ -1,0 +1,645 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "A neighbour resent a feed that all core nodes held by then. Its author lost each race for the subject, and its new writes stayed local for 50 s."
+length: 5m
+settle: 4m
+required: 0
+messages: false
+budget: 2
+whole_spaces: true
+retention: 5.543920039s
+files: 18
+timing: {}
+nodes:
+  - {core: core-1, drift: -32.25ppm}
+  - {core: core-2, drift: 3ppm}
+  - {core: core-3, drift: -0.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -42ppm, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 41ppm, site: shop}
+links:
+  default: {delay: 4.898249ms, jitter: 4.8751ms, duplicate: 1.5771866412451575%, reorder: 5.1179488734656255%}
+  between:
+    - {nodes: [edge-1], direction: from, delay: 368.010975ms, jitter: 169.414714ms, loss: 4.4407943043588305%}
+    - {nodes: [edge-2], delay: 105.86429ms, jitter: 14.695955ms, loss: 7.552115924875086%}
+time: {poll: 13.883934663s, servers: [{name: ntp-1, delay: 5.511087ms, jitter: 3.782926ms, conduct: denying, from: 26.16440932s, for: 8.676921294s}, {name: ntp-2, delay: 6.381266ms, jitter: 3.170597ms, conduct: slowing, from: 2.312815931s, for: 2.032795161s}, {name: ntp-3, delay: 65.061177ms, jitter: 47.948483ms}, {name: ntp-5, delay: 30.94504ms, jitter: 22.674848ms}, {name: ntp-4, delay: 37.471808ms, jitter: 15.787481ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 291.437884ms, client: c2, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 344.182714ms, client: c2, node: edge-1, patch: s0, space: default, target: 4, keyed: true}
+  - {at: 380.745478ms, client: c1, node: edge-2, read: s0, space: default, target: 3}
+  - {at: 627.504902ms, client: c1, node: edge-2, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 2m55.985566651s}]}
+  - {at: 653.868731ms, client: c4, node: edge-1, open: o1, space: default, target: 6, order: turns}
+  - {at: 796.359609ms, client: c2, node: edge-1, edit: s0, space: default, core: true, keyed: true, retries: [{after: 2.104s, always: true}]}
+  - {at: 873.868662ms, client: c1, node: edge-2, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 2.984s}, {after: 8.204s}, {after: 3m58.407440023s}]}
+  - {at: 1.842273428s, client: c5, node: edge-2, redact: s0, space: default, target: 3}
+  - {at: 1.85517242s, client: c3, node: edge-2, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 5.235s}, {after: 10.017s, node: edge-1}, {after: 4m9.340853561s}]}
+  - {at: 2.132589153s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 6.686s}, {after: 3m51.971459347s, node: edge-2, always: true}]}
+  - {at: 2.790388417s, client: c5, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 2.588s}, {after: 3m28.057933106s}]}
+  - {at: 2.896741609s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 224ms, always: true}, {after: 5.526s, always: true}, {after: 2m54.623413971s, always: true}]}
+  - {at: 3.04424469s, client: c4, node: edge-1, patch: o0, space: default, target: 2}
+  - {at: 3.4682823s, client: c2, node: edge-2, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 8.405s, node: edge-2, always: true}, {after: 14.934s, always: true}, {after: 3m58.364217553s}]}
+  - {at: 3.565469584s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 3m31.165572541s}]}
+  - {at: 3.816753254s, client: c2, node: edge-2, patch: o0, space: default, target: 6, core: true, keyed: true, retries: [{after: 9.042s, node: edge-2}, {after: 4m0.50439632s, always: true}]}
+  - {at: 3.820987007s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 2.764s, node: edge-1}, {after: 8.985s, always: true}]}
+  - {at: 4.041871412s, client: c0, node: edge-1, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 4.165s}, {after: 4m0.621049903s, node: edge-1, always: true}]}
+  - {at: 4.34649995s, client: c2, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 4.375292839s, client: c1, node: edge-2, patch: s0, space: default, keyed: true, if_match: true, retries: [{after: 6.769s, node: edge-1, always: true}, {after: 2m42.63439136s, always: true}]}
+  - {at: 4.65739987s, client: c1, node: edge-2, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 5.91s, always: true}, {after: 14.243s}]}
+  - {at: 5.961424188s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 3}
+  - {at: 5.979841982s, client: c3, node: edge-1, patch: s0, space: default, target: 2, core: true}
+  - {at: 6.445714634s, client: c1, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 7.342s, always: true}, {after: 16.021s, node: edge-1}, {after: 2m36.585872944s, always: true}]}
+  - {at: 6.803445815s, client: c4, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 3.891s}, {after: 3m51.703311613s, node: edge-1, always: true}]}
+  - {at: 6.917733971s, client: c2, node: edge-1, patch: s0, space: default, target: 4, core: true, keyed: true, if_match: true}
+  - {at: 7.62541821s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 365ms, node: edge-1, always: true}, {after: 8.588s, node: edge-2, always: true}, {after: 3m55.288224226s, node: edge-2, always: true}]}
+  - {at: 7.913909764s, client: c5, node: edge-2, append: o2, space: default, target: 1, batch: 1}
+  - {at: 8.315498542s, client: c5, node: edge-1, open: s0, space: default, core: true, keyed: true, order: turns}
+  - {at: 8.392929975s, client: c3, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 9.245375336s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 7.317s, always: true}, {after: 3m36.874887115s, node: edge-1}]}
+  - {at: 9.272101629s, client: c0, node: edge-1, append: s0, space: default, batch: 3, core: true, keyed: true, retries: [{after: 3m32.857960604s, node: edge-1}]}
+  - {at: 9.310091839s, client: c2, node: edge-1, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 2m44.929642125s, node: edge-1, always: true}]}
+  - {at: 9.314947256s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 3.549s, always: true}]}
+  - {at: 9.496323972s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 7.208s}, {after: 3m59.876517242s, node: edge-2, always: true}]}
+  - {at: 10.079394206s, client: c2, node: edge-1, remove: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 494ms, node: edge-1}, {after: 2m59.198470329s}]}
+  - {at: 10.131262841s, client: c2, node: edge-1, edit: s0, space: default, target: 2, keyed: true, retries: [{after: 1.819s}, {after: 2m42.531077511s, always: true}]}
+  - {at: 10.167494544s, client: c4, node: edge-1, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 10.488344198s, client: c0, node: edge-1, patch: s0, space: default, core: true, keyed: true, retries: [{after: 3m51.370739392s, node: edge-2, always: true}]}
+  - {at: 10.518205958s, client: c3, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 11.321091794s, client: c4, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 11.891473664s, client: c5, node: edge-1, patch: o0, space: default, target: 1, core: true}
+  - {at: 12.258327649s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 5.357s, always: true}, {after: 7.863s}, {after: 3m14.38792476s, node: edge-2, always: true}]}
+  - {at: 12.655426264s, client: c5, node: edge-1, patch: s0, space: default, target: 4, core: true}
+  - {at: 12.721234452s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 1.077s}]}
+  - {at: 13.534726538s, client: c3, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 14.087663002s, client: c0, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 14.216308555s, client: c3, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 14.705708955s, client: c4, node: edge-2, patch: s0, space: default, target: 3}
+  - {at: 36.568320071s, client: c3, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 36.648089322s, client: c5, node: edge-1, open: s0, space: default, target: 6, keyed: true, order: turns}
+  - {at: 36.911894635s, client: c4, node: edge-1, move: s0, space: default, target: 5, core: true, keyed: true, to: paused, retries: [{after: 4.149s, always: true}, {after: 8.057s, node: edge-1}]}
+  - {at: 36.951678238s, client: c0, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active}
+  - {at: 37.174842433s, client: c5, node: edge-1, append: o2, space: default, target: 5, batch: 1}
+  - {at: 37.648220392s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 1.572s, node: edge-1}]}
+  - {at: 37.982484702s, client: c4, node: edge-1, insert: s0, space: default, target: 1, keyed: true, retries: [{after: 2.755s}]}
+  - {at: 38.129603936s, client: c2, node: edge-1, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 2.156s, always: true}]}
+  - {at: 38.973248747s, client: c5, node: edge-1, append: o0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 3.781s}, {after: 2m23.061769322s}]}
+  - {at: 39.355889948s, client: c2, node: edge-1, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 3m0.345543393s}]}
+  - {at: 39.872726254s, client: c2, node: edge-1, changes: s0, space: default, target: 2, keyed: true}
+  - {at: 40.093774602s, client: c1, node: edge-1, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 1.863s}, {after: 6.759s}, {after: 2m30.157146121s, always: true}]}
+  - {at: 40.437457284s, client: c0, node: edge-2, remove: s0, space: default, target: 3, keyed: true, retries: [{after: 4.643s, node: edge-2}, {after: 2m53.403315878s, always: true}]}
+  - {at: 40.497120651s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 7.429s, node: edge-2}, {after: 3m9.038116212s}]}
+  - {at: 41.879781254s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 42.347340998s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 5.629s}, {after: 9.77s, node: edge-2}]}
+  - {at: 42.393093605s, client: c0, node: edge-2, append: o0, space: default, batch: 3, core: true, keyed: true, retries: [{after: 2m47.113029792s, node: edge-2, always: true}]}
+  - {at: 42.394911597s, client: c0, node: edge-2, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 42.529777376s, client: c3, node: edge-1, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 8.808s}]}
+  - {at: 42.638055569s, client: c3, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 42.874948002s, client: c3, node: edge-1, insert: s0, space: default, target: 4}
+  - {at: 43.386770092s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 43.39418867s, client: c5, node: edge-1, patch: s0, space: default, keyed: true}
+  - {at: 43.738607347s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 1}
+  - {at: 44.109651499s, client: c3, node: edge-1, move: s0, space: default, target: 5, core: true, keyed: true, to: paused}
+  - {at: 45.107025874s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 45.134214915s, client: c5, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 2.258s, node: edge-2}, {after: 8.571s}]}
+  - {at: 45.265067825s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 4.924s, always: true}]}
+  - {at: 45.304034289s, client: c5, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 3m12.342158431s, always: true}]}
+  - {at: 45.597466897s, client: c4, node: edge-1, edit: s0, space: default, target: 3, keyed: true}
+  - {at: 45.618862903s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 3.317s, always: true}, {after: 3m26.98272178s, node: edge-1, always: true}]}
+  - {at: 46.336135485s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 322ms}, {after: 8.504s, node: edge-1}]}
+  - {at: 46.418170889s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 46.67643912s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 399ms, node: edge-1, always: true}, {after: 1.846s}]}
+  - {at: 46.999212321s, client: c0, node: edge-2, edit: s0, space: default, target: 6, keyed: true}
+  - {at: 47.230634255s, client: c3, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 2m15.022954248s, always: true}]}
+  - {at: 47.567543006s, client: c4, node: edge-2, patch: s0, space: default, core: true, keyed: true, retries: [{after: 7.711s, node: edge-2}, {after: 3m33.992768645s}]}
+  - {at: 47.904646701s, client: c5, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 8.75s, node: edge-1}, {after: 17.438s, node: edge-2, always: true}, {after: 3m52.195772753s, node: edge-1, always: true}]}
+  - {at: 48.616987774s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 4.81s, node: edge-1}, {after: 3m52.136665024s, node: edge-2, always: true}]}
+  - {at: 48.636003704s, client: c3, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 48.87027996s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 3}
+  - {at: 49.735807074s, client: c4, node: edge-2, patch: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 4.222s}, {after: 11.645s}, {after: 2m46.964169513s, node: edge-2, always: true}]}
+  - {at: 49.739434423s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 176ms, always: true}, {after: 3m36.578468105s, always: true}]}
+  - {at: 49.80419096s, client: c4, node: edge-2, append: o1, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 8.619s, node: edge-2, always: true}]}
+  - {at: 50.192544794s, client: c5, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.25s, always: true}, {after: 10.937s, node: edge-2}]}
+  - {at: 50.263439786s, client: c3, node: edge-1, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 3.738s}]}
+  - {at: 50.602943038s, client: c4, node: edge-2, patch: s0, space: default}
+  - {at: 50.998594915s, client: c5, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 863ms}]}
+  - {at: 51.26945732s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 4m11.360949894s, node: edge-2}]}
+  - {at: 51.972806988s, client: c1, node: edge-2, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 2.445s}, {after: 3m37.420882628s, node: edge-1}]}
+  - {at: 52.02057932s, client: c1, node: edge-1, remove: s0, space: default, target: 3, keyed: true, retries: [{after: 4m0.453684852s, node: edge-2, always: true}]}
+  - {at: 52.291388546s, client: c0, node: edge-2, read: s0, space: default, core: true, keyed: true}
+  - {at: 52.768209652s, client: c3, node: edge-2, append: s0, space: default, batch: 3, core: true, keyed: true}
+  - {at: 52.886711494s, client: c1, node: edge-1, append: o0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 2m37.125468603s, always: true}]}
+  - {at: 52.908496415s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.676s}]}
+  - {at: 53.684590748s, client: c0, node: edge-2, open: s0, space: default, target: 1, keyed: true, order: turns, retries: [{after: 1.253s}, {after: 2m45.448271514s, always: true}]}
+  - {at: 54.079843368s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 5.514s, node: edge-1}, {after: 12.158s, node: edge-2}, {after: 3m7.694625587s, node: edge-2, always: true}]}
+  - {at: 54.364463508s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 5.876s}]}
+  - {at: 54.531470934s, client: c5, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 54.978825914s, client: c1, node: edge-1, edit: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 5.966s, always: true}]}
+  - {at: 55.025944191s, client: c0, node: edge-2, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 7.991s, node: edge-1, always: true}]}
+  - {at: 55.303251449s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 3, keyed: true}
+  - {at: 55.351577649s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 7.622s}, {after: 3m4.72882792s, always: true}]}
+  - {at: 56.113722451s, client: c4, node: edge-2, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 7.607s}]}
+  - {at: 56.410808838s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2m33.419501364s, node: edge-2, always: true}]}
+  - {at: 56.435989277s, client: c5, node: edge-1, patch: o0, space: default, target: 3, core: true}
+  - {at: 56.4380886s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 1.523s, node: edge-2}, {after: 8.376s}, {after: 3m47.978438738s, node: edge-2}]}
+  - {at: 56.732335735s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 57.354398979s, client: c4, node: edge-2, redact: o2, space: default, target: 2}
+  - {at: 58.321710766s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 1.798s}, {after: 9.351s}]}
+  - {at: 58.992805804s, client: c1, node: edge-1, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 1.822s, node: edge-2}]}
+  - {at: 59.212469038s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 59.776034273s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 59.796120969s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.909s, node: edge-1}, {after: 13.89s}]}
+  - {at: 59.893868047s, client: c5, node: edge-2, remove: s0, space: default, core: true, keyed: true, retries: [{after: 7.867s, always: true}]}
+  - {at: 1m0.842512769s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 1}
+  - {at: 1m1.179334441s, client: c5, node: edge-2, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 1.995s, node: edge-1}, {after: 3m37.857480447s, always: true}]}
+  - {at: 1m1.751858489s, client: c0, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: active, retries: [{after: 6.223s, node: edge-2}, {after: 3m9.266661322s}]}
+  - {at: 1m1.808154066s, client: c0, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 1m1.902977239s, client: c3, node: edge-2, move: s0, space: default, target: 4, core: true, keyed: true, to: active, retries: [{after: 1.64s}, {after: 7.227s}]}
+  - {at: 1m2.234933639s, client: c2, node: edge-1, move: s0, space: default, keyed: true, to: reopened}
+  - {at: 1m2.574121249s, client: c4, node: edge-2, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 8.507s}]}
+  - {at: 1m2.587206823s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 5.135s, always: true}, {after: 4m1.793675167s, node: edge-1, always: true}]}
+  - {at: 1m2.625964085s, client: c4, node: edge-2, open: o2, space: default, target: 7, keyed: true, order: chat, retries: [{after: 6.677s, node: edge-1}, {after: 14.404s}, {after: 2m43.29860868s, node: edge-1, always: true}]}
+  - {at: 1m2.661135983s, client: c0, node: edge-2, edit: o1, space: default, core: true, keyed: true, retries: [{after: 4m5.483560898s, node: edge-2}]}
+  - {at: 1m2.939685225s, client: c4, node: edge-2, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 3m22.085659765s}]}
+  - {at: 1m3.951474622s, client: c3, node: edge-2, edit: s0, space: default, target: 3, keyed: true, retries: [{after: 3m8.263026942s, always: true}]}
+  - {at: 1m4.039859082s, client: c2, node: edge-1, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 7.519s}, {after: 10.738s}]}
+  - {at: 1m5.174999673s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 448ms, always: true}, {after: 2.602s, node: edge-1}, {after: 3m43.620917155s}]}
+  - {at: 1m6.69054259s, client: c5, node: edge-2, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 2.737s, node: edge-1}, {after: 7.551s, node: edge-2}]}
+  - {at: 1m6.885115383s, client: c2, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 1m7.732862966s, client: c0, node: edge-2, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 1m8.937930258s, client: c4, node: edge-1, move: s0, space: default, target: 4, keyed: true, to: paused}
+  - {at: 1m9.289160716s, client: c5, node: edge-2, read: s0, space: default, core: true, keyed: true}
+  - {at: 1m9.681665246s, client: c4, node: edge-2, append: o2, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 8.381s}, {after: 3m48.374679128s, node: edge-2}]}
+  - {at: 1m10.275735802s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 8.804s, node: edge-1}]}
+  - {at: 1m11.673361076s, client: c5, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 8.471s}, {after: 2m51.992657485s, node: edge-2}]}
+  - {at: 1m12.049794286s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 1m12.309853675s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.616s}, {after: 2m13.214572212s, node: edge-2, always: true}]}
+  - {at: 1m12.31601003s, client: c5, node: edge-2, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 7.404s}, {after: 2m54.720204014s}]}
+  - {at: 1m12.760449359s, client: c5, node: edge-2, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m12.942247771s, client: c5, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 6.71s}]}
+  - {at: 1m13.132194092s, client: c1, node: edge-1, patch: o0, space: default, keyed: true, retries: [{after: 4m7.30374227s, node: edge-1, always: true}]}
+  - {at: 1m13.449332188s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 2.557s, node: edge-2}, {after: 3.075s, always: true}]}
+  - {at: 1m13.617756098s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 3, core: true}
+  - {at: 1m15.047243743s, client: c2, node: edge-1, changes: s0, space: default, target: 7, core: true}
+  - {at: 1m16.229309809s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 1m16.28673206s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 2m44.084541749s, node: edge-1}]}
+  - {at: 1m16.489982119s, client: c3, node: edge-2, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 1m17.102284242s, client: c2, node: edge-1, read: s0, space: default, target: 5}
+  - {at: 1m17.575572519s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 3, core: true}
+  - {at: 1m17.781910821s, client: c2, node: edge-1, patch: s0, space: default, core: true, keyed: true, if_match: true, retries: [{after: 5.963s}, {after: 2m50.32932076s, node: edge-1, always: true}]}
+  - {at: 1m19.932634792s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 1m20.484810791s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 6.349s}, {after: 3m35.133542297s, node: edge-1}]}
+  - {at: 1m20.673672512s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 1m20.893913371s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 4.5s}, {after: 12.269s}]}
+  - {at: 1m21.096442761s, client: c3, node: edge-2, append: s0, space: default, target: 7, batch: 2}
+  - {at: 1m21.522182654s, client: c3, node: edge-2, patch: s0, space: default, keyed: true, retries: [{after: 4m1.3157704s, node: edge-2, always: true}]}
+  - {at: 1m21.816122088s, client: c2, node: edge-1, move: s0, space: default, target: 2, core: true, keyed: true, to: reopened, retries: [{after: 2.07s}, {after: 9.813s}]}
+  - {at: 1m22.016491794s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 8.231s}, {after: 13.798s, always: true}, {after: 3m36.208105806s, node: edge-1}]}
+  - {at: 1m22.645214216s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 3m36.40071683s, node: edge-1, always: true}]}
+  - {at: 1m23.460363877s, client: c3, node: edge-1, insert: s0, space: default, target: 6, keyed: true, retries: [{after: 4.891s, always: true}, {after: 13.725s}, {after: 3m28.786930578s, node: edge-2, always: true}]}
+  - {at: 1m23.588091108s, client: c4, node: edge-2, patch: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 1m24.730640585s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.24s}]}
+  - {at: 1m25.274317272s, client: c4, node: edge-2, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 6.19s}, {after: 10.566s}]}
+  - {at: 1m26.3811856s, client: c3, node: edge-1, read: s0, space: default, core: true, keyed: true}
+  - {at: 1m26.431796218s, client: c1, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 1m27.067046384s, client: c0, node: edge-1, move: s0, space: default, keyed: true, to: active}
+  - {at: 1m27.866946655s, client: c4, node: edge-2, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 1m27.914811907s, client: c2, node: edge-1, append: o0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 3.334s, node: edge-2}]}
+  - {at: 1m28.380852428s, client: c1, node: edge-1, append: o0, space: default, target: 6, batch: 2}
+  - {at: 1m28.697717666s, client: c4, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 3.792s, node: edge-2, always: true}, {after: 11.951s, node: edge-1}, {after: 3m4.890040591s}]}
+  - {at: 1m29.004963501s, client: c0, node: edge-1, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 3m35.32353343s}]}
+  - {at: 1m29.103145931s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 4s}, {after: 4m9.753141963s, always: true}]}
+  - {at: 1m29.117369099s, client: c3, node: edge-1, edit: o2, space: default, target: 3, keyed: true, retries: [{after: 5.706s, always: true}, {after: 10.128s, node: edge-1}, {after: 3m46.154352479s, node: edge-2, always: true}]}
+  - {at: 1m29.210476565s, client: c2, node: edge-1, append: o2, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 5.865s}, {after: 13.049s, node: edge-1}]}
+  - {at: 1m29.21109842s, client: c4, node: edge-2, edit: o1, space: default, target: 6}
+  - {at: 1m29.416369931s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 1m29.587494157s, client: c0, node: edge-1, redact: s0, space: default, target: 6}
+  - {at: 1m29.834467233s, client: c4, node: edge-2, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 6.77s, always: true}, {after: 3m43.892412381s}]}
+  - {at: 1m30.196855692s, client: c2, node: edge-1, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 6.47s, always: true}, {after: 7.561s}]}
+  - {at: 1m30.564223371s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1}
+  - {at: 1m31.033746688s, client: c0, node: edge-1, move: s0, space: default, target: 7, core: true, keyed: true, to: active, retries: [{after: 7.734s}]}
+  - {at: 1m31.69224086s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 2.457s}, {after: 9.715s, node: edge-1}]}
+  - {at: 1m31.855609625s, client: c5, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 255ms, always: true}, {after: 6.69s, node: edge-1}, {after: 4m3.984647164s}]}
+  - {at: 1m31.866250314s, client: c0, node: edge-1, append: o0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 5.811s}]}
+  - {at: 1m32.088763318s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 1m32.815256751s, client: c3, node: edge-1, patch: s0, space: default, core: true, keyed: true}
+  - {at: 1m32.819392151s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true}
+  - {at: 1m32.832766449s, client: c5, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 7.566s, node: edge-1}, {after: 3m39.251026909s, node: edge-2, always: true}]}
+  - {at: 1m33.573691485s, client: c2, node: edge-1, read: o1, space: default, target: 5, keyed: true}
+  - {at: 1m33.798765395s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 2m34.804449742s, node: edge-1, always: true}]}
+  - {at: 1m34.050331095s, client: c2, node: edge-2, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 4.66s}, {after: 4m3.127936488s, always: true}]}
+  - {at: 1m34.399302594s, client: c5, node: edge-2, remove: s0, space: default, target: 6, keyed: true}
+  - {at: 1m34.471000624s, client: c1, node: edge-1, append: o0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 7.69s}, {after: 9.721s}]}
+  - {at: 1m34.512095727s, client: c1, node: edge-2, append: s0, space: default, batch: 3, core: true, keyed: true, retries: [{after: 547ms, node: edge-2}, {after: 8.958s, always: true}]}
+  - {at: 1m34.800024575s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 6.86s, always: true}, {after: 8.253s}]}
+  - {at: 1m34.8677152s, client: c0, node: edge-1, edit: s0, space: default, target: 7}
+  - {at: 1m35.154667073s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 3, core: true}
+  - {at: 1m35.726148113s, client: c5, node: edge-1, patch: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 1.519s}, {after: 2m39.416634988s, always: true}]}
+  - {at: 1m35.760597455s, client: c4, node: edge-2, remove: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 2m20.465054279s, always: true}]}
+  - {at: 1m35.987803134s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 3}
+  - {at: 1m36.245097006s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 1m37.038595996s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 2m31.11904202s}]}
+  - {at: 1m37.396471969s, client: c4, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 1m37.522484169s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 1m37.844714824s, client: c5, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 3.29s}, {after: 10.974s, always: true}]}
+  - {at: 1m37.993388588s, client: c2, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m38.024902447s, client: c5, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 1m38.094910488s, client: c3, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 1m38.224524927s, client: c5, node: edge-1, insert: o2, space: default, target: 2, keyed: true, retries: [{after: 628ms, always: true}, {after: 1.434s}, {after: 2m35.506828617s}]}
+  - {at: 1m40.073966117s, client: c4, node: edge-2, edit: s0, space: default, target: 3, keyed: true, retries: [{after: 3.299s}]}
+  - {at: 1m40.786064536s, client: c0, node: edge-1, patch: s0, space: default, target: 6, core: true, keyed: true, if_match: true, retries: [{after: 6.232s}, {after: 12.437s, node: edge-1}]}
+  - {at: 1m40.808754852s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 4m15.399271688s, always: true}]}
+  - {at: 1m40.97292984s, client: c1, node: edge-2, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 1m41.05581673s, client: c1, node: edge-2, append: s0, space: default, target: 7, batch: 3}
+  - {at: 1m41.472391768s, client: c1, node: edge-2, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 5.671s, node: edge-2}]}
+  - {at: 1m41.546991584s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 4.482s, always: true}, {after: 5.836s, node: edge-1}, {after: 4m1.040073428s}]}
+  - {at: 1m42.094031856s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 8.116s, always: true}, {after: 16.89s, node: edge-1}]}
+  - {at: 1m43.361120732s, client: c4, node: edge-1, append: s0, space: default, batch: 3, core: true, keyed: true, retries: [{after: 5.869s}, {after: 14.106s}]}
+  - {at: 1m43.411693825s, client: c1, node: edge-2, edit: s0, space: default, core: true, keyed: true, retries: [{after: 1.28s, node: edge-1}, {after: 2m54.330168147s, node: edge-1}]}
+  - {at: 1m43.861068606s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 1m43.901146971s, client: c4, node: edge-1, append: o2, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 7.072s, always: true}]}
+  - {at: 1m44.49731213s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 4.279s, node: edge-2}, {after: 11.703s, node: edge-1}, {after: 3m43.236038249s}]}
+  - {at: 1m44.548422532s, client: c2, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true}
+  - {at: 1m45.107886339s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.263s}, {after: 2m57.996321684s, node: edge-1}]}
+  - {at: 1m45.668705967s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 3}
+  - {at: 1m45.755853514s, client: c4, node: edge-1, append: o1, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 1m46.114858789s, client: c5, node: edge-1, edit: s0, space: default, target: 4, keyed: true}
+  - {at: 1m46.450497875s, client: c3, node: edge-1, changes: s0, space: default, target: 7, keyed: true}
+  - {at: 1m47.014535166s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 1m47.165156538s, client: c2, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 1m47.840188753s, client: c2, node: edge-1, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 2m32.414528316s}]}
+  - {at: 1m47.913087577s, client: c5, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 1m47.963999822s, client: c4, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 1m48.343286094s, client: c2, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 1m48.56679624s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true}
+  - {at: 1m48.637679513s, client: c0, node: edge-2, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m48.699583135s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 4.915s}]}
+  - {at: 1m49.437269666s, client: c3, node: edge-1, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 2.404s, always: true}, {after: 3m43.407643464s, node: edge-2, always: true}]}
+  - {at: 1m49.479264764s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 7.153s}, {after: 7.488s, node: edge-2, always: true}, {after: 2m23.568357464s, node: edge-1}]}
+  - {at: 1m50.226000887s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 1m50.599427961s, client: c2, node: edge-1, move: s0, space: default, core: true, keyed: true, to: ended, retries: [{after: 1.795s, always: true}]}
+  - {at: 1m50.973262664s, client: c3, node: edge-1, redact: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 1.886s, node: edge-1}]}
+  - {at: 1m51.787268241s, client: c3, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 2m46.761695818s}]}
+  - {at: 1m51.951534881s, client: c3, node: edge-2, patch: s0, space: default, target: 4}
+  - {at: 1m52.265891011s, client: c1, node: edge-2, append: s0, space: default, target: 2, batch: 3, keyed: true, retries: [{after: 7.284s, node: edge-2, always: true}, {after: 15.4s}, {after: 2m52.067857042s}]}
+  - {at: 1m52.741435544s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 1.546s}]}
+  - {at: 1m52.800904533s, client: c1, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 6.302s, node: edge-2}]}
+  - {at: 1m52.978480368s, client: c5, node: edge-1, insert: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 1m53.5829093s, client: c2, node: edge-1, append: o1, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 8.981s, node: edge-2}, {after: 9.484s, always: true}, {after: 2m58.375420712s, always: true}]}
+  - {at: 1m54.060452959s, client: c3, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 1m54.076983752s, client: c1, node: edge-2, read: s0, space: default, target: 2, keyed: true}
+  - {at: 1m54.151894703s, client: c0, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: paused, retries: [{after: 2.267s, node: edge-2}, {after: 3m15.571907482s}]}
+  - {at: 1m54.183387912s, client: c5, node: edge-1, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 1.631s}, {after: 7.919s, always: true}]}
+  - {at: 1m54.323638063s, client: c0, node: edge-2, move: s0, space: default, to: paused}
+  - {at: 1m54.863684315s, client: c2, node: edge-1, move: s0, space: default, target: 6, core: true, to: reopened}
+  - {at: 1m55.032622556s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true}
+  - {at: 1m55.440807415s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 2.221s, node: edge-2}, {after: 3m31.958202865s, node: edge-1, always: true}]}
+  - {at: 1m55.527681221s, client: c3, node: edge-1, edit: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 4m10.265943487s, node: edge-2}]}
+  - {at: 1m56.476175557s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 1.512s, node: edge-1, always: true}, {after: 5.784s, always: true}, {after: 3m49.052919972s, node: edge-1}]}
+  - {at: 1m57.143706922s, client: c5, node: edge-1, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 2.264s, node: edge-2}]}
+  - {at: 1m57.618305429s, client: c5, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: ended, retries: [{after: 1.312s, node: edge-1, always: true}, {after: 4m2.746525247s, always: true}]}
+  - {at: 1m57.838997396s, client: c0, node: edge-2, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 2.693s, always: true}]}
+  - {at: 1m57.934816813s, client: c0, node: edge-2, edit: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 6.544s, always: true}]}
+  - {at: 1m58.163123086s, client: c4, node: edge-2, patch: s0, space: default, target: 1, core: true, if_match: true}
+  - {at: 1m58.657751608s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 5.833s}, {after: 10.858s}, {after: 3m34.420640984s, node: edge-1}]}
+  - {at: 1m59.058569013s, client: c3, node: edge-1, insert: s0, space: default, target: 1}
+  - {at: 1m59.160324887s, client: c1, node: edge-1, edit: s0, space: default, keyed: true, retries: [{after: 6.309s}, {after: 9.041s}]}
+  - {at: 1m59.29924038s, client: c5, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 3.562s, always: true}]}
+  - {at: 1m59.946053877s, client: c5, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 7.853s}]}
+  - {at: 2m0.238132774s, client: c0, node: edge-2, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 2.747s}, {after: 3m59.47194724s}]}
+  - {at: 2m0.612020991s, client: c0, node: edge-1, append: o2, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 3m35.98419285s, node: edge-1}]}
+  - {at: 2m1.31236847s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 1.589s}, {after: 2.294s, always: true}, {after: 3m57.904986377s, node: edge-2}]}
+  - {at: 2m1.448082693s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 3m27.318555386s, node: edge-2}]}
+  - {at: 2m2.068859385s, client: c5, node: edge-1, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 940ms, always: true}, {after: 3m7.828006483s}]}
+  - {at: 2m2.363674723s, client: c1, node: edge-1, redact: s0, space: default, target: 4}
+  - {at: 2m3.673340098s, client: c2, node: edge-1, edit: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 1.328s, always: true}, {after: 6.255s, always: true}]}
+  - {at: 2m4.490789173s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 2m4.654607514s, client: c1, node: edge-1, append: o2, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 456ms, node: edge-2}, {after: 3m31.911601978s, always: true}]}
+  - {at: 2m4.705992085s, client: c0, node: edge-1, move: o0, space: default, target: 4, core: true, to: paused}
+  - {at: 2m5.256627577s, client: c4, node: edge-2, append: s0, space: default, target: 1, batch: 3}
+  - {at: 2m5.40287232s, client: c3, node: edge-1, move: s0, space: default, to: paused}
+  - {at: 2m5.909852199s, client: c1, node: edge-1, patch: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 2.415s, node: edge-1, always: true}, {after: 9.86s, node: edge-2, always: true}, {after: 2m23.417811115s, node: edge-1, always: true}]}
+  - {at: 2m6.975070202s, client: c1, node: edge-1, patch: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 7.99s, node: edge-2}, {after: 16.931s}]}
+  - {at: 2m7.075837704s, client: c2, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 2m7.749965532s, client: c3, node: edge-1, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 3m8.048847319s}]}
+  - {at: 2m8.258367652s, client: c5, node: edge-1, patch: s0, space: default, target: 1, if_match: true}
+  - {at: 2m8.992283924s, client: c3, node: edge-2, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 2.761s, node: edge-2, always: true}]}
+  - {at: 2m9.17736032s, client: c5, node: edge-1, edit: s0, space: default, target: 1, keyed: true, retries: [{after: 3m20.245765911s, node: edge-2, always: true}]}
+  - {at: 2m9.271951421s, client: c5, node: edge-1, open: s0, space: default, core: true, keyed: true, order: turns, retries: [{after: 7.292s}, {after: 9.895s}]}
+  - {at: 2m9.334995487s, client: c5, node: edge-1, open: s0, space: default, target: 2, keyed: true, order: turns, retries: [{after: 2.313s, node: edge-1}, {after: 2m52.7038485s, node: edge-2}]}
+  - {at: 2m9.590380062s, client: c2, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 2m9.984230729s, client: c4, node: edge-2, edit: s0, space: default, target: 7, keyed: true, retries: [{after: 4.314s}]}
+  - {at: 2m10.053133512s, client: c1, node: edge-1, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 4m0.102072003s, always: true}]}
+  - {at: 2m11.105896841s, client: c1, node: edge-1, append: o0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 8.906s, node: edge-1, always: true}, {after: 12.143s}, {after: 4m14.644877556s, node: edge-1, always: true}]}
+  - {at: 2m11.374846557s, client: c3, node: edge-2, append: o0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 6.119s, node: edge-2, always: true}, {after: 14.084s, always: true}]}
+  - {at: 2m11.840440166s, client: c4, node: edge-2, read: s0, space: default}
+  - {at: 2m11.91921799s, client: c1, node: edge-1, patch: o1, space: default, target: 5}
+  - {at: 2m12.376563325s, client: c5, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 3.997s}]}
+  - {at: 2m12.689422746s, client: c5, node: edge-2, append: s0, space: default, target: 6, batch: 3, keyed: true}
+  - {at: 2m13.738498716s, client: c0, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 2m14.789980701s, client: c3, node: edge-2, open: s0, space: default, target: 7, core: true, keyed: true, order: turns, retries: [{after: 948ms}]}
+  - {at: 2m15.528969598s, client: c3, node: edge-2, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 6.026s}, {after: 8.043s, always: true}, {after: 3m28.198270946s, node: edge-1, always: true}]}
+  - {at: 2m15.558696936s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 4.518s, always: true}, {after: 3m13.461815682s, always: true}]}
+  - {at: 2m15.845946287s, client: c0, node: edge-1, patch: s0, space: default, target: 5, core: true}
+  - {at: 2m16.257043424s, client: c0, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: paused, retries: [{after: 3.747s, always: true}, {after: 9.307s}, {after: 3m34.190675134s, node: edge-1}]}
+  - {at: 2m16.525034854s, client: c4, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: ended, retries: [{after: 783ms, node: edge-1, always: true}, {after: 2.717s, always: true}]}
+  - {at: 2m17.029105409s, client: c1, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 2m17.144144664s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 5.487s}, {after: 4m1.097332111s, node: edge-2}]}
+  - {at: 2m17.990981107s, client: c1, node: edge-1, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 2m18.447497429s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.817s}]}
+  - {at: 2m18.906943341s, client: c5, node: edge-2, move: s0, space: default, target: 3, core: true, to: paused}
+  - {at: 2m19.069046409s, client: c1, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: paused, retries: [{after: 896ms, node: edge-1}, {after: 3m18.034615807s, node: edge-2}]}
+  - {at: 2m19.682997436s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 2.026s}, {after: 4.836s, node: edge-1}]}
+  - {at: 2m20.72818486s, client: c3, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 8.58s, node: edge-1, always: true}]}
+  - {at: 2m21.114969364s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 3.603s}]}
+  - {at: 2m21.390754585s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 2.884s, always: true}]}
+  - {at: 2m21.655054069s, client: c3, node: edge-2, edit: s0, space: default, keyed: true, retries: [{after: 1.964s}, {after: 10.656s, node: edge-2}, {after: 2m36.481743158s, node: edge-2}]}
+  - {at: 2m21.699243655s, client: c3, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 9.024s, always: true}, {after: 4m5.579066622s, node: edge-1, always: true}]}
+  - {at: 2m21.972530459s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 4m12.214545319s}]}
+  - {at: 2m22.435783731s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 6.597s}, {after: 15.664s, node: edge-1, always: true}, {after: 3m10.482893239s, always: true}]}
+  - {at: 2m22.790024605s, client: c1, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 2m23.257935181s, client: c3, node: edge-2, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 2m23.281242186s, client: c2, node: edge-2, read: s0, space: default, target: 1, keyed: true}
+  - {at: 2m23.535106276s, client: c4, node: edge-2, edit: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 9.088s}, {after: 9.402s}]}
+  - {at: 2m23.732857928s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 4m1.88842428s, node: edge-1}]}
+  - {at: 2m23.963822927s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 3m34.290674906s, always: true}]}
+  - {at: 2m24.571766045s, client: c4, node: edge-1, read: s0, space: default, target: 5}
+  - {at: 2m25.468088942s, client: c2, node: edge-2, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 7.297s}, {after: 2m31.410385269s, node: edge-2}]}
+  - {at: 2m25.766476041s, client: c0, node: edge-2, append: s0, space: default, target: 4, batch: 3, keyed: true}
+  - {at: 2m25.913681254s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 4m1.063485454s, always: true}]}
+  - {at: 2m25.919519064s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 8.044s}]}
+  - {at: 2m26.053032762s, client: c3, node: edge-2, append: s0, space: default, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 3m45.604641278s}]}
+  - {at: 2m26.839110629s, client: c3, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 2m27.480921632s, client: c5, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 2.001s, node: edge-1, always: true}, {after: 3m32.99753537s, node: edge-1}]}
+  - {at: 2m28.408275028s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 9.002s, node: edge-1}]}
+  - {at: 2m28.550244862s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 2m29.664789513s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 2m29.82084864s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 1.056s, node: edge-1, always: true}, {after: 6.046s, node: edge-2}, {after: 3m32.648547299s, always: true}]}
+  - {at: 2m29.889091262s, client: c3, node: edge-1, patch: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 8.906s, node: edge-1, always: true}, {after: 2m26.073410701s, always: true}]}
+  - {at: 2m30.072673229s, client: c1, node: edge-1, move: s0, space: default, target: 3, core: true, keyed: true, to: reopened, retries: [{after: 3.015s}, {after: 6.003s, always: true}, {after: 2m48.596586362s, node: edge-2}]}
+  - {at: 2m30.189034287s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 283ms, node: edge-1}]}
+  - {at: 2m30.936999175s, client: c0, node: edge-2, append: o2, space: default, target: 4, batch: 3, core: true, keyed: true, retries: [{after: 993ms}]}
+  - {at: 2m31.037866957s, client: c2, node: edge-2, append: s0, space: default, batch: 2, core: true}
+  - {at: 2m31.1428661s, client: c3, node: edge-1, redact: o1, space: default, keyed: true, retries: [{after: 8.136s, always: true}, {after: 9.185s}, {after: 4m17.706986947s, always: true}]}
+  - {at: 2m31.279607569s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 7.674s, node: edge-2}, {after: 15.522s, always: true}]}
+  - {at: 2m31.553771501s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 3m14.446976441s, node: edge-2}]}
+  - {at: 2m32.148784505s, client: c2, node: edge-2, patch: s0, space: default, target: 4}
+  - {at: 2m32.164470412s, client: c1, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 6.846s, node: edge-2, always: true}, {after: 4m9.636184233s, node: edge-2}]}
+  - {at: 2m32.23331039s, client: c0, node: edge-1, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 3.377s}, {after: 3m12.845525711s, always: true}]}
+  - {at: 2m32.520511586s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 1.594s}, {after: 7.527s, always: true}, {after: 2m27.346569736s}]}
+  - {at: 2m32.557790267s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 1.246s, always: true}, {after: 3m16.684714387s, node: edge-2}]}
+  - {at: 2m33.915495448s, client: c1, node: edge-2, append: s0, space: default, batch: 1, core: true}
+  - {at: 2m34.122156021s, client: c3, node: edge-1, open: s0, space: default, target: 4, keyed: true, order: turns, retries: [{after: 5.352s}]}
+  - {at: 2m34.207327179s, client: c1, node: edge-2, remove: s0, space: default, target: 6}
+  - {at: 2m34.297875529s, client: c2, node: edge-2, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.793s}, {after: 4m1.162173738s, node: edge-1, always: true}]}
+  - {at: 2m34.376456747s, client: c4, node: edge-2, move: s0, space: default, core: true, keyed: true, to: ended, retries: [{after: 8.483s}, {after: 9.356s}]}
+  - {at: 2m35.443797095s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 2m50.51060091s, node: edge-1}]}
+  - {at: 2m35.633432274s, client: c0, node: edge-1, move: s0, space: default, target: 6, to: active}
+  - {at: 2m35.759931481s, client: c5, node: edge-2, append: o2, space: default, target: 5, batch: 2, core: true, keyed: true}
+  - {at: 2m35.920058415s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 3m4.264328418s, node: edge-1, always: true}]}
+  - {at: 2m37.084679219s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 2m37.202519457s, client: c3, node: edge-1, edit: o0, space: default, target: 6, core: true, keyed: true, retries: [{after: 1.65s}, {after: 8.818s}]}
+  - {at: 2m38.149145601s, client: c3, node: edge-1, patch: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 3.868s}, {after: 2m42.414255226s, node: edge-1, always: true}]}
+  - {at: 2m38.349045175s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 2m43.607025137s, node: edge-1, always: true}]}
+  - {at: 2m38.746074558s, client: c1, node: edge-2, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 6.892s, node: edge-2}, {after: 7.127s}, {after: 3m20.918653253s, always: true}]}
+  - {at: 2m39.081833551s, client: c0, node: edge-2, append: s0, space: default, target: 2, batch: 3, keyed: true, retries: [{after: 3.278s}, {after: 6.879s, node: edge-1}]}
+  - {at: 2m39.377945109s, client: c1, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 2m40.050977159s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 8.785s}, {after: 3m2.166986781s, node: edge-2, always: true}]}
+  - {at: 2m40.776752689s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 3, keyed: true}
+  - {at: 2m41.413572238s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 3, core: true, keyed: true, retries: [{after: 8.075s}, {after: 4m14.961353868s, always: true}]}
+  - {at: 2m41.562139925s, client: c1, node: edge-1, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 7.407s, node: edge-1}, {after: 9.146s}]}
+  - {at: 2m41.804537547s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 8.561s}]}
+  - {at: 2m43.102901995s, client: c1, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: paused}
+  - {at: 2m43.151203254s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 2m43.525816448s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 3m44.463144302s, node: edge-1, always: true}]}
+  - {at: 2m44.254514369s, client: c2, node: edge-1, append: o1, space: default, batch: 3, core: true, keyed: true, retries: [{after: 1.54s}, {after: 7.256s, node: edge-1}, {after: 4m16.936703317s, node: edge-1, always: true}]}
+  - {at: 2m44.376209011s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 2}
+  - {at: 2m44.519539448s, client: c2, node: edge-1, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 3m11.034944241s, node: edge-1, always: true}]}
+  - {at: 2m44.701315837s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 4.81s, always: true}, {after: 11.449s, node: edge-1}, {after: 2m22.048454739s, node: edge-2, always: true}]}
+  - {at: 2m44.78610061s, client: c3, node: edge-2, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 5.605s}, {after: 2m45.665545352s, node: edge-1}]}
+  - {at: 2m45.073319581s, client: c5, node: edge-2, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 3m55.444558239s, node: edge-2, always: true}]}
+  - {at: 2m45.253042159s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.911s, node: edge-2}, {after: 3m38.949391058s, node: edge-1}]}
+  - {at: 2m45.812782882s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 4.539s}]}
+  - {at: 2m46.100501137s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 6.455s, node: edge-1}]}
+  - {at: 2m46.248535141s, client: c2, node: edge-2, patch: s0, space: default, target: 1, core: true}
+  - {at: 2m46.762629382s, client: c5, node: edge-2, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 2.246s}, {after: 3m42.65543667s, node: edge-1, always: true}]}
+  - {at: 2m46.847818171s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.36s, always: true}, {after: 7.614s}]}
+  - {at: 2m47.546160541s, client: c3, node: edge-2, read: s0, space: default, core: true, keyed: true}
+  - {at: 2m47.615991271s, client: c1, node: edge-1, patch: s0, space: default, target: 6, core: true}
+  - {at: 2m48.069320329s, client: c4, node: edge-2, open: o0, space: default, target: 7, order: turns}
+  - {at: 2m48.196518465s, client: c1, node: edge-1, append: o0, space: default, batch: 1, keyed: true, retries: [{after: 4.675s, always: true}, {after: 5.814s}, {after: 2m32.122412184s}]}
+  - {at: 2m48.300036146s, client: c2, node: edge-2, patch: s0, space: default, target: 2, core: true}
+  - {at: 2m48.463802935s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 3, core: true}
+  - {at: 2m48.521531891s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 2m48.606921527s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 1.044s}, {after: 2m35.162901077s}]}
+  - {at: 2m48.805698722s, client: c0, node: edge-2, patch: s0, space: default, target: 1, if_match: true}
+  - {at: 2m48.852048578s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 2m32.171496274s, node: edge-1}]}
+  - {at: 2m49.94430335s, client: c1, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 2m49.963203266s, client: c2, node: edge-1, append: o1, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 5.136s}, {after: 12.82s}, {after: 3m19.557139389s, node: edge-2, always: true}]}
+  - {at: 2m51.443226593s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 1.193s}, {after: 9.748s, always: true}]}
+  - {at: 2m51.507111075s, client: c0, node: edge-2, move: s0, space: default, target: 5, keyed: true, to: active, retries: [{after: 3.536s}, {after: 11.723s}, {after: 2m20.953243285s}]}
+  - {at: 2m51.687204601s, client: c5, node: edge-2, move: s0, space: default, target: 5, keyed: true, to: paused, retries: [{after: 2.82s}]}
+  - {at: 2m51.774850852s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 1}
+  - {at: 2m51.966961302s, client: c2, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 2m52.352926604s, client: c0, node: edge-2, read: s0, space: default, target: 7, keyed: true}
+  - {at: 2m52.894165923s, client: c5, node: edge-2, insert: s0, space: default, target: 4}
+  - {at: 2m52.924884919s, client: c0, node: edge-1, edit: s0, space: default, target: 5, keyed: true, retries: [{after: 6.148s}, {after: 14.691s, always: true}]}
+  - {at: 2m52.965027911s, client: c3, node: edge-2, append: o1, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 5.887s}, {after: 8.139s}]}
+  - {at: 2m53.077099022s, client: c4, node: edge-2, append: o0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 2m39.479692995s}]}
+  - {at: 2m53.163103952s, client: c1, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 7.794s, node: edge-1}]}
+  - {at: 2m53.559502421s, client: c1, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 2m53.919446285s, client: c2, node: edge-1, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 1.518s}, {after: 5.074s}, {after: 4m2.038391809s, node: edge-2, always: true}]}
+  - {at: 2m55.023915002s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 3, core: true, keyed: true, retries: [{after: 7.027s, always: true}, {after: 3m50.570103778s, always: true}]}
+  - {at: 3m1.513355082s, client: c2, node: edge-1, append: o0, space: default, batch: 2}
+  - {at: 3m1.766752849s, client: c0, node: edge-2, move: s0, space: default, target: 1, keyed: true, to: reopened}
+  - {at: 3m3.22972902s, client: c4, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 3m4.325566452s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true}
+  - {at: 3m5.126710538s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 3m5.503887525s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 3, keyed: true, retries: [{after: 3.245s, node: edge-2, always: true}, {after: 3m42.654441581s, node: edge-1}]}
+  - {at: 3m5.639927046s, client: c0, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 3m5.795177418s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true}
+  - {at: 3m6.561173331s, client: c0, node: edge-2, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 6.907s, node: edge-2}, {after: 8.643s, always: true}, {after: 3m50.755473812s}]}
+  - {at: 3m7.040303006s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 3m7.662896688s, client: c3, node: edge-1, insert: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 3m8.008324089s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 3, core: true}
+  - {at: 3m8.071455695s, client: c5, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 3m8.334651054s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 4m3.476376877s}]}
+  - {at: 3m9.651740304s, client: c0, node: edge-2, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 3m10.103187635s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 6.796s, always: true}]}
+  - {at: 3m10.130042753s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 374ms, node: edge-2}]}
+  - {at: 3m10.435033438s, client: c5, node: edge-2, insert: s0, space: default, target: 2, core: true}
+  - {at: 3m10.652569315s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 6.045s}, {after: 2m32.293100848s, node: edge-2}]}
+  - {at: 3m10.665272761s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 3, core: true}
+  - {at: 3m10.721931863s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 2.048s}, {after: 7.332s}, {after: 2m33.179601777s, node: edge-2}]}
+  - {at: 3m11.183151316s, client: c0, node: edge-2, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 4.512s}, {after: 3m16.01453712s, node: edge-2, always: true}]}
+  - {at: 3m11.299966847s, client: c3, node: edge-2, append: o2, space: default, target: 3, batch: 1, core: true}
+  - {at: 3m11.581835244s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 2m38.934540591s}]}
+  - {at: 3m11.750549345s, client: c3, node: edge-2, read: o0, space: default, target: 7, core: true, keyed: true}
+  - {at: 3m12.139613538s, client: c4, node: edge-1, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 4m16.320145857s, node: edge-2}]}
+  - {at: 3m12.317386201s, client: c5, node: edge-2, patch: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 1.465s, always: true}, {after: 9.474s}]}
+  - {at: 3m12.616487418s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 2}
+  - {at: 3m12.639955822s, client: c4, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 3m12.767849528s, client: c3, node: edge-1, read: s0, space: default, core: true, keyed: true}
+  - {at: 3m12.935125477s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.932s, node: edge-2}]}
+  - {at: 3m13.077188258s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 5.155s}, {after: 12.517s, node: edge-1}, {after: 2m36.154721089s, node: edge-2, always: true}]}
+  - {at: 3m13.374653358s, client: c1, node: edge-1, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 6.702s, always: true}]}
+  - {at: 3m13.447944957s, client: c4, node: edge-1, move: s0, space: default, target: 5, keyed: true, to: active, retries: [{after: 9.083s}]}
+  - {at: 3m13.587501224s, client: c2, node: edge-2, move: s0, space: default, core: true, keyed: true, to: reopened}
+  - {at: 3m13.629599683s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 2m49.447442473s, node: edge-1, always: true}]}
+  - {at: 3m13.830645593s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 3m14.319001073s, client: c2, node: edge-2, insert: s0, space: default, target: 1, keyed: true, retries: [{after: 8.879s, always: true}, {after: 10.887s}]}
+  - {at: 3m15.429570247s, client: c0, node: edge-2, remove: s0, space: default, target: 4, keyed: true, retries: [{after: 250ms, node: edge-2, always: true}]}
+  - {at: 3m15.601018247s, client: c2, node: edge-2, open: o1, space: default, target: 2, keyed: true, order: chat, retries: [{after: 2.343s, node: edge-1, always: true}]}
+  - {at: 3m15.916883313s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 8.428s}]}
+  - {at: 3m15.941079187s, client: c3, node: edge-1, edit: s0, space: default, target: 2, keyed: true}
+  - {at: 3m16.151113706s, client: c0, node: edge-2, move: o2, space: default, target: 2, core: true, keyed: true, to: reopened}
+  - {at: 3m16.786989884s, client: c4, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 3m18.069990701s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 3m18.813782145s, client: c1, node: edge-2, append: s0, space: default, target: 7, batch: 1}
+  - {at: 3m18.917048473s, client: c0, node: edge-2, open: o0, space: default, target: 1, core: true, keyed: true, order: chat, retries: [{after: 1.605s, node: edge-1}, {after: 10.501s}]}
+  - {at: 3m19.137730818s, client: c5, node: edge-2, read: s0, space: default, target: 5, keyed: true}
+  - {at: 3m19.332340644s, client: c4, node: edge-1, edit: o2, space: default, target: 4, keyed: true, retries: [{after: 2.604s, node: edge-1}]}
+  - {at: 3m20.164033785s, client: c5, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 3m20.722158712s, client: c5, node: edge-2, append: o2, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 3.858s}, {after: 3m11.536240662s, always: true}]}
+  - {at: 3m21.063337972s, client: c4, node: edge-1, edit: s0, space: default, target: 3, keyed: true, retries: [{after: 7.665s, always: true}, {after: 3m2.292348624s, node: edge-2}]}
+  - {at: 3m21.124019978s, client: c1, node: edge-2, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 792ms, node: edge-2, always: true}, {after: 1.039s, always: true}, {after: 3m50.745250259s, always: true}]}
+  - {at: 3m21.712413777s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 4.574s}, {after: 5.314s}]}
+  - {at: 3m22.063682615s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 5.33s}, {after: 2m51.63310858s, node: edge-1}]}
+  - {at: 3m22.081313192s, client: c3, node: edge-2, append: o2, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 4.068s, node: edge-2}, {after: 13.032s}, {after: 2m59.658581034s, always: true}]}
+  - {at: 3m22.436608199s, client: c1, node: edge-2, patch: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 6.237s, node: edge-2}]}
+  - {at: 3m22.586489007s, client: c0, node: edge-2, patch: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 3m38.158312701s}]}
+  - {at: 3m22.997620114s, client: c4, node: edge-1, read: s0, space: default, target: 2, core: true}
+  - {at: 3m23.401021608s, client: c4, node: edge-1, append: s0, space: default, batch: 3, keyed: true}
+  - {at: 3m24.063508488s, client: c1, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 1.009s}]}
+  - {at: 3m24.102751823s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 2m48.902998896s, node: edge-2}]}
+  - {at: 3m24.359654722s, client: c5, node: edge-2, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 175ms}, {after: 819ms, always: true}, {after: 3m8.428915632s}]}
+  - {at: 3m24.468804658s, client: c3, node: edge-2, open: o2, space: default, target: 7, keyed: true, order: chat, retries: [{after: 4m16.473424573s}]}
+  - {at: 3m24.53354663s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 3}
+  - {at: 3m24.577062136s, client: c1, node: edge-2, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 4.545s, node: edge-2, always: true}, {after: 2m23.482663445s, node: edge-1}]}
+  - {at: 3m24.647068036s, client: c1, node: edge-1, patch: o2, space: default, target: 1, core: true, keyed: true, retries: [{after: 359ms, always: true}, {after: 5.832s}]}
+  - {at: 3m24.749806309s, client: c4, node: edge-2, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 3m24.763341366s, client: c4, node: edge-2, patch: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 2m15.231743684s, always: true}]}
+  - {at: 3m24.798692688s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 3m25.365987363s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 3, core: true}
+  - {at: 3m25.920332899s, client: c0, node: edge-1, move: s0, space: default, target: 3, core: true, keyed: true, to: active}
+  - {at: 3m26.251876845s, client: c4, node: edge-2, append: s0, space: default, batch: 3}
+  - {at: 3m26.306672962s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 3m54.456463141s, node: edge-2}]}
+  - {at: 3m26.590621819s, client: c4, node: edge-2, insert: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 5.219s}, {after: 3m37.785129158s}]}
+  - {at: 3m26.855308864s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 3m26.981421393s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 3}
+  - {at: 3m27.306935139s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 8.768s}, {after: 10.71s, node: edge-2, always: true}]}
+  - {at: 3m27.469834462s, client: c5, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 4.478s}, {after: 3m10.336960555s, always: true}]}
+  - {at: 3m27.769402203s, client: c2, node: edge-1, patch: s0, space: default, target: 7}
+  - {at: 3m27.851563996s, client: c5, node: edge-2, patch: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 7.596s, node: edge-1, always: true}, {after: 12.312s}, {after: 3m22.887126146s, always: true}]}
+  - {at: 3m28.620894566s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 2.464s}]}
+  - {at: 3m28.898896126s, client: c5, node: edge-2, read: s0, space: default, core: true}
+  - {at: 3m29.326043612s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 1.114s, node: edge-1}, {after: 9.898s}, {after: 3m4.921115792s, node: edge-1}]}
+  - {at: 3m29.524779111s, client: c5, node: edge-2, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 3m18.582265464s}]}
+  - {at: 3m29.966197402s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 4.62s}, {after: 11.989s}]}
+  - {at: 3m31.140451814s, client: c5, node: edge-2, patch: s0, space: default, target: 1, core: true}
+  - {at: 3m32.093629539s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 2.047s}, {after: 3.529s}]}
+  - {at: 3m32.112630629s, client: c1, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 3m32.288360546s, client: c0, node: edge-1, move: s0, space: default, target: 1, keyed: true, to: active, retries: [{after: 2m11.106220609s, node: edge-1, always: true}]}
+  - {at: 3m32.805984927s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 2m33.590072691s, always: true}]}
+  - {at: 3m32.963036979s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 3m33.100990608s, client: c3, node: edge-1, open: o0, space: default, target: 6, core: true, order: chat}
+  - {at: 3m33.318926738s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true}
+  - {at: 3m33.580080803s, client: c2, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 3m34.209146997s, client: c2, node: edge-1, read: o0, space: default, keyed: true}
+  - {at: 3m34.225066151s, client: c3, node: edge-1, append: o2, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 5.533s, node: edge-1}]}
+  - {at: 3m34.565764035s, client: c3, node: edge-1, open: s0, space: default, target: 7, keyed: true, order: turns, retries: [{after: 5.972s, node: edge-1}, {after: 3m53.349956112s, node: edge-1, always: true}]}
+  - {at: 3m34.988393052s, client: c5, node: edge-2, open: s0, space: default, keyed: true, order: turns, retries: [{after: 2.211s}]}
+  - {at: 3m35.26064614s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 6.23s, node: edge-2}, {after: 4m2.718474691s, node: edge-2, always: true}]}
+  - {at: 4m15.531573756s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1}
+  - {at: 4m15.597434845s, client: c3, node: edge-1, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 5.155s}]}
+  - {at: 4m16.400805351s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 4m12.274311177s, node: edge-1, always: true}]}
+  - {at: 4m17.052021914s, client: c3, node: edge-1, append: o2, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 4m17.061443584s, client: c1, node: edge-1, move: s0, space: default, target: 7, core: true, keyed: true, to: active, retries: [{after: 3.825s}, {after: 12.577s, node: edge-2}]}
+  - {at: 4m17.102642354s, client: c2, node: edge-1, open: s0, space: default, target: 5, keyed: true, order: turns, retries: [{after: 6.12s, node: edge-2}]}
+  - {at: 4m18.13352914s, client: c2, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 4m18.590441847s, client: c1, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 4m18.94105694s, client: c5, node: edge-2, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 4m19.036584664s, client: c5, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 2m45.20780025s, node: edge-2, always: true}]}
+  - {at: 4m19.094132487s, client: c1, node: edge-1, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 1.273s, node: edge-2}, {after: 2m55.376910975s}]}
+  - {at: 4m19.71067237s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 3}
+  - {at: 4m20.074009733s, client: c1, node: edge-1, append: s0, space: default, target: 5, batch: 3, core: true, keyed: true}
+  - {at: 4m20.476420418s, client: c1, node: edge-1, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 4.717s, node: edge-1}]}
+  - {at: 4m20.501432286s, client: c4, node: edge-2, redact: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 3.962s}]}
+  - {at: 4m20.724990031s, client: c3, node: edge-1, edit: o0, space: default, target: 1, core: true, keyed: true, retries: [{after: 2m35.74115255s}]}
+  - {at: 4m21.124787904s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 3}
+  - {at: 4m21.14307153s, client: c4, node: edge-2, read: o1, space: default, target: 2, core: true, keyed: true}
+  - {at: 4m21.606083156s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 4m19.055475304s, always: true}]}
+  - {at: 4m22.030899203s, client: c1, node: edge-2, patch: s0, space: default, target: 2, keyed: true}
+  - {at: 4m22.720756626s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 4m24.27797233s, client: c1, node: edge-2, edit: s0, space: default, target: 4, keyed: true, retries: [{after: 2.91s}, {after: 5.165s, always: true}]}
+  - {at: 4m24.902099654s, client: c1, node: edge-2, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 2m37.700003164s, always: true}]}
+  - {at: 4m25.517895201s, client: c2, node: edge-1, patch: o1, space: default, target: 4, keyed: true, retries: [{after: 2m37.485711662s, node: edge-2}]}
+  - {at: 4m25.827576833s, client: c5, node: edge-2, open: s0, space: default, target: 5, keyed: true, order: turns, retries: [{after: 8.526s}, {after: 4m15.597690028s, node: edge-2, always: true}]}
+  - {at: 4m25.850932021s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 4m26.104044247s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 2m19.98753496s, always: true}]}
+  - {at: 4m26.127056262s, client: c3, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 2.371s}]}
+  - {at: 4m26.272755595s, client: c4, node: edge-2, edit: s0, space: default, target: 7}
+  - {at: 4m26.435135196s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 4m26.474095114s, client: c1, node: edge-2, open: s0, space: default, target: 3, order: turns}
+  - {at: 4m26.974187989s, client: c2, node: edge-1, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 4m26.987531457s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 3.237s, node: edge-1, always: true}, {after: 2m25.988493588s, node: edge-2, always: true}]}
+  - {at: 4m27.530284985s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true}
+  - {at: 4m28.460112294s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 6.146s}, {after: 13.051s}, {after: 4m17.079517719s, node: edge-1}]}
+  - {at: 4m29.286330121s, client: c1, node: edge-1, edit: o0, space: default, target: 6, core: true}
+  - {at: 4m29.484351861s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 4m29.724765537s, client: c2, node: edge-1, open: o1, space: default, target: 6, keyed: true, order: chat, retries: [{after: 3.329s, always: true}, {after: 10.189s, node: edge-2}]}
+  - {at: 4m29.750573464s, client: c1, node: edge-1, move: s0, space: default, target: 5, to: reopened}
+  - {at: 4m30.198902236s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 8.435s}, {after: 4m1.13931599s, node: edge-2}]}
+  - {at: 4m30.653932343s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 4m30.979947568s, client: c3, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 4m31.219861449s, client: c5, node: edge-1, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 3.049s}]}
+  - {at: 4m31.339747415s, client: c2, node: edge-1, edit: s0, space: default, target: 6, keyed: true, retries: [{after: 5.544s}]}
+  - {at: 4m32.370929304s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 3, core: true}
+  - {at: 4m32.95101444s, client: c0, node: edge-2, patch: s0, space: default, target: 2, core: true}
+  - {at: 4m33.033962623s, client: c1, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 5.858s, always: true}, {after: 14.726s, node: edge-2}]}
+  - {at: 4m33.672861983s, client: c0, node: edge-2, append: s0, space: default, batch: 3, core: true, keyed: true}
+  - {at: 4m35.604945689s, client: c1, node: edge-1, edit: s0, space: default, target: 5, keyed: true}
+  - {at: 4m36.030004031s, client: c0, node: edge-2, move: s0, space: default, target: 7, core: true, keyed: true, to: active, retries: [{after: 2.038s, node: edge-1}, {after: 3.486s}]}
+  - {at: 4m36.095280735s, client: c4, node: edge-2, edit: s0, space: default, target: 6}
+  - {at: 4m36.537504575s, client: c2, node: edge-1, move: s0, space: default, target: 3, core: true, keyed: true, to: active, retries: [{after: 3.062s}, {after: 10.551s, node: edge-2}, {after: 2m27.972045976s, node: edge-2}]}
+  - {at: 4m36.759410905s, client: c3, node: edge-1, move: s0, space: default, target: 2, core: true, keyed: true, to: reopened}
+  - {at: 4m38.621143854s, client: c3, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 4m39.326826714s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 3}
+  - {at: 4m39.465082867s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 4m39.471185981s, client: c3, node: edge-1, append: o1, space: default, target: 2, batch: 2, core: true, keyed: true}
+  - {at: 4m39.940697469s, client: c1, node: edge-2, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 6.72s}]}
+  - {at: 4m40.554928337s, client: c3, node: edge-1, patch: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 2.789s, node: edge-1, always: true}]}
+  - {at: 4m40.832168393s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 2.113s}, {after: 9.786s}, {after: 2m26.554396827s, node: edge-1, always: true}]}
+  - {at: 4m41.113309209s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 1.694s, always: true}, {after: 2m35.582725278s, node: edge-2}]}
+  - {at: 4m41.336040866s, client: c1, node: edge-2, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 725ms}, {after: 6.191s}]}
+  - {at: 4m41.349360378s, client: c5, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 4.756s}, {after: 7.044s, node: edge-2}, {after: 2m44.133288625s, node: edge-1, always: true}]}
+  - {at: 4m41.43752877s, client: c3, node: edge-1, patch: s0, space: default, target: 5, keyed: true, if_match: true, retries: [{after: 884ms, node: edge-1}, {after: 4.421s, node: edge-1, always: true}]}
+  - {at: 4m41.525730222s, client: c5, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 4m41.53893793s, client: c0, node: edge-2, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 4.708s}, {after: 7.13s, node: edge-1}]}
+  - {at: 4m42.423186533s, client: c0, node: edge-2, append: s0, space: default, target: 5, batch: 3, core: true, keyed: true, retries: [{after: 8.765s, always: true}]}
+  - {at: 4m43.381435708s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2m50.711584621s, node: edge-1}]}
+  - {at: 4m43.45791035s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 5.954s, node: edge-1}, {after: 2m10.200398603s, node: edge-1}]}
+  - {at: 4m43.716096423s, client: c2, node: edge-1, changes: s0, space: default, target: 7, keyed: true}
+  - {at: 4m43.963826472s, client: c4, node: edge-2, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 4m44.660646267s, client: c0, node: edge-2, read: s0, space: default, target: 7, core: true}
+  - {at: 4m45.126949961s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 8.257s}, {after: 2m55.680995828s, always: true}]}
+  - {at: 4m45.131837101s, client: c1, node: edge-2, patch: o1, space: default, target: 2, keyed: true, retries: [{after: 3m47.775209223s, always: true}]}
+  - {at: 4m45.267743736s, client: c5, node: edge-1, edit: s0, space: default, target: 3, keyed: true, retries: [{after: 2m38.072958325s, node: edge-1, always: true}]}
+  - {at: 4m46.033938327s, client: c0, node: edge-2, remove: o0, space: default, target: 5, keyed: true, retries: [{after: 3m34.831153108s, node: edge-2}]}
+  - {at: 4m46.16450394s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 4m7.713876474s, always: true}]}
+  - {at: 4m46.457219954s, client: c5, node: edge-2, patch: o2, space: default, keyed: true, retries: [{after: 2m37.655000967s, always: true}]}
+  - {at: 4m48.924878203s, client: c5, node: edge-2, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 4.956s, node: edge-2}, {after: 3m6.050840957s, node: edge-1, always: true}]}
+  - {at: 4m49.080984344s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 1.932s, always: true}, {after: 9.747s, node: edge-1, always: true}, {after: 2m10.461422166s, always: true}]}
+  - {at: 4m49.444002869s, client: c5, node: edge-2, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 7.012s}]}
+  - {at: 4m49.504555634s, client: c4, node: edge-2, read: s0, space: default, target: 6}
+  - {at: 4m49.993285266s, client: c3, node: edge-1, patch: s0, space: default, target: 5, keyed: true, if_match: true, retries: [{after: 3.686s}, {after: 3m43.181206046s}]}
+  - {at: 4m50.212980172s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 3}
+  - {at: 4m50.327830804s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 749ms}, {after: 1.863s, node: edge-2}, {after: 2m32.717363381s, always: true}]}
+  - {at: 4m50.875026077s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 3m58.001225978s, node: edge-1, always: true}]}
+  - {at: 4m51.164331948s, client: c0, node: edge-2, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 6.492s, node: edge-2}, {after: 12.333s, node: edge-2, always: true}]}
+faults:
+  - {at: 31.699170533s, for: 4m52.319323478s, partition: {nodes: [core-1, core-2, core-3, edge-1], from: [core-1], direction: from}}
+  - {at: 59.126436618s, for: 27.422076516s, crash: {nodes: [core-3]}}
+  - {at: 1m34.81654947s, for: 1m7.344778008s, crash: {nodes: [edge-2]}}
+  - {at: 1m43.170131822s, for: 20.883931868s, crash: {nodes: [core-2]}}
+  - {at: 1m51.69723007s, for: 9.594768906s, degrade: {nodes: [core-2, edge-1, edge-2], direction: to, delay: 818.631656ms, jitter: 1.005348ms, loss: {chance: 27.198559469734607%, correlation: 4.464694197088226%, keep_mean: true}, bandwidth: 27812B/s}}
+expect: {converge: true}
