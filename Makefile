@@ -10,7 +10,8 @@ COLD := github.com/causeway-sync/causeway/cmd/... \
   $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
     miekg/... modelcontextprotocol/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
   google.golang.org/protobuf/... maragu.dev/... \
-  archive/... crypto/rsa crypto/tls crypto/x509/... encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
+  archive/... crypto/ecdsa crypto/internal/fips140/ecdsa crypto/internal/fips140/rsa crypto/rsa crypto/tls crypto/x509/... \
+  encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
   internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
   vendor/golang.org/x/net/dns/... vendor/golang.org/x/text/...
 RELEASE := -trimpath -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
