@@ -124,15 +124,15 @@ func (u *Uplink) Known(f protocol.Feed) vclock.Seq {
 	return through
 }
 
-// leaving is the last origin that the node had to leave, and the reason.
-type leaving struct {
+// originToLeave is the last origin that the node had to leave, and the reason.
+type originToLeave struct {
 	origin vclock.Origin
 	why    string
 }
 
 // renew takes a new origin when the present one is in doubt. If the commit fails, [Uplink.Tick] tries again.
 func (u *Uplink) renew(why string) {
-	u.leaving = leaving{u.host.Origin(), why}
+	u.toLeave = originToLeave{u.host.Origin(), why}
 	u.rewrite(Rewrite{Kind: Renew, Why: why, Do: func(
 		tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity,
 	) (done drive.Reissued, err error) {

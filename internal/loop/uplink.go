@@ -60,7 +60,7 @@ type Uplink struct {
 	unanswered []protocol.OpAsk // ops of our own that are damaged and that nobody had
 	lost       drive.LostOps
 	heldUp     drive.HeldUp
-	leaving    leaving
+	toLeave    originToLeave
 	leftOut    bool          // spaces did not fit into the attach that is under way
 	refill     *drive.Refill // nil: no other core nodes
 	guests     *drive.Guests // nil: none are taken
@@ -341,8 +341,8 @@ func (u *Uplink) Tick() {
 	if what, ok := u.heldUp.Next(u.host.Now()); ok {
 		u.reissue(what)
 		u.run()
-	} else if u.leaving.origin == u.host.Origin() {
-		u.renew(u.leaving.why)
+	} else if u.toLeave.origin == u.host.Origin() { // the last renew failed
+		u.renew(u.toLeave.why)
 		u.run()
 	}
 }
