@@ -159,6 +159,17 @@ func TestConsole(t *testing.T) {
 	o.sees("… A corner is wet.")
 	o.seesNo("1 conflict")
 	o.looksRight("found")
+
+	// A receipt may come between the answers about the messages and about the status: then only a message says that it waits.
+	say(t, "POST", url(103)+"/v1/spaces/default/sessions", "Cem", `{"id": "alone"}`)
+	say(t, "POST", url(103)+"/v1/spaces/default/sessions/alone/messages", "Cem", `{"role": "user", "content": "Anybody there?"}`)
+	o.Go(url(103) + "/console/#session/default/alone")
+	o.sees("Anybody there?", "not at the core yet")
+	o.Eval(`{ const real = fetch; window.fetch = async (url, how) =>
+		String(url).endsWith("/alone/status") ? (window.asked = true, Response.json({ backlog: 0 })) : real(url, how); 0 }`)
+	o.Until(`window.asked`)
+	cut("edge-3", true)
+	o.seesNo("not at the core yet")
 }
 
 // TestConsoleWithToken: the console shows what a token allows, and nothing without one.
