@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
@@ -90,7 +89,7 @@ func (w *world) excuse(n *node, kept *memstore.Mem) {
 				safe := min(w.heldElsewhere(n, h.Feed), w.undisputed(n, h.Feed))
 				view(kept, func(k session.Reader) error {
 					had, err := replica.HeadOf(k, h.Feed)
-					safe = max(safe, alike(n.disk.mem, kept, h.Feed, min(h.Seq, had.Seq)))
+					safe = max(safe, w.alike(n.disk.mem, kept, h.Feed, min(h.Seq, had.Seq)))
 					return err
 				})
 				w.excuseOps(r, h.Feed, safe, h.Seq)
@@ -224,47 +223,6 @@ func (w *world) frameAt(s *stream, subject string, seq uint64) *protocol.Frame {
 		w.facts["excuse_unreadable"]++
 	}
 	return nil
-}
-
-// chain gives what a node's disk has as the chain of a feed at a number.
-func (w *world) chain(n *node, f protocol.Feed, seq vclock.Seq) (c protocol.Chain, ok bool) {
-	return chainIn(n.disk.mem, f, seq)
-}
-
-func chainIn(m *memstore.Mem, f protocol.Feed, seq vclock.Seq) (c protocol.Chain, ok bool) {
-	err := m.View(func(r session.Reader) (err error) {
-		if c, ok, err = replica.ChainAt(r, f, seq); err != nil { // if only the head is damaged, the op's record tells
-			var rec session.Record
-			rec, ok, err = session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
-			c = rec.Chain
-		}
-		return err
-	})
-	return c, ok && err == nil
-}
-
-// agreed is up to which number two disks hold the same content of a feed.
-func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
-	return alike(a.disk.mem, b.disk.mem, f, min(w.headSeq(a, f), w.headSeq(b, f)))
-}
-
-// alike is up to which number, most at the utmost, two storages hold the same
-// content of a feed.
-func alike(a, b *memstore.Mem, f protocol.Feed, most vclock.Seq) vclock.Seq {
-	ours, ok := chainIn(a, f, most)
-	if theirs, also := chainIn(b, f, most); ok && also && ours == theirs && ours != (protocol.Chain{}) {
-		return most // a chain stands for all before it
-	}
-	parted := sort.Search(int(most), func(i int) bool { // equal up to a number, and never again
-		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record and within a fold, a later chain tells
-			ours, ok := chainIn(a, f, at)
-			if theirs, also := chainIn(b, f, at); ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{}) {
-				return ours != theirs
-			}
-		}
-		return false
-	})
-	return vclock.Seq(parted)
 }
 
 // excuseOps excuses the values of the ops of a feed in (after, through].

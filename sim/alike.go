@@ -1,0 +1,87 @@
+package sim
+
+import (
+	"sort"
+
+	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// How far two disks hold the same ops of a feed.
+
+// chain gives what a node's disk has as the chain of a feed at a number.
+func (w *world) chain(n *node, f protocol.Feed, seq vclock.Seq) (c protocol.Chain, ok bool) {
+	return chainIn(n.disk.mem, f, seq)
+}
+
+func chainIn(m *memstore.Mem, f protocol.Feed, seq vclock.Seq) (c protocol.Chain, ok bool) {
+	err := m.View(func(r session.Reader) (err error) {
+		if c, ok, err = replica.ChainAt(r, f, seq); err != nil { // if only the head is damaged, the op's record tells
+			var rec session.Record
+			rec, ok, err = session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
+			c = rec.Chain
+		}
+		return err
+	})
+	return c, ok && err == nil
+}
+
+// agreed is up to which number two disks hold the same content of a feed.
+func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
+	return w.alike(a.disk.mem, b.disk.mem, f, min(w.headSeq(a, f), w.headSeq(b, f)))
+}
+
+// alike is up to which number, most at the utmost, two storages hold the same
+// content of a feed.
+func (w *world) alike(a, b *memstore.Mem, f protocol.Feed, most vclock.Seq) vclock.Seq {
+	ours, ok := chainIn(a, f, most)
+	if theirs, also := chainIn(b, f, most); ok && also && ours == theirs && ours != (protocol.Chain{}) {
+		return most // a chain stands for all before it
+	}
+	parted := sort.Search(int(most), func(i int) bool { // equal up to a number, and never again
+		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record and within a fold, a later chain tells
+			ours, ok := chainIn(a, f, at)
+			if theirs, also := chainIn(b, f, at); ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{}) {
+				return ours != theirs
+			}
+		}
+		return false
+	})
+	same := vclock.Seq(parted)
+	for at := same; at > 0 && w.plan.Retention > 0; at-- { // a fold at the end has no later chain
+		ours, ok := chainIn(a, f, at)
+		if theirs, also := chainIn(b, f, at); ok && also && ours == theirs && ours != (protocol.Chain{}) {
+			break
+		}
+		if w.foldedOther(a, b, f, at) || w.foldedOther(b, a, f, at) {
+			same = at - 1
+		}
+	}
+	return same
+}
+
+// foldedOther reports whether one storage has a fold where the other has an op of a session that nobody erased.
+// A fold stands for ops of erased sessions only, so the two had other ops there.
+func (w *world) foldedOther(folded, whole *memstore.Mem, f protocol.Feed, seq vclock.Seq) bool {
+	if rec, ok := recordIn(folded, f, seq); !ok || rec.Fold == nil {
+		return false
+	}
+	rec, ok := recordIn(whole, f, seq)
+	if !ok || rec.Fold != nil {
+		return false
+	}
+	op, err := session.DecodeOp(rec.Bytes)
+	return err == nil && !w.erases[f.Space+"/"+op.Session]
+}
+
+// recordIn gives the record of an op, if a storage has it and can read it.
+func recordIn(m *memstore.Mem, f protocol.Feed, seq vclock.Seq) (rec session.Record, ok bool) {
+	err := m.View(func(r session.Reader) (err error) {
+		rec, ok, err = session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
+		return err
+	})
+	return rec, ok && err == nil
+}
