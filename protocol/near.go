@@ -54,7 +54,7 @@ func (f *upFeed) rest() {
 // for the stores before it sends again: they must not race each other.
 const carriedPatience = 4
 
-// arrived takes into account how far a core store holds a feed that we carry.
+// arrived takes into account how far a core store holds a feed that we carry, or released ops that a store lacked.
 func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
 	switch {
 	case seq >= f.carry:

@@ -53,6 +53,10 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)
 		}
+		if f != nil && f.own && f.carry != 0 && r.Store != e.cfg.Node && e.present(r.Store, r.Incarnation, out) {
+			e.touched = f
+			e.arrived(at, f, r.Seq, out)
+		}
 		if f != nil && !f.own && f.resending() && e.present(r.Store, r.Incarnation, out) {
 			*f.countOf(r.Store) = storeCount{r.Store, r.Seq, true}
 			e.touched = f

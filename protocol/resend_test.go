@@ -131,3 +131,28 @@ func TestSparedResendEndsThePause(t *testing.T) {
 		t.Errorf("asked %v, published %v, want one of them at once", out.Ask, out.Publish)
 	}
 }
+
+// TestReleasedOpsAreResentUntilAStoreHasThem: the core lost ops that were released, and then the frame that brought them again.
+func TestReleasedOpsAreResentUntilAStoreHasThem(t *testing.T) {
+	t.Parallel()
+	r := newResender(t, feedA)
+	out := stepE(t, r.e, 2, LinkUp{Core: "core-1"})
+	stepE(t, r.e, 2, Received{Message: Attached{Request: sent[Attach](t, out.Send).Request, Attachment: 8, Store: "core-1",
+		Incarnation: "s1", Stores: 3, StoresRequired: 2, Partitions: 4, Spaces: []SpaceState{{Space: feedA.Space}}}})
+	f := r.e.feeds[feedA]
+	stepE(t, r.e, 3, SubjectHead{Feed: feedA, Attempt: f.attempt})
+	if stepE(t, r.e, 4, Published{feedA, f.attempt, r.ops.Head(), 1}); f.pending() {
+		t.Fatalf("op %d goes up next, want none: the stream has all", f.next)
+	}
+
+	at := Instant(2 * time.Minute)
+	if ask := sent[HeadsAsk](t, stepE(t, r.e, at, Wake{}).Send); !slices.Equal(ask.Feeds, []Feed{feedA}) {
+		t.Fatalf("the stores are asked for %v, want %v", ask.Feeds, feedA)
+	}
+	if r.receipts(at, 0, "core-1"); f.next != 1 {
+		t.Errorf("op %d goes up next, want 1, which the store still lacks", f.next)
+	}
+	if r.receipts(at, 3, "core-1", "core-2", "core-3"); f.pending() || f.waiting() {
+		t.Errorf("pending %v, waiting %v, want neither: all stores have the ops", f.pending(), f.waiting())
+	}
+}

@@ -51,7 +51,7 @@ type upFeed struct {
 	counts []storeCount
 	moved  Instant    // last progress of a receipt
 	stall  int        // resends for want of progress, in a row
-	carry  vclock.Seq // feeds of others: up to here no core store is known to hold what we sent up; 0: nothing
+	carry  vclock.Seq // ops of others, or released ones: up to here no core store is known to hold what we sent up; 0: nothing
 	asked  Instant    // when a Want was last heeded
 	wanted vclock.Seq
 

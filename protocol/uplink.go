@@ -447,6 +447,9 @@ func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput
 	if f.halted || theirs >= f.head.Seq {
 		return
 	}
+	if f.own && theirs < f.released { // the outbox does not wait for these receipts again
+		f.carry, f.moved = f.released, at
+	}
 	if f.own && f.next <= theirs+1 {
 		return
 	}
