@@ -349,6 +349,9 @@ func (t *txn) adjust(key []byte, kind session.ChangeKind, list elements) error {
 	for _, v := range slices.Sorted(maps.Keys(list)) {
 		do.Changes = append(do.Changes, session.Adjustment{Kind: kind, Value: list[v], Path: "/" + root + "/" + at.part + "/set"})
 	}
+	if p := h.parts[at.part]; p != nil && kind == session.SetRemove && len(list) == len(p.Set) {
+		return t.write(at.session, do, nil) // an empty set leaves the context, and so may what holds it
+	}
 	return t.write(at.session, do, func(h *held) {
 		p := h.change(at.part, string(key))
 		if p.Set = maps.Clone(p.Set); p.Set == nil {
