@@ -136,7 +136,7 @@ sim: build
 
 # Property tests with new cases, new seeds for ten minutes, the big scenarios, followers for ten minutes, a live run, then the kill test without end.
 soak: build
-	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory/ {print $$1}')
+	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest/ {print $$1}')
 	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/seedtest"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -35,8 +36,7 @@ func (h *held) sight() string {
 // What is remembered of a session is what the session shows, whatever was written.
 func TestViewsAreWhatSessionsShow(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := seedtest.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 1))
 	m := newMemory(t)
 	var known views

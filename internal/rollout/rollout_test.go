@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/seedtest"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -268,8 +269,7 @@ func (f *fleet) spreadWithout(away *site, id string) {
 // more edges refuse than the plan allows goes back, and one that all like is complete in the end.
 func TestDrawn(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := seedtest.Seed(t)
 	for i := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, i))
 		f := newFleet(t, 1+rng.IntN(40))

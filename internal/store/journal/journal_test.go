@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
+	"github.com/causeway-sync/causeway/internal/seedtest"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
@@ -154,8 +154,7 @@ func cuts(t *testing.T) uint64 {
 // it is cut again and again.
 func TestPowerCut(t *testing.T) {
 	t.Parallel()
-	first := uint64(time.Now().UnixMilli())
-	t.Logf("first seed %d", first)
+	first := seedtest.Seed(t)
 	for seed, end := first, first+cuts(t); seed < end; seed++ {
 		m := newMachine(seed)
 		for range 6 {
@@ -170,8 +169,7 @@ func TestPowerCut(t *testing.T) {
 // missed: by the number that Read gives, or as they are the last ones.
 func TestBitFlip(t *testing.T) {
 	t.Parallel()
-	first := uint64(time.Now().UnixMilli())
-	t.Logf("first seed %d", first)
+	first := seedtest.Seed(t)
 	for seed, end := first, first+cuts(t); seed < end; seed++ {
 		m := newMachine(seed)
 		m.open()

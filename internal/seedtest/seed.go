@@ -1,0 +1,24 @@
+// Package seedtest gives randomized tests their seed.
+package seedtest
+
+import (
+	"os"
+	"strconv"
+	"testing"
+	"time"
+)
+
+// Seed logs and returns the seed of a test. It is RAPID_SEED, as for the property tests, so that
+// `make test` draws the same cases each time. Without that variable it comes from the clock.
+func Seed(t testing.TB) uint64 {
+	t.Helper()
+	seed := uint64(time.Now().UnixNano())
+	if set := os.Getenv("RAPID_SEED"); set != "" {
+		var err error
+		if seed, err = strconv.ParseUint(set, 10, 64); err != nil {
+			t.Fatalf("RAPID_SEED: %v", err)
+		}
+	}
+	t.Logf("RAPID_SEED=%d", seed)
+	return seed
+}
