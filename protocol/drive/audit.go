@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -16,8 +17,8 @@ var auditKey = []byte("n/audit")
 const auditBatch = 1024
 
 // Audit looks for what the faults of an earlier version may have left in a store. That version could replace a damaged
-// op with content that no chain proved; only a comparison with another node shows whether it did. And it could store
-// a message twice.
+// op with content that no chain proved; only a comparison with another node shows whether it did. It could store
+// a message twice. And it could show the wrong one of concurrent values.
 type Audit struct {
 	feeds []protocol.Feed // left to read
 	next  vclock.Seq      // of the first of them
@@ -25,6 +26,7 @@ type Audit struct {
 	first protocol.FeedSeq
 
 	doubles doubles
+	winners winners
 }
 
 // BeginAudit returns nil if no audit is due.
@@ -37,6 +39,7 @@ func BeginAudit(r session.Reader) (*Audit, error) {
 	return a, eachHead(r, func(h protocol.FeedHead) error {
 		if len(a.feeds) > 0 {
 			a.doubles.note(a.feeds[len(a.feeds)-1], h.Feed)
+			a.winners.note(a.feeds[len(a.feeds)-1], h.Feed)
 		}
 		a.feeds = append(a.feeds, h.Feed)
 		return nil
@@ -44,11 +47,14 @@ func BeginAudit(r session.Reader) (*Audit, error) {
 }
 
 // Done reports whether everything was read.
-func (a *Audit) Done() bool { return len(a.feeds)+len(a.doubles.spaces) == 0 }
+func (a *Audit) Done() bool { return len(a.feeds)+len(a.doubles.spaces)+len(a.winners.spaces) == 0 }
 
 // Step reads some more records of an audit that is not done.
 func (a *Audit) Step(r session.Reader) error {
-	if len(a.feeds) == 0 {
+	switch {
+	case len(a.winners.spaces) > 0:
+		return a.winners.step(r)
+	case len(a.doubles.spaces) > 0:
 		return a.doubles.step(r)
 	}
 	found, next, err := replica.Repaired(r, a.feeds[0], a.next, auditBatch)
@@ -76,14 +82,23 @@ func (a *Audit) Problems() (list []Problem) {
 		list = append(list, Problem{"messages_doubled", fmt.Sprintf("an earlier version stored messages twice "+
 			"(%d in all, first %s): redact it", d.count, d.first)})
 	}
+	if w := &a.winners; w.count > 0 {
+		list = append(list, Problem{"conflicts_misranked", fmt.Sprintf("an earlier version ranked concurrent values wrongly "+
+			"(%d in all, first %s): write the value that you want there again", w.count, w.first)})
+	}
 	return list
 }
 
-// End records that the audit is not due any more. While messages stand twice it stays due, so that the next start
-// names the next one.
+// End records that the audit is not due any more. While it finds what users can correct it stays due, so that the
+// next start names the next one.
 func (a *Audit) End(tx session.Tx) error {
-	if a.doubles.count > 0 {
+	if a.doubles.count+a.winners.count > 0 {
 		return nil
 	}
 	return tx.Delete(auditKey)
+}
+
+// notShown reports whether a read failed because the session has nothing to look at.
+func notShown(err error) bool {
+	return errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) || errors.Is(err, session.ErrNoSession)
 }

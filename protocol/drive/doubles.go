@@ -2,7 +2,6 @@ package drive
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -46,8 +45,7 @@ func (d *doubles) step(r session.Reader) error {
 		id, d.seen = names[0], map[[sha256.Size]byte]string{}
 	}
 	page, next, err := session.Messages(r, space, id, session.Query{After: d.after, Limit: auditBatch})
-	over := errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) || errors.Is(err, session.ErrNoSession)
-	if err != nil && !over {
+	if err != nil && !notShown(err) {
 		return err
 	}
 	d.session, d.after = id, next
