@@ -499,8 +499,13 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 		if up.Frame.To() < seq { // somebody sent an earlier part again
 			continue
 		}
-		ours, ok := w.chain(n, f, up.Frame.To())
-		return !ok || !ours.Differs(up.Frame.Last)
+		if ours, ok := w.chain(n, f, up.Frame.To()); !ok || !ours.Differs(up.Frame.Last) {
+			return true
+		}
+		// A clone wrote this frame. The fork may lie behind the op: the frame that has the op tells.
+		if got, ok := up.Frame.ChainAt(seq); ok && up.Frame.From <= seq {
+			return known && !got.Differs(want)
+		}
 	}
 	return false
 }

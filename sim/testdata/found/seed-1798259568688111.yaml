@@ -1,0 +1,381 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "A clone answers a retry at level core while the op waits in the stream behind a gap. The judge looked only at a later frame, which the original wrote after the fork."
+length: 45.254730738s
+settle: 4m
+required: 0
+messages: true
+whole_spaces: true
+timing: {}
+nodes:
+  - {core: core-1, drift: -22ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 26ppm}
+  - {edge: edge-2, spaces: ["*"], drift: -13.5ppm, ntp: true, compress: true}
+links:
+  default: {delay: 8.81749ms, jitter: 8.421291ms, loss: 4.033731376827568%, corrupt: 1.8107471600429217%}
+time: {poll: 2.330638285s, servers: [{name: ntp-1, delay: 49.514873ms, jitter: 27.033014ms}, {name: ntp-2, delay: 55.42356ms, jitter: 53.607638ms}, {name: ntp-3, delay: 11.442222ms, jitter: 4.383965ms}, {name: ntp-4, delay: 23.862213ms, jitter: 23.379306ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: default, keyed: true, order: turns}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: default, keyed: true, order: chat}
+  - {at: 115.948676ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 133.26046ms, client: c2, node: edge-1, remove: s0, space: default, target: 7, keyed: true, retries: [{after: 8.144s, node: edge-1, always: true}]}
+  - {at: 297.846432ms, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 5.982s, node: edge-2}]}
+  - {at: 363.386964ms, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 429.712932ms, client: c1, node: edge-2, remove: s0, space: default, target: 7, keyed: true, retries: [{after: 5.342s, always: true}, {after: 9.386s}]}
+  - {at: 999.067609ms, client: c0, node: edge-1, move: s2, space: default, target: 6, keyed: true, to: ended}
+  - {at: 1.431477887s, client: c0, node: edge-1, remove: o1, space: default, target: 3, keyed: true}
+  - {at: 1.634949903s, client: c3, node: edge-2, move: s0, space: default, target: 5, keyed: true, to: paused, retries: [{after: 1.731s, always: true}, {after: 3.53s, node: edge-1}]}
+  - {at: 1.719313081s, client: c1, node: edge-2, append: s1, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 646ms, node: edge-1}, {after: 2.726s}]}
+  - {at: 1.829362082s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 2.167s, always: true}, {after: 2.618s}]}
+  - {at: 1.846242955s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 1.982293691s, client: c4, node: edge-1, remove: s0, space: default, target: 2, keyed: true}
+  - {at: 2.048827008s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 2.209617237s, client: c4, node: edge-1, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 3.411s, always: true}, {after: 10.104s}]}
+  - {at: 2.216497334s, client: c1, node: edge-2, move: s1, space: default, target: 7, keyed: true, to: active, retries: [{after: 6.823s, always: true}]}
+  - {at: 2.295975268s, client: c0, node: edge-1, append: s1, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 7.97s, node: edge-2, always: true}]}
+  - {at: 2.51530069s, client: c1, node: edge-2, move: s2, space: default, target: 2, keyed: true, to: active}
+  - {at: 3.00877202s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.216849751s, client: c3, node: edge-2, open: o0, space: default, target: 5, keyed: true, order: chat}
+  - {at: 3.243052887s, client: typist0, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 3.278033128s, client: c2, node: edge-1, read: s2, space: default, target: 1, keyed: true}
+  - {at: 3.281915019s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 3.368309662s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 3.388561739s, client: c1, node: edge-2, move: s1, space: default, keyed: true, to: paused, retries: [{after: 8.455s}, {after: 13.039s}]}
+  - {at: 3.490866306s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 3.873s, node: edge-1}]}
+  - {at: 3.61747155s, client: c1, node: edge-2, remove: s1, space: default, target: 6, keyed: true, retries: [{after: 7.99s, always: true}]}
+  - {at: 3.710636584s, client: c3, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: active, retries: [{after: 9.086s}, {after: 14.387s, node: edge-2, always: true}]}
+  - {at: 3.927977703s, client: c4, node: edge-2, move: s1, space: default, target: 7, keyed: true, to: reopened}
+  - {at: 4.057096825s, client: c3, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 2.527s}, {after: 7.759s, always: true}]}
+  - {at: 4.106161322s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.123181798s, client: c3, node: edge-2, move: s0, space: default, target: 7, keyed: true, to: paused}
+  - {at: 4.434819173s, client: c3, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: active, retries: [{after: 1.653s}, {after: 8.9s}]}
+  - {at: 4.463378945s, client: c2, node: edge-1, read: s1, space: default, target: 7, keyed: true}
+  - {at: 4.950837639s, client: typist0, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 4.962775956s, client: c2, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: reopened, retries: [{after: 5.815s, node: edge-1}, {after: 10.216s}]}
+  - {at: 4.994514112s, client: c2, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 5.042536465s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 5.106371484s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.96s, always: true}]}
+  - {at: 5.400092831s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.409s}, {after: 6.761s}]}
+  - {at: 5.510975774s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 5.68875702s, client: c2, node: edge-1, append: s2, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 2.466s}]}
+  - {at: 6.194648712s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 6.198714685s, client: c1, node: edge-2, insert: s0, space: default, target: 3}
+  - {at: 6.345688043s, client: c1, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 2.728s, node: edge-2}, {after: 10.763s}]}
+  - {at: 6.472812318s, client: c4, node: edge-2, remove: o2, space: default, target: 6, keyed: true, retries: [{after: 2.305s}]}
+  - {at: 7.193625937s, client: c3, node: edge-2, move: s1, space: default, target: 4, to: active}
+  - {at: 7.243691737s, client: c4, node: edge-2, changes: s0, space: default, target: 5, keyed: true}
+  - {at: 7.288677322s, client: c4, node: edge-2, move: s2, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 1.71s, node: edge-2, always: true}]}
+  - {at: 7.351261283s, client: c2, node: edge-1, insert: s1, space: default, target: 1, keyed: true, retries: [{after: 8.075s, always: true}]}
+  - {at: 7.61855687s, client: c0, node: edge-1, insert: s2, space: default, target: 4, keyed: true, retries: [{after: 3.523s}, {after: 5.185s, node: edge-2}]}
+  - {at: 7.624336877s, client: c3, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 1.092s, always: true}]}
+  - {at: 7.625563334s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 6.84s}]}
+  - {at: 7.755540144s, client: c1, node: edge-1, edit: s0, space: default, target: 6, keyed: true, retries: [{after: 474ms}, {after: 4.549s, node: edge-2}]}
+  - {at: 8.076774728s, client: c4, node: edge-2, read: s0, space: default, target: 6, keyed: true}
+  - {at: 8.233766147s, client: c4, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: ended, retries: [{after: 2.05s, node: edge-1, always: true}, {after: 8.879s}]}
+  - {at: 8.300909659s, client: typist0, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 194ms}]}
+  - {at: 8.44011971s, client: c3, node: edge-2, append: s0, space: default, target: 6, batch: 2, keyed: true}
+  - {at: 8.484320505s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 4.764s}, {after: 7.887s}]}
+  - {at: 8.543486939s, client: c1, node: edge-1, append: s1, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 7.553s}, {after: 11.805s, node: edge-2}]}
+  - {at: 8.61851515s, client: c2, node: edge-1, move: o1, space: default, target: 6, to: active}
+  - {at: 8.822019952s, client: c3, node: edge-2, read: s0, space: default, target: 2, keyed: true}
+  - {at: 8.912702198s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.234s, node: edge-2}, {after: 8.085s}]}
+  - {at: 8.981041529s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 9.086397403s, client: c1, node: edge-1, move: o2, space: default, target: 3, to: ended}
+  - {at: 9.157915364s, client: c2, node: edge-1, move: o0, space: default, target: 6, keyed: true, to: active, retries: [{after: 2.275s, node: edge-2}]}
+  - {at: 9.332151353s, client: c4, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, reuse: true}
+  - {at: 9.544698298s, client: c4, node: edge-2, read: s0, space: default, target: 4, keyed: true}
+  - {at: 9.551562824s, client: c2, node: edge-1, move: s0, space: default, target: 3, keyed: true, to: active}
+  - {at: 9.586158597s, client: c3, node: edge-2, insert: s2, space: default, target: 3, keyed: true}
+  - {at: 9.919424381s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 1.241s, node: edge-2}]}
+  - {at: 9.919918436s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 5.934s}]}
+  - {at: 10.052515089s, client: c3, node: edge-2, move: s2, space: default, target: 4, keyed: true, to: paused, retries: [{after: 2.26s, node: edge-1}, {after: 3.27s}]}
+  - {at: 10.194456291s, client: c0, node: edge-1, move: s2, space: default, target: 6, keyed: true, to: paused, retries: [{after: 1.719s, node: edge-1}, {after: 10.15s, always: true}]}
+  - {at: 10.236008036s, client: c3, node: edge-2, insert: s0, space: default, keyed: true}
+  - {at: 10.525221738s, client: c4, node: edge-2, move: s0, space: default, keyed: true, to: reopened, retries: [{after: 8.056s}]}
+  - {at: 10.602374801s, client: c3, node: edge-2, append: o1, space: default, target: 4, batch: 2, keyed: true}
+  - {at: 10.681287368s, client: c4, node: edge-2, edit: o0, space: default, target: 6, keyed: true}
+  - {at: 10.85563784s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 5.572s}]}
+  - {at: 11.080270497s, client: c1, node: edge-2, move: o0, space: default, target: 6, keyed: true, to: active}
+  - {at: 11.187912923s, client: c4, node: edge-2, insert: s2, space: default, keyed: true, retries: [{after: 8.342s}]}
+  - {at: 11.31408063s, client: c2, node: edge-2, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 11.321531091s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 2.795s}, {after: 11.634s, node: edge-2}]}
+  - {at: 11.376697743s, client: c1, node: edge-1, append: s2, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 1.077s, always: true}]}
+  - {at: 11.436875395s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.661280348s, client: c0, node: edge-1, move: s0, space: default, target: 1, core: true, keyed: true, to: ended, retries: [{after: 7.704s}, {after: 13.775s, node: edge-2, always: true}]}
+  - {at: 11.686162957s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 11.754196162s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.916s, node: edge-2, always: true}, {after: 16.271s, node: edge-1}]}
+  - {at: 11.772942708s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2}
+  - {at: 11.841871224s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.919s}, {after: 9.677s}]}
+  - {at: 11.864420163s, client: c4, node: edge-2, move: s1, space: default, target: 1, keyed: true, to: reopened, retries: [{after: 4.872s, node: edge-2}]}
+  - {at: 12.097664284s, client: c0, node: edge-1, move: s0, space: default, target: 1, core: true, keyed: true, to: paused}
+  - {at: 12.131511136s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 3.658s, node: edge-1}]}
+  - {at: 12.206340127s, client: c4, node: edge-2, insert: s2, space: default, target: 3, keyed: true, retries: [{after: 5.076s}, {after: 12.121s, node: edge-2, always: true}]}
+  - {at: 12.781617204s, client: c4, node: edge-2, move: s1, space: default, keyed: true, to: paused, retries: [{after: 3.955s, node: edge-1, always: true}, {after: 11.934s, node: edge-2}]}
+  - {at: 12.891610298s, client: c4, node: edge-2, read: s1, space: default, keyed: true}
+  - {at: 12.909492369s, client: c3, node: edge-2, append: s1, space: default, batch: 2, keyed: true, retries: [{after: 1.149s}, {after: 4.447s}]}
+  - {at: 12.986766476s, client: c4, node: edge-2, move: s0, space: default, keyed: true, to: reopened, retries: [{after: 3.002s, node: edge-2}, {after: 10.919s}]}
+  - {at: 13.288313377s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 703ms, node: edge-1}, {after: 5.186s}]}
+  - {at: 13.401844398s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 3.272s}, {after: 7.731s}]}
+  - {at: 13.435625085s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 305ms}]}
+  - {at: 13.534096321s, client: c2, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 13.565479772s, client: c3, node: edge-2, move: s1, space: default, target: 4, keyed: true, to: reopened, retries: [{after: 977ms, node: edge-1}]}
+  - {at: 13.587427279s, client: c4, node: edge-2, remove: s2, space: default, target: 6, keyed: true}
+  - {at: 13.676621123s, client: c1, node: edge-1, append: s2, space: default, target: 2, batch: 3, keyed: true, reuse: true}
+  - {at: 13.822911603s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 1.602s}]}
+  - {at: 14.197542115s, client: c1, node: edge-1, remove: s2, space: default, target: 7, core: true, keyed: true, retries: [{after: 2.656s, always: true}, {after: 6.675s, always: true}]}
+  - {at: 14.289525917s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 4.851s, node: edge-2}]}
+  - {at: 14.315781722s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 14.348342819s, client: c1, node: edge-1, move: s1, space: default, target: 7, keyed: true, to: paused, retries: [{after: 1.178s}, {after: 8.093s}]}
+  - {at: 14.442896157s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 4.628s, node: edge-1, always: true}, {after: 10.983s}]}
+  - {at: 14.722000946s, client: c3, node: edge-2, move: o1, space: default, keyed: true, to: active, retries: [{after: 1.474s, node: edge-2}]}
+  - {at: 14.743288233s, client: c0, node: edge-1, remove: s2, space: default, target: 3, keyed: true, retries: [{after: 364ms, node: edge-1}, {after: 8.11s, node: edge-1, always: true}]}
+  - {at: 14.910689506s, client: c1, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 520ms}, {after: 3.689s}]}
+  - {at: 14.949746525s, client: c3, node: edge-2, insert: s1, space: default, target: 5, keyed: true, retries: [{after: 4.281s}, {after: 12.634s}]}
+  - {at: 14.965684838s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 15.01924626s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.082086426s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 15.101103328s, client: c3, node: edge-2, append: s1, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 2.017s, node: edge-1}]}
+  - {at: 15.156689658s, client: c4, node: edge-2, move: s1, space: default, target: 3, keyed: true, to: active, retries: [{after: 3.214s, node: edge-2, always: true}]}
+  - {at: 15.215031774s, client: c4, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 15.252336558s, client: c2, node: edge-2, move: s1, space: default, target: 1, keyed: true, to: paused, retries: [{after: 6.052s}]}
+  - {at: 15.672152382s, client: c1, node: edge-1, insert: s2, space: default, target: 4, keyed: true}
+  - {at: 15.680272616s, client: c4, node: edge-2, append: s2, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 6.004s}]}
+  - {at: 15.76383989s, client: c2, node: edge-2, move: s1, space: default, target: 6, keyed: true, to: ended, retries: [{after: 2.877s}]}
+  - {at: 16.015047529s, client: c3, node: edge-2, move: s1, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 6.617s}]}
+  - {at: 16.514468118s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 16.62038957s, client: c2, node: edge-2, edit: s2, space: default, target: 1, keyed: true, retries: [{after: 7.071s}]}
+  - {at: 16.832367745s, client: c3, node: edge-2, move: s0, space: default, target: 5, core: true, keyed: true, to: reopened, retries: [{after: 4.434s}, {after: 13.437s}]}
+  - {at: 17.011187581s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 17.073853758s, client: c2, node: edge-2, move: s0, space: default, keyed: true, to: reopened, retries: [{after: 7.613s}]}
+  - {at: 17.099613598s, client: c0, node: edge-1, remove: o1, space: default, target: 2, core: true, keyed: true, retries: [{after: 412ms, node: edge-1}]}
+  - {at: 17.240531342s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.298749473s, client: c1, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 17.305904298s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.318065692s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 17.341821825s, client: c4, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 7.238s, node: edge-1}]}
+  - {at: 17.409010515s, client: c4, node: edge-2, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 6.067s, node: edge-2}]}
+  - {at: 17.57732775s, client: c2, node: edge-2, append: s2, space: default, batch: 2, keyed: true, reuse: true}
+  - {at: 17.63008354s, client: c2, node: edge-2, move: s0, space: default, target: 5, keyed: true, to: active, retries: [{after: 8.367s}]}
+  - {at: 17.675591794s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 8.12s}, {after: 11.529s}]}
+  - {at: 17.738446437s, client: c4, node: edge-2, open: s2, space: default, target: 4, core: true, keyed: true, order: chat}
+  - {at: 17.830942685s, client: c0, node: edge-1, move: s0, space: default, target: 4, keyed: true, to: active, retries: [{after: 6.922s}, {after: 14.803s, always: true}]}
+  - {at: 18.011574899s, client: c2, node: edge-2, append: s1, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 1.297s, node: edge-1, always: true}, {after: 8.456s}]}
+  - {at: 18.020942902s, client: c3, node: edge-2, remove: o0, space: default, target: 2, keyed: true}
+  - {at: 18.121203689s, client: c3, node: edge-2, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 18.189401432s, client: c0, node: edge-1, open: o0, space: default, keyed: true, order: turns, retries: [{after: 6.815s, node: edge-1}]}
+  - {at: 18.209505784s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 18.309442334s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, reuse: true}
+  - {at: 18.461106762s, client: c4, node: edge-2, move: o0, space: default, target: 5, keyed: true, to: reopened, retries: [{after: 7.041s, node: edge-1, always: true}]}
+  - {at: 18.716437392s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 18.958690594s, client: c0, node: edge-1, move: s2, space: default, target: 5, keyed: true, to: reopened, retries: [{after: 5.903s, node: edge-1}]}
+  - {at: 18.970379547s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.010438088s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.344637609s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.420897101s, client: c2, node: edge-2, move: s0, space: default, keyed: true, to: active, retries: [{after: 4.799s, node: edge-1}, {after: 7.855s, node: edge-1}]}
+  - {at: 19.537766171s, client: c3, node: edge-2, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 2.771s, node: edge-2, always: true}, {after: 10.03s, node: edge-1, always: true}]}
+  - {at: 19.6457988s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.65306391s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 19.765232878s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 19.790232852s, client: c1, node: edge-1, move: s0, space: default, target: 1, keyed: true, to: paused, retries: [{after: 3.251s}]}
+  - {at: 19.806578819s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.119s, node: edge-2, always: true}]}
+  - {at: 19.913141937s, client: c4, node: edge-2, append: s2, space: default, target: 4, batch: 3, keyed: true, reuse: true}
+  - {at: 20.110671843s, client: c1, node: edge-1, append: s1, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 20.165856259s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 20.184704061s, client: c1, node: edge-1, move: o2, space: default, target: 3, keyed: true, to: reopened, retries: [{after: 2.463s}]}
+  - {at: 20.21577335s, client: c1, node: edge-1, move: s0, space: default, target: 6, keyed: true, to: reopened, retries: [{after: 5.003s, node: edge-2}, {after: 12.565s, node: edge-2, always: true}]}
+  - {at: 20.272422776s, client: c4, node: edge-2, remove: o2, space: default}
+  - {at: 20.31493839s, client: c3, node: edge-2, remove: s2, space: default, target: 4, keyed: true}
+  - {at: 20.386508715s, client: c0, node: edge-1, move: s2, space: default, target: 5, to: paused}
+  - {at: 20.442930135s, client: c1, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 20.464829566s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.474801921s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.614263806s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 20.643792539s, client: c4, node: edge-2, move: s0, space: default, target: 6, to: reopened}
+  - {at: 20.659309841s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 3.537s}, {after: 7.499s}]}
+  - {at: 20.689306458s, client: c1, node: edge-1, append: s2, space: default, batch: 3, keyed: true, retries: [{after: 8.927s, node: edge-1}, {after: 9.033s}]}
+  - {at: 20.733917821s, client: c2, node: edge-2, move: s2, space: default, target: 2, to: active}
+  - {at: 20.748525324s, client: c4, node: edge-2, move: s0, space: default, target: 1, keyed: true, to: active, retries: [{after: 553ms}, {after: 979ms}]}
+  - {at: 20.789527359s, client: c1, node: edge-1, move: s1, space: default, target: 3, keyed: true, to: reopened, retries: [{after: 4.278s, always: true}, {after: 10.546s}]}
+  - {at: 20.900059903s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 20.928249445s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 1.816s, node: edge-1}, {after: 4.404s}]}
+  - {at: 21.066606366s, client: c4, node: edge-2, read: o0, space: default, keyed: true}
+  - {at: 21.171378619s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.266969535s, client: c0, node: edge-1, append: s1, space: default, target: 3, batch: 3, core: true, keyed: true}
+  - {at: 21.309623398s, client: c1, node: edge-1, move: s2, space: default, target: 5, keyed: true, to: reopened, retries: [{after: 7.963s, node: edge-2, always: true}]}
+  - {at: 21.328231542s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.35259898s, client: c3, node: edge-2, move: s2, space: default, target: 3, to: active}
+  - {at: 21.509073879s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 21.715732173s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 3.717s}, {after: 11.859s, always: true}]}
+  - {at: 21.838771677s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 21.905039321s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 4.739s}, {after: 11.659s, always: true}]}
+  - {at: 21.921054904s, client: c1, node: edge-1, append: s0, space: default, batch: 3, core: true, keyed: true, retries: [{after: 7.616s, always: true}, {after: 12.135s}]}
+  - {at: 21.969369995s, client: c2, node: edge-2, insert: o0, space: default, target: 2, keyed: true}
+  - {at: 22.21743417s, client: c4, node: edge-2, read: s0, space: default, target: 4, keyed: true}
+  - {at: 22.244172215s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.435377115s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 22.574585141s, client: c2, node: edge-2, insert: s1, space: default, target: 6, keyed: true}
+  - {at: 22.749449289s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.751087159s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.889381098s, client: c0, node: edge-1, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 1.099s, always: true}, {after: 5.269s, always: true}]}
+  - {at: 22.914314179s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 22.922588554s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 2.25s}]}
+  - {at: 22.995142853s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.039148962s, client: c2, node: edge-2, remove: s0, space: default, keyed: true, retries: [{after: 2.995s}]}
+  - {at: 23.104144594s, client: c1, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 3.202s, node: edge-1}]}
+  - {at: 23.105004822s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.138406902s, client: c4, node: edge-2, append: o0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 7.405s, node: edge-1}, {after: 16.105s, always: true}]}
+  - {at: 23.385801115s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 23.390499923s, client: c1, node: edge-1, insert: s1, space: default, target: 4, keyed: true, retries: [{after: 4.722s}, {after: 12.942s, node: edge-1}]}
+  - {at: 23.416857814s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 23.69342424s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true}
+  - {at: 23.718550898s, client: c0, node: edge-1, remove: s0, space: default, target: 4, keyed: true, retries: [{after: 4.069s}]}
+  - {at: 24.188878427s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.192986611s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 24.253325448s, client: c0, node: edge-1, append: s2, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 3.424s}, {after: 7.685s}]}
+  - {at: 24.277800833s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 24.358544414s, client: c2, node: edge-2, move: s2, space: default, target: 6, keyed: true, to: ended, retries: [{after: 5.814s, node: edge-1, always: true}]}
+  - {at: 24.485529232s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 2.309s, always: true}]}
+  - {at: 24.545459567s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 1.492s, node: edge-2}, {after: 7.524s, always: true}]}
+  - {at: 24.557226779s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 24.56331807s, client: c3, node: edge-2, read: s1, space: default, target: 6, keyed: true}
+  - {at: 26.251727606s, client: c4, node: edge-2, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 26.322069172s, client: c2, node: edge-2, remove: s0, space: default, target: 7}
+  - {at: 26.322897947s, client: c4, node: edge-2, insert: s0, space: default, target: 7}
+  - {at: 26.362662242s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 26.448707768s, client: c3, node: edge-2, move: s0, space: default, keyed: true, to: active}
+  - {at: 26.498490041s, client: c3, node: edge-2, open: o1, space: default, target: 2, core: true, keyed: true, order: turns}
+  - {at: 26.533597353s, client: c0, node: edge-1, move: s0, space: default, core: true, keyed: true, to: active, retries: [{after: 3.629s}, {after: 5.749s, node: edge-1}]}
+  - {at: 26.596464672s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 26.653682991s, client: c3, node: edge-2, edit: s0, space: default, target: 3, keyed: true, retries: [{after: 516ms, node: edge-2}, {after: 3.163s}]}
+  - {at: 26.762694053s, client: c2, node: edge-2, append: s1, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 1.443s}, {after: 6.704s}]}
+  - {at: 26.966529763s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 27.025176555s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 27.041805456s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 6.463s}, {after: 14.29s}]}
+  - {at: 27.130334493s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 27.270785257s, client: c1, node: edge-1, move: o2, space: default, target: 6, keyed: true, to: reopened, retries: [{after: 5.61s, node: edge-1, always: true}, {after: 14.223s, node: edge-1}]}
+  - {at: 27.633869131s, client: c4, node: edge-2, append: o0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 3.05s}, {after: 8.931s}]}
+  - {at: 27.70623444s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 6.406s, node: edge-2}]}
+  - {at: 27.772906437s, client: c1, node: edge-1, remove: s0, space: default, target: 1, keyed: true}
+  - {at: 27.802054859s, client: c2, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: active, retries: [{after: 1.941s, node: edge-1}, {after: 7.078s}]}
+  - {at: 27.893453972s, client: c4, node: edge-2, remove: s1, space: default, keyed: true, retries: [{after: 571ms}]}
+  - {at: 27.96942906s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 7.2s, node: edge-1}]}
+  - {at: 27.994907702s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 28.046638226s, client: c0, node: edge-2, append: s1, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 1.702s}, {after: 4.61s, always: true}]}
+  - {at: 28.21543825s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.234031078s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.303497255s, client: c3, node: edge-2, insert: s2, space: default, target: 3, keyed: true, retries: [{after: 410ms}, {after: 8.641s, node: edge-2}]}
+  - {at: 28.329194626s, client: c1, node: edge-1, append: o0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 298ms}]}
+  - {at: 28.431506323s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.530040188s, client: c2, node: edge-2, append: s2, space: default, batch: 1}
+  - {at: 28.557070457s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 28.566480715s, client: c2, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: paused, retries: [{after: 4.302s, node: edge-2, always: true}]}
+  - {at: 28.620264022s, client: c2, node: edge-2, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 1.157s, always: true}]}
+  - {at: 28.731291946s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 28.781699597s, client: c4, node: edge-2, move: s2, space: default, target: 4, keyed: true, to: active, retries: [{after: 4.904s}]}
+  - {at: 28.804336664s, client: c2, node: edge-2, move: o1, space: default, target: 5, keyed: true, to: ended, retries: [{after: 5.881s}]}
+  - {at: 28.807936648s, client: c2, node: edge-2, move: o2, space: default, target: 7, to: ended}
+  - {at: 28.892657069s, client: c3, node: edge-2, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 7.863s}, {after: 16.96s}]}
+  - {at: 29.279970808s, client: c1, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 5.33s, node: edge-2}, {after: 11.137s, always: true}]}
+  - {at: 29.355093945s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 2.737s, node: edge-1, always: true}, {after: 4.883s}]}
+  - {at: 29.448570838s, client: c4, node: edge-2, remove: s0, space: default, target: 1, keyed: true, retries: [{after: 7.191s}]}
+  - {at: 29.590254802s, client: c2, node: edge-2, remove: s1, space: default, target: 3, keyed: true, retries: [{after: 7.984s}, {after: 13.442s}]}
+  - {at: 29.680915601s, client: c4, node: edge-2, append: s1, space: default, target: 4, batch: 3, keyed: true}
+  - {at: 29.694979648s, client: c1, node: edge-2, move: s0, space: default, keyed: true, to: reopened, retries: [{after: 1.069s}, {after: 7.349s, always: true}]}
+  - {at: 29.831321196s, client: c4, node: edge-2, move: o1, space: default, target: 4, core: true, keyed: true, to: active, retries: [{after: 1.798s}, {after: 8.267s, node: edge-1}]}
+  - {at: 29.902157868s, client: c0, node: edge-2, edit: o0, space: default, target: 5, keyed: true, retries: [{after: 212ms}]}
+  - {at: 29.974142397s, client: c1, node: edge-2, move: o1, space: default, target: 1, keyed: true, to: reopened, retries: [{after: 4.74s, node: edge-2}]}
+  - {at: 30.057551236s, client: c4, node: edge-2, read: s0, space: default, core: true, keyed: true}
+  - {at: 30.071245345s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, reuse: true}
+  - {at: 30.090687472s, client: c0, node: edge-2, append: s2, space: default, batch: 1, keyed: true, retries: [{after: 8.224s, node: edge-2}, {after: 14.968s}]}
+  - {at: 30.143584249s, client: c4, node: edge-2, insert: s0, space: default, target: 5, core: true}
+  - {at: 30.419350644s, client: c4, node: edge-2, move: s2, space: default, target: 1, keyed: true, to: reopened}
+  - {at: 30.446335756s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 30.552678206s, client: c4, node: edge-2, move: o0, space: default, target: 6, keyed: true, to: paused, retries: [{after: 1.334s, node: edge-2, always: true}]}
+  - {at: 30.597490519s, client: c0, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 5.874s, always: true}, {after: 7.841s}]}
+  - {at: 30.762928056s, client: c1, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: reopened, retries: [{after: 6.617s}]}
+  - {at: 30.766785487s, client: c1, node: edge-2, move: s1, space: default, target: 5, keyed: true, to: paused}
+  - {at: 31.099473283s, client: c0, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 2.894s, node: edge-2}]}
+  - {at: 31.406400845s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.777s}, {after: 11.438s}]}
+  - {at: 31.416978679s, client: c4, node: edge-2, read: s0, space: default, target: 4, keyed: true}
+  - {at: 31.429370959s, client: c3, node: edge-2, move: s0, space: default, target: 3, keyed: true, to: active, retries: [{after: 5.998s, node: edge-2}, {after: 11.998s, node: edge-1}]}
+  - {at: 31.497009681s, client: typist0, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 4.17s, node: edge-2}]}
+  - {at: 31.59086955s, client: c2, node: edge-2, edit: o1, space: default, target: 4, keyed: true, retries: [{after: 4.473s, always: true}]}
+  - {at: 31.745805967s, client: typist1, node: edge-1, text: s0, space: default, keyed: true, retries: [{after: 2.72s, node: edge-1}]}
+  - {at: 31.7956042s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 31.807032395s, client: c2, node: edge-2, move: s1, space: default, target: 4, core: true, keyed: true, to: active, retries: [{after: 2.704s, always: true}]}
+  - {at: 31.891992848s, client: c3, node: edge-2, append: s0, space: default, target: 1, batch: 3, keyed: true, reuse: true}
+  - {at: 31.918935212s, client: c1, node: edge-2, move: s0, space: default, keyed: true, to: active, retries: [{after: 8.598s, node: edge-2}]}
+  - {at: 31.990320573s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.024839697s, client: c0, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: ended}
+  - {at: 32.045221781s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.054034556s, client: c3, node: edge-2, append: s0, space: default, target: 2, batch: 3, keyed: true}
+  - {at: 32.063166013s, client: c0, node: edge-2, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 3.842s}]}
+  - {at: 32.091791048s, client: typist1, node: edge-1, text: s0, space: default, keyed: true}
+  - {at: 32.16577602s, client: typist1, node: edge-1, text: s0, space: default, target: 1, keyed: true}
+  - {at: 32.20075732s, client: c2, node: edge-2, move: s0, space: default, target: 6, keyed: true, to: reopened, retries: [{after: 3.81s, node: edge-1}, {after: 4.432s, always: true}]}
+  - {at: 32.322540223s, client: c1, node: edge-2, insert: s2, space: default, target: 3, keyed: true}
+  - {at: 32.474924806s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 32.582470243s, client: c4, node: edge-2, read: s0, space: default, keyed: true}
+  - {at: 32.672994635s, client: c3, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 33.079567825s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.224496416s, client: c4, node: edge-2, read: s2, space: default, target: 1, keyed: true}
+  - {at: 33.285125952s, client: c4, node: edge-2, move: s0, space: default, target: 3, to: active}
+  - {at: 33.492010568s, client: c2, node: edge-2, append: s1, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 1.626s}]}
+  - {at: 33.561034854s, client: c1, node: edge-2, move: s2, space: default, target: 1, keyed: true, to: active}
+  - {at: 33.639279595s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 33.757402492s, client: c4, node: edge-2, move: s0, space: default, keyed: true, to: active, retries: [{after: 1.707s, node: edge-2}, {after: 2.206s, always: true}]}
+  - {at: 33.914651665s, client: c1, node: edge-2, move: s2, space: default, target: 5, keyed: true, to: paused}
+  - {at: 33.956321906s, client: c3, node: edge-2, move: s0, space: default, target: 5, core: true, keyed: true, to: active, retries: [{after: 4.648s, node: edge-2}, {after: 13.021s, node: edge-2}]}
+  - {at: 34.022101457s, client: c2, node: edge-2, remove: s0, space: default, target: 7, keyed: true, retries: [{after: 1.963s, node: edge-1}, {after: 9.411s}]}
+  - {at: 34.026049317s, client: c1, node: edge-2, edit: s0, space: default, target: 4, keyed: true, retries: [{after: 2.127s, node: edge-1, always: true}]}
+  - {at: 34.130308509s, client: c2, node: edge-2, move: o2, space: default, target: 7, keyed: true, to: reopened}
+  - {at: 34.288053226s, client: c1, node: edge-2, append: s0, space: default, target: 2, batch: 3, keyed: true, retries: [{after: 2.079s}]}
+  - {at: 34.299126027s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 34.45360527s, client: c1, node: edge-2, read: s0, space: default, target: 7, keyed: true}
+  - {at: 34.57920232s, client: c4, node: edge-2, edit: s2, space: default, target: 4, keyed: true, retries: [{after: 6.449s}]}
+  - {at: 34.592674179s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.472456893s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.56377578s, client: c2, node: edge-2, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 35.851203596s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 35.961654944s, client: c2, node: edge-2, move: o0, space: default, target: 5, keyed: true, to: paused}
+  - {at: 35.972822839s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 36.029875598s, client: c1, node: edge-2, remove: s0, space: default, target: 3, keyed: true, retries: [{after: 4.454s, node: edge-1}, {after: 5.252s}]}
+  - {at: 36.047318756s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true, retries: [{after: 3.905s, always: true}, {after: 11.431s}]}
+  - {at: 36.063872807s, client: c4, node: edge-2, insert: s1, space: default, target: 4, keyed: true, retries: [{after: 3.085s}, {after: 8.938s, node: edge-1}]}
+  - {at: 36.086117552s, client: c1, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: reopened, retries: [{after: 299ms}, {after: 2.379s}]}
+  - {at: 36.106392986s, client: c2, node: edge-2, edit: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 6.864s, always: true}]}
+  - {at: 36.173260276s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 36.192722831s, client: c3, node: edge-2, move: s1, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 6.768s}]}
+  - {at: 36.201181793s, client: c2, node: edge-2, open: s1, space: default, keyed: true, order: turns, retries: [{after: 3.97s, always: true}]}
+  - {at: 36.213064667s, client: c3, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 36.282998075s, client: c4, node: edge-2, append: s1, space: default, batch: 2, keyed: true, retries: [{after: 4.524s}]}
+  - {at: 36.310229715s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 39.910117397s, client: c0, node: edge-2, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 39.912398085s, client: c1, node: edge-2, move: s0, space: default, target: 6, to: ended}
+  - {at: 40.050477439s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 40.403668239s, client: c2, node: edge-2, append: s0, space: default, target: 3, batch: 2, keyed: true, reuse: true}
+  - {at: 40.454634471s, client: typist0, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.454764154s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 40.507913738s, client: c0, node: edge-2, insert: s2, space: default, target: 6, keyed: true, retries: [{after: 1.45s}]}
+  - {at: 40.572013788s, client: typist1, node: edge-2, text: s0, space: default, keyed: true, retries: [{after: 8.753s, node: edge-2}, {after: 17.366s}]}
+  - {at: 41.097380606s, client: typist1, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.100573676s, client: c3, node: edge-2, append: s2, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 2.645s}, {after: 3.242s}]}
+  - {at: 41.109991321s, client: c0, node: edge-2, move: s2, space: default, target: 2, keyed: true, to: reopened, retries: [{after: 5.992s}, {after: 10.855s}]}
+  - {at: 41.174029438s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.306865618s, client: c0, node: edge-2, move: s0, space: default, keyed: true, to: reopened}
+  - {at: 41.450267439s, client: c0, node: edge-2, append: s1, space: default, target: 2, batch: 3, keyed: true, retries: [{after: 626ms}]}
+  - {at: 41.453770452s, client: c1, node: edge-2, move: s0, space: default, target: 5, keyed: true, to: reopened, retries: [{after: 8.56s}, {after: 15.484s, always: true}]}
+  - {at: 41.524729084s, client: c3, node: edge-2, append: s1, space: default, batch: 3, keyed: true}
+  - {at: 41.567978355s, client: typist1, node: edge-2, text: s0, space: default, keyed: true}
+  - {at: 41.727896868s, client: c4, node: edge-2, move: s0, space: default, target: 4, keyed: true, to: paused, retries: [{after: 2.29s, node: edge-1}, {after: 11.036s}]}
+  - {at: 41.764912102s, client: c1, node: edge-2, insert: s2, space: default, target: 5, keyed: true, retries: [{after: 4.977s}, {after: 11.794s}]}
+  - {at: 41.815889492s, client: c2, node: edge-2, remove: s1, space: default, target: 4, keyed: true, retries: [{after: 378ms}]}
+  - {at: 41.899062831s, client: c3, node: edge-2, move: s1, space: default, core: true, keyed: true, to: active, retries: [{after: 8.513s}]}
+  - {at: 41.922510393s, client: typist0, node: edge-2, text: s0, space: default, target: 1, keyed: true}
+  - {at: 41.931836723s, client: c1, node: edge-2, move: s0, space: default, keyed: true, to: reopened, retries: [{after: 3.682s}]}
+  - {at: 42.056464074s, client: c4, node: edge-2, edit: s1, space: default, target: 6, keyed: true, retries: [{after: 8.823s}, {after: 15.528s, node: edge-2, always: true}]}
+faults:
+  - {at: 39.768669329s, for: 32.183669566s, clone: {nodes: [edge-2], ago: 377.004583ms, silent: true}}
+expect: {converge: true}
