@@ -73,6 +73,7 @@ func runNode[T interface{ Validate() error }](
 	}
 	outlast()
 	if ownsProcess(ctx) {
+		node.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
 		defer node.ReleaseWhenIdle()()
 	}
