@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"sort"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
@@ -34,26 +35,43 @@ func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
 	return w.alike(a.disk.mem, b.disk.mem, f, min(w.headSeq(a, f), w.headSeq(b, f)))
 }
 
+// aheadOfCore reports whether a node holds more of one of its own feeds in a space than some core node does.
+func (w *world) aheadOfCore(n *node, space string) bool {
+	var heads []replica.FeedHead
+	n.look(func(r session.Reader) (err error) {
+		heads, err = replica.Heads(r, space)
+		return err
+	})
+	return slices.ContainsFunc(heads, func(h replica.FeedHead) bool {
+		return own(n.name, h.Origin) && slices.ContainsFunc(w.cores, func(c *node) bool {
+			return c.up && !c.gone && w.headSeq(c, h.Feed) < h.Seq
+		})
+	})
+}
+
 // alike is up to which number, most at the utmost, two storages hold the same
 // content of a feed.
 func (w *world) alike(a, b *memstore.Mem, f protocol.Feed, most vclock.Seq) vclock.Seq {
-	ours, ok := chainIn(a, f, most)
-	if theirs, also := chainIn(b, f, most); ok && also && ours == theirs && ours != (protocol.Chain{}) {
+	compare := func(at vclock.Seq) (equal, known bool) {
+		ours, ok := chainIn(a, f, at)
+		theirs, also := chainIn(b, f, at)
+		known = ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{})
+		return known && ours == theirs, known
+	}
+	if equal, _ := compare(most); equal {
 		return most // a chain stands for all before it
 	}
 	parted := sort.Search(int(most), func(i int) bool { // equal up to a number, and never again
 		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record and within a fold, a later chain tells
-			ours, ok := chainIn(a, f, at)
-			if theirs, also := chainIn(b, f, at); ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{}) {
-				return ours != theirs
+			if equal, known := compare(at); known {
+				return !equal
 			}
 		}
 		return false
 	})
 	same := vclock.Seq(parted)
 	for at := same; at > 0 && w.plan.Retention > 0; at-- { // a fold at the end has no later chain
-		ours, ok := chainIn(a, f, at)
-		if theirs, also := chainIn(b, f, at); ok && also && ours == theirs && ours != (protocol.Chain{}) {
+		if equal, _ := compare(at); equal {
 			break
 		}
 		if w.foldedOther(a, b, f, at) || w.foldedOther(b, a, f, at) {

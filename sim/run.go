@@ -424,6 +424,9 @@ func (w *world) disagreement() func() string {
 		var want vclock.Vector
 		for _, n := range w.healthy() {
 			if !n.carries(space) && n.plan.Guests == 0 && (n.fell > 0 || n.clone != nil) {
+				if w.now < w.history.Healed+w.plan.Settle/2 && w.aheadOfCore(n, space) {
+					return because(n.lane + " has ops of " + space + " that a core node lacks")
+				}
 				continue // receipts for what it lost of its own ops there may never fit again
 			}
 			got, idle, err := n.holds(space)

@@ -1,0 +1,519 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "The last frame of a restored edge, in a space that it does not carry, is damaged on its way. The run ended before the edge sent it again."
+length: 34.423137651s
+settle: 4m
+required: 0
+messages: true
+ahead_ops: 1
+timing: {}
+nodes:
+  - {core: core-1, drift: 0.75ppm}
+  - {core: core-2, drift: -23.75ppm}
+  - {core: core-3, drift: 6ppm}
+  - {edge: edge-1, drift: -38ppm}
+  - {edge: edge-2, spaces: ["*"], drift: 48.5ppm, clock: 2h31m35.481288498s, compress: true}
+  - {edge: edge-3, spaces: ["*"], drift: 47.25ppm, compress: true}
+links:
+  default: {delay: 70.146866ms, jitter: 17.94426ms, burst: {enter: 0.2260109417774945%, leave: 28.294179819949317%, bad: 48.029483209938534%, good: 0%}, reorder: 19.166356341838628%, reorder_gap: 5, corrupt: 1.597544928501027%}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: store-42, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-3, open: s1, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-3, open: s1, space: store-42, keyed: true, order: turns}
+  - {at: 8.641962ms, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2}
+  - {at: 39.877654ms, client: c2, node: edge-3, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 44.54947ms, client: c2, node: edge-3, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 9.087s, always: true}]}
+  - {at: 200.148298ms, client: c5, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, if_match: true}
+  - {at: 645.224971ms, client: c5, node: edge-1, patch: s0, space: store-42, target: 3, core: true, keyed: true, if_match: true}
+  - {at: 827.580998ms, client: c3, node: edge-3, read: s0, space: store-42, target: 4, core: true}
+  - {at: 1.023000035s, client: c5, node: edge-1, append: s0, space: store-42, batch: 2, core: true}
+  - {at: 1.077959418s, client: c6, node: edge-3, move: s0, space: default, core: true, if_match: true, to: reopened}
+  - {at: 1.217054299s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 1.263269515s, client: c1, node: edge-1, read: s0, space: store-42, target: 6}
+  - {at: 1.364642983s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 1.36543446s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2, core: true, keyed: true, retries: [{after: 6.754s}]}
+  - {at: 1.372868905s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 1.476356987s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 1.508542657s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 1.549239977s, client: c6, node: edge-3, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 6.416s}]}
+  - {at: 1.597265049s, client: c4, node: edge-1, patch: s0, space: default, target: 2, core: true, keyed: true, if_match: true, retries: [{after: 5.477s}, {after: 5.998s, always: true}]}
+  - {at: 1.667973272s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 6.851s, node: edge-3}, {after: 10.729s, always: true}]}
+  - {at: 1.687142844s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 1.709951604s, client: c3, node: edge-3, read: s0, space: store-42, target: 7, core: true}
+  - {at: 1.768122345s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 1.952108835s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 4.479s, node: edge-3}]}
+  - {at: 2.074976727s, client: c6, node: edge-3, patch: s0, space: default, target: 3, core: true}
+  - {at: 2.075608099s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 2.220025327s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 7.449s}]}
+  - {at: 2.221602876s, client: c3, node: edge-3, read: s0, space: store-42, target: 2}
+  - {at: 2.257111228s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 911ms, always: true}, {after: 7.062s}]}
+  - {at: 2.306044284s, client: c2, node: edge-3, append: s0, space: default, target: 5, batch: 2}
+  - {at: 2.418770471s, client: c3, node: edge-3, append: s0, space: store-42, batch: 1, core: true, keyed: true, if_match: true, retries: [{after: 8.252s}]}
+  - {at: 2.500453466s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 2.513829957s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2}
+  - {at: 2.5163096s, client: c0, node: edge-3, append: s1, space: default, target: 2, batch: 2}
+  - {at: 2.568438809s, client: c6, node: edge-3, patch: s0, space: default, target: 4, core: true, keyed: true, if_match: true}
+  - {at: 2.784553952s, client: c2, node: edge-3, remove: s0, space: default, target: 6}
+  - {at: 2.820423561s, client: c3, node: edge-3, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 2.823255984s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 2.873168994s, client: c2, node: edge-3, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 5.889s, node: edge-3, always: true}, {after: 8.911s, node: edge-1, always: true}]}
+  - {at: 2.88697212s, client: c0, node: edge-3, changes: s0, space: default, target: 7, keyed: true}
+  - {at: 2.901926273s, client: c5, node: edge-3, patch: s0, space: store-42, target: 3, core: true}
+  - {at: 2.94474111s, client: c0, node: edge-3, insert: s0, space: default, target: 4, core: true}
+  - {at: 2.993518667s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, keyed: true}
+  - {at: 3.084275755s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2, core: true, if_match: true}
+  - {at: 3.104407969s, client: c6, node: edge-3, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 607ms, node: edge-1}, {after: 3.062s, node: edge-1, always: true}]}
+  - {at: 3.123064807s, client: c5, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true}
+  - {at: 3.173885191s, client: c5, node: edge-3, move: s0, space: store-42, target: 3, core: true, keyed: true, to: paused, retries: [{after: 6.779s, node: edge-1}]}
+  - {at: 3.227748428s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 5.402s, node: edge-3}, {after: 12.319s}]}
+  - {at: 3.273137376s, client: c5, node: edge-3, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 3.284989727s, client: c4, node: edge-1, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 2.78s, node: edge-3}]}
+  - {at: 3.305146407s, client: c6, node: edge-3, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 3.447613231s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1}
+  - {at: 3.530199192s, client: c5, node: edge-3, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 3.594401164s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 8.248s, node: edge-1}, {after: 15.589s, node: edge-3, always: true}]}
+  - {at: 3.647689743s, client: c0, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 3.670365093s, client: c0, node: edge-1, patch: s0, space: default, target: 2, core: true}
+  - {at: 3.737980975s, client: c0, node: edge-1, insert: s0, space: default, target: 7}
+  - {at: 3.775639699s, client: c4, node: edge-1, patch: s0, space: default, target: 5, core: true}
+  - {at: 3.781908831s, client: c5, node: edge-3, patch: s0, space: store-42, target: 6, keyed: true, if_match: true, retries: [{after: 1.777s}, {after: 3.147s, always: true}]}
+  - {at: 3.785396387s, client: c1, node: edge-1, patch: s0, space: store-42, target: 3, keyed: true, retries: [{after: 8.484s, always: true}]}
+  - {at: 3.808848s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 7.533s}]}
+  - {at: 3.889708979s, client: c4, node: edge-1, patch: s0, space: default, target: 1, core: true}
+  - {at: 4.008381226s, client: c4, node: edge-1, insert: s0, space: default, target: 7, core: true, if_match: true}
+  - {at: 4.010742012s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 4.028986227s, client: c6, node: edge-3, append: s0, space: default, target: 1, batch: 2}
+  - {at: 4.126463847s, client: c2, node: edge-3, patch: s0, space: default, target: 6, core: true}
+  - {at: 4.204452117s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 4.241520082s, client: c2, node: edge-3, patch: s0, space: default, target: 1, core: true, keyed: true, if_match: true, retries: [{after: 718ms, node: edge-3}]}
+  - {at: 4.246618388s, client: c6, node: edge-3, patch: s0, space: default, target: 6, core: true, keyed: true, if_match: true, retries: [{after: 6.22s}]}
+  - {at: 4.316831601s, client: c4, node: edge-1, add: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 4.322333223s, client: c6, node: edge-3, patch: s0, space: default, target: 4}
+  - {at: 4.360849082s, client: c1, node: edge-1, read: s0, space: store-42, target: 5, core: true}
+  - {at: 4.388023874s, client: c2, node: edge-3, patch: s0, space: default, target: 7, core: true, if_match: true}
+  - {at: 4.398241547s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, keyed: true}
+  - {at: 4.654828433s, client: c5, node: edge-3, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 1.516s}]}
+  - {at: 4.666698281s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true, if_match: true}
+  - {at: 4.677357613s, client: c6, node: edge-3, insert: s0, space: default, target: 1, core: true}
+  - {at: 5.015492461s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 858ms}]}
+  - {at: 5.235863199s, client: c5, node: edge-1, read: s0, space: store-42, core: true}
+  - {at: 5.43045359s, client: c0, node: edge-1, append: s1, space: default, target: 4, batch: 2, if_match: true}
+  - {at: 5.467947753s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, if_match: true, retries: [{after: 3.5s, always: true}]}
+  - {at: 5.471967819s, client: c3, node: edge-3, append: s0, space: store-42, batch: 1, keyed: true}
+  - {at: 5.512485092s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 5.620851956s, client: c6, node: edge-3, read: s0, space: default, target: 5}
+  - {at: 5.630387271s, client: c4, node: edge-1, changes: s0, space: default, target: 5}
+  - {at: 5.704557796s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 8.904s}]}
+  - {at: 6.366244063s, client: c5, node: edge-1, move: s0, space: store-42, target: 2, keyed: true, to: reopened, retries: [{after: 5.349s}]}
+  - {at: 6.434898163s, client: c3, node: edge-3, patch: s0, space: store-42, target: 2, keyed: true}
+  - {at: 6.570587637s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 6.637242667s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 6.703901285s, client: c6, node: edge-3, append: s0, space: default, target: 1, batch: 1}
+  - {at: 6.803826154s, client: c1, node: edge-1, patch: s0, space: store-42, target: 3, if_match: true}
+  - {at: 6.81430515s, client: c5, node: edge-1, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 5.995s}, {after: 12.426s}]}
+  - {at: 6.902921128s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 6.917524108s, client: c5, node: edge-1, changes: s0, space: store-42, target: 7, core: true}
+  - {at: 6.945959718s, client: c5, node: edge-1, remove: s0, space: store-42, target: 4, core: true, keyed: true, if_match: true, retries: [{after: 8.911s}]}
+  - {at: 7.032167987s, client: c2, node: edge-3, patch: s0, space: default, core: true}
+  - {at: 7.061898007s, client: c1, node: edge-1, add: s0, space: store-42, target: 6, core: true}
+  - {at: 7.110380434s, client: c0, node: edge-1, patch: s0, space: default, target: 1, core: true}
+  - {at: 7.162880876s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 7.218741378s, client: c0, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 7.28923735s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true, if_match: true}
+  - {at: 7.310541939s, client: c6, node: edge-3, move: s0, space: default, target: 1, keyed: true, to: ended, retries: [{after: 3.838s}, {after: 10.762s, node: edge-1}]}
+  - {at: 7.349900155s, client: c3, node: edge-3, read: s0, space: store-42, target: 5, core: true}
+  - {at: 7.398792955s, client: c1, node: edge-1, patch: s0, space: store-42, target: 4, if_match: true}
+  - {at: 7.457340018s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, if_match: true}
+  - {at: 7.464504842s, client: c5, node: edge-1, append: s0, space: store-42, batch: 2, core: true}
+  - {at: 7.508612658s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, core: true, keyed: true, to: active, retries: [{after: 6.682s, node: edge-3}]}
+  - {at: 7.558983727s, client: c6, node: edge-3, insert: s0, space: default, target: 6, keyed: true, retries: [{after: 1.984s, node: edge-1}, {after: 8.987s}]}
+  - {at: 7.667952261s, client: c5, node: edge-1, append: s0, space: store-42, batch: 2, keyed: true, retries: [{after: 1.95s}]}
+  - {at: 7.731326397s, client: c3, node: edge-3, patch: s0, space: store-42, core: true, keyed: true, if_match: true}
+  - {at: 7.759427032s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 1}
+  - {at: 7.807492682s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 7.823651618s, client: c1, node: edge-1, patch: s0, space: store-42, target: 7, keyed: true, if_match: true, retries: [{after: 4.178s, node: edge-1}, {after: 8.818s}]}
+  - {at: 8.030737478s, client: c2, node: edge-3, append: s0, space: default, batch: 1}
+  - {at: 8.049433837s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, keyed: true, retries: [{after: 6.894s, node: edge-3}, {after: 14.077s}]}
+  - {at: 8.095387906s, client: c6, node: edge-3, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 8.112166015s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 1}
+  - {at: 8.113474858s, client: c1, node: edge-1, patch: s0, space: store-42, target: 7, core: true, keyed: true, retries: [{after: 2.491s}, {after: 6.9s}]}
+  - {at: 8.151189457s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true}
+  - {at: 8.17758571s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, if_match: true, retries: [{after: 6.309s}, {after: 13.744s, node: edge-3}]}
+  - {at: 8.298664931s, client: c0, node: edge-1, patch: s0, space: default, target: 6, core: true}
+  - {at: 8.40243151s, client: c0, node: edge-1, append: s1, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 3.685s}]}
+  - {at: 8.508677011s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 8.63702594s, client: c0, node: edge-1, insert: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 8.654091019s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 8.662838091s, client: c2, node: edge-3, patch: s0, space: default, core: true}
+  - {at: 8.691715835s, client: c3, node: edge-1, read: s0, space: store-42, target: 2, core: true}
+  - {at: 8.696444857s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 8.803836135s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 8.875906174s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 2}
+  - {at: 9.145119816s, client: c3, node: edge-1, read: s0, space: store-42, target: 3, core: true}
+  - {at: 9.155112859s, client: c4, node: edge-1, add: s0, space: default, target: 4, core: true}
+  - {at: 9.167573773s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, if_match: true, retries: [{after: 2.058s}]}
+  - {at: 9.204639996s, client: c4, node: edge-1, patch: s0, space: default, target: 5, core: true}
+  - {at: 9.281736677s, client: c6, node: edge-3, add: s0, space: default, target: 2}
+  - {at: 9.299078032s, client: c0, node: edge-1, read: s0, space: default, target: 7}
+  - {at: 9.305294945s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 2.261s}, {after: 6.063s}]}
+  - {at: 9.318309726s, client: c2, node: edge-3, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 881ms, node: edge-3, always: true}, {after: 4.283s}]}
+  - {at: 9.505599053s, client: c0, node: edge-1, add: s0, space: default, keyed: true}
+  - {at: 9.573617435s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 9.574245857s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 2.322s}, {after: 10.384s}]}
+  - {at: 9.620963532s, client: c5, node: edge-1, add: s0, space: store-42, target: 1, if_match: true}
+  - {at: 9.638966634s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true}
+  - {at: 9.639093351s, client: c5, node: edge-1, move: s0, space: store-42, target: 1, core: true, keyed: true, to: reopened}
+  - {at: 9.665494631s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 446ms, node: edge-3}, {after: 3.877s, node: edge-3, always: true}]}
+  - {at: 9.756109418s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, keyed: true}
+  - {at: 9.865595643s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 9.865898067s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 9.867087728s, client: c6, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 9.928075205s, client: c6, node: edge-3, remove: s0, space: default, target: 1, core: true}
+  - {at: 9.976669485s, client: c3, node: edge-1, read: s0, space: store-42}
+  - {at: 10.010382646s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 1, if_match: true}
+  - {at: 10.026401243s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, if_match: true}
+  - {at: 10.09388634s, client: c0, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 10.152484329s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 589ms}, {after: 9.159s}]}
+  - {at: 10.287691453s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 7.179s}]}
+  - {at: 10.374989573s, client: c4, node: edge-1, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 3.41s}, {after: 6.756s, always: true}]}
+  - {at: 10.392000312s, client: c3, node: edge-1, move: s0, space: store-42, target: 6, core: true, keyed: true, to: active}
+  - {at: 10.421247287s, client: c5, node: edge-1, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 10.478789998s, client: c6, node: edge-3, read: s0, space: default, target: 4, core: true}
+  - {at: 10.513153068s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 5.313s}]}
+  - {at: 10.54925959s, client: c4, node: edge-1, patch: s1, space: default, target: 3, keyed: true, retries: [{after: 1.006s, always: true}, {after: 10.043s, node: edge-3}]}
+  - {at: 10.658420568s, client: c0, node: edge-1, changes: s0, space: default, target: 3}
+  - {at: 10.697507515s, client: c2, node: edge-3, patch: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 10.905828016s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 10.943115493s, client: c6, node: edge-3, add: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 8.547s}]}
+  - {at: 11.015436339s, client: c3, node: edge-1, move: s0, space: store-42, target: 1, core: true, if_match: true, to: paused}
+  - {at: 11.024507936s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true, if_match: true}
+  - {at: 11.033977248s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2}
+  - {at: 11.090679576s, client: c6, node: edge-3, add: s0, space: default, target: 5, core: true}
+  - {at: 11.098603652s, client: c0, node: edge-1, patch: s0, space: default, target: 6, core: true}
+  - {at: 11.148918811s, client: c2, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 3.415s, node: edge-3}, {after: 5.76s, node: edge-1}]}
+  - {at: 11.180820209s, client: c3, node: edge-1, patch: s1, space: store-42, target: 4, core: true}
+  - {at: 11.201838233s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true}
+  - {at: 11.284044819s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 11.400798978s, client: c5, node: edge-1, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 11.550193985s, client: c5, node: edge-1, patch: s0, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 7.022s}, {after: 16.027s, node: edge-1}]}
+  - {at: 11.600781232s, client: c5, node: edge-1, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 11.637516946s, client: c0, node: edge-1, remove: s0, space: default, target: 3, core: true, if_match: true}
+  - {at: 11.655148922s, client: c1, node: edge-1, move: s0, space: store-42, target: 2, core: true, keyed: true, to: paused, retries: [{after: 7.628s, node: edge-1, always: true}]}
+  - {at: 11.668750432s, client: c5, node: edge-1, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 11.72937683s, client: c1, node: edge-1, add: s0, space: store-42, target: 7}
+  - {at: 11.898397172s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 5.89s}]}
+  - {at: 12.01473971s, client: c6, node: edge-3, add: s0, space: default, target: 1, core: true, if_match: true}
+  - {at: 12.12039762s, client: c6, node: edge-3, patch: s0, space: default, target: 4}
+  - {at: 12.22011697s, client: c1, node: edge-3, append: s0, space: store-42, batch: 1, core: true, keyed: true, retries: [{after: 485ms, always: true}]}
+  - {at: 12.22305905s, client: c2, node: edge-3, append: s0, space: default, target: 5, batch: 2, if_match: true}
+  - {at: 12.235149713s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 7.339s, node: edge-1}]}
+  - {at: 12.295479925s, client: c5, node: edge-1, move: s0, space: store-42, target: 5, core: true, to: active}
+  - {at: 12.423229982s, client: c5, node: edge-1, read: s0, space: store-42, target: 2}
+  - {at: 12.604862151s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 12.715556619s, client: c3, node: edge-1, patch: s0, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 2.195s}, {after: 2.84s}]}
+  - {at: 12.740235968s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 1.524s, node: edge-3}, {after: 4.224s, node: edge-1}]}
+  - {at: 12.888864476s, client: c2, node: edge-3, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 7.908s, always: true}]}
+  - {at: 12.943282139s, client: c6, node: edge-3, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 12.979138268s, client: c5, node: edge-1, remove: s0, space: store-42, target: 2, keyed: true, if_match: true, retries: [{after: 8.845s}]}
+  - {at: 12.988886609s, client: c5, node: edge-1, insert: s0, space: store-42, target: 5, keyed: true}
+  - {at: 13.014611382s, client: c6, node: edge-3, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 13.225770621s, client: c5, node: edge-1, insert: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 13.413637558s, client: c0, node: edge-1, patch: s0, space: default, target: 2, keyed: true, retries: [{after: 8.061s, always: true}]}
+  - {at: 13.451543912s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 13.516446075s, client: c4, node: edge-1, patch: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 13.704610535s, client: c5, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 7.657s}]}
+  - {at: 13.707570061s, client: c5, node: edge-1, patch: s0, space: store-42, target: 5, keyed: true, retries: [{after: 6.515s}]}
+  - {at: 13.793815962s, client: c6, node: edge-3, append: s0, space: default, batch: 1, core: true}
+  - {at: 13.79700083s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, if_match: true}
+  - {at: 13.909224959s, client: c4, node: edge-1, remove: s0, space: default, target: 5, core: true}
+  - {at: 13.970551693s, client: c3, node: edge-1, add: s0, space: store-42, target: 7, core: true, keyed: true, retries: [{after: 2.157s}]}
+  - {at: 13.982127759s, client: c0, node: edge-1, patch: s0, space: default, target: 2, if_match: true}
+  - {at: 14.037740382s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 14.116555382s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 14.182957743s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true, if_match: true}
+  - {at: 14.198203864s, client: c0, node: edge-1, move: s0, space: default, target: 7, keyed: true, to: paused, retries: [{after: 3.445s}]}
+  - {at: 14.209382987s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 7.128s, node: edge-3}, {after: 11.038s}]}
+  - {at: 14.233360852s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, if_match: true, retries: [{after: 4.526s}, {after: 9.67s, always: true}]}
+  - {at: 14.258142384s, client: c3, node: edge-1, read: s0, space: store-42, target: 2, core: true}
+  - {at: 14.278819214s, client: c5, node: edge-1, append: s1, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 7.813s, node: edge-1}]}
+  - {at: 14.395752197s, client: c0, node: edge-1, read: s0, space: default, target: 3, core: true}
+  - {at: 14.399290349s, client: c1, node: edge-3, insert: s0, space: store-42, core: true, keyed: true}
+  - {at: 14.41361086s, client: c5, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 14.504628237s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 14.63769472s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true, if_match: true, retries: [{after: 640ms}, {after: 6.675s, node: edge-1}]}
+  - {at: 14.717193416s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 14.775869978s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 6.5s}]}
+  - {at: 14.962952102s, client: c0, node: edge-1, patch: s0, space: default, target: 5}
+  - {at: 15.057546134s, client: c2, node: edge-3, add: s0, space: default, target: 3, keyed: true, retries: [{after: 3.538s}, {after: 11.948s}]}
+  - {at: 15.146127489s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1}
+  - {at: 15.258546748s, client: c2, node: edge-3, move: s0, space: default, target: 4, keyed: true, to: paused, retries: [{after: 6.497s}]}
+  - {at: 15.26722168s, client: c1, node: edge-3, patch: s0, space: store-42}
+  - {at: 15.291703321s, client: c6, node: edge-3, read: s0, space: default, target: 1, core: true}
+  - {at: 15.304297885s, client: c3, node: edge-1, insert: s0, space: store-42, target: 1, core: true}
+  - {at: 15.509023977s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1}
+  - {at: 15.537763513s, client: c1, node: edge-3, patch: s0, space: store-42, target: 5}
+  - {at: 15.588940258s, client: c6, node: edge-3, append: s0, space: default, target: 1, batch: 1}
+  - {at: 15.748668271s, client: c5, node: edge-1, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 15.750754349s, client: c3, node: edge-3, read: s0, space: store-42, target: 5, core: true, keyed: true}
+  - {at: 15.870397277s, client: c6, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 15.93516225s, client: c0, node: edge-1, add: s0, space: default, target: 2, core: true, if_match: true}
+  - {at: 16.005297396s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 1}
+  - {at: 16.086702619s, client: c1, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, keyed: true}
+  - {at: 16.205571553s, client: c5, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, core: true, keyed: true}
+  - {at: 16.351480518s, client: c5, node: edge-3, patch: s0, space: store-42, target: 5, keyed: true}
+  - {at: 16.40658055s, client: c4, node: edge-1, append: s1, space: default, batch: 2}
+  - {at: 16.510387706s, client: c5, node: edge-3, append: s0, space: store-42, target: 3, batch: 2, keyed: true}
+  - {at: 16.525386703s, client: c3, node: edge-3, read: s0, space: store-42, target: 7}
+  - {at: 16.538344595s, client: c0, node: edge-1, insert: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 16.72477577s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 16.737501664s, client: c1, node: edge-3, patch: s0, space: store-42, core: true, keyed: true}
+  - {at: 16.931763304s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 1.571s, always: true}]}
+  - {at: 17.025440838s, client: c5, node: edge-3, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 17.055577303s, client: c5, node: edge-3, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 17.062541979s, client: c6, node: edge-3, append: s0, space: default, target: 5, batch: 2, if_match: true}
+  - {at: 17.140440474s, client: c4, node: edge-1, patch: s0, space: default, keyed: true, retries: [{after: 3.013s}, {after: 8.846s}]}
+  - {at: 17.141320295s, client: c6, node: edge-3, patch: s0, space: default, target: 1}
+  - {at: 17.293933475s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 2, core: true, if_match: true}
+  - {at: 17.339317746s, client: c6, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true, if_match: true}
+  - {at: 17.382984451s, client: c5, node: edge-3, patch: s1, space: store-42, target: 4}
+  - {at: 17.426082434s, client: c1, node: edge-3, insert: s0, space: store-42, target: 5, keyed: true, retries: [{after: 6.89s, node: edge-1}]}
+  - {at: 17.471159171s, client: c0, node: edge-1, move: s0, space: default, target: 6, core: true, to: paused}
+  - {at: 17.506063612s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 17.659315308s, client: c3, node: edge-3, add: s0, space: store-42, target: 1, keyed: true, if_match: true}
+  - {at: 17.698776068s, client: c0, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 17.706022961s, client: c6, node: edge-3, patch: s0, space: default, core: true, keyed: true}
+  - {at: 17.809325848s, client: c1, node: edge-3, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 4.807s}]}
+  - {at: 17.853243523s, client: c5, node: edge-3, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 3.137s, node: edge-3}, {after: 10.379s}]}
+  - {at: 17.865908353s, client: c5, node: edge-3, move: s0, space: store-42, target: 1, core: true, keyed: true, to: paused}
+  - {at: 17.876312404s, client: c3, node: edge-3, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 18.316287726s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 3.692s}]}
+  - {at: 18.319273128s, client: c2, node: edge-3, read: s1, space: default, target: 3, core: true, keyed: true}
+  - {at: 18.335115659s, client: c1, node: edge-3, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 18.352027563s, client: c1, node: edge-3, patch: s0, space: store-42, target: 1, core: true, if_match: true}
+  - {at: 18.361415028s, client: c4, node: edge-1, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 7.334s, always: true}]}
+  - {at: 18.392908067s, client: c5, node: edge-3, patch: s0, space: store-42, target: 1, keyed: true, retries: [{after: 4.817s}]}
+  - {at: 18.430553815s, client: c6, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 18.439156431s, client: c3, node: edge-3, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 18.463672755s, client: c3, node: edge-3, patch: s0, space: store-42, core: true, keyed: true}
+  - {at: 18.561591808s, client: c4, node: edge-1, add: s0, space: default, target: 5, keyed: true, retries: [{after: 4.23s}]}
+  - {at: 18.711790247s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 2}
+  - {at: 18.740510383s, client: c5, node: edge-3, patch: s0, space: store-42, target: 5}
+  - {at: 18.762770564s, client: c2, node: edge-3, redact: s0, space: default, target: 6, keyed: true, retries: [{after: 5.666s, node: edge-1, always: true}, {after: 12.261s, node: edge-1}]}
+  - {at: 18.91992902s, client: c5, node: edge-3, remove: s0, space: store-42, target: 3, keyed: true, retries: [{after: 3.517s}]}
+  - {at: 19.094520375s, client: c1, node: edge-1, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 19.157826122s, client: c3, node: edge-3, read: s0, space: store-42, target: 5}
+  - {at: 19.414294342s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 1.71s}, {after: 5.91s, node: edge-1}]}
+  - {at: 19.457620411s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 5.734s}, {after: 6.011s, node: edge-1}]}
+  - {at: 19.523620572s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 19.662123875s, client: c0, node: edge-1, read: s0, space: default, target: 1, core: true}
+  - {at: 19.717030352s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 6.137s}, {after: 6.442s, node: edge-3}]}
+  - {at: 19.731774937s, client: c5, node: edge-3, append: s0, space: store-42, target: 3, batch: 2, if_match: true}
+  - {at: 19.748138508s, client: c0, node: edge-1, remove: s0, space: default, target: 3, core: true, if_match: true}
+  - {at: 19.749102305s, client: c3, node: edge-3, patch: s1, space: store-42, core: true, keyed: true, retries: [{after: 8.978s, node: edge-1}, {after: 10.25s, always: true}]}
+  - {at: 19.764905989s, client: c1, node: edge-1, changes: s0, space: store-42, core: true}
+  - {at: 19.814509029s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 4.166s}]}
+  - {at: 19.860831191s, client: c6, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 5.653s}, {after: 11.346s, node: edge-1}]}
+  - {at: 19.960539291s, client: c1, node: edge-1, patch: s0, space: store-42, target: 3, core: true}
+  - {at: 20.093679734s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 20.150051693s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 20.180025946s, client: c0, node: edge-1, patch: s0, space: default, target: 5}
+  - {at: 20.191647811s, client: c5, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 6.624s}, {after: 7.685s, node: edge-3}]}
+  - {at: 20.21470231s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 20.283643459s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 20.322669431s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, if_match: true}
+  - {at: 20.350633703s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 20.402073234s, client: c4, node: edge-1, remove: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 4.138s}]}
+  - {at: 20.453367965s, client: c5, node: edge-3, append: s0, space: store-42, target: 3, batch: 2, core: true}
+  - {at: 20.508348855s, client: c2, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 20.524048465s, client: c0, node: edge-1, insert: s0, space: default, target: 5, core: true, keyed: true, if_match: true, retries: [{after: 4.427s}, {after: 10.146s}]}
+  - {at: 20.560422029s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 7.725s, node: edge-3, always: true}]}
+  - {at: 20.586252062s, client: c5, node: edge-3, patch: s0, space: store-42, target: 5, keyed: true}
+  - {at: 20.631213863s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 20.7098663s, client: c5, node: edge-3, move: s0, space: store-42, target: 1, core: true, to: reopened}
+  - {at: 20.756685304s, client: c3, node: edge-3, patch: s0, space: store-42, target: 5, core: true}
+  - {at: 20.861788424s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 4.954s, always: true}]}
+  - {at: 20.862102566s, client: c4, node: edge-1, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 20.882435092s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 6.615s}, {after: 9.811s, node: edge-1}]}
+  - {at: 20.92797997s, client: c4, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 20.999325062s, client: c4, node: edge-1, move: s0, space: default, target: 4, to: reopened}
+  - {at: 21.01303765s, client: c2, node: edge-1, move: s0, space: default, target: 2, core: true, keyed: true, to: reopened, retries: [{after: 7.151s, always: true}, {after: 15.899s}]}
+  - {at: 21.051158815s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 21.064417052s, client: c0, node: edge-1, add: s0, space: default, target: 3, keyed: true}
+  - {at: 21.199839818s, client: c1, node: edge-1, move: s0, space: store-42, target: 5, to: paused}
+  - {at: 21.312484782s, client: c3, node: edge-3, read: s0, space: store-42, target: 4, core: true, keyed: true}
+  - {at: 21.32747085s, client: c4, node: edge-1, remove: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 3.332s, node: edge-3}, {after: 9.903s}]}
+  - {at: 21.4468107s, client: c6, node: edge-1, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 21.56677058s, client: c1, node: edge-1, patch: s0, space: store-42, target: 5, keyed: true, retries: [{after: 915ms, always: true}]}
+  - {at: 21.690580382s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 7.914s}, {after: 8.152s}]}
+  - {at: 21.867460485s, client: c5, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 22.047609161s, client: c4, node: edge-3, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2.023s, always: true}, {after: 10.337s, always: true}]}
+  - {at: 22.056414369s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 22.093378856s, client: c5, node: edge-3, remove: s0, space: store-42, target: 3, keyed: true, retries: [{after: 8.6s, node: edge-1, always: true}, {after: 14.975s}]}
+  - {at: 22.118280593s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 2, core: true}
+  - {at: 22.159815734s, client: c6, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 22.199899589s, client: c1, node: edge-1, patch: s0, space: store-42, target: 6, keyed: true, retries: [{after: 769ms, node: edge-1}]}
+  - {at: 22.223985986s, client: c0, node: edge-1, patch: s0, space: default, target: 2, core: true}
+  - {at: 22.250258762s, client: c5, node: edge-3, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 22.539519388s, client: c4, node: edge-3, patch: s0, space: default, target: 3, if_match: true}
+  - {at: 22.546856817s, client: c2, node: edge-1, read: s0, space: default, target: 3, core: true}
+  - {at: 22.577731497s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, if_match: true, retries: [{after: 2.564s, always: true}]}
+  - {at: 22.656144011s, client: c6, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 7.334s, node: edge-1}, {after: 9.756s, node: edge-3}]}
+  - {at: 22.787642883s, client: c3, node: edge-3, append: s1, space: store-42, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 6.198s, node: edge-1}]}
+  - {at: 22.832571647s, client: c4, node: edge-3, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 6.779s}, {after: 8.3s}]}
+  - {at: 22.901768743s, client: c6, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true}
+  - {at: 22.917940008s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 22.969326154s, client: c0, node: edge-1, patch: s1, space: default, target: 6}
+  - {at: 23.035640985s, client: c4, node: edge-3, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 3.218s}]}
+  - {at: 23.0583102s, client: c6, node: edge-1, read: s0, space: default, keyed: true}
+  - {at: 23.126760042s, client: c1, node: edge-1, patch: s0, space: store-42, target: 6, core: true, keyed: true, if_match: true, retries: [{after: 7.466s, node: edge-1, always: true}, {after: 12.182s}]}
+  - {at: 23.190337616s, client: c4, node: edge-3, patch: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 23.399954157s, client: c6, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 23.429111388s, client: c3, node: edge-3, patch: s0, space: store-42, target: 6, core: true, keyed: true, retries: [{after: 4.624s}, {after: 12.01s}]}
+  - {at: 23.445749098s, client: c6, node: edge-1, patch: s0, space: default, target: 6, keyed: true}
+  - {at: 23.496328479s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1}
+  - {at: 23.551475489s, client: c3, node: edge-3, patch: s0, space: store-42, target: 5, keyed: true}
+  - {at: 23.594251825s, client: c6, node: edge-1, patch: s0, space: default, keyed: true}
+  - {at: 23.677738094s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, core: true, if_match: true}
+  - {at: 23.688790081s, client: c0, node: edge-1, add: s0, space: default, target: 5, core: true}
+  - {at: 23.723130235s, client: c6, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 2.472s, always: true}]}
+  - {at: 24.009161637s, client: c1, node: edge-1, append: s0, space: store-42, batch: 2, keyed: true, retries: [{after: 1.213s}, {after: 5.883s, node: edge-1}]}
+  - {at: 24.027701471s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 24.080500175s, client: c3, node: edge-3, patch: s0, space: store-42, target: 5, core: true}
+  - {at: 24.105716654s, client: c6, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 24.364757134s, client: c4, node: edge-3, insert: s0, space: default, target: 3, keyed: true, retries: [{after: 5.703s}, {after: 13.839s}]}
+  - {at: 24.369894016s, client: c6, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 24.390914329s, client: c2, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 24.399414287s, client: c5, node: edge-3, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 24.433417239s, client: c1, node: edge-1, add: s0, space: store-42, target: 4, keyed: true, retries: [{after: 1.012s}]}
+  - {at: 24.64108772s, client: c3, node: edge-3, move: s0, space: store-42, target: 2, to: reopened}
+  - {at: 24.804911954s, client: c0, node: edge-1, insert: s0, space: default, target: 2, core: true, keyed: true, retries: [{after: 1.118s, always: true}, {after: 2.209s, node: edge-3}]}
+  - {at: 24.932457749s, client: c6, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 24.938530087s, client: c4, node: edge-3, patch: s0, space: default, target: 5, if_match: true}
+  - {at: 25.022215308s, client: c3, node: edge-3, read: s0, space: store-42, target: 6}
+  - {at: 25.081164236s, client: c6, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.274s, node: edge-3}, {after: 10.621s, node: edge-3}]}
+  - {at: 25.083742874s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, if_match: true, retries: [{after: 2.775s}, {after: 11.67s, node: edge-1}]}
+  - {at: 25.220697048s, client: c6, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 25.336216163s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 3.627s}, {after: 8.045s, node: edge-3, always: true}]}
+  - {at: 25.356053237s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 25.421673625s, client: c2, node: edge-1, add: s0, space: default, target: 4, if_match: true}
+  - {at: 25.508530573s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 25.622279127s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 7.604s, always: true}, {after: 9.857s, always: true}]}
+  - {at: 25.696166805s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true}
+  - {at: 25.714514616s, client: c2, node: edge-1, patch: s0, space: default, keyed: true}
+  - {at: 25.733649338s, client: c0, node: edge-1, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 25.759802886s, client: c6, node: edge-3, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 25.782387283s, client: c5, node: edge-3, insert: s0, space: store-42, core: true, keyed: true, if_match: true, retries: [{after: 6.09s, node: edge-3}, {after: 13.713s}]}
+  - {at: 25.783299475s, client: c2, node: edge-1, add: s0, space: default}
+  - {at: 25.936024724s, client: c1, node: edge-1, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 26.09219223s, client: c4, node: edge-3, patch: s0, space: default, core: true, if_match: true}
+  - {at: 26.133523109s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 2}
+  - {at: 26.135683003s, client: c1, node: edge-3, patch: s0, space: store-42, target: 3, keyed: true, if_match: true, retries: [{after: 2.286s, node: edge-3}, {after: 2.536s}]}
+  - {at: 26.256547062s, client: c0, node: edge-1, patch: s0, space: default, target: 5, if_match: true}
+  - {at: 26.261118539s, client: c2, node: edge-1, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 26.298724141s, client: c3, node: edge-3, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 26.352151521s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 6.032s}, {after: 12.309s}]}
+  - {at: 26.360316415s, client: c0, node: edge-1, read: s0, space: default}
+  - {at: 26.368550012s, client: c6, node: edge-3, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 8.426s, node: edge-3, always: true}]}
+  - {at: 26.459685771s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 684ms, node: edge-3}, {after: 1.727s, node: edge-1}]}
+  - {at: 26.462066614s, client: c4, node: edge-3, read: s0, space: default, target: 1, keyed: true}
+  - {at: 26.476066108s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 1}
+  - {at: 26.659095508s, client: c5, node: edge-3, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 26.814247886s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.013s}]}
+  - {at: 26.84998294s, client: c2, node: edge-1, patch: s0, space: default, target: 4, core: true, keyed: true, if_match: true, retries: [{after: 6.663s}]}
+  - {at: 26.892624485s, client: c0, node: edge-1, append: s1, space: default, target: 4, batch: 1, core: true}
+  - {at: 26.906939025s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 26.989029589s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 27.021303036s, client: c6, node: edge-3, add: s0, space: default, target: 1, core: true, if_match: true}
+  - {at: 27.071870829s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 6.47s}, {after: 9.1s, node: edge-3}]}
+  - {at: 27.15481543s, client: c6, node: edge-3, patch: s0, space: default, target: 6, core: true, if_match: true}
+  - {at: 27.34347842s, client: c5, node: edge-3, remove: s0, space: store-42, target: 6}
+  - {at: 27.360073649s, client: c4, node: edge-3, patch: s0, space: default, target: 1, core: true}
+  - {at: 27.501470405s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 27.519739325s, client: c1, node: edge-3, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 27.544441198s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 27.573981574s, client: c3, node: edge-3, append: s1, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 8.018s, node: edge-1}]}
+  - {at: 27.740448006s, client: c2, node: edge-3, patch: s0, space: default, target: 2}
+  - {at: 27.869993303s, client: c0, node: edge-1, add: s1, space: default, target: 5, keyed: true}
+  - {at: 27.92788513s, client: c6, node: edge-3, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 4.078s}, {after: 8.433s, node: edge-3, always: true}]}
+  - {at: 28.024991288s, client: c5, node: edge-3, append: s0, space: store-42, target: 1, batch: 2, keyed: true, if_match: true}
+  - {at: 28.106888253s, client: c0, node: edge-1, redact: s0, space: default, target: 7}
+  - {at: 28.215143548s, client: c5, node: edge-3, add: s0, space: store-42, target: 6, keyed: true}
+  - {at: 28.318785963s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 1, keyed: true, retries: [{after: 5.767s, node: edge-3}]}
+  - {at: 28.3589588s, client: c4, node: edge-3, remove: s0, space: default, target: 6}
+  - {at: 28.393108961s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 28.430944728s, client: c3, node: edge-3, read: s0, space: store-42, target: 2, core: true}
+  - {at: 28.579243604s, client: c5, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 3.644s, always: true}, {after: 8.157s, node: edge-3}]}
+  - {at: 28.65329446s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, keyed: true, if_match: true, retries: [{after: 5.943s}, {after: 10.795s}]}
+  - {at: 28.689943922s, client: c3, node: edge-3, add: s0, space: store-42, target: 5}
+  - {at: 28.847602875s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 28.867100193s, client: c5, node: edge-3, add: s0, space: store-42, target: 6, core: true, keyed: true, retries: [{after: 6.224s}]}
+  - {at: 29.022110062s, client: c5, node: edge-3, read: s0, space: store-42, target: 5, core: true}
+  - {at: 29.073109788s, client: c0, node: edge-1, read: s0, space: default, target: 1, keyed: true}
+  - {at: 29.342259046s, client: c0, node: edge-1, add: s1, space: default, core: true}
+  - {at: 29.469799207s, client: c6, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 29.472226916s, client: c4, node: edge-3, add: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 2.484s}]}
+  - {at: 29.499795504s, client: c0, node: edge-1, patch: s1, space: default, core: true}
+  - {at: 29.51054098s, client: c1, node: edge-3, changes: s0, space: store-42, target: 2, keyed: true}
+  - {at: 29.552007007s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 29.557645637s, client: c3, node: edge-3, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 29.590939244s, client: c5, node: edge-3, patch: s0, space: store-42, target: 6, core: true}
+  - {at: 29.681611702s, client: c6, node: edge-3, changes: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 29.733312216s, client: c6, node: edge-3, remove: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 2.065s, node: edge-3, always: true}]}
+  - {at: 29.842411123s, client: c4, node: edge-3, add: s0, space: default, target: 1}
+  - {at: 29.871637005s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 29.946864491s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1}
+  - {at: 30.108571318s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 30.134547267s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 7.373s, always: true}, {after: 11.294s}]}
+  - {at: 31.339431666s, client: c2, node: edge-3, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 31.360078028s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, if_match: true}
+  - {at: 31.366728207s, client: c3, node: edge-3, insert: s0, space: store-42, target: 6, keyed: true, retries: [{after: 1.247s, node: edge-3}]}
+  - {at: 31.435510649s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 1, keyed: true}
+  - {at: 31.438668091s, client: c0, node: edge-1, add: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 7.257s}, {after: 12.809s}]}
+  - {at: 31.473511339s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 5.215s}, {after: 11.458s, always: true}]}
+  - {at: 31.627667567s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 31.68326814s, client: c5, node: edge-3, patch: s0, space: store-42, target: 5, core: true, keyed: true, retries: [{after: 1.968s}, {after: 3.651s, always: true}]}
+  - {at: 31.743687577s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 31.762567413s, client: c3, node: edge-3, read: s0, space: store-42, target: 3}
+  - {at: 31.920185462s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 8.646s}]}
+  - {at: 31.943824105s, client: c5, node: edge-3, append: s0, space: store-42, target: 5, batch: 1, keyed: true, if_match: true, retries: [{after: 6.929s, node: edge-1}, {after: 11.626s, node: edge-3}]}
+  - {at: 32.046473389s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 225ms, node: edge-3, always: true}]}
+  - {at: 32.060210846s, client: c3, node: edge-3, read: s0, space: store-42, target: 4, core: true}
+  - {at: 32.244405262s, client: c3, node: edge-3, patch: s0, space: store-42, keyed: true, retries: [{after: 2.009s}]}
+  - {at: 32.297696275s, client: c0, node: edge-1, move: s0, space: default, target: 4, core: true, to: active}
+  - {at: 32.29852904s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 32.450651915s, client: c1, node: edge-3, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, if_match: true, retries: [{after: 7.297s, always: true}, {after: 13.907s}]}
+  - {at: 32.627465245s, client: c3, node: edge-3, redact: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 32.663749018s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 2}
+  - {at: 32.696203217s, client: c5, node: edge-3, read: s0, space: store-42, target: 1}
+  - {at: 32.784047083s, client: c6, node: edge-3, move: s0, space: default, target: 6, core: true, keyed: true, to: ended, retries: [{after: 6.579s}]}
+  - {at: 33.065449137s, client: c2, node: edge-1, redact: s0, space: default, target: 6, core: true}
+  - {at: 33.096215344s, client: c0, node: edge-1, read: s0, space: default, core: true}
+  - {at: 33.115153223s, client: c4, node: edge-3, append: s0, space: default, target: 6, batch: 1}
+  - {at: 33.192813975s, client: c3, node: edge-1, patch: s0, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 552ms, node: edge-1, always: true}]}
+  - {at: 33.317173113s, client: c0, node: edge-1, patch: s0, space: default, target: 6, core: true}
+  - {at: 33.483416856s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 33.486016926s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 2, keyed: true}
+  - {at: 33.490345982s, client: c3, node: edge-1, add: s0, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 3.085s, node: edge-3, always: true}]}
+  - {at: 33.55735727s, client: c3, node: edge-1, append: s0, space: store-42, batch: 2, core: true}
+  - {at: 33.635518655s, client: c0, node: edge-1, patch: s1, space: default, target: 1, keyed: true, retries: [{after: 1.105s, always: true}]}
+  - {at: 34.078602061s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1}
+  - {at: 34.15259445s, client: c3, node: edge-1, changes: s0, space: store-42, target: 1, core: true, keyed: true}
+  - {at: 34.181868943s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true}
+  - {at: 34.2428236s, client: c1, node: edge-3, append: s1, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 34.372114976s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 2}
+  - {at: 34.37584666s, client: c3, node: edge-1, patch: s0, space: store-42, target: 1, core: true, if_match: true}
+  - {at: 34.393036916s, client: c0, node: edge-1, move: s0, space: default, target: 3, core: true, keyed: true, to: active, retries: [{after: 6.628s}]}
+  - {at: 34.397078365s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+faults:
+  - {at: 1.169920863s, for: 14.167567272s, degrade: {nodes: [core-2, core-3], to: [core-1], direction: to, delay: 1.148120196s, jitter: 826.948461ms, loss: {chance: 48.12159535839706%, correlation: 9.598286980567566%, keep_mean: true}}}
+  - {at: 3.084878757s, for: 1.413385181s, partition: {nodes: [edge-1]}}
+  - {at: 4.050801888s, for: 3.121463812s, restore: {nodes: [edge-1], ago: 1.509821565s, silent: true}}
+  - {at: 8.627108229s, for: 1.151123196s, move_link: {nodes: [edge-3], to: [core-3]}}
+  - {at: 10.451747554s, for: 5.326314984s, flap: {nodes: [core-3, edge-1], direction: from, up: 784.525163ms, down: 336.393995ms}}
+  - {at: 11.393195651s, for: 2.33793004s, clock_step: {nodes: [edge-1], by: -45.845114848s}}
+  - {at: 16.597273061s, for: 1.798528344s, pause: {nodes: [edge-2]}}
+  - {at: 16.813480546s, for: 7.067602305s, pause: {nodes: [core-2], suspend: true}}
+  - {at: 32.162127342s, for: 9.915314412s, degrade: {nodes: [core-2], to: [edge-2], direction: to, delay: 94.563754ms, jitter: 923.403891ms, loss: {chance: 9.430229257549372%, correlation: 40.73165232885311%, keep_mean: true}}}
+expect: {converge: true}
