@@ -37,12 +37,12 @@ func (w *world) agreed(a, b *node, f protocol.Feed) vclock.Seq {
 
 // aheadOfCore reports whether a node holds more of one of its own feeds in a space than some core node does.
 func (w *world) aheadOfCore(n *node, space string) bool {
-	var heads []replica.FeedHead
+	var heads []protocol.FeedHead
 	n.look(func(r session.Reader) (err error) {
 		heads, err = replica.Heads(r, space)
 		return err
 	})
-	return slices.ContainsFunc(heads, func(h replica.FeedHead) bool {
+	return slices.ContainsFunc(heads, func(h protocol.FeedHead) bool {
 		return own(n.name, h.Origin) && slices.ContainsFunc(w.cores, func(c *node) bool {
 			return c.up && !c.gone && w.headSeq(c, h.Feed) < h.Seq
 		})
