@@ -58,18 +58,23 @@ func (w *world) alike(a, b *memstore.Mem, f protocol.Feed, most vclock.Seq) vclo
 		known = ok && also && ours != (protocol.Chain{}) && theirs != (protocol.Chain{})
 		return known && ours == theirs, known
 	}
-	if equal, _ := compare(most); equal {
-		return most // a chain stands for all before it
-	}
-	parted := sort.Search(int(most), func(i int) bool { // equal up to a number, and never again
-		for at := vclock.Seq(i + 1); at <= most; at++ { // behind a damaged record and within a fold, a later chain tells
-			if equal, known := compare(at); known {
-				return !equal
-			}
+	same := most
+	for last := most; last > 0; last-- { // the last chain that both know stands for all before it
+		equal, known := compare(last)
+		if !known {
+			continue
 		}
-		return false
-	})
-	same := vclock.Seq(parted)
+		if !equal {
+			same = vclock.Seq(sort.Search(int(last), func(i int) bool { // equal up to a number, and never again
+				for at := vclock.Seq(i + 1); ; at++ { // behind a damaged record and within a fold, a later chain tells
+					if equal, known := compare(at); known {
+						return !equal
+					}
+				}
+			}))
+		}
+		break
+	}
 	for at := same; at > 0 && w.plan.Retention > 0; at-- { // a fold at the end has no later chain
 		if equal, _ := compare(at); equal {
 			break
