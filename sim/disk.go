@@ -23,6 +23,7 @@ type disk struct {
 	identity     string // of this storage; a core half names it in receipts
 	moved        bool   // it is a copy that knows that it is one
 	waiting      []write
+	clients      int  // of them are writes of clients
 	busy         bool // an fsync is under way
 	reserve      bool // intake is refused
 	slow         time.Duration
@@ -59,9 +60,16 @@ func (d *disk) update(c class, fn func(session.Tx) error, done func(error)) {
 		return
 	}
 	d.waiting = append(d.waiting, write{fn, done, d.n.w.cause})
-	d.n.grew(queueWrites, len(d.waiting))
+	if c == intake {
+		d.clients++
+	}
+	d.n.grew(queueWrites, d.own())
 	d.flush()
 }
+
+// own counts the waiting writes that the node made itself. The plan decides how many clients write at once;
+// in a node that ships, admission control limits them, and that is not simulated.
+func (d *disk) own() int { return len(d.waiting) - d.clients }
 
 // flush begins a commit if there is something to write and none under way.
 func (d *disk) flush() {
@@ -75,7 +83,7 @@ func (d *disk) flush() {
 	}
 	d.n.later(took, func() {
 		group := d.waiting
-		d.waiting = nil
+		d.waiting, d.clients = nil, 0
 		d.busy = false
 		d.commit(group)
 		d.flush()
@@ -129,7 +137,7 @@ func (d *disk) crash() {
 		}
 	}
 	d.mem.Crash(rng)
-	d.waiting, d.busy, d.diesInCommit, d.failing, d.failed = nil, false, false, false, false
+	d.waiting, d.clients, d.busy, d.diesInCommit, d.failing, d.failed = nil, 0, false, false, false, false
 }
 
 // fill says whether the disk is full.

@@ -305,7 +305,7 @@ func (n *node) stop() {
 		return
 	}
 	group := n.disk.waiting
-	n.disk.waiting = nil
+	n.disk.waiting, n.disk.clients = nil, 0
 	n.disk.commit(group)
 	n.crash()
 }

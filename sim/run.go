@@ -176,7 +176,7 @@ func (w *world) sample() {
 		if n.core != nil && n.core.loop != nil {
 			requests = n.core.loop.Waiting()
 		}
-		for i, size := range [...]int{inputs, len(n.disk.waiting), len(n.link.calls), deliveries, requests} {
+		for i, size := range [...]int{inputs, n.disk.own(), len(n.link.calls), deliveries, requests} {
 			if s := &n.largest[i]; size >= s.Value {
 				*s = check.Sample{At: w.now, Node: n.lane, What: queues[i].what, Value: size, Max: queues[i].most}
 			}
