@@ -55,5 +55,6 @@
 // had come ahead of its space; what two nodes of one name, or a store put back unnoticed, show until the
 // fork is found, and what a node shows of an erased session while its emptied changes still wait; a change that waits
 // for ever for one that a fork took away, and so keeps its content when its session is erased; sessions that a node
-// with a fast clock expires too early.
+// with a fast clock expires too early. Admission control is not simulated: nothing bounds the writes of clients that
+// wait for the disk.
 package sim
