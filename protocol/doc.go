@@ -50,8 +50,8 @@
 // # The way down
 //
 //  1. An Attach shows what the node holds, the answer what the core holds. Without an answer the node tries again,
-//     perhaps elsewhere. Spaces that the node wrote in and carries no longer are compared, not delivered. Another set
-//     of spaces is a new attach.
+//     perhaps elsewhere; a late answer to an earlier try extends the wait. Spaces that the node wrote in and carries no
+//     longer are compared, not delivered. Another set of spaces is a new attach.
 //  2. Deliveries are numbered without a gap. A gap, a heartbeat with a higher number, silence or an error ends the
 //     attachment; a new one begins from what the store then holds.
 //  3. The core sends a few small deliveries ahead of credit, more and bigger ones on a quick link. Attachments take

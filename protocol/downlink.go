@@ -163,10 +163,14 @@ func (e *Edge) pumpDown(at Instant, out *EdgeOutput) {
 		d.state, d.peer = joining, e.core
 		d.request = e.rng.Uint64() | 1
 		e.doubles.note(d.request)
-		// Longer with each silence: the round trip may be longer than we thought.
-		d.deadline = at.Later(e.cfg.AttachTimeout << min(d.failures, maxAttachDoublings))
+		d.deadline = at.Later(e.attachTimeout(d.failures))
 		out.send(ToCore, d.peer, e.attachment(out))
 	}
+}
+
+// attachTimeout is longer with each failure: the round trip may be longer than we thought.
+func (e *Edge) attachTimeout(failures int) time.Duration {
+	return e.cfg.AttachTimeout << min(failures, maxAttachDoublings)
 }
 
 // attachment builds an Attach from the heads that the store holds now.
@@ -223,6 +227,11 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	d := &e.down
 	if d.state != joining || m.Request != d.request {
 		out.fact(Ignored{"attached", "old request"})
+		if d.state == joining && slices.Contains(e.doubles.ours, m.Request) {
+			// The link is slow, and the answer to the present request queues behind the deliveries for
+			// this one. A further request would only lengthen that queue.
+			d.deadline = max(d.deadline, at.Later(e.attachTimeout(d.failures+1)))
+		}
 		e.answered(at, m, out)
 		return nil
 	}
