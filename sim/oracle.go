@@ -288,12 +288,11 @@ func (n *node) checkExpiry(space, id string, dot vclock.Dot) {
 	}
 }
 
-// noteTimes keeps the true time at which ops were written. Of two machines under one
-// name the first counts.
+// noteTimes keeps the true time at which ops were written. Two machines under one name
+// give one dot to different ops: the stamp tells them apart.
 func (w *world) noteTimes(ops []session.Op) {
 	for i := range ops {
-		op := &ops[i]
-		name := opName{protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}, op.Dot.Seq}
+		name := hollowName(&ops[i])
 		if _, known := w.wroteAt[name]; !known {
 			w.wroteAt[name] = w.now
 		}
@@ -310,7 +309,7 @@ func (n *node) checkTrueIdle(space, id string, ttl uint64, before func(*session.
 	}
 	var last time.Duration
 	n.eachOp(space, func(op *session.Op, rec *session.Record) {
-		at, known := n.w.wroteAt[opName{protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}, op.Dot.Seq}]
+		at, known := n.w.wroteAt[hollowName(op)]
 		if _, expiry := op.Body.(session.Expire); known && !expiry && op.Session == id && before(rec) {
 			last = max(last, at)
 		}
