@@ -116,7 +116,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		sum := sha256.Sum256([]byte(in.String() + in.Target + in.Call.To))
 		copy(cmd.Request[:], sum[:])
 	}
-	n.writeAs(intake, cmd, func(at string) { w.addressed(in, id, at) }, func(a drive.Answer, err error) {
+	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a drive.Answer, err error) {
 		if stale && refusal.Absent(codeOf(err)) {
 			err = refusal.ErrSessionAway
 		}
@@ -125,7 +125,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			return
 		}
 		for i := range a.Ops {
-			name := hollowName(&a.Ops[i])
+			name := stampedName(&a.Ops[i])
 			if other, ok := w.callOf[name]; ok && other != id {
 				w.alsoOf[name] = append(w.alsoOf[name], other)
 			}

@@ -44,7 +44,8 @@ type write struct {
 type class uint8
 
 const (
-	intake class = iota // a client; refused below the reserve
+	forClient class = iota // refused below the reserve
+	intake                 // the node's own, such as an expiry; refused like that of a client
 	forSync
 )
 
@@ -55,12 +56,12 @@ func (d *disk) update(c class, fn func(session.Tx) error, done func(error)) {
 	case d.failed:
 		d.n.later(0, func() { done(memstore.ErrFailed) })
 		return
-	case c == intake && d.reserve:
+	case c != forSync && d.reserve:
 		d.n.later(0, func() { done(refusal.ErrDiskReserve) })
 		return
 	}
 	d.waiting = append(d.waiting, write{fn, done, d.n.w.cause})
-	if c == intake {
+	if c == forClient {
 		d.clients++
 	}
 	d.n.grew(queueWrites, d.own())

@@ -346,7 +346,7 @@ func (w *world) excuseOp(op *session.Op) {
 // one dot to two ops, but not with one stamp and content.
 func callNames(op *session.Op) []string {
 	if _, hollow := op.Body.(session.Erased); hollow {
-		return []string{hollowName(op)}
+		return []string{stampedName(op)}
 	}
 	names := []string{fmt.Sprint("dot ", op.Space, " ", op.Dot, " ", op.Stamp, " ", valuesOf(op))}
 	if op.Key != "" {
@@ -355,7 +355,7 @@ func callNames(op *session.Op) []string {
 	return names
 }
 
-// hollowName is what leads from an op to its call when it tells nothing any more.
-func hollowName(op *session.Op) string {
+// stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps.
+func stampedName(op *session.Op) string {
 	return fmt.Sprint("hollow ", op.Space, " ", op.Dot, " ", op.Stamp)
 }

@@ -57,11 +57,11 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 		if !forgotten || wanted[op.Session] || held.Covers(op.Dot) {
 			return
 		}
-		id, ok := w.callOf[hollowName(op)]
+		id, ok := w.callOf[stampedName(op)]
 		if !ok || w.history.ExcusedCalls[id] || w.history.Calls[id].Outcome != check.OK {
 			return
 		}
-		for _, v := range w.said[hollowName(op)] {
+		for _, v := range w.said[stampedName(op)] {
 			if !kept[v] && !w.history.Excused[v] {
 				w.problem("what came too late is kept", n.lane,
 					"%s of %v came to %s/%s after that had been forgotten, and no core node keeps it", v, op.Dot, space, op.Session)

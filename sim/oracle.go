@@ -292,7 +292,7 @@ func (n *node) checkExpiry(space, id string, dot vclock.Dot) {
 // give one dot to different ops: the stamp tells them apart.
 func (w *world) noteTimes(ops []session.Op) {
 	for i := range ops {
-		name := hollowName(&ops[i])
+		name := stampedName(&ops[i])
 		if _, known := w.wroteAt[name]; !known {
 			w.wroteAt[name] = w.now
 		}
@@ -309,7 +309,7 @@ func (n *node) checkTrueIdle(space, id string, ttl uint64, before func(*session.
 	}
 	var last time.Duration
 	n.eachOp(space, func(op *session.Op, rec *session.Record) {
-		at, known := n.w.wroteAt[hollowName(op)]
+		at, known := n.w.wroteAt[stampedName(op)]
 		if _, expiry := op.Body.(session.Expire); known && !expiry && op.Session == id && before(rec) {
 			last = max(last, at)
 		}

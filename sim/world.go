@@ -63,7 +63,7 @@ type world struct {
 	excused    map[string]bool          // ops that are gone, by the first of these names
 	damagedOps map[string]*session.Op   // ops of which a record was damaged, by its key
 	lists      map[string]listed        // ops as they are shown, by their bytes
-	wroteAt    map[string]time.Duration // true times of writes, by hollowName
+	wroteAt    map[string]time.Duration // true times of writes, by stampedName
 	lost       map[opName]bool          // ops that went with the storage of nodes
 	between    map[string][]vclock.Dot  // by space: ops that excuseBetween and excuseOrphans excused
 	origins    map[vclock.Origin]bool   // that any node began to write under
