@@ -114,8 +114,9 @@ func ExpiredAfter(r Reader, after Due, now uint64, limit int) ([]Due, error) {
 	return due, nil
 }
 
-// LastTrusted reports whether the clock was vouched for that gave the latest op of a
-// session its time.
+// LastTrusted reports whether the time of the last write to a session is from a clock that
+// was vouched for. The op that arrived last need not be that write: any op that it had
+// not seen may be later.
 func LastTrusted(r Reader, space, session string) (bool, error) {
 	m, err := metaAt(r, space, session)
 	if err != nil || m == nil || m.slots == 0 {
@@ -125,8 +126,20 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	op, _, err := opAt(r, space, e.dot)
-	return err == nil && op.Made().Trust == clocksync.Synced, err
+	last, _, err := opAt(r, space, e.dot)
+	if err != nil || last.Made().Trust != clocksync.Synced {
+		return false, err
+	}
+	for origin, seq := range m.vector.All() {
+		dot := vclock.Dot{Origin: origin, Seq: seq}
+		if dot == last.Dot || last.Deps.Covers(dot) {
+			continue
+		}
+		if op, _, err := opAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // Postpone moves the index entry of a session that is not idle to the time when

@@ -50,6 +50,34 @@ func TestIdle(t *testing.T) {
 	}
 }
 
+// TestIdleAfterLateOp: after a start the clocks decide only if a trusted op had seen every op with
+// an untrusted time. Which op arrived last does not matter.
+func TestIdleAfterLateOp(t *testing.T) {
+	t.Parallel()
+	for _, seen := range []bool{false, true} {
+		p, q := newPeer(t, "edge-1"), newPeer(t, "edge-2")
+		p.must("talk", session.OpenSession{TTL: time.Hour})
+		q.ingest(p.all(p.feed())...)
+		p.must("talk", say("by a clock that may be behind"))
+		if seen {
+			q.ingest(p.frame(p.feed(), 2, 1))
+		}
+		q.update(func(tx session.Tx) error {
+			cmd := session.Command{Space: space, Session: "talk", Do: say("by a clock that is right")}
+			_, err := Write(tx, q.rep, replica.Now{Wall: q.wall + 10, Trust: clocksync.Synced}, cmd)
+			return err
+		})
+		p.ingest(q.all(q.feed())...)
+		p.view(func(r session.Reader) error {
+			due, err := new(Idle).Due(r, 1, replica.Now{Wall: 1 << 45, Trust: clocksync.Synced}, 0)
+			if expires := len(due) == 1; expires != seen {
+				t.Errorf("the trusted op had seen the other: %v; the session expires: %v", seen, expires)
+			}
+			return err
+		})
+	}
+}
+
 // TestIdleForgets: when too many sessions have changed to remember them all, those that are
 // forgotten wait for as long as if they had changed then.
 func TestIdleForgets(t *testing.T) {
