@@ -241,9 +241,7 @@ func ChangesIn(r Reader) func(op *Op) (Change, error) {
 
 func shownChange(r Reader, m *meta, op *Op) (Change, error) {
 	if _, erase := op.Body.(Erase); m.gone() && !erase {
-		bare := *op
-		bare.Actor, bare.Subject, bare.Key, bare.Body = "", "", "", Erased{}
-		return ChangeOf(&bare), nil
+		return erasedChange(op), nil
 	}
 	c := ChangeOf(op)
 	if c.Message == nil || c.Message.Redacted || !m.edits {
@@ -257,6 +255,24 @@ func shownChange(r Reader, m *meta, op *Op) (Change, error) {
 		done.onto(c.Message)
 	}
 	return c, nil
+}
+
+func erasedChange(op *Op) Change {
+	bare := *op
+	bare.Actor, bare.Subject, bare.Key, bare.Body = "", "", "", Erased{}
+	return ChangeOf(&bare)
+}
+
+// Hide removes from the change of op what by erases or redacts. By is an op of the same session that is not
+// applied yet.
+func (c *Change) Hide(op, by *Op) {
+	_, erasure := op.Body.(Erase)
+	if _, erases := by.Body.(Erase); erases && !erasure {
+		*c = erasedChange(op)
+	}
+	if x, redacts := by.Body.(Redact); redacts && c.Message != nil && !c.Message.Redacted && c.Message.ID == x.Message {
+		(&edits{redacted: true, by: rankOf(by)}).onto(c.Message)
+	}
 }
 
 // patchOf nests leaves into a merge patch.

@@ -48,6 +48,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 	err := n.view(func(r session.Reader) error {
 		after, more := vclock.Vector{}, true
 		var before vclock.Vector // what is listed
+		shown := n.half.ahead.Changes(r, n.name)
 		for more {
 			var frames []*protocol.Frame
 			var err error
@@ -71,7 +72,7 @@ func (n *node) ops(space string) ([]check.Op, error) {
 					if n.w.beside(l.op.Session) {
 						o.Kind, o.Values = "erased", nil
 					}
-					if hidden, err := gone.hides(r, l.op); err != nil {
+					if hidden, err := gone.hides(shown, l.op); err != nil {
 						return err
 					} else if hidden {
 						o.Kind, o.Values = "erased", nil
@@ -110,7 +111,7 @@ func (w *world) listed(raw []byte) (listed, error) {
 // then the API tells nothing of its ops, even before they are purged.
 type erasures map[string]bool
 
-func (e erasures) hides(r session.Reader, op *session.Op) (bool, error) {
+func (e erasures) hides(shown func(*session.Op) (session.Change, error), op *session.Op) (bool, error) {
 	if _, erase := op.Body.(session.Erase); erase {
 		return false, nil
 	}
@@ -118,7 +119,7 @@ func (e erasures) hides(r session.Reader, op *session.Op) (bool, error) {
 	if known {
 		return hidden, nil
 	}
-	c, err := session.ChangeIn(r, op)
+	c, err := shown(op)
 	if err != nil {
 		return false, err
 	}

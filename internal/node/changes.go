@@ -150,12 +150,13 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	next = since
-	read := n.show
-	if id == "" { // in the order in which ops came to the store
-		read = n.read
-	}
-	err = read(ctx, func(r session.Reader) error {
-		changes, next, more, err = drive.Changes(r, space, id, since, b)
+	set := n.ahead.Load() // first, as in show
+	err = n.read(ctx, func(r session.Reader) error {
+		if id == "" { // in the order in which ops came to the store
+			changes, next, more, err = drive.SpaceChanges(r, space, since, b, set.Changes(r, n.cfg.Name))
+		} else {
+			changes, next, more, err = drive.Changes(set.Over(r), space, id, since, b)
+		}
 		return err
 	})
 	n.traces.Mark(space, changes)

@@ -15,12 +15,10 @@ import (
 func Changes(r session.Reader, space, id string, since vclock.Vector, b session.Bounds) (
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
-	if id != "" {
-		changes, next, more, err = session.ChangesWithin(r, space, id, since, b)
-	} else {
-		changes, next, more, err = spaceChanges(r, space, since, b)
+	if id == "" {
+		return SpaceChanges(r, space, since, b, session.ChangesIn(r))
 	}
-	if err != nil {
+	if changes, next, more, err = session.ChangesWithin(r, space, id, since, b); err != nil {
 		return nil, since, false, err
 	}
 	return changes, next, more, NameChanges(r, space, changes)
@@ -57,12 +55,12 @@ func Number(changes []session.Change, since vclock.Vector) error {
 	return nil
 }
 
-// spaceChanges lists the changes of a space, without their versions. The order is that of arrival, but an op that came
-// before its causes stands behind them as soon as the store has them.
-func spaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds) (
-	[]session.Change, vclock.Vector, bool, error,
-) {
-	l := lister{r: r, space: space, since: since, shown: session.ChangesIn(r), listed: map[vclock.Origin]vclock.Seq{}}
+// SpaceChanges is [Changes] for a whole space; shown gives the change of an op. The order is that of arrival, but an op
+// that came before its causes stands behind them as soon as the store has them.
+func SpaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds,
+	shown func(*session.Op) (session.Change, error),
+) ([]session.Change, vclock.Vector, bool, error) {
+	l := lister{r: r, space: space, since: since, shown: shown, listed: map[vclock.Origin]vclock.Seq{}}
 	for {
 		before := l.skipped
 		frames, _, more, err := replica.Missing(r, space, since.Merge(before), replica.Budget{Ops: b.Count, Bytes: b.Bytes})
@@ -73,7 +71,7 @@ func spaceChanges(r session.Reader, space string, since vclock.Vector, b session
 		case err != nil:
 			return nil, since, false, err
 		case len(l.changes) > 0 || l.skipped.IsEmpty():
-			return l.changes, l.next(), more || !l.skipped.IsEmpty(), nil
+			return l.changes, l.next(), more || !l.skipped.IsEmpty(), NameChanges(r, space, l.changes)
 		case l.skipped.Len() == before.Len(): // after a fork, ops can name each other as causes
 			l.skipped, l.anyOrder = vclock.Vector{}, true
 		}

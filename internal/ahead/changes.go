@@ -1,0 +1,61 @@
+package ahead
+
+import (
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Changes is [session.ChangesIn] for the changes of a whole space, which are read from the store r. It also hides what
+// is erased or redacted by ops that r has not applied: those of the set, and those of the node itself that wait in r.
+func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.Change, error) {
+	stored, inMemory := session.ChangesIn(r), session.ChangesIn(s.Over(r))
+	waiting := map[[2]string][]session.Op{}
+	return func(op *session.Op) (session.Change, error) {
+		c, err := stored(op)
+		hidden := c.Type == "erased" || c.Message != nil && c.Message.Redacted
+		if err == nil && !hidden && s.Of(op.Space, op.Session) != nil {
+			c, err = inMemory(op)
+		}
+		name := [2]string{op.Space, op.Session}
+		own, known := waiting[name]
+		if err == nil && !known {
+			own, err = ownRemovals(r, node, op.Space, op.Session)
+			waiting[name] = own
+		}
+		for i := range own {
+			c.Hide(op, &own[i])
+		}
+		return c, err
+	}
+}
+
+// ownRemovals lists the erasures and redactions that a node wrote to a session and that wait in the store r.
+func ownRemovals(r session.Reader, node, space, id string) (list []session.Op, err error) {
+	waits, err := replica.Waiting(r, space, id, func(o vclock.Origin) bool { return o.Node() == node })
+	if !waits || err != nil {
+		return nil, err
+	}
+	dots, err := New(space, id).lacks(r, node)
+	if err != nil {
+		return nil, err
+	}
+	for _, dot := range dots {
+		rec, held, err := session.RecordAt(r, space, dot)
+		if err != nil {
+			return nil, err
+		}
+		if !held || rec.Fold != nil {
+			continue
+		}
+		op, err := session.DecodeOp(rec.Bytes)
+		if err != nil {
+			return nil, err
+		}
+		_, erases := op.Body.(session.Erase)
+		if _, redacts := op.Body.(session.Redact); erases || redacts {
+			list = append(list, op)
+		}
+	}
+	return list, nil
+}

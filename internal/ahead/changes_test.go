@@ -1,0 +1,74 @@
+package ahead_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// tells reports whether the changes of the space hold a text.
+func (p *peer) tells(text string) (yes bool) {
+	p.t.Helper()
+	p.stored(func(r session.Reader) error {
+		list, _, _, err := drive.SpaceChanges(r, space, vclock.Vector{}, session.Bounds{Count: 100, Bytes: 1 << 20}, p.set.Changes(r, p.name))
+		if err != nil {
+			return err
+		}
+		all, err := json.Marshal(list)
+		yes = strings.Contains(string(all), text)
+		return err
+	})
+	return yes
+}
+
+// The changes of a space hide what a session ahead of it has erased or redacted, although the store has not applied
+// that. What the edge removed itself stays hidden after a restart.
+func TestChangesHideWhatIsRemovedAhead(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		core, edge := newPeer(t, "core"), newPeer(t, "edge")
+		must := func(p *peer, id string, do session.Action) {
+			if err := p.write(session.Command{Session: id, Do: do}); err != nil {
+				t.Fatalf("%T at %s: %v", do, p.name, err)
+			}
+		}
+		say := func(id, text string) {
+			must(core, id, session.Append{Messages: []session.Draft{{ID: text, Role: "user", Content: []byte(`"said ` + text + `"`)}}})
+		}
+		must(core, "s1", session.OpenSession{})
+		must(core, "s2", session.OpenSession{})
+		say("s1", "secret")
+		say("s1", "beside")
+		say("s2", "elsewhere")
+		edge.pull(core, 100)
+		say("s1", "later")
+
+		var removal session.Action = session.RedactMessage{ID: "secret"}
+		erases := rapid.Bool().Draw(t, "erases")
+		here := erases || rapid.Bool().Draw(t, "here") // a session that is erased at the core does not come ahead
+		if erases {
+			removal = session.EraseSession{}
+		}
+		if !here {
+			must(core, "s1", removal)
+		}
+		edge.fetch(core, "s1")
+		if here {
+			must(edge, "s1", removal)
+		}
+		if here && rapid.Bool().Draw(t, "restarts") {
+			edge.start()
+		}
+		for text, want := range map[string]bool{"said secret": false, "said beside": !erases, "said elsewhere": true} {
+			if got := edge.tells(text); got != want {
+				t.Errorf("the changes hold %q: %v, want %v", text, got, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,415 @@
+# Written by the simulator.
+drawn: true
+name: ""
+shows: "An edge erases a session that came ahead of its space while the core is down. The erasure waits in its store, and the changes of the space still showed the content."
+length: 1m34.128659641s
+settle: 4m
+required: 0
+messages: false
+ahead_ops: 1
+files: 9
+timing: {}
+nodes:
+  - {core: core-1, drift: -33.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -19ppm}
+  - {edge: edge-3, drift: 32ppm, join: 58.933313994s}
+links:
+  default: {delay: 1.158727ms, jitter: 1.109515ms}
+time: {poll: 11.389685607s, servers: [{name: ntp-2, delay: 75.922935ms, jitter: 42.31207ms, conduct: slowing, from: 44.96312013s, for: 9.296024134s}, {name: ntp-3, delay: 7.631974ms, jitter: 344.334µs}, {name: ntp-1, delay: 4.133103ms, jitter: 2.527411ms, loss: 18.390587634538325%}]}
+calls:
+  - {at: 9.708349048s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 927ms, always: true}, {after: 6.527s, always: true}]}
+  - {at: 9.782701314s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 9.793228506s, client: c5, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 9.841962166s, client: c3, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 10.30091731s, client: c2, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true}
+  - {at: 10.405905487s, client: c4, node: edge-1, append: s1, space: default, target: 3, batch: 1, reuse: true}
+  - {at: 10.478075346s, client: c6, node: edge-1, open: s2, space: default, target: 4, order: chat}
+  - {at: 10.652137537s, client: c6, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 11.608672526s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 11.684945472s, client: c2, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 11.80108068s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 6.641s}, {after: 7.788s}]}
+  - {at: 12.188542999s, client: c5, node: edge-1, append: s1, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 4.7s, node: edge-1}, {after: 12.218s, node: edge-1, always: true}]}
+  - {at: 12.21139109s, client: c3, node: edge-1, append: s2, space: default, target: 4, batch: 1}
+  - {at: 12.366370021s, client: c4, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 713ms}]}
+  - {at: 12.451441848s, client: c0, node: edge-1, open: o0, space: default, target: 2, order: chat}
+  - {at: 12.469851055s, client: c6, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 12.500130161s, client: c1, node: edge-1, read: o0, space: default, keyed: true}
+  - {at: 12.52365236s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 2.777s}, {after: 7.826s, always: true}]}
+  - {at: 12.53020529s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 12.543735174s, client: c4, node: edge-1, append: s2, space: default, target: 3, batch: 1, core: true}
+  - {at: 12.573563586s, client: c1, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 5.389s}, {after: 9.746s, node: edge-1}]}
+  - {at: 12.788218089s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 8.637s, always: true}, {after: 11.318s, always: true}]}
+  - {at: 12.8177541s, client: c4, node: edge-1, read: s0, space: default, target: 2}
+  - {at: 12.981328113s, client: c6, node: edge-1, read: o2, space: default, target: 6}
+  - {at: 13.022740331s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 13.066342446s, client: c2, node: edge-1, append: s2, space: default, target: 7, batch: 1}
+  - {at: 13.121535593s, client: c4, node: edge-1, append: s1, space: default, batch: 1, core: true}
+  - {at: 13.214440386s, client: c6, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 13.305727369s, client: c0, node: edge-1, open: s0, space: default, target: 5, core: true, keyed: true, order: turns, retries: [{after: 6.018s, node: edge-1}]}
+  - {at: 13.340626891s, client: c1, node: edge-1, open: o1, space: default, target: 5, core: true, order: turns}
+  - {at: 13.345747873s, client: c0, node: edge-1, read: s2, space: default, target: 3}
+  - {at: 13.525082544s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 15.970718272s, client: c3, node: edge-1, insert: s0, space: default, target: 3}
+  - {at: 16.368916534s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 16.480032681s, client: c0, node: edge-1, insert: s0, space: default, target: 4, core: true}
+  - {at: 16.652882668s, client: c6, node: edge-1, append: o2, space: default, target: 4, batch: 1, core: true}
+  - {at: 16.885757265s, client: c5, node: edge-1, open: s0, space: default, target: 3, order: turns}
+  - {at: 16.985202686s, client: c3, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 17.018215524s, client: c3, node: edge-1, remove: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 5.367s}]}
+  - {at: 17.106133764s, client: c3, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 17.163912061s, client: c6, node: edge-1, append: s2, space: default, batch: 1}
+  - {at: 17.1734639s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 17.34128516s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 17.405959768s, client: c3, node: edge-1, append: o2, space: default, target: 2, batch: 1}
+  - {at: 17.429578439s, client: c1, node: edge-1, append: s2, space: default, batch: 1, core: true, keyed: true, retries: [{after: 4.362s, node: edge-1}]}
+  - {at: 17.621179843s, client: c0, node: edge-1, open: s2, space: default, target: 1, order: chat}
+  - {at: 17.65772484s, client: c4, node: edge-1, append: s1, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 8.619s, node: edge-1}]}
+  - {at: 17.667968953s, client: c2, node: edge-1, append: s1, space: default, batch: 1, keyed: true, retries: [{after: 3.269s}]}
+  - {at: 17.748162753s, client: c4, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 17.750960728s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 17.778541139s, client: c2, node: edge-1, changes: s0, space: default, target: 1}
+  - {at: 17.871117154s, client: c0, node: edge-1, append: o1, space: default, target: 2, batch: 1, core: true}
+  - {at: 18.02002478s, client: c5, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 18.040927846s, client: c4, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 18.179039937s, client: c2, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 4.235s, node: edge-1}, {after: 4.771s, always: true}]}
+  - {at: 18.229362997s, client: c4, node: edge-1, append: o0, space: default, target: 7, batch: 1, core: true}
+  - {at: 18.235642127s, client: c3, node: edge-1, append: o1, space: default, target: 4, batch: 1}
+  - {at: 18.271153021s, client: c2, node: edge-1, append: s2, space: default, batch: 1, core: true}
+  - {at: 18.312702015s, client: c1, node: edge-1, append: o2, space: default, target: 6, batch: 1}
+  - {at: 18.389120631s, client: c6, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 18.504909091s, client: c0, node: edge-1, read: o0, space: default, target: 7}
+  - {at: 19.090644985s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 1, reuse: true}
+  - {at: 19.296749423s, client: c1, node: edge-1, read: s1, space: default, target: 1, core: true}
+  - {at: 19.315135473s, client: c5, node: edge-1, append: s1, space: default, batch: 1}
+  - {at: 19.641869578s, client: c6, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 19.67760075s, client: c5, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 19.733974451s, client: c1, node: edge-1, append: s2, space: default, target: 1, batch: 1, core: true}
+  - {at: 19.742344509s, client: c5, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 19.753516412s, client: c3, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 19.773417711s, client: c3, node: edge-1, append: s2, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 19.853216208s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.814s}]}
+  - {at: 19.896371719s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, reuse: true}
+  - {at: 20.061787612s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 20.081732218s, client: c0, node: edge-1, append: o1, space: default, target: 1, batch: 1}
+  - {at: 20.314847757s, client: c3, node: edge-1, append: o0, space: default, target: 4, batch: 1}
+  - {at: 20.324863147s, client: c3, node: edge-1, append: s2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 7.112s, node: edge-1}]}
+  - {at: 20.329702447s, client: c3, node: edge-1, read: s1, space: default, target: 6, core: true}
+  - {at: 20.546601523s, client: c0, node: edge-1, append: s2, space: default, target: 6, batch: 1}
+  - {at: 20.698675904s, client: c6, node: edge-1, read: s2, space: default, target: 1}
+  - {at: 20.935659166s, client: c5, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 7.772s}, {after: 13.966s}]}
+  - {at: 21.002703689s, client: c0, node: edge-1, read: s2, space: default, target: 1}
+  - {at: 21.013537407s, client: c5, node: edge-1, append: o1, space: default, target: 2, batch: 1}
+  - {at: 21.108688313s, client: c6, node: edge-1, open: o2, space: default, target: 7, core: true, order: chat}
+  - {at: 21.225417666s, client: c0, node: edge-1, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 21.293273765s, client: c3, node: edge-1, append: o2, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 21.43048909s, client: c2, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 21.467963961s, client: c1, node: edge-1, read: s1, space: default, target: 2, core: true}
+  - {at: 21.551644721s, client: c5, node: edge-1, append: s1, space: default, target: 4, batch: 1, core: true}
+  - {at: 21.699862537s, client: c6, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 21.719762278s, client: c4, node: edge-1, read: o2, space: default, target: 6}
+  - {at: 22.020178617s, client: c5, node: edge-1, append: s2, space: default, target: 1, batch: 1}
+  - {at: 22.197802669s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 22.229691499s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 22.2303633s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 22.308635347s, client: c3, node: edge-1, open: s2, space: default, target: 1, core: true, order: chat}
+  - {at: 22.33631949s, client: c2, node: edge-1, remove: o2, space: default, target: 2, core: true}
+  - {at: 22.39259981s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 22.423997011s, client: c5, node: edge-1, append: s0, space: default, target: 4, batch: 1, reuse: true}
+  - {at: 22.605633997s, client: c4, node: edge-1, append: s2, space: default, target: 1, batch: 1}
+  - {at: 22.627080516s, client: c0, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 22.652761056s, client: c3, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 22.691356789s, client: c3, node: edge-1, open: o2, space: default, target: 7, core: true, order: turns}
+  - {at: 22.826642748s, client: c0, node: edge-1, append: s1, space: default, target: 1, batch: 1, core: true}
+  - {at: 22.897793803s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 23.023569269s, client: c1, node: edge-1, insert: s1, space: default, target: 5}
+  - {at: 23.111176677s, client: c4, node: edge-1, remove: o0, space: default, target: 4}
+  - {at: 23.253698124s, client: c2, node: edge-1, append: s2, space: default, target: 4, batch: 1}
+  - {at: 23.275887286s, client: c5, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 23.289457102s, client: c4, node: edge-1, append: s2, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 23.309599851s, client: c0, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 23.466538433s, client: c3, node: edge-1, insert: s1, space: default, target: 7, core: true}
+  - {at: 23.495421413s, client: c6, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 23.544385368s, client: c2, node: edge-1, remove: s2, space: default, target: 2}
+  - {at: 23.708863624s, client: c1, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 23.736963342s, client: c2, node: edge-1, append: s2, space: default, target: 6, batch: 1}
+  - {at: 23.85385109s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 23.896840989s, client: c0, node: edge-1, read: s0, space: default, target: 7}
+  - {at: 23.917715319s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 23.937198323s, client: c6, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 24.087627397s, client: c4, node: edge-1, append: o1, space: default, target: 1, batch: 1}
+  - {at: 24.224962551s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 24.283044934s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 2.854s}]}
+  - {at: 24.284381516s, client: c4, node: edge-1, read: s0, space: default, target: 5}
+  - {at: 24.479574961s, client: c4, node: edge-1, append: s2, space: default, batch: 1}
+  - {at: 24.494287116s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 24.722576834s, client: c2, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 25.047985597s, client: c5, node: edge-1, append: o2, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 3.984s}]}
+  - {at: 25.172433129s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 25.191196739s, client: c2, node: edge-1, remove: s1, space: default, target: 4}
+  - {at: 25.337381767s, client: c1, node: edge-1, append: s1, space: default, target: 3, batch: 1, core: true}
+  - {at: 25.383858419s, client: c3, node: edge-1, read: s2, space: default, target: 3}
+  - {at: 25.452258824s, client: c2, node: edge-1, remove: s0, space: default, target: 2, keyed: true, retries: [{after: 6.105s}, {after: 9.48s}]}
+  - {at: 25.573840789s, client: c6, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 25.585025421s, client: c1, node: edge-1, redact: s0, space: default, target: 3}
+  - {at: 25.734574182s, client: c4, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 25.796427953s, client: c1, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 25.921393019s, client: c0, node: edge-1, append: s2, space: default, target: 6, batch: 1, core: true}
+  - {at: 26.10714041s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 6.033s, always: true}, {after: 9.264s, node: edge-1, always: true}]}
+  - {at: 26.162813468s, client: c6, node: edge-1, append: o1, space: default, target: 6, batch: 1}
+  - {at: 26.261964391s, client: c3, node: edge-1, read: s0, space: default, target: 7}
+  - {at: 26.414371589s, client: c2, node: edge-1, open: o0, space: default, target: 6, order: chat}
+  - {at: 26.57064308s, client: c4, node: edge-1, insert: s2, space: default, target: 5}
+  - {at: 26.579138925s, client: c2, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 26.664763321s, client: c4, node: edge-1, changes: s2, space: default, target: 2}
+  - {at: 26.681220915s, client: c4, node: edge-1, append: s1, space: default, target: 3, batch: 1}
+  - {at: 26.723882046s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 26.730222428s, client: c0, node: edge-1, append: o0, space: default, target: 3, batch: 1, core: true}
+  - {at: 26.846013106s, client: c1, node: edge-1, append: s1, space: default, target: 6, batch: 1}
+  - {at: 26.908386599s, client: c3, node: edge-1, redact: s0, space: default, target: 7}
+  - {at: 26.910556544s, client: c2, node: edge-1, append: s1, space: default, target: 3, batch: 1}
+  - {at: 27.051137789s, client: c5, node: edge-1, insert: s0, space: default, target: 3, core: true}
+  - {at: 27.053805676s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 27.192353057s, client: c4, node: edge-1, open: s2, space: default, order: chat}
+  - {at: 27.29575987s, client: c5, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 7.826s, node: edge-1}, {after: 11.13s}]}
+  - {at: 27.301957964s, client: c4, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 27.333385157s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 27.363550122s, client: c2, node: edge-1, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 27.656020248s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 27.922137164s, client: c2, node: edge-1, insert: s2, space: default, target: 2, core: true}
+  - {at: 28.167508051s, client: c3, node: edge-1, append: s1, space: default, target: 6, batch: 1, reuse: true}
+  - {at: 28.254961078s, client: c5, node: edge-1, append: o0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 7.93s, node: edge-1}, {after: 10.032s, node: edge-1, always: true}]}
+  - {at: 28.266476028s, client: c4, node: edge-1, append: s2, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 8.645s, always: true}, {after: 9.589s}]}
+  - {at: 29.877451466s, client: c4, node: edge-1, read: s1, space: default, target: 6, core: true}
+  - {at: 29.939410155s, client: c3, node: edge-1, append: o1, space: default, target: 6, batch: 1}
+  - {at: 30.14581022s, client: c3, node: edge-1, append: o1, space: default, target: 4, batch: 1}
+  - {at: 30.186171213s, client: c4, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 30.359096121s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 1, reuse: true}
+  - {at: 30.434847492s, client: c0, node: edge-1, read: s0, space: default, target: 2}
+  - {at: 30.567857716s, client: c4, node: edge-1, append: s1, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 8.55s, node: edge-1}]}
+  - {at: 30.587580286s, client: c3, node: edge-1, read: s1, space: default, target: 3}
+  - {at: 30.711210164s, client: c2, node: edge-1, append: o1, space: default, target: 5, batch: 1}
+  - {at: 30.76926102s, client: c3, node: edge-1, read: s0, space: default}
+  - {at: 30.858152205s, client: c1, node: edge-1, open: o1, space: default, target: 4, core: true, order: chat}
+  - {at: 30.986437108s, client: c2, node: edge-1, append: s1, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 31.092222591s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 31.209835865s, client: c2, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 31.277197213s, client: c4, node: edge-1, remove: s0, space: default, target: 6}
+  - {at: 31.38205335s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 31.393559993s, client: c4, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 6.204s, node: edge-1, always: true}, {after: 8.056s}]}
+  - {at: 31.524351737s, client: c3, node: edge-1, append: o0, space: default, target: 6, batch: 1}
+  - {at: 31.528875702s, client: c1, node: edge-1, open: s0, space: default, target: 1, core: true, order: turns}
+  - {at: 31.54612566s, client: c2, node: edge-1, open: s0, space: default, target: 6, order: turns}
+  - {at: 31.608430585s, client: c3, node: edge-1, append: o1, space: default, batch: 1}
+  - {at: 31.720457448s, client: c5, node: edge-1, append: o2, space: default, batch: 1}
+  - {at: 31.729147619s, client: c5, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 32.03592478s, client: c0, node: edge-1, changes: s0, space: default, target: 3}
+  - {at: 32.194415357s, client: c1, node: edge-1, append: s2, space: default, target: 3, batch: 1, core: true}
+  - {at: 32.290456609s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 32.32079069s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 32.350861339s, client: c4, node: edge-1, append: o2, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 32.436160731s, client: c1, node: edge-1, append: s1, space: default, target: 5, batch: 1, core: true}
+  - {at: 32.52974822s, client: c5, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 32.594734385s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 32.73345321s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 32.802627934s, client: c5, node: edge-1, open: o0, space: default, target: 5, order: turns}
+  - {at: 32.887934782s, client: c3, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 6.875s}]}
+  - {at: 32.961384095s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 33.037134493s, client: c5, node: edge-1, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 33.054953439s, client: c0, node: edge-1, read: s2, space: default, target: 3}
+  - {at: 33.067118293s, client: c6, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 33.070698784s, client: c3, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 33.076489436s, client: c6, node: edge-1, insert: s1, space: default, target: 4, keyed: true, retries: [{after: 1.729s, node: edge-1, always: true}, {after: 7.33s, node: edge-1}]}
+  - {at: 33.07728488s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 33.13519698s, client: c2, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 33.182985678s, client: c3, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 33.204009957s, client: c3, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 33.243939139s, client: c2, node: edge-1, append: s2, space: default, target: 2, batch: 1}
+  - {at: 33.310872686s, client: c3, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 33.31994076s, client: c6, node: edge-1, remove: s0, space: default, target: 6}
+  - {at: 33.398146077s, client: c1, node: edge-1, read: o1, space: default, target: 2}
+  - {at: 33.45032621s, client: c5, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 33.561718097s, client: c6, node: edge-1, append: s1, space: default, target: 5, batch: 1}
+  - {at: 33.699656849s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 33.755690179s, client: c4, node: edge-1, insert: s0, space: default, target: 6}
+  - {at: 33.778042484s, client: c2, node: edge-1, append: o0, space: default, target: 4, batch: 1}
+  - {at: 33.796649556s, client: c3, node: edge-1, read: s1, space: default, target: 2}
+  - {at: 33.802367761s, client: c6, node: edge-1, open: o2, space: default, target: 2, order: chat}
+  - {at: 33.825437014s, client: c1, node: edge-1, open: s0, space: default, target: 1, order: turns}
+  - {at: 33.978896594s, client: c3, node: edge-1, read: s0, space: default, target: 5, core: true}
+  - {at: 34.030118262s, client: c0, node: edge-1, read: o2, space: default, target: 7}
+  - {at: 34.118447492s, client: c0, node: edge-1, append: s1, space: default, target: 4, batch: 1, core: true}
+  - {at: 34.11909283s, client: c5, node: edge-1, append: s2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 7.462s}]}
+  - {at: 34.192786891s, client: c3, node: edge-1, append: s0, space: default, target: 1, batch: 1, reuse: true}
+  - {at: 34.220205967s, client: c6, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 5.015s}]}
+  - {at: 34.236723848s, client: c5, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 34.293165206s, client: c1, node: edge-1, insert: s0, space: default, keyed: true}
+  - {at: 34.315625793s, client: c6, node: edge-1, read: s2, space: default, target: 6, keyed: true}
+  - {at: 34.382547412s, client: c1, node: edge-1, append: o2, space: default, batch: 1, core: true}
+  - {at: 34.40562046s, client: c1, node: edge-1, append: s2, space: default, target: 2, batch: 1, reuse: true}
+  - {at: 34.485313423s, client: c3, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 34.530549134s, client: c1, node: edge-1, read: s2, space: default, target: 2}
+  - {at: 34.644518089s, client: c5, node: edge-1, append: s1, space: default, target: 1, batch: 1}
+  - {at: 34.696196872s, client: c2, node: edge-1, append: s1, space: default, target: 5, batch: 1}
+  - {at: 34.822758175s, client: c5, node: edge-1, read: s0, space: default, core: true}
+  - {at: 34.960042465s, client: c6, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 35.060131023s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 35.098480977s, client: c1, node: edge-1, remove: s2, space: default, target: 4, keyed: true, retries: [{after: 7.171s, node: edge-1, always: true}, {after: 13.683s, node: edge-1}]}
+  - {at: 35.141377658s, client: c4, node: edge-1, insert: s0, space: default, target: 6}
+  - {at: 35.178227377s, client: c6, node: edge-1, append: s1, space: default, target: 4, batch: 1, core: true}
+  - {at: 35.213458463s, client: c2, node: edge-1, read: s2, space: default}
+  - {at: 35.24210786s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 3.075s}, {after: 6.829s, node: edge-1, always: true}]}
+  - {at: 35.297229511s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 35.333914634s, client: c3, node: edge-1, append: s2, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 35.386810019s, client: c5, node: edge-1, append: s2, space: default, target: 6, batch: 1}
+  - {at: 35.388956223s, client: c5, node: edge-1, open: o1, space: default, target: 3, keyed: true, order: chat, retries: [{after: 4.478s}, {after: 9.109s, always: true}]}
+  - {at: 35.454537342s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 35.478172832s, client: c6, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true, reuse: true}
+  - {at: 35.627180499s, client: c3, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 35.775925688s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.66s}, {after: 10.068s}]}
+  - {at: 35.863000929s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 35.89825555s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 36.079102892s, client: c6, node: edge-1, append: s1, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 36.090871739s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 36.156783803s, client: c1, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 36.192699905s, client: c0, node: edge-1, read: s0, space: default, target: 7, core: true}
+  - {at: 36.193506025s, client: c2, node: edge-1, open: o1, space: default, target: 1, order: turns}
+  - {at: 36.320938227s, client: c3, node: edge-1, insert: o0, space: default, target: 1, core: true}
+  - {at: 36.345927739s, client: c6, node: edge-1, open: o2, space: default, target: 3, order: turns}
+  - {at: 36.44761956s, client: c2, node: edge-1, read: s0, space: default, target: 7}
+  - {at: 36.501388s, client: c4, node: edge-1, read: s1, space: default, target: 4}
+  - {at: 36.503783331s, client: c2, node: edge-1, open: o0, space: default, target: 3, order: chat}
+  - {at: 36.623492354s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 36.747679272s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 36.75732944s, client: c1, node: edge-1, changes: o2, space: default, target: 2, core: true}
+  - {at: 36.814372766s, client: c6, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 36.851284714s, client: c5, node: edge-1, read: s1, space: default, target: 7, core: true, keyed: true}
+  - {at: 36.978757504s, client: c6, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 37.109755093s, client: c0, node: edge-1, insert: s2, space: default, target: 2, core: true}
+  - {at: 37.114586372s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 37.123663212s, client: c5, node: edge-1, insert: o2, space: default, target: 4, core: true}
+  - {at: 37.20464547s, client: c5, node: edge-1, append: s2, space: default, batch: 1, core: true}
+  - {at: 37.2357934s, client: c2, node: edge-1, append: s1, space: default, target: 6, batch: 1}
+  - {at: 37.41720857s, client: c2, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 37.510739192s, client: c1, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 37.803196517s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 37.89346031s, client: c0, node: edge-1, append: s2, space: default, target: 5, batch: 1}
+  - {at: 37.911229789s, client: c2, node: edge-1, read: s0, space: default, target: 6}
+  - {at: 37.940542493s, client: c4, node: edge-1, append: s2, space: default, batch: 1, core: true}
+  - {at: 37.956153098s, client: c5, node: edge-1, append: s1, space: default, batch: 1}
+  - {at: 37.997657235s, client: c5, node: edge-1, append: o1, space: default, target: 1, batch: 1}
+  - {at: 38.026639017s, client: c5, node: edge-1, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 38.215584884s, client: c2, node: edge-1, insert: s2, space: default, core: true, keyed: true, retries: [{after: 664ms, always: true}]}
+  - {at: 38.258574849s, client: c2, node: edge-1, append: s2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 3.877s, always: true}, {after: 12.567s}]}
+  - {at: 38.260446616s, client: c5, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, reuse: true}
+  - {at: 38.325230565s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 38.429895784s, client: c5, node: edge-1, read: s0, space: default, target: 3, core: true}
+  - {at: 38.450735905s, client: c3, node: edge-1, append: o0, space: default, target: 7, batch: 1}
+  - {at: 38.484638362s, client: c0, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 38.588078065s, client: c4, node: edge-1, append: s1, space: default, target: 3, batch: 1}
+  - {at: 38.659779749s, client: c6, node: edge-1, append: s2, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 38.705454166s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 38.708600191s, client: c2, node: edge-1, insert: o2, space: default, target: 4}
+  - {at: 38.716850489s, client: c6, node: edge-1, append: o0, space: default, target: 4, batch: 1, core: true}
+  - {at: 38.824267372s, client: c4, node: edge-1, append: s1, space: default, target: 3, batch: 1}
+  - {at: 38.869426126s, client: c6, node: edge-1, append: s2, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 38.894860531s, client: c6, node: edge-1, append: s2, space: default, batch: 1}
+  - {at: 38.985066031s, client: c2, node: edge-1, insert: s1, space: default, target: 1}
+  - {at: 38.98860343s, client: c0, node: edge-1, append: o1, space: default, batch: 1, core: true}
+  - {at: 39.145317755s, client: c5, node: edge-1, read: s0, space: default}
+  - {at: 39.151322072s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 3.949s}, {after: 8.135s}]}
+  - {at: 39.179981772s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 39.331112012s, client: c1, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, reuse: true}
+  - {at: 39.372032333s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 39.544463911s, client: c2, node: edge-1, remove: o0, space: default, target: 7}
+  - {at: 39.55551407s, client: c4, node: edge-1, append: s2, space: default, target: 2, batch: 1}
+  - {at: 39.615113857s, client: c2, node: edge-1, open: s0, space: default, target: 6, core: true, order: turns}
+  - {at: 39.633480232s, client: c6, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 39.690387017s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 39.722102739s, client: c3, node: edge-1, append: s2, space: default, target: 1, batch: 1}
+  - {at: 39.928691444s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 40.171438538s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 5.291s}, {after: 8.811s}]}
+  - {at: 40.189819803s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 40.275134571s, client: c6, node: edge-1, append: o2, space: default, batch: 1, core: true}
+  - {at: 40.292209574s, client: c5, node: edge-1, append: s1, space: default, target: 1, batch: 1}
+  - {at: 40.344758533s, client: c1, node: edge-1, read: o2, space: default, target: 2, core: true, keyed: true}
+  - {at: 40.399283073s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 40.477779673s, client: c4, node: edge-1, redact: s0, space: default, target: 6}
+  - {at: 40.623307006s, client: c0, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 40.630886549s, client: c6, node: edge-1, read: s1, space: default, target: 4}
+  - {at: 40.783478246s, client: c3, node: edge-1, append: s1, space: default, target: 5, batch: 1}
+  - {at: 40.803191124s, client: c5, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 40.840294233s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 40.904401541s, client: c2, node: edge-1, append: s2, space: default, target: 3, batch: 1}
+  - {at: 41.013571688s, client: c3, node: edge-1, read: s0, space: default, target: 6}
+  - {at: 41.013924262s, client: c0, node: edge-1, append: o1, space: default, target: 3, batch: 1}
+  - {at: 41.204785883s, client: c3, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 41.227182514s, client: c0, node: edge-1, append: o2, space: default, target: 6, batch: 1}
+  - {at: 41.29186892s, client: c4, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 41.406406983s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 41.525505276s, client: c5, node: edge-1, append: o0, space: default, target: 5, batch: 1}
+  - {at: 41.620012973s, client: c0, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 41.626582866s, client: c2, node: edge-1, append: s2, space: default, target: 6, batch: 1, core: true}
+  - {at: 41.755938331s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, reuse: true}
+  - {at: 41.770732241s, client: c5, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 41.915426958s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, reuse: true}
+  - {at: 41.996977809s, client: c0, node: edge-1, append: s2, space: default, target: 7, batch: 1}
+  - {at: 42.049171875s, client: c4, node: edge-1, append: o0, space: default, target: 1, batch: 1, core: true}
+  - {at: 42.12464848s, client: c5, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 42.289781656s, client: c3, node: edge-1, append: s1, space: default, target: 3, batch: 1}
+  - {at: 42.341884065s, client: c4, node: edge-1, append: s1, space: default, batch: 1, core: true}
+  - {at: 42.409084398s, client: c0, node: edge-1, remove: s0, space: default, target: 4, core: true}
+  - {at: 42.420954607s, client: c3, node: edge-1, redact: s2, space: default, target: 6}
+  - {at: 42.420974275s, client: c0, node: edge-1, read: s0, space: default, target: 6}
+  - {at: 42.528602042s, client: c5, node: edge-1, append: s2, space: default, target: 1, batch: 1}
+  - {at: 42.587322195s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 42.587549569s, client: c3, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 42.625120858s, client: c0, node: edge-1, open: o2, space: default, target: 2, core: true, order: chat}
+  - {at: 42.636590369s, client: c6, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 42.737667209s, client: c4, node: edge-1, insert: s0, space: default, target: 1, core: true}
+  - {at: 42.83097534s, client: c6, node: edge-1, append: s1, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 42.953355583s, client: c2, node: edge-1, append: s2, space: default, target: 4, batch: 1}
+  - {at: 43.004758362s, client: c3, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 43.063060833s, client: c3, node: edge-1, remove: s0, space: default, target: 5, core: true}
+  - {at: 43.073169562s, client: c5, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 43.088981226s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 43.094207329s, client: c5, node: edge-1, append: s1, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 6.345s}, {after: 12.771s}]}
+  - {at: 43.176816066s, client: c5, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 6.495s, node: edge-1}]}
+  - {at: 43.1853741s, client: c4, node: edge-1, insert: s1, space: default, target: 4, core: true}
+  - {at: 43.189163797s, client: c6, node: edge-1, append: s1, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 8.847s}, {after: 16.908s}]}
+  - {at: 43.196250527s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 43.238898686s, client: c4, node: edge-1, read: o1, space: default}
+  - {at: 43.304511174s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 43.361395614s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 43.373034479s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, reuse: true}
+  - {at: 43.394882564s, client: c1, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 43.486155707s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 43.65385483s, client: c3, node: edge-1, erase: s0, space: default, target: 5, core: true}
+  - {at: 43.891149426s, client: c1, node: edge-1, append: s1, space: default, target: 3, batch: 1, core: true}
+  - {at: 43.947301662s, client: c1, node: edge-1, append: s2, space: default, target: 4, batch: 1, core: true}
+  - {at: 44.097271922s, client: c5, node: edge-1, read: s2, space: default, target: 5}
+  - {at: 44.107753552s, client: c5, node: edge-1, append: s1, space: default, target: 4, batch: 1}
+  - {at: 44.152776063s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 44.194561505s, client: c4, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 44.369750466s, client: c2, node: edge-1, read: s0, space: default, target: 6}
+  - {at: 44.530483452s, client: c6, node: edge-1, append: s1, space: default, target: 2, batch: 1}
+  - {at: 44.585537676s, client: c1, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 44.741133198s, client: c3, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 2.387s, node: edge-1, always: true}]}
+  - {at: 44.776988536s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 44.790409162s, client: c6, node: edge-1, read: s1, space: default, target: 3}
+  - {at: 44.829690511s, client: c6, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 44.873142584s, client: c1, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 44.987226156s, client: c0, node: edge-1, append: s1, space: default, target: 6, batch: 1, core: true}
+  - {at: 44.995911419s, client: c5, node: edge-1, append: s1, space: default, target: 7, batch: 1}
+  - {at: 44.996282215s, client: c5, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 45.085975181s, client: c0, node: edge-1, read: s0, space: default, target: 1, core: true}
+  - {at: 45.123047069s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 45.151679892s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 1.476s, node: edge-1}, {after: 3.331s, always: true}]}
+  - {at: 45.301495161s, client: c5, node: edge-1, read: o2, space: default, target: 2}
+  - {at: 45.389512105s, client: c5, node: edge-1, changes: o0, space: default, core: true}
+  - {at: 45.522492392s, client: c6, node: edge-1, append: o0, space: default, batch: 1, reuse: true}
+faults:
+  - {at: 16.49717416s, for: 45.844117751s, clone: {nodes: [edge-1], ago: 1.48829397s, silent: true}}
+  - {at: 16.49717416s, for: 1m5.844117751s, slow_disk: {nodes: [edge-1], by: 3.406800554s}}
+  - {at: 23.572770982s, for: 45.790025249s, clone: {nodes: [edge-1], ago: 6.168469326s, silent: true}}
+  - {at: 27.399081205s, for: 40.015713067s, crash: {nodes: [core-1]}}
+expect: {converge: true}
