@@ -192,18 +192,19 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
-	err = n.show(ctx, func(r session.Reader) error {
+	set := n.ahead.Load() // first, as in show
+	err = n.read(ctx, func(r session.Reader) error {
 		held, err := replica.Vector(r, space)
 		if err != nil {
 			return err
 		}
-		docs, next, err = session.List(r, space, session.ListQuery{
+		docs, next, err = set.List(r, n.cfg.Name, space, session.ListQuery{
 			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName, Held: &held,
 		})
 		if err != nil {
 			return err
 		}
-		return nameDocuments(r, docs)
+		return nameDocuments(set.Over(r), docs)
 	})
 	return docs, next, err
 }

@@ -1,6 +1,8 @@
 package ahead
 
 import (
+	"slices"
+
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -30,6 +32,31 @@ func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.
 	}
 }
 
+// List is [session.List] for what clients see over the store r. It leaves out sessions whose erasure by the node
+// itself waits in r, so a page may be short.
+func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (docs []session.Document, next string, err error) {
+	all, next, err := session.List(s.Over(r), space, q)
+	if err != nil {
+		return nil, "", err
+	}
+	docs = all[:0]
+	for i := range all {
+		own, err := ownRemovals(r, node, space, all[i].ID)
+		if err != nil {
+			return nil, "", err
+		}
+		if !slices.ContainsFunc(own, erases) {
+			docs = append(docs, all[i])
+		}
+	}
+	return docs, next, nil
+}
+
+func erases(op session.Op) bool {
+	_, yes := op.Body.(session.Erase)
+	return yes
+}
+
 // ownRemovals lists the erasures and redactions that a node wrote to a session and that wait in the store r.
 func ownRemovals(r session.Reader, node, space, id string) (list []session.Op, err error) {
 	waits, err := replica.Waiting(r, space, id, func(o vclock.Origin) bool { return o.Node() == node })
@@ -52,8 +79,7 @@ func ownRemovals(r session.Reader, node, space, id string) (list []session.Op, e
 		if err != nil {
 			return nil, err
 		}
-		_, erases := op.Body.(session.Erase)
-		if _, redacts := op.Body.(session.Redact); erases || redacts {
+		if _, redacts := op.Body.(session.Redact); redacts || erases(op) {
 			list = append(list, op)
 		}
 	}

@@ -2,6 +2,7 @@ package ahead_test
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,9 +28,9 @@ func (p *peer) tells(text string) (yes bool) {
 	return yes
 }
 
-// The changes of a space hide what a session ahead of it has erased or redacted, although the store has not applied
-// that. What the edge removed itself stays hidden after a restart.
-func TestChangesHideWhatIsRemovedAhead(t *testing.T) {
+// The changes and the list of a space hide what a session ahead of it has erased or redacted, although the store has
+// not applied that. What the edge removed itself stays hidden after a restart.
+func TestSpaceHidesWhatIsRemovedAhead(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		core, edge := newPeer(t, "core"), newPeer(t, "edge")
@@ -65,6 +66,14 @@ func TestChangesHideWhatIsRemovedAhead(t *testing.T) {
 		if here && rapid.Bool().Draw(t, "restarts") {
 			edge.start()
 		}
+		edge.stored(func(r session.Reader) error {
+			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{})
+			listed := slices.ContainsFunc(docs, func(d session.Document) bool { return d.ID == "s1" })
+			if len(docs) == 0 || listed == erases {
+				t.Errorf("%d sessions are listed; s1 among them: %v", len(docs), listed)
+			}
+			return err
+		})
 		for text, want := range map[string]bool{"said secret": false, "said beside": !erases, "said elsewhere": true} {
 			if got := edge.tells(text); got != want {
 				t.Errorf("the changes hold %q: %v, want %v", text, got, want)
