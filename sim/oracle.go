@@ -420,7 +420,8 @@ func (n *node) checkRedacted(space, id string, seen *check.Seen) {
 
 // forged is an answer to a question for an op, sometimes with other content:
 // as a node gives it whose memory is bad or whose history is another one. It
-// is sound in itself; only the chain of the feed tells.
+// is sound in itself; only the chain of the feed tells. After the faults there are
+// too few to use up the tries of a repair, since the run must then go on in time.
 func (w *world) forged(answer []byte) []byte {
 	if !w.plan.Messages || w.plan.Net.Corrupt.P == 0 || w.chance.lie.IntN(4) > 0 {
 		return answer
@@ -434,6 +435,11 @@ func (w *world) forged(answer []byte) []byte {
 	put, ok := op.Body.(session.Put)
 	if err != nil || !ok {
 		return answer
+	}
+	if w.phase != safety {
+		if w.forgedLate++; w.forgedLate >= drive.FetchTries {
+			return answer
+		}
 	}
 	put.Content = quoted("forged")
 	op.Body = put

@@ -68,6 +68,7 @@ type world struct {
 	between    map[string][]vclock.Dot  // by space: ops that excuseBetween and excuseOrphans excused
 	origins    map[vclock.Origin]bool   // that any node began to write under
 	upgrades   int
+	forgedLate int                          // answers, since the faults ended
 	authority  *authority                   // nil: nobody was ever revoked
 	grew       time.Duration                // when the core grew last; zero: never
 	small      map[protocol.Feed]vclock.Seq // what the core held when it grew
