@@ -18,6 +18,7 @@ table{border-collapse:collapse;width:100%}th,td{text-align:right;padding:.25rem 
 const (
 	wide, high = 800, 380
 	left, low  = 76, 40
+	right      = 48
 )
 
 // Page writes the report as a web page with the curve of waiting over load.
@@ -48,7 +49,7 @@ func (r *Report) draw(p *printer) {
 	}
 	from, to := math.Floor(math.Log10(max(bottom, 0.01))), math.Ceil(math.Log10(top))
 	to = max(to, from+1)
-	x := func(rate float64) float64 { return left + rate/most*(wide-left-20) }
+	x := func(rate float64) float64 { return left + rate/most*(wide-left-right) }
 	y := func(ms float64) float64 {
 		return high - low - (math.Log10(max(ms, 0.01))-from)/(to-from)*(high-low-20)
 	}
@@ -56,7 +57,7 @@ func (r *Report) draw(p *printer) {
 	for e := from; e <= to; e++ {
 		at := y(math.Pow(10, e))
 		p.line(`<line class="grid" x1="%d" x2="%d" y1="%.1f" y2="%.1f"/><text x="%d" y="%.1f" text-anchor="end">%g ms</text>`,
-			left, wide-20, at, at, left-8, at+4, math.Pow(10, e))
+			left, wide-right, at, at, left-8, at+4, math.Pow(10, e))
 	}
 	for i := range 5 {
 		rate := most * float64(i) / 4
@@ -68,7 +69,8 @@ func (r *Report) draw(p *printer) {
 	for _, c := range []struct {
 		class string
 		of    func(Times) float64
-	}{{"p50", func(t Times) float64 { return t.P50 }}, {"p99", func(t Times) float64 { return t.P99 }}} {
+		shift float64 // of its label, which keeps the two apart
+	}{{"p50", func(t Times) float64 { return t.P50 }, 12}, {"p99", func(t Times) float64 { return t.P99 }, -3}} {
 		var points, dots strings.Builder
 		last := 0.0
 		for _, s := range r.Steps {
@@ -80,8 +82,8 @@ func (r *Report) draw(p *printer) {
 			fmt.Fprintf(&dots, `<circle cx="%.1f" cy="%.1f" r="4"/>`, x(max(s.Asked, s.Done)), at)
 			last = at
 		}
-		p.line(`<g class="%s"><polyline class="curve" points="%s"/>%s<text x="%d" y="%.1f" text-anchor="end" stroke="none">%s</text></g>`,
-			c.class, points.String(), dots.String(), wide-20, last-10, c.class)
+		p.line(`<g class="%s"><polyline class="curve" points="%s"/>%s<text x="%d" y="%.1f" stroke="none">%s</text></g>`,
+			c.class, points.String(), dots.String(), wide-right+10, last+c.shift, c.class)
 	}
 	p.line("</svg>")
 }

@@ -14,7 +14,7 @@ type Report struct {
 	Clients int      `json:"clients"`
 	Appends bool     `json:"appends,omitempty"` // a turn was one message
 	Steps   []Step   `json:"steps"`             // by rate
-	// Bend is the highest rate that was kept before waiting grew; zero: it did not.
+	// Bend is the rate at the knee of the curve, above which waiting grows fast; zero: it did not grow.
 	Bend     float64 `json:"bend,omitempty"`
 	Messages int     `json:"messages"` // that were acknowledged
 	Lost     int     `json:"lost"`
@@ -74,24 +74,6 @@ func (s *Step) sum(workers []*worker, span time.Duration) {
 	if s.fault != nil {
 		s.Fault = s.fault.Error()
 	}
-}
-
-// Waiting has grown when a turn in a hundred takes so many times as long as under little load, or
-// when so small a share of what is asked for is done.
-const (
-	grown  = 4
-	behind = 0.95
-)
-
-// bend gives the highest rate, of steps by rate, before waiting grows.
-func bend(steps []Step) float64 {
-	steps = slices.DeleteFunc(slices.Clone(steps), func(s Step) bool { return s.Asked == 0 })
-	for i, s := range steps {
-		if i > 0 && (s.Turn.P99 > grown*steps[0].Turn.P99 || s.Done < behind*s.Asked) {
-			return steps[i-1].Asked
-		}
-	}
-	return 0
 }
 
 // live tells how it goes.
