@@ -63,3 +63,38 @@ func (b *bench) chat(ctx context.Context, cores []*process, all []*sharer) error
 		(after.processor-before.processor).Microseconds()/int64(len(took)), after.memory>>10/int64(len(all)))})
 	return nil
 }
+
+// burstEdges write at once, each with one frame under way.
+const burstEdges = 512
+
+// singleFrameLine measures how many ops a core node takes when each comes in a frame of its own, as from edges that chat.
+func singleFrameLine(ctx context.Context, b *bench) error {
+	own := func(i int) string { return fmt.Sprint("kiosk-", i) }
+	return b.withSharers(ctx, burstEdges, own, func(ctx context.Context, cores []*process, all []*sharer) error {
+		before, err := costOf(cores)
+		if err != nil {
+			return err
+		}
+		began, ops := time.Now(), len(all)*len(all[0].ops)
+		if err := eachSharer(all, func(_ int, s *sharer) error {
+			js, err := jetstream.New(s.nc)
+			for i := 0; i < len(s.ops) && err == nil; i++ {
+				err = s.publish(ctx, js)
+			}
+			return err
+		}); err != nil {
+			return err
+		}
+		if err := applied(ctx, cores[0], uint64(ops)); err != nil {
+			return err
+		}
+		rate := float64(ops) / time.Since(began).Seconds()
+		after, err := costOf(cores)
+		if err != nil {
+			return err
+		}
+		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, 1 core", len(all)),
+			measured: fmt.Sprintf("ops %s, %d us each", perSecond(rate), (after.processor-before.processor).Microseconds()/int64(ops))})
+		return nil
+	})
+}

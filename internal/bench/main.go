@@ -51,6 +51,8 @@ func lines() []line {
 		{"17", sharedLine},
 		{"18", fleetLine},
 		{"19", growthLine},
+		{"20", singleFrameLine},
+		{"21", toolLine},
 		{"overload", overloadLine},
 	}
 }
