@@ -32,24 +32,37 @@ func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.
 	}
 }
 
-// List is [session.List] for what clients see over the store r. It leaves out sessions whose erasure by the node
-// itself waits in r, so a page may be short.
+// List is [session.List] for what clients see over the store r. It leaves out what the node itself has erased or
+// redacted by ops that wait in r.
 func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (docs []session.Document, next string, err error) {
-	all, next, err := session.List(s.Over(r), space, q)
-	if err != nil {
-		return nil, "", err
-	}
-	docs = all[:0]
-	for i := range all {
-		own, err := ownRemovals(r, node, space, all[i].ID)
-		if err != nil {
+	docs = []session.Document{}
+	for limit := q.Limit; ; q.Limit = limit - len(docs) {
+		var page []session.Document
+		if page, q.After, err = session.List(s.Over(r), space, q); err != nil {
 			return nil, "", err
 		}
-		if !slices.ContainsFunc(own, erases) {
-			docs = append(docs, all[i])
+		for _, doc := range page {
+			own, err := ownRemovals(r, node, space, doc.ID)
+			if err != nil {
+				return nil, "", err
+			}
+			if !slices.ContainsFunc(own, erases) {
+				doc.Conflicts = slices.DeleteFunc(doc.Conflicts, func(c session.Conflict) bool { return redacted(own, c) })
+				docs = append(docs, doc)
+			}
+		}
+		if q.After == "" || len(docs) == limit {
+			return docs, q.After, nil
 		}
 	}
-	return docs, next, nil
+}
+
+// redacted reports whether a conflict is about a message that one of the ops redacts.
+func redacted(ops []session.Op, c session.Conflict) bool {
+	return c.Kind == "message" && slices.ContainsFunc(ops, func(op session.Op) bool {
+		x, ok := op.Body.(session.Redact)
+		return ok && x.Message == c.Path
+	})
 }
 
 func erases(op session.Op) bool {

@@ -2,7 +2,7 @@ package ahead_test
 
 import (
 	"encoding/json"
-	"slices"
+	"errors"
 	"strings"
 	"testing"
 
@@ -48,6 +48,11 @@ func TestSpaceHidesWhatIsRemovedAhead(t *testing.T) {
 		say("s1", "beside")
 		say("s2", "elsewhere")
 		edge.pull(core, 100)
+		for _, p := range []*peer{core, edge} { // the list shows the contents of this conflict
+			must(p, "s1", session.EditMessage{ID: "secret", Content: []byte(`"said secret at ` + p.name + `"`)})
+		}
+		edge.pull(core, 100)
+		core.pull(edge, 100)
 		say("s1", "later")
 
 		var removal session.Action = session.RedactMessage{ID: "secret"}
@@ -67,12 +72,15 @@ func TestSpaceHidesWhatIsRemovedAhead(t *testing.T) {
 			edge.start()
 		}
 		edge.stored(func(r session.Reader) error {
-			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{})
-			listed := slices.ContainsFunc(docs, func(d session.Document) bool { return d.ID == "s1" })
-			if len(docs) == 0 || listed == erases {
-				t.Errorf("%d sessions are listed; s1 among them: %v", len(docs), listed)
+			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{Limit: 1})
+			if want := map[bool]string{false: "s1", true: "s2"}[erases]; err == nil && (len(docs) != 1 || docs[0].ID != want) {
+				t.Errorf("the first page is %v, want %s", docs, want)
 			}
-			return err
+			page, bad := json.Marshal(docs)
+			if strings.Contains(string(page), "said secret") {
+				t.Errorf("the list shows what was removed: %s", page)
+			}
+			return errors.Join(err, bad)
 		})
 		for text, want := range map[string]bool{"said secret": false, "said beside": !erases, "said elsewhere": true} {
 			if got := edge.tells(text); got != want {
