@@ -1,6 +1,9 @@
 package load
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // Waiting has grown if the p99 is so many times that under little load, or if less than this share of the turns is done.
 const (
@@ -9,8 +12,8 @@ const (
 )
 
 // bend gives the rate at the knee of the curve, of steps by rate; zero if waiting has not grown at the highest one.
-// The knee is the step whose p99 lies farthest below the line from the first step to the last, so one slow step in
-// between does not move it. No rate counts from the first one on that the nodes did not keep up with.
+// The knee is the step whose p99 lies farthest below the line from the first step to the last, on the logarithmic
+// axis of the picture. So one slow step does not move it. No rate counts from the first on at which the nodes fell behind.
 //
 // Source: Satopaa et al., Finding a "Kneedle" in a Haystack, 2011.
 func bend(steps []Step) float64 {
@@ -18,18 +21,20 @@ func bend(steps []Step) float64 {
 	if len(steps) < 2 {
 		return 0
 	}
-	fellBehind := func(s Step) bool { return s.Done < behind*s.Asked }
-	first, last := steps[0], steps[len(steps)-1]
-	if first.Asked == last.Asked || last.Turn.P99 <= grown*first.Turn.P99 && !fellBehind(last) {
-		return 0
+	first, last, kept := steps[0], steps[len(steps)-1], steps
+	if i := slices.IndexFunc(steps[1:], func(s Step) bool { return s.Done < behind*s.Asked }); i >= 0 {
+		kept = steps[:i+1]
 	}
-	slope := (last.Turn.P99 - first.Turn.P99) / (last.Asked - first.Asked)
-	knee, farthest := first.Asked, 0.0
-	for _, s := range steps[1 : len(steps)-1] {
-		if fellBehind(s) {
-			break
+	if top := kept[len(kept)-1]; top.Turn.P99 <= grown*first.Turn.P99 {
+		if len(kept) == len(steps) {
+			return 0
 		}
-		if below := first.Turn.P99 + slope*(s.Asked-first.Asked) - s.Turn.P99; below > farthest {
+		return top.Asked
+	}
+	height := func(s Step) float64 { return math.Log(s.Turn.P99 / first.Turn.P99) }
+	knee, farthest := first.Asked, 0.0
+	for _, s := range kept {
+		if below := height(last)*((s.Asked-first.Asked)/(last.Asked-first.Asked)) - height(s); below > farthest {
 			knee, farthest = s.Asked, below
 		}
 	}

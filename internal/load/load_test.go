@@ -113,6 +113,8 @@ func TestBend(t *testing.T) {
 		{[]Step{step(100, 100, 5), step(500, 400, 7)}, 100},
 		{[]Step{step(100, 100, 5), step(300, 300, 60), step(500, 500, 7)}, 0},
 		{[]Step{step(100, 100, 5), step(300, 200, 6), step(500, 500, 7), step(900, 500, 900)}, 100},
+		{[]Step{step(100, 100, 5), step(300, 300, 6), step(500, 500, 200), step(700, 700, 400), step(900, 880, 5000)}, 300},
+		{[]Step{step(100, 100, 5), step(300, 300, 6), step(500, 500, 7), step(900, 500, 7)}, 500}, // quick refusals
 		{[]Step{step(149, 148, 9), step(371, 372, 60), step(743, 743, 24), step(1040, 1040, 55), step(1188, 1188, 217),
 			step(1337, 1148, 377), step(1486, 1144, 559)}, 1040}, // measured; a pause of the machine in the second step
 	} {
