@@ -209,12 +209,10 @@ func bucketAt(r Reader, space string, from []byte) (bucket []place, next []byte,
 		if err != nil {
 			return nil, nil, err
 		}
-		if m == nil {
+		if m == nil || !m.visible() {
 			return nil, nil, missing(metaKey(space, name))
 		}
-		if m.visible() { // a session that is ahead of its space may have ended before the index knows
-			bucket = append(bucket, place{updated: m.active(), session: name, m: m})
-		}
+		bucket = append(bucket, place{updated: m.active(), session: name, m: m})
 	}
 	slices.SortFunc(bucket, place.compare)
 	return bucket, next, nil

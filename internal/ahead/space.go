@@ -1,6 +1,7 @@
 package ahead
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -35,10 +36,14 @@ func (s *Set) Changes(r session.Reader, node string) func(*session.Op) (session.
 // List is [session.List] for what clients see over the store r. It leaves out what the node itself has erased or
 // redacted by ops that wait in r.
 func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (docs []session.Document, next string, err error) {
+	alive, err := s.alive(r, space)
+	if err != nil {
+		return nil, "", err
+	}
 	docs = []session.Document{}
 	for limit := q.Limit; ; q.Limit = limit - len(docs) {
 		var page []session.Document
-		if page, q.After, err = session.List(s.Over(r), space, q); err != nil {
+		if page, q.After, err = session.List(alive.Over(r), space, q); err != nil {
 			return nil, "", err
 		}
 		for _, doc := range page {
@@ -46,7 +51,8 @@ func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (d
 			if err != nil {
 				return nil, "", err
 			}
-			if !slices.ContainsFunc(own, erases) {
+			ended := s.Of(space, doc.ID) != nil && alive.Of(space, doc.ID) == nil
+			if !ended && !slices.ContainsFunc(own, erases) {
 				doc.Conflicts = slices.DeleteFunc(doc.Conflicts, func(c session.Conflict) bool { return redacted(own, c) })
 				docs = append(docs, doc)
 			}
@@ -55,6 +61,24 @@ func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (d
 			return docs, q.After, nil
 		}
 	}
+}
+
+// alive leaves out the sessions of a space that are erased or have expired. The index of the store r may still list
+// them, and that would look like damage.
+func (s *Set) alive(r session.Reader, space string) (*Set, error) {
+	rest := s
+	for _, one := range s.All() {
+		if one.Space != space {
+			continue
+		}
+		_, err := session.ViewWithin(s.Over(r), space, one.ID, 0)
+		if errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
+			rest = rest.Without(space, one.ID)
+		} else if err != nil && !errors.Is(err, session.ErrNoSession) {
+			return nil, err
+		}
+	}
+	return rest, nil
 }
 
 // redacted reports whether a conflict is about a message that one of the ops redacts.

@@ -89,3 +89,28 @@ func TestSpaceHidesWhatIsRemovedAhead(t *testing.T) {
 		}
 	})
 }
+
+// The list leaves out a session that has expired ahead of its space, although the index of the store still has it.
+func TestListLeavesOutWhatExpiredAhead(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		core, edge := newPeer(t, "core"), newPeer(t, "edge")
+		write := func(p *peer, id string, do session.Action) error {
+			return p.write(session.Command{Session: id, Do: do})
+		}
+		err := errors.Join(write(core, "s1", session.OpenSession{}), write(core, "s2", session.OpenSession{}))
+		edge.pull(core, 100)
+		err = errors.Join(err, write(core, "s1", session.PatchContext{Patch: []byte(`{"k":1}`)}))
+		edge.fetch(core, "s1")
+		if err := errors.Join(err, write(edge, "s1", session.ExpireSession{})); err != nil {
+			t.Fatal(err)
+		}
+		edge.stored(func(r session.Reader) error {
+			docs, _, err := edge.set.List(r, edge.name, space, session.ListQuery{ByName: rapid.Bool().Draw(t, "by name")})
+			if err == nil && (len(docs) != 1 || docs[0].ID != "s2") {
+				t.Errorf("the list is %v, want s2", docs)
+			}
+			return err
+		})
+	})
+}

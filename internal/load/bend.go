@@ -13,7 +13,7 @@ const (
 
 // bend gives the rate at the knee of the curve, of steps by rate; zero if waiting has not grown at the highest one.
 // The knee is the step whose p99 lies farthest below the line from the first step to the last, on the logarithmic
-// axis of the picture. So one slow step does not move it. No rate counts from the first on at which the nodes fell behind.
+// axis of the picture. So one slow step does not move it. The knee lies below the first rate at which the nodes fell behind.
 //
 // Source: Satopaa et al., Finding a "Kneedle" in a Haystack, 2011.
 func bend(steps []Step) float64 {
