@@ -86,7 +86,7 @@ func measure(ctx context.Context, cfg *Config, workers []*worker, rate float64) 
 	until := from.Add(cfg.Span)
 	var all sync.WaitGroup
 	for i, w := range workers {
-		w.results = results{}
+		w.reset()
 		all.Go(func() {
 			gap := time.Duration(0)
 			if rate > 0 {

@@ -147,3 +147,19 @@ func TestFollowerJudges(t *testing.T) {
 		t.Errorf("%d lost, %v; want none after the connection ended", lost, err)
 	}
 }
+
+// A follower goes on hearing between two steps. The race detector judges.
+func TestFollowerHearsBetweenSteps(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(&keeper{kept: make(map[string][]string)})
+	t.Cleanup(s.Close)
+	cfg := &Config{Nodes: []Node{{Over: HTTP, Host: s.Listener.Addr().String()}}, Appends: true, Span: time.Second, Progress: func(string) {}}
+	w := &worker{cfg: cfg}
+	t.Cleanup(w.hangUp)
+	var follower sync.WaitGroup
+	follower.Go(func() { w.hears(time.Hour) })
+	defer follower.Wait()
+	if step, err := measure(t.Context(), cfg, []*worker{w}, 20); err != nil || step.Failed != 0 {
+		t.Errorf("measure = %+v, %v", step, err)
+	}
+}

@@ -89,6 +89,13 @@ func (w *worker) run(ctx context.Context, due time.Time, gap time.Duration, from
 	}
 }
 
+// reset drops the results of the last measurement. The follower can still be adding to them.
+func (w *worker) reset() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.results = results{}
+}
+
 func (w *worker) note(took time.Duration, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
