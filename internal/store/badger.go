@@ -20,7 +20,7 @@ import (
 // because rewriting them in compactions would cost memory and time.
 func badgerOptions(s *Store, dir string) badger.Options {
 	o := badger.DefaultOptions(dir)
-	o.Logger = &badgerLog{log: s.log, onError: s.badgerFailed, onTable: s.room.awaitTable}
+	o.Logger = &badgerLog{log: s.log, onError: s.badgerFailed, onTable: s.room.awaitTable, onRewrite: s.checkRewrite}
 	o.SyncWrites = true
 	o.BypassLockGuard = true // lockDir guards the directory; see unlockDir for what is wrong with Badger's lock
 	o.DetectConflicts = false
@@ -147,6 +147,8 @@ type badgerLog struct {
 	log     *slog.Logger
 	onError func(error) // Badger cannot go on safely
 	onTable func()      // a compaction is about to make a table
+
+	onRewrite func(file int) // the collector is about to read a value log file
 }
 
 // What Badger v4.9.6 logs and does not return.
@@ -155,6 +157,7 @@ const (
 	flushMessage   = "error flushing memtable to disk"
 	compactMessage = "LOG Compact FAILED"
 	tableMessage   = "LOG Compact. Added"
+	rewriteMessage = "Rewriting fid: %d"
 )
 
 // harmless are the errors of flushing and compacting after which Badger tries again from
@@ -175,7 +178,13 @@ func (l *badgerLog) Errorf(format string, args ...any) { l.tell(slog.LevelError,
 
 func (l *badgerLog) Warningf(format string, args ...any) { l.tell(slog.LevelWarn, format, args) }
 
-func (l *badgerLog) Infof(format string, args ...any) { l.tell(slog.LevelDebug, format, args) }
+func (l *badgerLog) Infof(format string, args ...any) {
+	l.tell(slog.LevelDebug, format, args)
+	if l.onRewrite != nil && format == rewriteMessage {
+		file, _ := args[0].(uint32) // else 0, which no file has
+		l.onRewrite(int(file))
+	}
+}
 
 func (l *badgerLog) tell(level slog.Level, format string, args []any) {
 	text := strings.TrimSpace(fmt.Sprintf(format, args...))

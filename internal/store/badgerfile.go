@@ -1,14 +1,15 @@
 package store
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"math"
 	"os"
-	"path/filepath"
 	"runtime/debug"
+	"slices"
 
 	"github.com/dgraph-io/badger/v4/fb"
 	"github.com/dgraph-io/badger/v4/pb"
@@ -22,6 +23,7 @@ const (
 	logHeaderBytes   = 20 // of write-ahead and value log files: key id, initial vector
 	entryHeaderMax   = 22
 	entryKeyMax      = 1 << 16
+	versionBytes     = 8 // at the end of an entry's key
 	bitTxn           = 1 << 6
 	bitFinTxn        = 1 << 7
 	discardFile      = "DISCARD"
@@ -80,18 +82,18 @@ func walkLog(b []byte) logEnd {
 		at = next
 	}
 	if rest := b[at:]; !allZero(rest[:min(len(rest), entryHeaderMax)]) {
-		end.later = laterEntry(rest)
+		end.later = laterEntry(rest, searchBytes)
 	}
 	return end
 }
 
-// laterEntry looks for a good entry behind the damaged one at the start of b.
-func laterEntry(b []byte) uint64 {
-	for at := 1; at < min(len(b), searchBytes); at++ {
+// laterEntry looks for a good entry within so many bytes behind the damaged one at the start of b.
+func laterEntry(b []byte, within int) uint64 {
+	for at := 1; at < min(len(b), within); at++ {
 		if b[at] == 0 && allZero(b[at:min(len(b), at+entryHeaderMax)]) {
 			continue
 		}
-		if e, ok := decodeEntry(b[at:]); ok && len(e.key) > 8 {
+		if e, ok := decodeEntry(b[at:]); ok && len(e.key) > versionBytes {
 			return e.version()
 		}
 	}
@@ -107,10 +109,10 @@ type logEntry struct {
 
 // version is the complement of the last eight bytes of the key.
 func (e logEntry) version() uint64 {
-	if len(e.key) <= 8 {
+	if len(e.key) <= versionBytes {
 		return 0
 	}
-	return math.MaxUint64 - binary.BigEndian.Uint64(e.key[len(e.key)-8:])
+	return math.MaxUint64 - binary.BigEndian.Uint64(e.key[len(e.key)-versionBytes:])
 }
 
 // versionMax bounds what is believed to be a version, before the costly sum.
@@ -254,38 +256,28 @@ func plainHeader(b []byte) error {
 	return nil
 }
 
-// collectable gives the most that lives in a value log file which the collector might
-// pick; 0 if there is none. All of them must be whole: it deletes a file after reading up
-// to the first damaged entry.
-func collectable(dir string, ratio float64) (live int64, err error) {
-	stats, err := os.ReadFile(filepath.Join(dir, discardFile))
-	if err != nil {
-		return 0, fmt.Errorf("read value log statistics: %w", err)
-	}
-	for len(stats) >= discardSlotBytes {
-		id, dead := binary.BigEndian.Uint64(stats), binary.BigEndian.Uint64(stats[8:])
-		stats = stats[discardSlotBytes:]
-		if id == 0 {
-			break
+// keysOf lists the keys of a value log file that is not written any more, sorted and each once. It refuses a file with
+// good entries behind a bad one: Badger's collector stops reading there, and deletes the file.
+func keysOf(path string) (keys [][]byte, err error) {
+	err = mapped(path, func(b []byte) error {
+		if err := plainHeader(b); err != nil || len(b) == 0 {
+			return err
 		}
-		if id > math.MaxUint32 {
-			continue
+		for at := logHeaderBytes; at < len(b); {
+			e, ok := decodeEntry(b[at:])
+			if !ok || len(e.key) <= versionBytes {
+				if laterEntry(b[at:], len(b)) != 0 {
+					return fmt.Errorf("damaged at %d", at)
+				}
+				break
+			}
+			keys = append(keys, bytes.Clone(e.key[:len(e.key)-versionBytes]))
+			at += e.size
 		}
-		path := valuePath(dir, int(id))
-		info, err := os.Stat(path)
-		if errors.Is(err, os.ErrNotExist) || err == nil && float64(dead) < ratio*float64(info.Size()) {
-			continue
-		}
-		end, err := walkFile(path)
-		if err != nil {
-			return 0, fmt.Errorf("read %s: %w", path, err)
-		}
-		if end.later != 0 {
-			return 0, fmt.Errorf("%s is damaged at %d", path, end.offset)
-		}
-		live = max(live, info.Size()-int64(dead), 1)
-	}
-	return live, nil
+		return nil
+	})
+	slices.SortFunc(keys, bytes.Compare)
+	return slices.CompactFunc(keys, bytes.Equal), err
 }
 
 func allZero(b []byte) bool {

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"runtime/debug"
@@ -17,6 +18,9 @@ const collectRatio = 0.5
 
 // collect gives space of the value log back, now and then, until ctx ends.
 func (s *Store) collect(ctx context.Context) {
+	if s.merges {
+		s.collectAll(ctx, s.rewrite)
+	}
 	timer := time.NewTicker(s.opt.CollectEvery)
 	defer timer.Stop()
 	for {
@@ -25,39 +29,69 @@ func (s *Store) collect(ctx context.Context) {
 			return
 		case <-timer.C:
 		}
-		s.collectAll(ctx)
+		s.collectAll(ctx, s.rewrite)
 	}
 }
 
-func (s *Store) collectAll(ctx context.Context) {
+// collectAll has every file rewritten that is worth it.
+func (s *Store) collectAll(ctx context.Context, rewrite func(valueFile) error) {
 	before := s.counters.collected.Load()
-	for ctx.Err() == nil && s.failure() == nil && s.collectOnce() {
-		s.counters.collected.Add(1)
+	var err error
+	for misses := 0; err == nil && ctx.Err() == nil && s.failure() == nil; {
+		switch err = s.collectOnce(ctx, rewrite); {
+		case err == nil:
+			s.counters.collected.Add(1)
+			misses = 0
+		case errors.Is(err, errOtherFile) && misses < missesMax:
+			misses, err = misses+1, nil
+		}
+	}
+	if err != nil && !errors.Is(err, badger.ErrNoRewrite) && !errors.Is(err, badger.ErrRejected) && ctx.Err() == nil {
+		s.log.Error("value log is not collected", slog.Any("error", err))
 	}
 	if s.counters.collected.Load() > before {
 		debug.FreeOSMemory() // moving values takes memory that is not needed soon again
 	}
 }
 
-// collectOnce rewrites one file; false means that there is none worth it.
-func (s *Store) collectOnce() (again bool) {
+// collectOnce has one file rewritten. It returns [badger.ErrNoRewrite] if none is worth it.
+func (s *Store) collectOnce(ctx context.Context, rewrite func(valueFile) error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			again = false
-			s.log.Error("value log collection panicked", slog.Any("cause", cause))
+			err = fmt.Errorf("badger panicked: %v", cause)
 		}
 	}()
-	// Half the ratio: a file may become worth it between the check and the run.
-	live, err := collectable(filepath.Join(s.opt.Dir, "db"), collectRatio/2)
+	file, err := nextToCollect(filepath.Join(s.opt.Dir, "db"))
 	if err != nil {
-		s.log.Error("value log is not collected", slog.Any("error", err))
+		return err
 	}
-	if err != nil || live == 0 {
-		return false
+	return s.keepingDeleted(ctx, file, rewrite)
+}
+
+// errOtherFile is what [Store.checkRewrite] panics with. The collector tries again, missesMax times in a row.
+var errOtherFile = fmt.Errorf("badger picked another file: %w", badger.ErrRejected)
+
+const missesMax = 3
+
+// rewrite has Badger move the values of a file to the end of the value log, and delete the file.
+func (s *Store) rewrite(file valueFile) error {
+	return s.room.collect(file.live, func() (err error) {
+		defer func() {
+			if cause := recover(); cause == errOtherFile {
+				err = errOtherFile
+			} else if cause != nil {
+				err = fmt.Errorf("badger panicked: %v", cause)
+			}
+		}()
+		s.rewrites = file.id
+		return s.db.RunValueLogGC(collectRatio)
+	})
+}
+
+// checkRewrite is called by Badger's log, in the goroutine of [Store.rewrite], before Badger reads a file. A compaction
+// can have changed the statistics, so that Badger picks a file that was not prepared. Only a panic stops it.
+func (s *Store) checkRewrite(id int) {
+	if id != s.rewrites {
+		panic(errOtherFile)
 	}
-	err = s.room.collect(live, func() error { return s.db.RunValueLogGC(collectRatio) })
-	if err != nil && !errors.Is(err, badger.ErrNoRewrite) && !errors.Is(err, badger.ErrRejected) {
-		s.log.Error("value log collection", slog.Any("error", err))
-	}
-	return err == nil
 }

@@ -6,20 +6,30 @@ import (
 	"time"
 )
 
-// Collect gives space of the value log back now. Nobody may write meanwhile. It waits until Badger has
+// Collect gives space of the value log back now. Nobody else may write meanwhile.
+func (s *Store) Collect(ctx context.Context) { s.CollectAround(ctx, func() {}, func() {}) }
+
+// CollectAround is Collect with calls before and after Badger rewrites each file. It waits until Badger has
 // the last full memtable: Badger looks up the latest version without a lock when it collects. An old
 // one does no harm, but the race detector objects.
-func (s *Store) Collect(ctx context.Context) {
+func (s *Store) CollectAround(ctx context.Context, before, after func()) {
 	flushed := func() bool {
 		snap := s.hold()
 		defer s.drop(snap)
 		return len(snap.tables) == 1
 	}
-	for !flushed() {
-		<-time.After(time.Millisecond)
-	}
-	s.collectAll(ctx)
+	s.collectAll(ctx, func(file valueFile) error {
+		before()
+		for !flushed() {
+			<-time.After(time.Millisecond)
+		}
+		defer after()
+		return s.rewrite(file)
+	})
 }
+
+// Rewrite has Badger collect, as if the value log file of that number had been prepared.
+func (s *Store) Rewrite(id int) error { return s.rewrite(valueFile{id: id}) }
 
 // Queued gives the number of requests that wait, for tests that need a group.
 func (s *Store) Queued() int { return len(s.queue) }
@@ -32,3 +42,9 @@ func (s *Store) BreakNextCommit() {
 
 // BreakHighwater closes the high-water file under the store.
 func (s *Store) BreakHighwater() { _ = s.high.file.Close() }
+
+// Compact has Badger compact all its tables into one level, as it does piece by piece in the background.
+func (s *Store) Compact() error { return s.db.Flatten(1) }
+
+// TablesOnLevelZero counts the memtables that Badger has written out and not compacted.
+func (s *Store) TablesOnLevelZero() int { return s.db.Levels()[0].NumTables }

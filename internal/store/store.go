@@ -77,7 +77,9 @@ type Store struct {
 
 	counters    counters
 	unconfirmed bool
-	collects    bool // false if a value log file was found damaged at open
+	collects    bool // false if that is switched off, or a value log file was found damaged at open
+	merges      bool // small value log files wait for the collector
+	rewrites    int  // the value log file that the collector has prepared; owned by it
 }
 
 // limits are the most that one transaction of Badger can hold.
@@ -117,7 +119,7 @@ func open(o Options) (*Store, error) {
 	}
 	s := &Store{
 		opt: o, log: log, lock: lock, space: newGauge(o),
-		queue: make(chan *request, kv.MaxWaiting), stopped: make(chan struct{}), collects: true,
+		queue: make(chan *request, kv.MaxWaiting), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
 	}
 	if err := s.open(); err != nil {
@@ -143,7 +145,11 @@ func (s *Store) open() error {
 	if err != nil {
 		return err
 	}
-	s.collects = !found.damagedLog
+	if s.collects = s.opt.CollectEvery > 0 && !found.damagedLog; s.collects {
+		if s.merges, err = markSmallFiles(dir); err != nil { // the next start tries again
+			s.log.Warn("small value log files are not merged", slog.Any("error", err))
+		}
+	}
 	if err := s.openDB(dir); err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -114,10 +113,14 @@ func (s *Store) Run(ctx context.Context) error {
 // work serves requests until ctx ends.
 func (s *Store) work(ctx context.Context) {
 	defer close(s.stopped)
-	var collector sync.WaitGroup
-	defer collector.Wait()
-	if s.opt.CollectEvery > 0 && s.collects {
-		collector.Go(func() { s.collect(ctx) })
+	ended := ctx.Done()
+	if s.collects {
+		collected := make(chan struct{})
+		ended = collected // the collector writes until it has ended
+		go func() {
+			defer close(collected)
+			s.collect(ctx)
+		}()
 	}
 	for {
 		var landed chan struct{}
@@ -129,7 +132,7 @@ func (s *Store) work(ctx context.Context) {
 			s.serve(r)
 		case <-landed:
 			s.land(&group{})
-		case <-ctx.Done():
+		case <-ended:
 			s.drain()
 			return
 		}

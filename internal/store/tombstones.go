@@ -1,0 +1,111 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// keepingDeleted calls rewrite, and keeps it from bringing deleted records back.
+//
+// Badger v4.9.6 moves every value that no compaction has dropped yet, also that of a deleted record. The moved value
+// keeps its old version, but lies above its tombstone in the tree. If a compaction drops the tombstone before the two
+// meet, the record is back. So such records are deleted again, twice:
+//   - before the rewrite, since their old tombstones can be dropped at any moment;
+//   - after it, which puts a tombstone above each moved value, also of records that were deleted meanwhile.
+//
+// HAZARD: if the process dies between the rewrite and the second round, a record can still come back. For that its
+// tombstone must have gone to Badger during this call, and into another memtable than the moved value.
+func (s *Store) keepingDeleted(ctx context.Context, file valueFile, rewrite func(valueFile) error) error {
+	pin := s.db.NewTransaction(false) // compactions keep the tombstones that are newer than this
+	defer pin.Discard()
+	keys, err := keysOf(file.path)
+	if err != nil {
+		return fmt.Errorf("read %s: %w", file.path, err)
+	}
+	if keys, err = s.deleteAgain(ctx, keys); err != nil {
+		return err
+	}
+	failed := rewrite(file) // it may have moved values even so
+	for {
+		_, err := s.deleteAgain(context.WithoutCancel(ctx), keys)
+		if err == nil || ctx.Err() != nil || s.failure() != nil {
+			return errors.Join(failed, err)
+		}
+		s.log.Warn("collection of the value log waits to write tombstones", slog.Any("error", err))
+		select {
+		case <-ctx.Done():
+		case <-time.After(tombstoneRetry):
+		}
+	}
+}
+
+const (
+	tombstoneBatch = 4096 // keys in one write
+	tombstoneRetry = 5 * time.Second
+)
+
+// deleteAgain writes a new tombstone for each key whose latest version in Badger is one. It returns the keys of which
+// Badger has any version.
+func (s *Store) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byte, err error) {
+	for part := range slices.Chunk(keys, tombstoneBatch) {
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+		live, deleted := s.latestVersions(part)
+		present = append(append(present, live...), deleted...)
+		if err := s.deleteAbsent(ctx, deleted); err != nil {
+			return nil, fmt.Errorf("write tombstones: %w", err)
+		}
+	}
+	return present, nil
+}
+
+// latestVersions sorts keys by their latest version in Badger, and leaves out those that have none.
+func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
+	txn := s.db.NewTransaction(false)
+	defer txn.Discard()
+	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
+	defer it.Close()
+	for _, key := range keys {
+		switch it.Seek(key); {
+		case !it.Valid() || !bytes.Equal(it.Item().Key(), key):
+		case it.Item().IsDeletedOrExpired():
+			deleted = append(deleted, key)
+		default:
+			live = append(live, key)
+		}
+	}
+	return live, deleted
+}
+
+// deleteAbsent deletes the keys that were not written again.
+func (s *Store) deleteAbsent(ctx context.Context, keys [][]byte) error {
+	if len(keys) == 0 {
+		return nil
+	}
+	err := s.Update(ctx, Sync, func(tx session.Tx) error {
+		for _, key := range keys {
+			value, err := tx.Get(key)
+			if value == nil && err == nil {
+				err = tx.Delete(key)
+			}
+			if err != nil && !errors.Is(err, session.ErrCorrupt) { // a damaged record is not absent
+				return err
+			}
+		}
+		return nil
+	})
+	if half := len(keys) / 2; errors.Is(err, ErrTooBig) && half > 0 {
+		return errors.Join(s.deleteAbsent(ctx, keys[:half]), s.deleteAbsent(ctx, keys[half:]))
+	}
+	return err
+}
