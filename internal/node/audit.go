@@ -5,7 +5,9 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/resurrected"
 	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -27,6 +29,9 @@ func (n *Node) audit(ctx context.Context) error {
 	if a == nil || err != nil {
 		return err
 	}
+	if err := n.removeResurrected(ctx); err != nil {
+		return err
+	}
 	for !a.Done() {
 		if err := cmp.Or(n.read(ctx, a.Step), ctx.Err()); err != nil {
 			return err
@@ -36,4 +41,35 @@ func (n *Node) audit(ctx context.Context) error {
 		n.named(p.Name, true, "%s", p.Detail)
 	}
 	return n.Update(ctx, a.End)
+}
+
+// removeResurrected removes what has come back of erased sessions, in all spaces of the store.
+func (n *Node) removeResurrected(ctx context.Context) error {
+	var spaces []string
+	err := n.read(ctx, func(r session.Reader) (err error) {
+		spaces, err = replica.Spaces(r)
+		return err
+	})
+	for from := []byte(nil); len(spaces) > 0 && err == nil; {
+		if from, err = n.removeResurrectedFrom(ctx, spaces[0], from); from == nil {
+			spaces = spaces[1:]
+		}
+	}
+	return err
+}
+
+// removeResurrectedFrom looks at some op records, and returns the key of the next one.
+func (n *Node) removeResurrectedFrom(ctx context.Context, space string, from []byte) (next []byte, err error) {
+	var suspects, left []resurrected.Suspect
+	err = n.read(ctx, func(r session.Reader) (err error) {
+		suspects, next, err = resurrected.Find(r, space, from)
+		return err
+	})
+	for ; len(suspects) > 0 && err == nil; suspects = left {
+		err = n.Update(ctx, func(tx session.Tx) (err error) {
+			left, err = resurrected.Remove(tx, suspects)
+			return err
+		})
+	}
+	return next, cmp.Or(err, ctx.Err())
 }

@@ -54,6 +54,41 @@ func TestUpgradeReportsRepairedOps(t *testing.T) {
 	}
 }
 
+// The first start after an upgrade deletes the record of an erased message that has come back.
+func TestUpgradeRemovesResurrectedOps(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	n, stop := openAt(t, "edge-1", dir)
+	write(t, n, "s", session.OpenSession{})
+	write(t, n, "s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"secret"`)}}})
+	f := frames(t, n)[0]
+	key := session.OpKey(f.Space, f.Origin, 2)
+	stored := func() (record []byte) {
+		t.Helper()
+		if err := n.View(func(r session.Reader) (err error) {
+			record, err = r.Get(key)
+			return err
+		}); err != nil {
+			t.Fatal(err)
+		}
+		return record
+	}
+	record := stored()
+	write(t, n, "s", session.EraseSession{})
+	if err := n.Update(t.Context(), func(tx session.Tx) error {
+		_, err := drive.Purge(tx, replica.Gone{Space: f.Space, Session: "s"})
+		return errors.Join(err, tx.Put(key, record), drive.LookAgain(tx))
+	}); err != nil || !strings.Contains(string(stored()), "secret") {
+		t.Fatalf("the record was not put back: %v", err)
+	}
+	stop()
+	n, _ = openAt(t, "edge-1", dir)
+	awaitAudit(t, n)
+	if got := stored(); got != nil {
+		t.Errorf("the record is still there: %q", got)
+	}
+}
+
 func awaitAudit(t *testing.T, n *node.Node) {
 	t.Helper()
 	for late, tick := time.After(30*time.Second), time.Tick(5*time.Millisecond); ; {

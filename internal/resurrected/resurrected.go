@@ -1,0 +1,115 @@
+// Package resurrected removes what has come back of erased sessions after they were purged. In stores of the first
+// release, Badger's collection of the value log could undo the deletion of a large record.
+//
+// The package does no IO.
+package resurrected
+
+import (
+	"bytes"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Suspect is an op of an erased session that has a record of its own.
+type Suspect struct {
+	Session replica.Gone
+	Dot     vclock.Dot
+	Erases  bool // it is the erasure, which a purge keeps
+}
+
+// Bounds of one call.
+const (
+	readMax  = 256 // records that Find reads
+	purgeMax = 8   // sessions that Remove purges
+)
+
+// Find lists suspects among the op records of a space, from a key on; nil is the beginning. next is nil at the end.
+// Damaged records are skipped: their repair purges them.
+func Find(r session.Reader, space string, from []byte) (found []Suspect, next []byte, err error) {
+	var ops []session.Op
+	count := 0
+	for e, err := range r.Scan(session.OpsPrefix(space), from, false) {
+		if bad, ok := errors.AsType[*session.CorruptError](err); ok {
+			next = append(slices.Clone(bad.Key), 0)
+			break
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		if count++; count > readMax {
+			next = e.Key
+			break
+		}
+		if rec, err := session.ParseRecord(e.Key, e.Value); err == nil {
+			if op, err := session.DecodeOp(rec.Bytes); err == nil {
+				ops = append(ops, op)
+			}
+		}
+	}
+	for i := range ops {
+		op := &ops[i]
+		// Only the refusal counts, so no more than the head of the session is read.
+		if _, err := session.ViewWithin(r, space, op.Session, 0); errors.Is(err, session.ErrSessionErased) {
+			_, erases := op.Body.(session.Erase)
+			found = append(found, Suspect{replica.Gone{Space: space, Session: op.Session}, op.Dot, erases})
+		}
+	}
+	return found, next, nil
+}
+
+// Remove deletes a part of what has come back, and returns the suspects that are left. It leaves sessions alone that
+// still wait for their first purge: the core may not have their ops yet.
+func Remove(tx session.Tx, suspects []Suspect) (left []Suspect, err error) {
+	waiting, err := replica.Unpurged(tx, math.MaxInt, nil)
+	if err != nil {
+		return nil, err
+	}
+	purged := 0
+	for i, s := range suspects {
+		more := purged == purgeMax
+		switch {
+		case more:
+		case !s.Erases:
+			err = dropIfEmptied(tx, s.Session.Space, s.Dot)
+		case !slices.Contains(waiting, s.Session):
+			more, err = drive.Purge(tx, s.Session)
+			purged++
+		}
+		if more || err != nil {
+			return suspects[i:], err
+		}
+	}
+	return nil, nil
+}
+
+// dropIfEmptied deletes the record of an op that is also stored without its content, or as forgotten.
+func dropIfEmptied(tx session.Tx, space string, dot vclock.Dot) error {
+	key := session.OpKey(space, dot.Origin, dot.Seq)
+	_, emptied, err := session.RecordAt(without{tx, key}, space, dot)
+	switch {
+	case errors.Is(err, session.ErrCorrupt): // the record is the only sound copy
+		return nil
+	case err != nil || !emptied:
+		return err
+	}
+	return tx.Delete(key)
+}
+
+// without is a reader whose Get does not find one key.
+type without struct {
+	session.Reader
+	key []byte
+}
+
+func (w without) Get(key []byte) ([]byte, error) {
+	if bytes.Equal(key, w.key) {
+		return nil, nil
+	}
+	return w.Reader.Get(key)
+}
