@@ -31,18 +31,18 @@ func (a *api) sessionRoutes() []route {
 			summary: "Write what a copy says and the session lacks, with the dates and speakers of the copy",
 			body:    importSchema{}, answer: importAnswer{}, status: 200, scope: toWrite, write: true, serve: a.importSession},
 		{method: http.MethodPost, path: sessionPath + "/transitions", name: "move-session", summary: "Move a session to another state",
-			body: moveSchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, serve: a.changing(plain(readMove))},
+			body: moveSchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readMove))},
 		{method: http.MethodPost, path: sessionPath + "/expiry", name: "set-expiry", summary: "Say when a session expires, whatever is written to it",
-			body: expirySchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, serve: a.changing(plain(readExpiry))},
+			body: expirySchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readExpiry))},
 		{method: http.MethodPost, path: sessionPath + "/clear", name: "clear-session",
 			summary: "Take everything away that the session has here; what others write at the same time stays",
-			answer:  documentAnswer{}, status: 200, scope: toErase, write: true, serve: a.changing(readClear)},
+			answer:  documentAnswer{}, status: 200, scope: toErase, write: true, query: briefQuery, serve: a.changing(readClear)},
 		{method: http.MethodPatch, path: sessionPath + "/context", name: "patch-context",
 			summary: "Change the context by a merge patch (RFC 7396)",
-			body:    map[string]any{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, serve: a.changing(plain(readPatch))},
+			body:    map[string]any{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readPatch))},
 		{method: http.MethodPost, path: sessionPath + "/context/ops", name: "adjust-context",
 			summary: "Add to counters, insert into and remove from sets",
-			body:    adjustSchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, serve: a.changing(plain(readAdjust))},
+			body:    adjustSchema{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readAdjust))},
 	}
 }
 
@@ -52,7 +52,7 @@ func (a *api) messageRoutes() []route {
 			summary: `Append a message, or all or none of {"messages":[…]}`,
 			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, serve: a.appendMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages", name: "list-messages", summary: "List messages in the session's order",
-			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "explain", "for", "files", "branch"},
+			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "explain", "for", "files", "branch", "brief"},
 			answer: messagesPage{}, status: 200, scope: toRead, serve: a.listMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages/{id}", name: "get-message", summary: "Show one message",
 			answer: messageAnswer{}, status: 200, scope: toRead, serve: a.getMessage},
@@ -213,4 +213,7 @@ func (a *api) nodeRoutes() []route {
 	}
 }
 
-var sinceQuery = []string{"since", "limit", "wait"} // of calls that list changes
+var (
+	sinceQuery = []string{"since", "limit", "wait", "brief"} // of calls that list changes
+	briefQuery = []string{"brief"}                           // of writes that show the session
+)

@@ -81,9 +81,20 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (Answe
 // changing serves a call that changes a session and shows it.
 func (a *api) changing(read reading) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
+		brief, err := briefWrite(w, r)
+		if err != nil {
+			return err
+		}
+		if brief {
+			r = withBrief(r)
+		}
 		ans, err := a.write(w, r, read)
 		if err != nil {
 			return err
+		}
+		if brief {
+			replyBrief(w, &ans)
+			return nil
 		}
 		return replyDocument(w, &ans, http.StatusOK)
 	}
@@ -272,6 +283,7 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 		Explain: q.oneOf("explain", "false", "true") == "true",
 	}
 	q.view(&mq)
+	brief := q.brief()
 	switch {
 	case mq.After != "" && mq.Before != "":
 		q.fail("before", "either before or after")
@@ -287,13 +299,19 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 		return q.err
 	}
 	if mq.Model {
-		return a.listForModel(w, r, space, id, mq)
+		return a.listForModel(w, r, space, id, mq, brief)
 	}
 	msgs, next, err := a.svc.Messages(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
 	}
-	return reply(w, http.StatusOK, listing{msgs, &messagesPage{Next: next}})
+	page := messagesPage{Next: next}
+	if brief {
+		if page.Version, err = takeVersions(msgs); err != nil {
+			return err
+		}
+	}
+	return reply(w, http.StatusOK, listing{msgs, &page})
 }
 
 func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
@@ -302,7 +320,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	since, limit, wait := q.since(w, r), q.limit(), q.wait()
+	since, limit, wait, brief := q.since(w, r), q.limit(), q.wait(), q.brief()
 	if q.err != nil {
 		return q.err
 	}
@@ -323,6 +341,9 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	whole, err := a.svc.Covers(space, id, since)
 	if err != nil {
 		return err
+	}
+	if brief {
+		dropVersions(changes)
 	}
 	return reply(w, http.StatusOK, &changesPage{list(changes), next.String(), !whole})
 }

@@ -16,6 +16,7 @@ type modelPage struct {
 	Messages any                `json:"messages"`
 	System   json.RawMessage    `json:"system,omitempty" doc:"for=anthropic, gemini: the instructions, where a request has them"`
 	Next     string             `json:"next,omitempty"`
+	Version  string             `json:"version,omitempty"`
 	Tokens   int                `json:"tokens,omitempty"`
 	LastRole string             `json:"last_role,omitempty"`
 	Open     []session.OpenCall `json:"open,omitempty"`
@@ -23,12 +24,17 @@ type modelPage struct {
 }
 
 // listForModel answers a call for view=model.
-func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq MessageQuery) error {
+func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq MessageQuery, brief bool) error {
 	p, err := a.svc.ModelView(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
 	}
 	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left}
+	if brief {
+		if page.Version, err = takeVersions(p.Messages); err != nil {
+			return err
+		}
+	}
 	if mq.For == "" {
 		return reply(w, http.StatusOK, listing{p.Messages, &page})
 	}

@@ -38,6 +38,8 @@ type Write struct {
 	Host WriteHost
 	Cmd  session.Command
 	Core bool // the answer is to wait for the core's quorum
+
+	Brief bool // a large session is not read for the answer
 }
 
 // Outcome is what a client is told.
@@ -147,7 +149,7 @@ func (w Write) write(then func(Outcome, error)) {
 		if err == nil && !out.Replayed {
 			w.Host.Written(&out.Answer)
 		}
-		if err == nil && out.Large {
+		if err == nil && out.Large && !w.Brief {
 			err = w.Host.View(func(r session.Reader) error { return out.Show(r, w.Cmd.Space) })
 		}
 		if err != nil {

@@ -66,7 +66,8 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level httpapi.Dur
 		return a, err
 	}
 	cmd = n.usual(cmd)
-	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == httpapi.Core}
+	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == httpapi.Core,
+		Brief: httpapi.Brief(ctx)}
 	w.Do(func(out loop.Outcome, e error) { a, err = httpapi.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
 	return a, err
 }

@@ -1,0 +1,65 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// brief reports whether the client does without the parts of an answer that grow with the session: the document after
+// a write, and the version of each item of a page.
+func (q *query) brief() bool { return q.oneOf("brief", "false", "true") == "true" }
+
+// briefWrite is [query.brief] for a write, which may also come over a WebSocket.
+func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
+	if piped, ok := w.(*recorder); ok {
+		return piped.brief, nil
+	}
+	q := newQuery(r)
+	q.err = nil // a write takes no other parameter, so the rest of the query may be anything
+	brief := q.brief()
+	return brief, q.err
+}
+
+type briefKey struct{}
+
+// Brief reports whether the answer to a write needs no [Answer.Document].
+func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
+
+func withBrief(r *http.Request) *http.Request {
+	return r.WithContext(context.WithValue(r.Context(), briefKey{}, true))
+}
+
+// replyBrief answers a write of a session with the headers alone.
+func replyBrief(w http.ResponseWriter, ans *Answer) {
+	version, status := writeStatus(w, ans, http.StatusOK)
+	w.Header()["Etag"] = []string{etag(version)}
+	w.WriteHeader(status)
+}
+
+// takeVersions empties the versions of messages, and returns one that covers them all.
+func takeVersions(messages []session.Message) (string, error) {
+	var all vclock.Vector
+	for i := range messages {
+		m := &messages[i]
+		at, err := vclock.Parse(m.Version)
+		if err != nil {
+			return "", fmt.Errorf("version of message %s: %w", m.ID, err)
+		}
+		all, m.Version = all.Merge(at), ""
+	}
+	return all.String(), nil
+}
+
+// dropVersions empties the versions of changes: next of their page covers them all.
+func dropVersions(changes []session.Change) {
+	for i := range changes {
+		c := &changes[i]
+		if c.Version = ""; c.Message != nil {
+			c.Message.Version = ""
+		}
+	}
+}
