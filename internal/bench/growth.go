@@ -21,6 +21,7 @@ func growths() []growth {
 	say := call{"append", "POST", "/a0/messages", string(messageBody(payloadBytes))}
 	tail := call{"last 50", "GET", "/a0/messages?tail=true&limit=50", ""}
 	const view = "/a0/messages?view=model&for=openai&"
+	const count = `{"ops":[{"op":"add","path":"/count","by":1}]}`
 	turn := func(int) call {
 		return call{"", "POST", say.path, `{"messages":[{"role":"user","content":"Is it here?"},{"role":"assistant","content":"Yes."}]}`}
 	}
@@ -30,7 +31,8 @@ func growths() []growth {
 		{"branches", 300, func(int) call { return call{"", "POST", say.path, `{"role":"user","content":"x","parent":""}`} },
 			[]call{say, tail}},
 		{"context values", 300, func(i int) call { return call{"", "PATCH", "/a0/context", fmt.Sprintf(`{"k%d":1}`, i)} },
-			[]call{say, {"read them all", "GET", "/a0", ""}}},
+			[]call{say, {"read them all", "GET", "/a0", ""}, {"change one", "POST", "/a0/context/ops", count},
+				{"change one, brief", "POST", "/a0/context/ops?brief=true", count}}},
 		{"active sessions", 2000, func(i int) call { return call{"", "POST", "", fmt.Sprintf(`{"id":"s%d"}`, i)} },
 			[]call{say, {"list 50 by activity", "GET", "?limit=50", ""}, {"list 50 by name", "GET", "?limit=50&sort=name", ""},
 				{"find by label", "GET", "?label=a%3Db", ""}}},
@@ -45,7 +47,7 @@ func growthLine(ctx context.Context, b *bench) error {
 			err = b.grow(edge.host(), g)
 		}
 		if edge.stop(); err != nil {
-			return fmt.Errorf("%s: %w", g.of, err)
+			return err
 		}
 	}
 	return nil
@@ -55,24 +57,19 @@ func (b *bench) grow(host string, g growth) error {
 	if err := open(host, "a", 1); err != nil {
 		return err
 	}
-	var took [2][]time.Duration
-	for step, span := range [][2]int{{0, g.n}, {g.n, 10 * g.n}} {
-		if err := callEach(host, span[0], span[1], g.add); err != nil {
-			return err
+	return b.tenfold(g.of, g.n, func(from, to int) (figures []sample, err error) {
+		if err := callEach(host, from, to, g.add); err != nil {
+			return nil, err
 		}
 		for _, c := range g.calls {
-			one, err := c.time(host, 7*b.rounds)
+			took, err := c.time(host, 7*b.rounds)
 			if err != nil {
-				return fmt.Errorf("%s: %w", c.what, err)
+				return nil, fmt.Errorf("%s: %w", c.what, err)
 			}
-			took[step] = append(took[step], one)
+			figures = append(figures, duration(c.what, took))
 		}
-	}
-	for i, c := range g.calls {
-		b.add(row{what: fmt.Sprintf("%d %s: %s", 10*g.n, g.of, c.what), measured: millis(took[1][i]),
-			reference: fmt.Sprintf("with %d: %s", g.n, millis(took[0][i])), ratio: ratio(float64(took[1][i]), float64(took[0][i]))})
-	}
-	return nil
+		return figures, nil
+	})
 }
 
 // time gives the median time of n calls, made one after the other.

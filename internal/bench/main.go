@@ -53,6 +53,7 @@ func lines() []line {
 		{"19", growthLine},
 		{"20", singleFrameLine},
 		{"21", toolLine},
+		{"22", scaleLine},
 		{"overload", overloadLine},
 	}
 }

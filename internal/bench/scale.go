@@ -1,0 +1,176 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/httpraw"
+)
+
+// sample is one measured value.
+type sample struct {
+	what  string
+	value float64
+	unit  string
+}
+
+func duration(what string, d time.Duration) sample {
+	return sample{what, float64(d) / float64(time.Millisecond), "ms"}
+}
+
+// scaleLine measures what may depend on the restarts, the ops and the spaces of a node. A ratio of 1 is flat, 10 is linear.
+func scaleLine(ctx context.Context, b *bench) error {
+	return errors.Join(b.restarts(ctx), b.joins(ctx), b.spaces(ctx))
+}
+
+// tenfold compares the figures at n and at 10 n of something. grow adds those in [from, to) and measures.
+func (b *bench) tenfold(of string, n int, grow func(from, to int) ([]sample, error)) error {
+	few, err := grow(0, n)
+	if err != nil {
+		return fmt.Errorf("%d %s: %w", n, of, err)
+	}
+	many, err := grow(n, 10*n)
+	if err != nil {
+		return fmt.Errorf("%d %s: %w", 10*n, of, err)
+	}
+	for i, f := range many {
+		b.add(row{what: fmt.Sprintf("%d %s: %s", 10*n, of, f.what), measured: fmt.Sprintf("%.2f %s", f.value, f.unit),
+			reference: fmt.Sprintf("with %d: %.2f %s", n, few[i].value, f.unit), ratio: ratio(f.value, few[i].value)})
+	}
+	return nil
+}
+
+// restarts has an edge write in one session after each start, under a new origin, as an edge with neighbours does.
+func (b *bench) restarts(ctx context.Context) error {
+	dir := filepath.Join(b.dir, "restarts")
+	say := call{"append", "POST", "/a0/messages", `{"role":"user","content":"hello"}`}
+	var edge *process
+	defer func() { edge.stop() }()
+	return b.tenfold("restarts, an origin each", 50, func(from, to int) (figures []sample, err error) {
+		var starts []time.Duration
+		for i := from; i < to && err == nil; i++ {
+			edge.stop()
+			if err := os.RemoveAll(filepath.Join(dir, "identity")); err != nil {
+				return nil, err
+			}
+			began := time.Now()
+			edge, err = b.edge(ctx, dir, "")
+			starts = append(starts, time.Since(began))
+			if err == nil && i == 0 {
+				err = open(edge.host(), "a", 1)
+			}
+			if err == nil {
+				_, err = say.time(edge.host(), 1)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		files, err := os.ReadDir(filepath.Join(dir, "db"))
+		took, failed := say.time(edge.host(), 50)
+		page, _, unread := get(edge.url + sessionsPath + "/a0/messages?tail=true&limit=50")
+		brief, _, unreadBrief := get(edge.url + sessionsPath + "/a0/messages?tail=true&limit=50&brief=true")
+		return []sample{duration("start", median(starts[len(starts)-15:])), {"files of the store", float64(len(files)), "files"},
+			duration("append", took), {"last 50", kilobytes(page), "KB"}, {"last 50, brief", kilobytes(brief), "KB"},
+		}, errors.Join(err, failed, unread, unreadBrief)
+	})
+}
+
+// joins has a new edge attach to a space of sessions with 125 messages each.
+func (b *bench) joins(ctx context.Context) error {
+	const each = 125
+	dir := filepath.Join(b.dir, "joins")
+	return b.withCores(ctx, dir, 1, func(cores []*process) error {
+		core := cores[0]
+		return b.tenfold("messages, a new edge", 80*each, func(from, to int) ([]sample, error) {
+			prefix := fmt.Sprintf("of%d-", to)
+			sessions := (to - from) / each
+			err := errors.Join(open(core.host(), prefix, sessions), callEach(core.host(), 0, sessions, func(i int) call {
+				return call{"", "POST", fmt.Sprintf("/%s%d/messages", prefix, i), string(batchBody(each, payloadBytes))}
+			}))
+			held, unknown := core.status()
+			if err = errors.Join(err, unknown); err != nil {
+				return nil, err
+			}
+			return b.join(ctx, filepath.Join(dir, prefix+"edge"), core, fmt.Sprint(prefix, sessions-1), held.ops())
+		})
+	})
+}
+
+// join times a new edge from its start until it shows a session, and until it has all ops.
+func (b *bench) join(ctx context.Context, dir string, core *process, session string, ops uint64) ([]sample, error) {
+	began := time.Now()
+	edge, err := b.edge(ctx, dir, core.nats)
+	defer edge.stop()
+	if err == nil {
+		_, _, err = get(edge.url + sessionsPath + "/" + session + "/messages?tail=true&limit=50")
+	}
+	if err != nil {
+		return nil, err
+	}
+	first := time.Since(began)
+	err = until(ctx, catchUpLimit, func() (bool, error) {
+		st, err := edge.status()
+		return st.ops() >= ops, err
+	})
+	return []sample{duration("shows the latest session", first), duration("has them all", time.Since(began))}, err
+}
+
+// spaces has a core node hold spaces of one session each.
+func (b *bench) spaces(ctx context.Context) error {
+	dir := filepath.Join(b.dir, "spaces")
+	return b.tenfold("spaces", 500, func(from, to int) (figures []sample, err error) {
+		err = b.withCores(ctx, dir, 1, func(cores []*process) error { return openSpaces(cores[0].host(), from, to) })
+		if err != nil {
+			return nil, err
+		}
+		began := time.Now()
+		err = b.withCores(ctx, dir, 1, func(cores []*process) error {
+			start := time.Since(began)
+			_, status, err := get(cores[0].url + "/v1/status")
+			size, metrics, failed := get(cores[0].url + "/metrics")
+			figures = []sample{duration("start", start), duration("status", status), duration("metrics", metrics),
+				{"size of the metrics", kilobytes(size), "KB"}}
+			return errors.Join(err, failed)
+		})
+		return figures, err
+	})
+}
+
+func openSpaces(host string, from, to int) error {
+	c, err := httpraw.Dial(host)
+	if err != nil {
+		return err
+	}
+	defer c.Conn.Close()
+	for i := from; i < to; i++ {
+		status, err := c.Do(c.Request("POST", fmt.Sprintf("/v1/spaces/shop-%d/sessions", i), nil))
+		if err != nil || status != http.StatusCreated {
+			return errors.Join(err, fmt.Errorf("open a session in space %d: status %d: %s", i, status, c.Body))
+		}
+	}
+	return nil
+}
+
+// get gives the size of an answer and the time that it took.
+func get(url string) (bytes int64, took time.Duration, err error) {
+	began := time.Now()
+	res, err := http.Get(url)
+	if err != nil {
+		return 0, 0, err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return 0, 0, fmt.Errorf("GET %s: %s", url, res.Status)
+	}
+	bytes, err = io.Copy(io.Discard, res.Body)
+	return bytes, time.Since(began), err
+}
+
+func kilobytes(bytes int64) float64 { return float64(bytes) / 1000 }
