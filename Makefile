@@ -6,13 +6,15 @@ LDFLAGS := -s -w -funcalign=4
 COLD := github.com/causeway-sync/causeway/cmd/... \
   $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/peers sim/...) \
   $(addprefix github.com/causeway-sync/causeway/internal/,ahead backup chatfile config console credentials fedavg feed files gossip link \
-    linkproxy load mcpserver rollout secret telemetry token trust) \
+    lifecycle linkproxy load mcpserver resurrected rollout secret telemetry token trust) \
   $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
     miekg/... modelcontextprotocol/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
+  $(addprefix github.com/nats-io/,nats-server/v2/internal/ldap nats-server/v2/logger nats-server/v2/server/certidp nkeys) \
   google.golang.org/protobuf/... maragu.dev/... \
   archive/... crypto/ecdsa crypto/internal/fips140/ecdsa crypto/internal/fips140/rsa crypto/rsa crypto/tls crypto/x509/... \
   encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
   internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
+  crypto/ecdh crypto/elliptic crypto/hpke crypto/internal/fips140/bigmod encoding/pem html net/netip os os/user path/filepath text/tabwriter \
   vendor/golang.org/x/net/dns/... vendor/golang.org/x/text/...
 RELEASE := -trimpath -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
 FUZZTIME ?= 10s

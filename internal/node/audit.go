@@ -29,9 +29,6 @@ func (n *Node) audit(ctx context.Context) error {
 	if a == nil || err != nil {
 		return err
 	}
-	if err := n.removeResurrected(ctx); err != nil {
-		return err
-	}
 	for !a.Done() {
 		if err := cmp.Or(n.read(ctx, a.Step), ctx.Err()); err != nil {
 			return err
@@ -40,11 +37,18 @@ func (n *Node) audit(ctx context.Context) error {
 	for _, p := range a.Problems() {
 		n.named(p.Name, true, "%s", p.Detail)
 	}
+	if err := n.removeResurrected(ctx); err != nil {
+		return err
+	}
 	return n.Update(ctx, a.End)
 }
 
-// removeResurrected removes what has come back of erased sessions, in all spaces of the store.
+// removeResurrected removes what has come back of erased sessions, in all spaces of the store, and keeps more from
+// coming back.
 func (n *Node) removeResurrected(ctx context.Context) error {
+	if err := n.store.RenewTombstones(ctx); err != nil {
+		return err
+	}
 	var spaces []string
 	err := n.read(ctx, func(r session.Reader) (err error) {
 		spaces, err = replica.Spaces(r)

@@ -18,7 +18,7 @@ const collectRatio = 0.5
 
 // collect gives space of the value log back, now and then, until ctx ends.
 func (s *Store) collect(ctx context.Context) {
-	if s.merges {
+	if s.hasSmallFiles {
 		s.collectAll(ctx, s.rewrite)
 	}
 	timer := time.NewTicker(s.opt.CollectEvery)
@@ -74,8 +74,12 @@ var errOtherFile = fmt.Errorf("badger picked another file: %w", badger.ErrReject
 const missesMax = 3
 
 // rewrite has Badger move the values of a file to the end of the value log, and delete the file.
+//
+// Badger looks up the latest version without a lock here. An old one does no harm, but the race detector objects if a
+// memtable is flushed at the same time.
 func (s *Store) rewrite(file valueFile) error {
-	return s.room.collect(file.live, func() (err error) {
+	moves := min(file.size-file.dead+s.room.step, file.size) // Badger counts what is dead, but not to the byte
+	return s.room.collect(moves, func() (err error) {
 		defer func() {
 			if cause := recover(); cause == errOtherFile {
 				err = errOtherFile
@@ -83,7 +87,7 @@ func (s *Store) rewrite(file valueFile) error {
 				err = fmt.Errorf("badger panicked: %v", cause)
 			}
 		}()
-		s.rewrites = file.id
+		s.preparedFile = file.id
 		return s.db.RunValueLogGC(collectRatio)
 	})
 }
@@ -91,7 +95,7 @@ func (s *Store) rewrite(file valueFile) error {
 // checkRewrite is called by Badger's log, in the goroutine of [Store.rewrite], before Badger reads a file. A compaction
 // can have changed the statistics, so that Badger picks a file that was not prepared. Only a panic stops it.
 func (s *Store) checkRewrite(id int) {
-	if id != s.rewrites {
+	if id != s.preparedFile {
 		panic(errOtherFile)
 	}
 }

@@ -3,10 +3,13 @@ package store_test
 import (
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -56,6 +59,25 @@ func mostlyDead(t *testing.T) *running {
 	return r
 }
 
+// compactAndLook checks that record 0 of run 0 is there after a compaction, and that record 1 is not.
+func (r *running) compactAndLook(t *testing.T, when string) {
+	t.Helper()
+	if err := r.Compact(); err != nil {
+		t.Fatal(err)
+	}
+	key, _ := runRecord(0, 1)
+	err := r.View(func(v session.Reader) error {
+		value, err := v.Get(key)
+		if value != nil {
+			t.Errorf("the deleted record is back %s", when)
+		}
+		return err
+	})
+	if err != nil || r.readable(t, 0, 1) != 1 {
+		t.Errorf("%s: %v, or the live record is lost", when, err)
+	}
+}
+
 // Badger's collector also moves the value of a deleted record. A compaction can then drop the tombstone before it
 // meets the moved value.
 func TestCollectionKeepsRecordsDeleted(t *testing.T) {
@@ -74,34 +96,18 @@ func TestCollectionKeepsRecordsDeleted(t *testing.T) {
 					r.fillUntil(t, func() bool { return r.TablesOnLevelZero() > 0 })
 				}
 			}
-			compactAndLook := func(when string) {
-				if err := r.Compact(); err != nil {
-					t.Fatal(err)
-				}
-				key, _ := runRecord(0, 1)
-				err := r.View(func(v session.Reader) error {
-					value, err := v.Get(key)
-					if value != nil {
-						t.Errorf("the deleted record is back %s", when)
-					}
-					return err
-				})
-				if err != nil || r.readable(t, 0, 1) != 1 {
-					t.Errorf("%s: %v, or the live record is lost", when, err)
-				}
-			}
 			deleteIf("before the collection")
 			r.CollectAround(t.Context(), func() { deleteIf("during the collection") }, func() {
 				if c.compacted == "after the rewrite" {
-					compactAndLook(c.compacted)
+					r.compactAndLook(t, c.compacted)
 				}
 			})
 			if n := r.Stats().Collected; n != 1 {
 				t.Fatalf("%d files collected, want 1", n)
 			}
-			compactAndLook("after the collection")
+			r.compactAndLook(t, "after the collection")
 			r.Reopen(t)
-			compactAndLook("after a restart")
+			r.compactAndLook(t, "after a restart")
 		})
 	}
 }
@@ -119,6 +125,37 @@ func TestCollectionKeepsRecordsThatWereWrittenAgain(t *testing.T) {
 	if collected, n := r.Stats().Collected, r.readable(t, 0, 2); collected != 1 || n != 2 {
 		t.Errorf("%d files collected, %d records readable; want 1 and 2", collected, n)
 	}
+}
+
+// The first release has moved the value of a deleted record, and no compaction has dropped the tombstone yet.
+func TestRenewTombstones(t *testing.T) {
+	t.Parallel()
+	r := mostlyDead(t)
+	r.delete(t, 0, 1, 2)
+	r.fillUntil(t, func() bool { return r.TablesOnLevelZero() > 0 }) // more keys than one step reads, all before it
+	if err := errors.Join(r.Rewrite(1), r.RenewTombstones(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	r.compactAndLook(t, "after a compaction")
+}
+
+func TestCollectionGoesOnWithinTheReserve(t *testing.T) {
+	t.Parallel()
+	r := mostlyDead(t)
+	var free atomic.Uint64
+	free.Store(1 << 40)
+	r.opt.ReserveBytes, r.opt.Free = 64<<20, func() (uint64, error) { return free.Load(), nil }
+	r.Reopen(t)
+	r.delete(t, 0, 1, 2)
+	r.fillUntil(t, func() bool { return r.TablesOnLevelZero() > 0 })
+	free.Store(30 << 20)
+	for r.Store.Update(t.Context(), store.Sync, func(session.Tx) error { return nil }) == nil {
+		<-time.After(10 * time.Millisecond) // the store looks at the disk now and then
+	}
+	if r.Collect(t.Context()); r.Stats().Collected != 1 {
+		t.Errorf("%d files collected, want 1", r.Stats().Collected)
+	}
+	r.compactAndLook(t, "after a compaction")
 }
 
 func TestOnlyThePreparedFileIsRewritten(t *testing.T) {

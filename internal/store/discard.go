@@ -57,7 +57,8 @@ func (d discards) write(dir string) error {
 type valueFile struct {
 	id   int
 	path string
-	live int64 // bytes that the collector would move, about
+	size int64
+	dead int64 // bytes that the collector need not move, about
 }
 
 // nextToCollect gives the file that Badger's collector would pick, or [badger.ErrNoRewrite].
@@ -86,8 +87,8 @@ func nextToCollect(dir string) (file valueFile, err error) {
 	if float64(dead) < collectRatio*float64(info.Size()) {
 		return file, badger.ErrNoRewrite
 	}
-	if file.live = info.Size(); dead < smallMark {
-		file.live = max(file.live-int64(dead), 0)
+	if file.size = info.Size(); dead < smallMark {
+		file.dead = min(int64(dead), file.size)
 	}
 	return file, nil
 }

@@ -11,6 +11,7 @@
 //   - A directory that was copied or restored says so ([Store.Identity]).
 //   - Damage that Badger would skip, truncate or die of is looked for before
 //     Badger is started; see probe.go. [Open] then returns a [*DamageError].
+//   - A deleted record stays deleted, although Badger's collector can bring it back; see tombstones.go.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //
 // HAZARD: tables are verified when the store is opened and by [Store.Scrub].

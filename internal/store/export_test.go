@@ -9,27 +9,33 @@ import (
 // Collect gives space of the value log back now. Nobody else may write meanwhile.
 func (s *Store) Collect(ctx context.Context) { s.CollectAround(ctx, func() {}, func() {}) }
 
-// CollectAround is Collect with calls before and after Badger rewrites each file. It waits until Badger has
-// the last full memtable: Badger looks up the latest version without a lock when it collects. An old
-// one does no harm, but the race detector objects.
+// CollectAround is Collect with calls before and after Badger rewrites each file.
 func (s *Store) CollectAround(ctx context.Context, before, after func()) {
-	flushed := func() bool {
-		snap := s.hold()
-		defer s.drop(snap)
-		return len(snap.tables) == 1
-	}
 	s.collectAll(ctx, func(file valueFile) error {
 		before()
-		for !flushed() {
-			<-time.After(time.Millisecond)
-		}
+		s.awaitFlush()
 		defer after()
 		return s.rewrite(file)
 	})
 }
 
 // Rewrite has Badger collect, as if the value log file of that number had been prepared.
-func (s *Store) Rewrite(id int) error { return s.rewrite(valueFile{id: id}) }
+func (s *Store) Rewrite(id int) error {
+	s.awaitFlush()
+	return s.rewrite(valueFile{id: id})
+}
+
+// awaitFlush waits until Badger has the last full memtable, for the race detector: see rewrite.
+func (s *Store) awaitFlush() {
+	flushed := func() bool {
+		snap := s.hold()
+		defer s.drop(snap)
+		return len(snap.tables) == 1
+	}
+	for !flushed() {
+		<-time.After(time.Millisecond)
+	}
+}
 
 // Queued gives the number of requests that wait, for tests that need a group.
 func (s *Store) Queued() int { return len(s.queue) }

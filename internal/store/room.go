@@ -164,8 +164,8 @@ func (r *room) close() error {
 }
 
 // collect calls do, which moves so many bytes at most to the end of the value log.
-func (r *room) collect(live int64, do func() error) (err error) {
-	if err := r.expectMoves(live); err != nil {
+func (r *room) collect(most int64, do func() error) (err error) {
+	if err := r.expectMoves(most); err != nil {
 		return short(err)
 	}
 	defer func() {
@@ -181,7 +181,7 @@ func (r *room) collect(live int64, do func() error) (err error) {
 
 // expectMoves makes room for the collector. It refuses if there is none for the next value
 // log file either: the collector would wait for it, and all commits with it.
-func (r *room) expectMoves(live int64) (err error) {
+func (r *room) expectMoves(most int64) (err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.current == "" {
@@ -192,7 +192,7 @@ func (r *room) expectMoves(live int64) (err error) {
 			r.moves = 0
 		}
 	}()
-	r.moves = live + r.step // Badger counts what is dead, but not to the byte
+	r.moves = most
 	size := max(r.end()+r.step, r.blocks)
 	free, err := FreeBytes(r.dir)
 	if err != nil {

@@ -92,13 +92,13 @@ func TestRoomForCollection(t *testing.T) {
 	t.Parallel()
 	r := testRoom(t)
 	mapNew(t, r, "000001.vlog")
-	if err := r.collect(r.full, func() error { return badger.ErrNoRewrite }); !errors.Is(err, badger.ErrNoRewrite) {
+	if err := r.collect(r.full+r.step, func() error { return badger.ErrNoRewrite }); !errors.Is(err, badger.ErrNoRewrite) {
 		t.Fatal(err)
 	}
 	if r.used != logHeaderBytes || r.moves != 0 {
 		t.Errorf("%d bytes count as written after a collection of nothing", r.used)
 	}
-	err := r.collect(r.full, func() error {
+	err := r.collect(r.full+r.step, func() error {
 		if got, err := allocated(r.current); err != nil || got < uint64(r.full+r.step) {
 			t.Errorf("the collector has %d bytes, %v, want a whole file", got, err)
 		}
@@ -111,7 +111,7 @@ func TestRoomForCollection(t *testing.T) {
 		t.Errorf("collect = %v; %d bytes count as written", err, r.used)
 	}
 	r.full = 1 << 50
-	err = r.collect(r.full, func() error { t.Error("collects without room"); return nil })
+	err = r.collect(r.full+r.step, func() error { t.Error("collects without room"); return nil })
 	if !errors.Is(err, ErrReserve) || r.moves != 0 {
 		t.Errorf("collect without room = %v", err)
 	}

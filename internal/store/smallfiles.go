@@ -11,7 +11,7 @@ import (
 const (
 	smallFileBytes = 1 << 20
 	mergeMin       = 16      // small files; fewer are left as they are
-	mergeMax       = 256     // in one run; the start reads them
+	mergeMax       = 256     // files that one start verifies and marks
 	smallMark      = 1 << 40 // as the dead bytes of a file: the collector picks it first, and moves what lives
 )
 

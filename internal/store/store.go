@@ -78,8 +78,9 @@ type Store struct {
 	counters    counters
 	unconfirmed bool
 	collects    bool // false if that is switched off, or a value log file was found damaged at open
-	merges      bool // small value log files wait for the collector
-	rewrites    int  // the value log file that the collector has prepared; owned by it
+
+	hasSmallFiles bool // that are marked for the collector
+	preparedFile  int  // number of the value log file that Badger may rewrite; owned by the collector
 }
 
 // limits are the most that one transaction of Badger can hold.
@@ -146,7 +147,7 @@ func (s *Store) open() error {
 		return err
 	}
 	if s.collects = s.opt.CollectEvery > 0 && !found.damagedLog; s.collects {
-		if s.merges, err = markSmallFiles(dir); err != nil { // the next start tries again
+		if s.hasSmallFiles, err = markSmallFiles(dir); err != nil { // the next start tries again
 			s.log.Warn("small value log files are not merged", slog.Any("error", err))
 		}
 	}

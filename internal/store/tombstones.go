@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,9 @@ import (
 //   - before the rewrite, since their old tombstones can be dropped at any moment;
 //   - after it, which puts a tombstone above each moved value, also of records that were deleted meanwhile.
 //
-// HAZARD: if the process dies between the rewrite and the second round, a record can still come back. For that its
-// tombstone must have gone to Badger during this call, and into another memtable than the moved value.
+// HAZARD: if the process ends after the rewrite has begun and before the second round is written, a record can still
+// come back. For that its tombstone must have gone to Badger during this call, and into an earlier memtable of
+// Badger's than the moved value.
 func (s *Store) keepingDeleted(ctx context.Context, file valueFile, rewrite func(valueFile) error) error {
 	pin := s.db.NewTransaction(false) // compactions keep the tombstones that are newer than this
 	defer pin.Discard()
@@ -37,10 +39,13 @@ func (s *Store) keepingDeleted(ctx context.Context, file valueFile, rewrite func
 	failed := rewrite(file) // it may have moved values even so
 	for {
 		_, err := s.deleteAgain(context.WithoutCancel(ctx), keys)
-		if err == nil || ctx.Err() != nil || s.failure() != nil {
+		if err == nil {
+			return failed
+		}
+		s.log.Warn("deleted records can come back until their tombstones are written", slog.Any("error", err))
+		if ctx.Err() != nil || s.failure() != nil {
 			return errors.Join(failed, err)
 		}
-		s.log.Warn("collection of the value log waits to write tombstones", slog.Any("error", err))
 		select {
 		case <-ctx.Done():
 		case <-time.After(tombstoneRetry):
@@ -69,6 +74,48 @@ func (s *Store) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byt
 	return present, nil
 }
 
+// RenewTombstones deletes all records again of which Badger still has a value. That keeps them deleted where the first
+// release has collected the value log, which did so without [Store.keepingDeleted]. It needs [Store.Run].
+func (s *Store) RenewTombstones(ctx context.Context) error {
+	for from := []byte{}; from != nil; {
+		var keys [][]byte
+		err := s.View(func(session.Reader) (err error) { // keeps the store open
+			keys, from, err = s.shadowed(from)
+			return err
+		})
+		if err = cmp.Or(err, context.Cause(ctx)); err == nil {
+			err = s.deleteAbsent(ctx, keys)
+		}
+		if err != nil {
+			return fmt.Errorf("renew tombstones: %w", err)
+		}
+	}
+	return nil
+}
+
+// shadowed looks at some keys from one on, and lists those with older versions below a tombstone. next is nil at the end.
+func (s *Store) shadowed(from []byte) (keys [][]byte, next []byte, err error) {
+	defer func() { err = caught(recover(), from, err) }()
+	txn := s.db.NewTransaction(false)
+	defer txn.Discard()
+	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
+	defer it.Close()
+	it.Seek(from)
+	for count := 0; it.Valid(); count++ {
+		key, deleted, versions := it.Item().KeyCopy(nil), it.Item().IsDeletedOrExpired(), 0
+		if count == tombstoneBatch {
+			return keys, key, nil
+		}
+		for ; it.Valid() && bytes.Equal(it.Item().Key(), key); it.Next() {
+			versions++
+		}
+		if deleted && versions > 1 {
+			keys = append(keys, key)
+		}
+	}
+	return keys, nil, nil
+}
+
 // latestVersions sorts keys by their latest version in Badger, and leaves out those that have none.
 func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 	txn := s.db.NewTransaction(false)
@@ -87,12 +134,12 @@ func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 	return live, deleted
 }
 
-// deleteAbsent deletes the keys that were not written again.
+// deleteAbsent deletes the keys that were not written again. It may use the disk's reserve: collecting makes room.
 func (s *Store) deleteAbsent(ctx context.Context, keys [][]byte) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	err := s.Update(ctx, Sync, func(tx session.Tx) error {
+	err := s.submit(ctx, func(tx session.Tx) error {
 		for _, key := range keys {
 			value, err := tx.Get(key)
 			if value == nil && err == nil {

@@ -38,6 +38,11 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 		s.counters.refused.Add(1)
 		return err
 	}
+	return s.submit(ctx, fn)
+}
+
+// submit is Update without regard to the disk's reserve.
+func (s *Store) submit(ctx context.Context, fn func(tx session.Tx) error) error {
 	r := &request{fn: fn, done: make(chan error, 1)}
 	if err := s.enqueue(ctx, r); err != nil {
 		return err
