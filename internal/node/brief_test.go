@@ -28,11 +28,11 @@ func (a *answering) Write(ctx context.Context, cmd session.Command, level httpap
 func TestBriefWriteDoesNotReadALargeSession(t *testing.T) {
 	t.Parallel()
 	n := &answering{Node: open(t, "edge-1")}
-	values := `{"first":0`
+	values := []byte(`{"first":0`)
 	for i := range drive.MaxAnswerRecords {
-		values += fmt.Sprintf(`,"k%d":1`, i)
+		values = fmt.Appendf(values, `,"k%d":1`, i)
 	}
-	write(t, n.Node, "s", session.OpenSession{Context: []byte(values + "}")})
+	write(t, n.Node, "s", session.OpenSession{Context: append(values, '}')})
 	api := httpapi.NewServer(n, httpapi.Options{}).HTTP.Handler
 	for _, brief := range []bool{false, true} {
 		w := httptest.NewRecorder()
