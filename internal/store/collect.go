@@ -68,9 +68,10 @@ func (s *Store) collectOnce(ctx context.Context, rewrite func(valueFile) error) 
 	return s.keepingDeleted(ctx, file, rewrite)
 }
 
-// errOtherFile is what [Store.checkRewrite] panics with. The collector tries again, missesMax times in a row.
+// errOtherFile is the value with which [Store.checkRewrite] panics.
 var errOtherFile = fmt.Errorf("badger picked another file: %w", badger.ErrRejected)
 
+// missesMax is how often in a row the collector tries again after errOtherFile.
 const missesMax = 3
 
 // rewrite has Badger move the values of a file to the end of the value log, and delete the file.

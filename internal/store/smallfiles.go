@@ -12,7 +12,7 @@ const (
 	smallFileBytes = 1 << 20
 	mergeMin       = 16      // small files; fewer are left as they are
 	mergeMax       = 256     // files that one start verifies and marks
-	smallMark      = 1 << 40 // as the dead bytes of a file: the collector picks it first, and moves what lives
+	smallMark      = 1 << 40 // stated as the dead bytes of a small file, so that the collector picks it first
 )
 
 // markSmallFiles reports whether it has marked small value log files for the collector. Badger must be closed.

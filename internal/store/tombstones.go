@@ -74,8 +74,8 @@ func (s *Store) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byt
 	return present, nil
 }
 
-// RenewTombstones deletes all records again of which Badger still has a value. That keeps them deleted where the first
-// release has collected the value log, which did so without [Store.keepingDeleted]. It needs [Store.Run].
+// RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release
+// collected the value log without [Store.keepingDeleted], so such a record could still come back. It needs [Store.Run].
 func (s *Store) RenewTombstones(ctx context.Context) error {
 	for from := []byte{}; from != nil; {
 		var keys [][]byte
@@ -116,7 +116,7 @@ func (s *Store) shadowed(from []byte) (keys [][]byte, next []byte, err error) {
 	return keys, nil, nil
 }
 
-// latestVersions sorts keys by their latest version in Badger, and leaves out those that have none.
+// latestVersions divides keys into those that are live in Badger and those that have a tombstone. It leaves out the rest.
 func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 	txn := s.db.NewTransaction(false)
 	defer txn.Discard()
@@ -134,7 +134,7 @@ func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 	return live, deleted
 }
 
-// deleteAbsent deletes the keys that were not written again. It may use the disk's reserve: collecting makes room.
+// deleteAbsent writes a tombstone for each key that has no value. It may use the disk's reserve: collecting makes room.
 func (s *Store) deleteAbsent(ctx context.Context, keys [][]byte) error {
 	if len(keys) == 0 {
 		return nil
