@@ -53,6 +53,10 @@ func check(m Message) error {
 		return first(name(m.Space, "space"), name(m.Session, "session"))
 	case SessionOps:
 		return checkSessionOps(m)
+	case ResumeAsk:
+		return checkResumeAsk(m)
+	case ResumeTold:
+		return checkResumeTold(m)
 	case ClaimAsk:
 		return checkClaimAsk(m)
 	case ClaimTold:

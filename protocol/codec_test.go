@@ -84,6 +84,8 @@ func samples() []Message {
 		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3})},
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
+		ResumeAsk{"till-7~abcdefgh", 3, "i1"},
+		ResumeTold{ResumeAsk{"till-7~abcdefgh", 3, "i1"}, "core-1", 3, 2, true},
 	}
 }
 

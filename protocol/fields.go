@@ -25,7 +25,7 @@ var codecs = byNumber(codecOf[Upload](), codecOf[Receipts](), codecOf[Attach](),
 	codecOf[Chains](), codecOf[Detach](), codecOf[DigestAsk](), codecOf[Digest](), codecOf[OpAsk](), codecOf[ClockAsk](),
 	codecOf[ClockTold](), codecOf[ClaimAsk](), codecOf[ClaimTold](), codecOf[Signal](), codecOf[SignalAsk](),
 	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk](),
-	codecOf[SessionAsk](), codecOf[SessionOps]())
+	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold]())
 
 func codecOf[T Message, P interface {
 	*T
@@ -252,6 +252,20 @@ func (m *SessionOps) fields(c *wire.Codec) {
 	c.Bool(5, &m.Whole)
 	wire.List(c, 6, &m.Heads, MaxSessionOps, (*Head).fields)
 	wire.List(c, 7, &m.Causes, MaxFeedsPerAttach, (*OriginHead).fields)
+}
+
+func (m *ResumeAsk) fields(c *wire.Codec) {
+	originField(c, 1, &m.Origin)
+	wire.Uint(c, 2, &m.Run, MaxSeq)
+	nameField(c, 3, &m.Instance)
+}
+
+func (m *ResumeTold) fields(c *wire.Codec) {
+	wire.Message(c, 1, &m.Ask, (*ResumeAsk).fields)
+	nameField(c, 2, &m.Store)
+	wire.Uint(c, 3, &m.Stores, MaxCount)
+	wire.Uint(c, 4, &m.StoresRequired, MaxCount)
+	c.Bool(5, &m.Granted)
 }
 
 func (m *RolloutUse) fields(c *wire.Codec) {

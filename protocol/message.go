@@ -13,7 +13,7 @@ import (
 // [Heartbeat], [Want], [HeadsAsk], [OpAsk], [ClockAsk],
 // [ClockTold], [ClaimAsk], [ClaimTold], [Signal], [SignalAsk], [ChainsAsk],
 // [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk],
-// [SessionAsk] and [SessionOps].
+// [SessionAsk], [SessionOps], [ResumeAsk] and [ResumeTold].
 type Message interface{ number() protowire.Number }
 
 // Compression is how a frame's entries are packed. Numbers are on the wire and
@@ -194,3 +194,5 @@ func (FileHeld) number() protowire.Number   { return 29 }
 func (FileAsk) number() protowire.Number    { return 30 }
 func (SessionAsk) number() protowire.Number { return 31 }
 func (SessionOps) number() protowire.Number { return 32 }
+func (ResumeAsk) number() protowire.Number  { return 33 }
+func (ResumeTold) number() protowire.Number { return 34 }

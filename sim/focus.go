@@ -444,4 +444,7 @@ func (d *drawing) site() {
 		}
 		p.Faults = append(p.Faults, f)
 	}
+	if d.one(2) {
+		d.mornings()
+	}
 }

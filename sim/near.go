@@ -29,7 +29,7 @@ func (n *node) startNear(cfg *loop.Config) {
 	cfg.Machine.Near, n.acks.Near = true, true
 	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
 	who.Wait = n.w.plan.Timing.scale(who.Wait)
-	cfg.Near, cfg.Neighbours = nearHalf{n}, who
+	cfg.Near, cfg.Neighbours, cfg.Ticket = nearHalf{n}, who, n.ticket
 }
 
 func (h nearHalf) Neighbours() (names []string) {

@@ -52,7 +52,8 @@ type node struct {
 	rng    *rand.Rand // of this run of the process
 
 	origin  vclock.Origin
-	near    bool // it syncs with neighbours in this run
+	near    bool         // it syncs with neighbours in this run
+	ticket  drive.Ticket // with which this run began
 	rep     *replica.Replica
 	half    uplink
 	core    *coreHalf // nil at an edge
@@ -226,7 +227,7 @@ func (n *node) open() error {
 	if err != nil {
 		return err
 	}
-	n.rep, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
+	n.rep, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
 	if (found.Lost || found.Moved) && n.w.origins[n.origin] {
 		n.w.problem("who knows that its storage fell back takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
 	}
@@ -307,6 +308,7 @@ func (n *node) stop() {
 	group := n.disk.waiting
 	n.disk.waiting, n.disk.clients = nil, 0
 	n.disk.commit(group)
+	n.suspend()
 	n.crash()
 }
 

@@ -15,6 +15,8 @@ import (
 type DeliveryHost interface {
 	View(read func(session.Reader) error) error
 	ViewAround(read func(session.Reader) (damage, err error)) error
+	// Update commits what do writes, and calls then later.
+	Update(do func(session.Tx) error, then func(error))
 	// Moved gives the inputs that tell of feeds that have moved since the last call.
 	Moved() []protocol.CoreInput
 	// Seed says which heads the machine was told at the start.
@@ -48,6 +50,7 @@ type DeliveryHost interface {
 type Delivery struct {
 	host    DeliveryHost
 	machine *protocol.Core
+	store   protocol.CoreConfig
 	most    int // ops that are read in one go; zero: as many as the machine says
 
 	inputs   []protocol.CoreInput
@@ -57,13 +60,15 @@ type Delivery struct {
 	wake     protocol.Instant
 	attached drive.Attached
 	reads    drive.Reads
+	resumes  []protocol.ResumeAsk // that wait for a vote
+	voting   bool
 }
 
 // NewDelivery makes a loop. Nothing is done before [Delivery.Start]. At most so many ops
 // are read in one go; zero: as many as the machine says.
 func NewDelivery(host DeliveryHost, cfg protocol.CoreConfig, most int, rng *rand.Rand) (*Delivery, error) {
 	m, err := protocol.NewCore(cfg, rng)
-	return &Delivery{host: host, machine: m, most: most}, err
+	return &Delivery{host: host, machine: m, store: cfg, most: most}, err
 }
 
 // Start takes in what the store holds. Nothing else is done before the first call after it.
@@ -102,20 +107,21 @@ func (d *Delivery) Input(ins ...protocol.CoreInput) {
 
 // earlier finds an attach that waits, of the process whose attach in is; -1 if there is none.
 func (d *Delivery) earlier(in protocol.CoreInput) int {
-	later, ok := attachOf(in)
+	later, ok := received[protocol.Attach](in)
 	if !ok {
 		return -1
 	}
 	return slices.IndexFunc(d.inputs, func(waits protocol.CoreInput) bool {
-		a, ok := attachOf(waits)
+		a, ok := received[protocol.Attach](waits)
 		return ok && a.Node == later.Node && a.Instance == later.Instance
 	})
 }
 
-func attachOf(in protocol.CoreInput) (protocol.Attach, bool) {
+// received gives the message of an input of either machine, if it is of that type.
+func received[M protocol.Message](in any) (M, bool) {
 	got, _ := in.(protocol.Received)
-	a, ok := got.Message.(protocol.Attach)
-	return a, ok
+	m, ok := got.Message.(M)
+	return m, ok
 }
 
 // Wake goes on with what is due, and with feeds that have moved.
@@ -157,7 +163,11 @@ func (d *Delivery) run() {
 
 func (d *Delivery) step(in protocol.CoreInput) {
 	d.host.Told(in)
-	if ask, ok := attachOf(in); ok {
+	if ask, ok := received[protocol.ResumeAsk](in); ok {
+		d.hearResume(ask)
+		return
+	}
+	if ask, ok := received[protocol.Attach](in); ok {
 		asked, err := d.asked(ask)
 		if err != nil {
 			return

@@ -24,12 +24,14 @@ type Started struct {
 	Replica *replica.Replica // writes under the origin of this run
 	Near    bool             // neighbours are synced with
 	Crowded drive.Problem    // why they are not, if they were to be
+	Ticket  drive.Ticket     // with which the run may go back to the origin of the one before
 }
 
 // Do repairs what a start reads, then settles under which origin the node writes, before
 // anything else is written.
 func (s Start) Do() (run Started, err error) {
-	if err := s.mend(); err != nil {
+	mended, err := s.mend()
+	if err != nil {
 		return run, fmt.Errorf("mend what a start reads: %w", err)
 	}
 	if s.Found.Foreign {
@@ -59,6 +61,9 @@ func (s Start) Do() (run Started, err error) {
 		if err != nil {
 			return err
 		}
+		if run.Ticket, err = drive.TakeTicket(tx); err != nil {
+			return err
+		}
 		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares || overtakes)
 		if err != nil {
 			return err
@@ -71,6 +76,9 @@ func (s Start) Do() (run Started, err error) {
 	})
 	if err != nil {
 		return run, fmt.Errorf("adopt origin: %w", err)
+	}
+	if mended || s.Found.Foreign || doubt != (drive.Problem{}) { // the store may not be as the last run left it
+		run.Ticket = drive.Ticket{}
 	}
 	return run, nil
 }
@@ -94,15 +102,15 @@ func (s Start) label() error {
 	return nil
 }
 
-func (s Start) mend() error {
-	for {
+func (s Start) mend() (mended bool, err error) {
+	for ; ; mended = true {
 		var key []byte
 		err := s.Update(func(tx session.Tx) (err error) {
 			key, err = drive.MendStart(tx)
 			return err
 		})
 		if err != nil || key == nil {
-			return err
+			return mended, err
 		}
 		s.Mended(key)
 	}

@@ -25,6 +25,8 @@ type Config struct {
 	// whom to ask.
 	Near       NearHost
 	Neighbours *peers.Neighbours
+	// Ticket is that of [Started]. It counts only with Near.
+	Ticket drive.Ticket
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
 	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
@@ -65,6 +67,7 @@ type Uplink struct {
 	refill     *drive.Refill // nil: no other core nodes
 	guests     *drive.Guests // nil: none are taken
 	near       *near         // nil: no neighbours
+	resumer    *resumer      // likewise
 
 	fetcher  *fetcher // nil: no session comes ahead of its space
 	lack     lack
@@ -81,6 +84,7 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, machine: m, refill: cfg.Refill, origin: cfg.Machine.Origin}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
+		u.resumer = newResumer(host.Now(), &cfg.Machine, cfg.Ticket)
 	}
 	if cfg.Ahead != nil {
 		u.fetcher = newFetcher(u, cfg.Ahead)
@@ -229,6 +233,10 @@ func (u *Uplink) around(doing string, read func(session.Reader) (damage, err err
 }
 
 func (u *Uplink) step(in protocol.EdgeInput) {
+	if told, ok := received[protocol.ResumeTold](in); ok {
+		u.voted(told)
+		return
+	}
 	u.host.Told(in)
 	if err := u.heldUp.Told(in, u.host.View); err != nil {
 		u.host.Fail("look at what is to be made again", err)
@@ -248,6 +256,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
 	u.tellFetcher(in, out.Facts)
+	u.tellResumer(in, out.Facts)
 	u.near.told(u.host.Now(), in, out.Facts)
 	u.carryOut(&out)
 }
@@ -329,6 +338,7 @@ func (u *Uplink) Tick() {
 	if u.near != nil {
 		u.near.look = true // others may have come
 	}
+	u.askResume()
 	u.host.Touch(u.unread)
 	u.unread = nil
 	if o := u.host.Origin(); o != u.origin && !u.writing { // taken when the hybrid clock was put back

@@ -84,9 +84,10 @@ type Node struct {
 	clashes  atomic.Uint64            // see [httpapi.Status.Conflicts]
 	damage   chan func(*loop.Repairs) // calls for the loop that repairs
 
-	near       bool        // see Near
-	retired    atomic.Bool // see Retire
-	hasDefault bool        // the space default is carried from the start
+	near       bool         // see Near
+	ticket     drive.Ticket // of the run before; see [loop.Started]
+	retired    atomic.Bool  // see Retire
+	hasDefault bool         // the space default is carried from the start
 
 	admission *admission
 	guard     *coreGuard
@@ -179,7 +180,7 @@ func (n *Node) settle() error {
 	if err != nil {
 		return err
 	}
-	n.replica, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
+	n.replica, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
 	if run.Near != n.cfg.Near {
 		n.Degrade(run.Crowded.Name, run.Crowded.Detail)
 	}
@@ -237,6 +238,9 @@ func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
 		done <- err
 	}()
 	err := lifecycle.Run(inner, parts...)
+	if n.uplink != nil && ctx.Err() != nil {
+		n.uplink.suspend(outer)
+	}
 	stopNode()
 	err = errors.Join(err, <-done, n.Close())
 	if ctx.Err() != nil { // otherwise the error says why it ends
@@ -264,6 +268,12 @@ func (n *Node) Origin() vclock.Origin {
 	return n.origin
 }
 
+func (n *Node) setOrigin(origin vclock.Origin) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.origin = origin
+}
+
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued, err error) {
 	err = n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
@@ -273,8 +283,15 @@ func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued
 	if err != nil {
 		return done, n.seen(err)
 	}
-	if done.Origin != "" && done.Origin != n.Origin() {
+	switch {
+	case done.Origin == "" || done.Origin == n.Origin():
+	case r.Kind.Routine():
+		n.setOrigin(done.Origin)
+	default:
 		n.renewed(done.Origin, r.Why)
+	}
+	if r.Kind == loop.Resume && done.Origin != "" {
+		n.cfg.Log.Info("origin of the last run resumed", slog.String("origin", string(done.Origin)))
 	}
 	if len(done.Cut) == 0 {
 		return done, nil
@@ -498,9 +515,7 @@ func (n *Node) atCore(space string, d vclock.Dot) bool {
 
 // renewed notes that the store has a new origin.
 func (n *Node) renewed(origin vclock.Origin, why string) {
-	n.mu.Lock()
-	n.origin = origin
-	n.mu.Unlock()
+	n.setOrigin(origin)
 	n.problems.set("origin_renewed", why, n.wall())
 	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(origin)))
 	if err := n.store.AdoptIdentity(); err != nil { // the next start then renews the origin again

@@ -96,6 +96,13 @@ func (s redisStore) Look(ctx context.Context, space string, read func(session.Re
 }
 
 func (s redisStore) Together(ctx context.Context, space, client string, do func(loop.Writing) error) error {
+	if s.node.configured(space) { // a write in the first moments waits for the node's origin
+		_, leave, err := s.node.Visit(ctx, space, "")
+		if err != nil {
+			return err
+		}
+		leave()
+	}
 	leave, _, err := s.node.Admit(ctx, space, client, intake.Live)
 	if err != nil {
 		return err

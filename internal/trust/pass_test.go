@@ -95,6 +95,8 @@ func TestPass(t *testing.T) {
 		"question for a file of another space": {say("cw.file.core-1", protocol.FileAsk{File: file("store-43"), Most: 1}), "", trust.ErrSpace},
 		"question for a session":               {say("cw.session.core-1", protocol.SessionAsk{Space: "customers-eu", Session: "s"}), "cw.session.core-1", nil},
 		"session of another space":             {say("cw.session.core-1", protocol.SessionAsk{Space: "store-43", Session: "s"}), "", trust.ErrSpace},
+		"run of its origin":                    {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-7~a", Run: 2, Instance: "i"}), "cw.ask.all", nil},
+		"run of another node's origin":         {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-8~a", Run: 2, Instance: "i"}), "", trust.ErrForbidden},
 		"time as another node":                 {say("cw.time.till-7", protocol.ClockAsk{Node: "till-8"}), "", trust.ErrForbidden},
 		"claim":                                {say("cw.claim.till-7", claim("till-7", "store-42")), "cw.claim.till-7", nil},
 		"claim as another node":                {say("cw.claim.till-7", claim("till-8", "store-42")), "", trust.ErrForbidden},

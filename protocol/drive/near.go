@@ -21,10 +21,10 @@ var ErrStranger = errors.New("not from a neighbour")
 // with frames that it lacks. Nothing is promised, and nothing is repaired: what
 // was not taken is lacking in the next question.
 //
-// An edge whose ops go to neighbours takes a new origin at each start, see [Adopt].
-// The core would tell an edge that was restored from an older copy that more of its feed
-// exists; without the core nobody may know, and numbers that neighbours have
-// already, and others have written on, would be used again.
+// An edge whose ops go to neighbours starts under a new origin, see [Adopt], and goes back
+// to the last one only with a [Ticket]. The core would tell an edge that was restored from an
+// older copy that more of its feed exists; without the core nobody may know, and numbers that
+// neighbours have already, and others have written on, would be used again.
 type Near struct {
 	Node, Instance, Cluster string
 	Everything              bool
@@ -34,8 +34,8 @@ type Near struct {
 }
 
 // MaxNearOrigins is how many origins the spaces of a store may have together for neighbours
-// to be synced with: each start takes one in each space that is written, for good, and the
-// rest of what fits into an attach is for the others.
+// to be synced with: a start that cannot [Resume] takes one in each space that is written, for
+// good, and the rest of what fits into an attach is for the others.
 const MaxNearOrigins = protocol.MaxFeedsPerAttach * 3 / 4
 
 // Crowded gives the degraded mode of a node whose spaces have more than most origins
@@ -59,7 +59,7 @@ func Crowded(r session.Reader, most int) (Problem, error) {
 	}
 	return Problem{"neighbours_off", fmt.Sprintf(
 		"the spaces here have %d origins together, of %d that an edge can sync; neighbours are not synced with, since that takes "+
-			"one at each start", count, protocol.MaxFeedsPerAttach)}, nil
+			"one at each crash", count, protocol.MaxFeedsPerAttach)}, nil
 }
 
 var sharesKey = []byte("n/near")

@@ -75,6 +75,12 @@ func everyKind(t *testing.T) *peer {
 		if err := tx.Put([]byte("n/part"), []byte{1}); err != nil {
 			return err
 		}
+		if err := tx.Put(ticketKey, []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
+			return err
+		}
+		if _, err := Vote(tx, protocol.CoreConfig{}, protocol.ResumeAsk{Origin: "edge-1~a", Run: 1}); err != nil {
+			return err
+		}
 		return KeepEvidence(tx, author.frame(author.feed(), 1, 1))
 	})
 	return p

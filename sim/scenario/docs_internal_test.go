@@ -87,6 +87,8 @@ var facts = [...]struct{ names, noticed string }{
 		"one number with two contents, and what follows; storage fell back; two nodes of one name"},
 	{"origin_renewed origin_not_renewed ops_reissued ops_not_reissued gave_way not_given_way",
 		"what was done about it"},
+	{"origin_resumed origin_not_resumed origin_not_suspended",
+		"an edge with neighbours goes on under the origin of its last run; its disk failed at that, or at the stop before"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},
 	{"session_ahead written_ahead session_dropped",
