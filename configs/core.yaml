@@ -63,6 +63,10 @@ stream_bytes: 16GiB
 # filled by its peers and the edges.
 stream_age: 30d
 
+# Puts small frames of many edges into one message of a stream: for thousands of edges
+# that write at once. The same at all core nodes. See docs/OPERATIONS.md, "Many edges".
+pack_frames: false
+
 # How long a session is kept after it expired; then it is forgotten, at all nodes,
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose

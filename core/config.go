@@ -59,6 +59,9 @@ type Config struct {
 	// StreamAge is how long frames stay in the streams; a core node that was
 	// away for longer is filled by its peers and the edges.
 	StreamAge config.Duration `yaml:"stream_age" help:"how long frames stay in the op streams"`
+	// PackFrames has small frames of many edges go into one message of a stream, which costs the
+	// core less. A write is at level core only when a core store has it too. The same at all core nodes.
+	PackFrames bool `yaml:"pack_frames" help:"put small frames of many edges into one message of a stream"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.

@@ -168,6 +168,7 @@ func (c *Core) openDelivery() error {
 	pc := protocol.DefaultCoreConfig()
 	pc.Node, pc.Incarnation, pc.Cluster = c.cfg.Node, c.node.Incarnation(), c.cfg.ClusterName
 	pc.Stores, pc.StoresRequired, pc.Partitions = c.cfg.Nodes(), c.cfg.Required(), c.cfg.Partitions
+	pc.Packs = c.cfg.PackFrames
 	var err error
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
@@ -264,6 +265,9 @@ func (c *Core) Run(ctx context.Context) error {
 		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.passOn},
 			lifecycle.Part{Name: "identities", Run: c.identities}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
 			lifecycle.Part{Name: "nodes", Run: c.watchNodes})
+	}
+	if c.cfg.PackFrames {
+		parts = append(parts, lifecycle.Part{Name: "packing", Run: c.packFrames})
 	}
 	if c.secrets.Vault != nil {
 		parts = append(parts, lifecycle.Part{Name: "vault", Run: c.secrets.Vault.Run})

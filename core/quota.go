@@ -36,7 +36,8 @@ func (q *quotas) refused() uint64 {
 // take returns [trust.ErrQuota] for a frame or a signal that has to wait. Other messages are few, and
 // an edge cannot do without their answers.
 func (q *quotas) take(now time.Time, name string, m trust.Message) error {
-	if q.rate == 0 && q.bytes == 0 || !strings.HasPrefix(m.Subject, "cw.op.") && !strings.HasPrefix(m.Subject, "cw.sig.") {
+	begins := func(prefix string) bool { return strings.HasPrefix(m.Subject, prefix) }
+	if q.rate == 0 && q.bytes == 0 || !begins("cw.op.") && !begins("cw.pack.") && !begins("cw.sig.") {
 		return nil
 	}
 	q.mu.Lock()

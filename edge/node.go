@@ -179,6 +179,7 @@ func (e *Edge) openLink() error {
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, e.instance, e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
 	mc.Near, mc.Quiet = e.cfg.Neighbours, min(2*time.Duration(e.cfg.LinkTimeout), protocol.MaxQuiet)
+	mc.Packs = true
 	sc := node.SyncConfig{
 		Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact, Guests: time.Duration(e.cfg.GuestIdle),
 	}

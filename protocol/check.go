@@ -15,6 +15,8 @@ func check(m Message) error {
 	switch m := m.(type) {
 	case Upload:
 		return need(len(m.Frame.Entries) > 0 || m.Frame.Folded > 0, "frame")
+	case Pack:
+		return first(need(len(m.Frames) > 0, "frames"), most(len(m.Frames), MaxPackFrames, "frames"))
 	case Receipts:
 		return checkReceipts(m)
 	case Attach:

@@ -52,7 +52,7 @@ func samples() []Message {
 			{"s3", []OriginHead{head}, true}}, 30 * time.Second},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{"s1", []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {"s2", nil}}, 0, 30 * time.Second},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {"s2", nil}}, 0, 30 * time.Second, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
@@ -85,6 +85,7 @@ func samples() []Message {
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
 		ResumeAsk{"till-7~abcdefgh", 3, "i1"},
+		Pack{[]Frame{NewFrame(Feed{"s1", "edge-1~a"}, Head{}, [][]byte{[]byte("op")}), NewFrame(Feed{"s2", "edge-2~a"}, Head{}, [][]byte{[]byte("x")})}},
 		ResumeTold{ResumeAsk{"till-7~abcdefgh", 3, "i1"}, "core-1", 3, 2, true},
 	}
 }
@@ -390,7 +391,7 @@ func TestMessagesRefused(t *testing.T) {
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
 		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0},
-		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0}, Receipts{make([]Receipt, MaxReceipts+1)},
+		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {
 		if b, err := AppendMessage(nil, m); err == nil || b != nil {

@@ -16,9 +16,10 @@ type CoreConfig struct {
 	Node           string // name of this core node: the store's name
 	Incarnation    string // of its storage: new when the directory is new
 	Cluster        string
-	Stores         int // core stores in all
-	StoresRequired int // receipts that release an outbox
-	Partitions     int // op streams
+	Stores         int  // core stores in all
+	StoresRequired int  // receipts that release an outbox
+	Partitions     int  // op streams
+	Packs          bool // the node takes frames at [PackSubject]
 
 	Attachments    int           // nodes attached at a time; zero: MaxAttachments
 	Window         int           // deliveries sent and not yet credited, per attachment

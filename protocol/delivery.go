@@ -136,7 +136,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	answer := Attached{
 		Request: m.Request, Attachment: a.id, Store: c.cfg.Node, Incarnation: c.cfg.Incarnation,
 		Stores: c.cfg.Stores, StoresRequired: c.cfg.StoresRequired, Partitions: c.cfg.Partitions,
-		Quiet: a.quiet,
+		Quiet: a.quiet, Packs: c.cfg.Packs,
 	}
 	room := MaxMessageBytes - 4<<10
 	for _, s := range m.Spaces {

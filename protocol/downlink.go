@@ -43,6 +43,7 @@ type downlink struct {
 	written    uint64        // ops of our own since the attach, see Heartbeat
 	untold     bool          // the attach had no room for all spaces: written says nothing
 	replaced   Instant       // by an attachment of another node of our name; zero: not
+	packs      bool          // the core node packs frames
 }
 
 func (d *downlink) deadlines(w *earliest, e *Edge) {
@@ -240,6 +241,7 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	}
 	d.state, d.attachment, d.received, d.credited = joined, m.Attachment, 0, 0
 	d.heard, d.said, d.quiet = at, at, m.Quiet
+	d.packs, e.packs = m.Packs, e.packs || m.Packs && e.cfg.Packs
 	e.doubles.note(m.Attachment)
 	e.required, e.all = m.StoresRequired, m.Stores
 	out.fact(AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,

@@ -27,6 +27,9 @@ type EdgeConfig struct {
 	// Near says that ops of others may come from neighbours: that the node has them
 	// does not mean that the core does, so Acked tells of their feeds too.
 	Near bool
+	// Packs says that the driver can send a frame to a core node that packs it: see Publish.Packer.
+	// Not for core nodes, whose ops may reach other stores without the stream.
+	Packs bool
 
 	AttachTimeout  time.Duration // no answer to Attach: try again; doubles with each failure in a row
 	HeartbeatLost  time.Duration // no message of the attachment: make it anew
@@ -222,6 +225,7 @@ type (
 	// MsgID(frame, Nonce). An op that depends on what Unsettled lists, of other feeds of
 	// our own, must not go up: the frame ends before it, and if it is the first one the
 	// answer is [Early]. Nil: there is nothing. (A pointer, so that a Publish can be compared.)
+	// With Packer the frame goes to the [PackSubject] of that core node, without Expect and id.
 	Publish struct {
 		Feed
 		Attempt   uint64
@@ -232,6 +236,7 @@ type (
 		Expect    uint64
 		Nonce     uint64
 		Unsettled *[]Unsettled
+		Packer    string
 	}
 	// AskSubject asks for the last message on the feed's subject.
 	AskSubject struct {
@@ -276,6 +281,7 @@ type Edge struct {
 	nextAsk  Instant
 	trip     time.Duration // that the stream takes to answer, smoothed; zero: unknown
 	frame    int           // bytes of ops for the next frame
+	packs    bool          // a core node has said that it packs frames: see [Pack]
 
 	down    downlink
 	doubles doubles

@@ -59,6 +59,8 @@ func versionOf(m Message) uint64 {
 		if slices.ContainsFunc(m.Frames, folded) {
 			return 2
 		}
+	case Pack:
+		return 2
 	}
 	return 1
 }

@@ -25,7 +25,7 @@ var codecs = byNumber(codecOf[Upload](), codecOf[Receipts](), codecOf[Attach](),
 	codecOf[Chains](), codecOf[Detach](), codecOf[DigestAsk](), codecOf[Digest](), codecOf[OpAsk](), codecOf[ClockAsk](),
 	codecOf[ClockTold](), codecOf[ClaimAsk](), codecOf[ClaimTold](), codecOf[Signal](), codecOf[SignalAsk](),
 	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk](),
-	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold]())
+	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold](), codecOf[Pack]())
 
 func codecOf[T Message, P interface {
 	*T
@@ -102,6 +102,7 @@ func (m *Attached) fields(c *wire.Codec) {
 	wire.List(c, 8, &m.Spaces, MaxSpacesPerNode, (*SpaceState).fields)
 	wire.Uint(c, 9, &m.Unlisted, MaxCount)
 	c.Millis(10, &m.Quiet, 24*time.Hour)
+	c.Bool(11, &m.Packs)
 }
 
 func (s *SpaceState) fields(c *wire.Codec) {
@@ -131,16 +132,23 @@ func (m *Refused) fields(c *wire.Codec) {
 func (m *Deliver) fields(c *wire.Codec) {
 	c.Fixed64(1, &m.Attachment)
 	wire.Uint(c, 2, &m.N, math.MaxUint64)
-	for i := range m.Frames {
-		c.Put(3, func(b []byte) ([]byte, error) { return AppendFrame(b, &m.Frames[i], m.Compression) })
+	frameFields(c, 3, &m.Frames, &m.Compression, MaxDeliverFrames)
+}
+
+func (m *Pack) fields(c *wire.Codec) { frameFields(c, 1, &m.Frames, new(Plain), MaxPackFrames) }
+
+// frameFields is a list of at most limit frames.
+func frameFields(c *wire.Codec, num protowire.Number, frames *[]Frame, packed *Compression, limit int) {
+	for i := range *frames {
+		c.Put(num, func(b []byte) ([]byte, error) { return AppendFrame(b, &(*frames)[i], *packed) })
 	}
-	for b, ok := c.Take(3); ok; b, ok = c.Take(3) {
-		if len(m.Frames) == MaxDeliverFrames {
-			c.Fail(most(MaxDeliverFrames+1, MaxDeliverFrames, "frames"))
+	for b, ok := c.Take(num); ok; b, ok = c.Take(num) {
+		if len(*frames) == limit {
+			c.Fail(most(limit+1, limit, "frames"))
 			return
 		}
 		f, how, err := decodeFrame(b)
-		m.Frames, m.Compression = append(m.Frames, f), max(m.Compression, how)
+		*frames, *packed = append(*frames, f), max(*packed, how)
 		c.Fail(err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 // [Heartbeat], [Want], [HeadsAsk], [OpAsk], [ClockAsk],
 // [ClockTold], [ClaimAsk], [ClaimTold], [Signal], [SignalAsk], [ChainsAsk],
 // [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk],
-// [SessionAsk], [SessionOps], [ResumeAsk] and [ResumeTold].
+// [SessionAsk], [SessionOps], [ResumeAsk], [ResumeTold] and [Pack].
 type Message interface{ number() protowire.Number }
 
 // Compression is how a frame's entries are packed. Numbers are on the wire and
@@ -75,6 +75,7 @@ type Attached struct {
 	Spaces         []SpaceState
 	Unlisted       int           // spaces that are delivered too, for which there was no room; earlier versions do not count them
 	Quiet          time.Duration // that of the Attach, if the core node knows what that is
+	Packs          bool          // the core node packs the frames of edges: see [Pack]
 }
 
 // SpaceState is what a core store holds of a space.
@@ -196,3 +197,4 @@ func (SessionAsk) number() protowire.Number { return 31 }
 func (SessionOps) number() protowire.Number { return 32 }
 func (ResumeAsk) number() protowire.Number  { return 33 }
 func (ResumeTold) number() protowire.Number { return 34 }
+func (Pack) number() protowire.Number       { return 35 }

@@ -38,6 +38,7 @@ type upFeed struct {
 	overdue  uint64     // the attempt before, if it was a publish that was not answered in time
 	flight   vclock.Seq // where the frame in flight begins
 	sent     Instant    // when that was
+	packed   bool       // it goes into a pack, and not onto the feed's subject
 	deadline Instant    // of the attempt
 	again    Instant    // when asking: put the question again
 	hold     Instant    // nothing begins before

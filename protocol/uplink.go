@@ -244,7 +244,8 @@ func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
 	p := Publish{Feed: f.Feed, Attempt: f.attempt, From: f.next, Expect: f.expect,
 		// The store may hold more already than we were told.
 		Through: f.head.Seq, MaxOps: int(min(MaxFrameOps, f.head.Seq-f.next+1)), MaxBytes: e.frame,
-		Unsettled: e.unsettledBeside(f)}
+		Unsettled: e.unsettledBeside(f), Packer: e.packer(f)}
+	f.packed = p.Packer != ""
 	if f.next <= f.renewed {
 		p.Nonce = f.nonce
 	}
@@ -266,9 +267,12 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	e.measure(took)
 	e.frame = nextBudget(e.frame, took) // on a thin link a big one would hold up all behind it
 	f.failures, f.overdue = 0, 0
-	if late {
+	switch {
+	case late:
 		f.hold = at // the subject is asked all the same: others may have written since
-	} else {
+	case f.packed:
+		f.phase = idle
+	default:
 		f.phase, f.expect = idle, in.StreamSeq // expected holds unless an attach cast doubt on it
 	}
 	f.mark(in.Head)
@@ -277,7 +281,7 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 		f.next = in.Head.Seq + 1
 	}
 	if f.own && !f.halted {
-		out.Acked = append(out.Acked, FeedSeq{f.Feed, in.Head.Seq})
+		e.acked(f, in.Head, out)
 		if e.nextAsk <= at {
 			e.nextAsk = at.Later(e.cfg.AskEvery)
 		}
@@ -381,7 +385,7 @@ func (e *Edge) Known(feed Feed) (through vclock.Seq, told bool) {
 // confirmed goes on from where the stream is, after its chain proved ours.
 func (e *Edge) confirmed(f *upFeed, c claim, out *EdgeOutput) {
 	if f.own {
-		out.Acked = append(out.Acked, FeedSeq{f.Feed, c.Seq})
+		e.acked(f, c.Head, out)
 	}
 	e.atCore(f.Feed, c.Seq, out)
 	if f.phase != asking || f.attempt != c.attempt {

@@ -23,6 +23,7 @@ type coreHalf struct {
 	wakeAt  protocol.Instant
 	alarm   alarm
 	readers []*reader
+	packers [partitions]loop.Packer
 	credit  map[uint64]uint64        // by attachment: the last delivery that its node took
 	reached map[lineOf]vclock.Vector // what was read for it
 }
@@ -33,7 +34,9 @@ func (c *coreHalf) start() error {
 		wanted: func() protocol.Instant { return c.wakeAt },
 		ring:   func() { n.stepCore(protocol.Wake{}) },
 	}}
+	c.packers = newPackers(n)
 	cfg := protocol.DefaultCoreConfig()
+	cfg.Packs = plan.PackFrames
 	cfg.Node, cfg.Cluster, cfg.Incarnation = n.name, clusterName, n.disk.identity
 	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.w.cores), n.w.required(), partitions
 	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)

@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -34,7 +33,7 @@ func (w *world) excuseDropped(s *stream, list []*stored) {
 // excuseMessages excuses what no disk holds of messages that are gone from all copies of their stream.
 func (w *world) excuseMessages(gone []*stored) {
 	for _, m := range gone {
-		if f, err := drive.DecodeFrame(m.subject, m.data, partitions); err == nil {
+		for _, f := range m.frames() {
 			w.excuseFrame(f)
 		}
 	}
@@ -183,7 +182,7 @@ func (n *node) sends(f protocol.Feed) bool { return n.configured(f.Space) || own
 // core node has still to read: one that was cut short and grew again is not read where
 // all have been before. What follows a gap is no help, because readers drop it.
 func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.Seq {
-	s, subject := w.bus.streams[protocol.Partition(f.Space, partitions)], protocol.OpSubject(f, partitions)
+	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
 	for _, reader := range w.cores {
 		if reader.gone {
 			continue
@@ -194,12 +193,12 @@ func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.S
 				continue // it holds other content there, and refuses the frame
 			}
 		}
-		for _, seq := range s.subjects[subject] {
+		for _, seq := range s.numbersOf(f) {
 			if seq <= reader.consumed[s.id] {
 				continue
 			}
-			if frame := w.frameAt(s, subject, seq); frame != nil && frame.From <= takes+1 {
-				if ours, ok := w.chain(n, f, frame.To()); ok && !ours.Differs(frame.Last) {
+			for _, frame := range w.framesAt(s, f, seq) {
+				if ours, ok := w.chain(n, f, frame.To()); frame.From <= takes+1 && ok && !ours.Differs(frame.Last) {
 					takes = max(takes, frame.To())
 				}
 			}
@@ -209,18 +208,16 @@ func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.S
 	return most
 }
 
-// frameAt gives the frame that some copy of a stream has under a number; nil if none has one.
-func (w *world) frameAt(s *stream, subject string, seq uint64) *protocol.Frame {
+// framesAt gives the frames of a feed that some copy of a stream has under a number.
+func (w *world) framesAt(s *stream, f protocol.Feed, seq uint64) []*protocol.Frame {
 	for _, c := range w.cores {
-		m := s.at(c, seq)
-		if m == nil || m.subject != subject {
-			continue
+		frames, damaged := s.framesOf(s.at(c, seq), f)
+		if len(frames) > 0 {
+			return frames
 		}
-		frame, err := drive.DecodeFrame(m.subject, m.data, partitions)
-		if err == nil {
-			return frame
+		if damaged {
+			w.facts["excuse_unreadable"]++
 		}
-		w.facts["excuse_unreadable"]++
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func Facts() []string {
 	names := []string{
 		"clock_alarm", "clock_alarm_over", "clock_behind", "clock_holdover", "clock_set", "clock_stepped", "clock_synced",
 		"books_unreadable", "clock_unsynced", "commit_divided", "commits_missing", "core_grew", "excuse_unreadable", "file_stored", "fork_refused",
-		"frame_dropped",
+		"frame_dropped", "frames_packed",
 		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",

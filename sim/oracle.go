@@ -476,6 +476,13 @@ func (w *world) checkCoreAck(n *node, space string, dot vclock.Dot) {
 			has++
 		}
 	}
+	// The stream takes a packed frame that forks, and the stores do not.
+	taken := !w.plan.PackFrames || n.core != nil || slices.ContainsFunc(w.cores, func(c *node) bool {
+		return c.fell > 0 || c.gone || w.headSeq(c, f) >= dot.Seq && w.holdsOp(n, c, f, dot.Seq)
+	})
+	if !taken {
+		w.problem("level core means that the quorum has it (I1)", n.lane, "%v of %s was acknowledged at level core, and no store took it", dot, space)
+	}
 	if has <= len(w.cores)/2 && !w.growing() {
 		w.problem("level core means that the quorum has it (I1)", n.lane,
 			"%v of %s was acknowledged at level core, and %d core nodes have it", dot, space, has)
@@ -491,25 +498,29 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 		return !known || !ok || !got.Differs(want)
 	}
 	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
-	subject, log := protocol.OpSubject(f, partitions), s.copies[c].log
-	for _, at := range slices.Backward(s.subjects[subject]) {
-		if at > uint64(len(log)) || log[at-1] == nil || log[at-1].subject != subject {
+	log := s.copies[c].log
+	for _, at := range slices.Backward(s.numbersOf(f)) {
+		if at > uint64(len(log)) {
 			continue
 		}
-		m, err := protocol.DecodeMessage(log[at-1].data)
-		up, ok := m.(protocol.Upload)
-		if err != nil || !ok {
-			return true // damaged on its way: the stream cannot know
+		frames, damaged := s.framesOf(log[at-1], f)
+		if damaged {
+			return true // on its way: the stream cannot know
 		}
-		if up.Frame.To() < seq { // somebody sent an earlier part again
-			continue
-		}
-		if ours, ok := w.chain(n, f, up.Frame.To()); !ok || !ours.Differs(up.Frame.Last) {
-			return true
-		}
-		// A clone wrote this frame. The fork may lie behind the op: the frame that has the op tells.
-		if got, ok := up.Frame.ChainAt(seq); ok && up.Frame.From <= seq {
-			return known && !got.Differs(want)
+		for _, frame := range slices.Backward(frames) {
+			if frame.To() < seq { // somebody sent an earlier part again
+				continue
+			}
+			if ours, ok := w.chain(n, f, frame.To()); !ok || !ours.Differs(frame.Last) {
+				return true
+			}
+			// A clone wrote this frame. The fork may lie behind the op: the frame that has the op tells. Where frames
+			// are packed, the stream has those of both.
+			if got, ok := frame.ChainAt(seq); ok && frame.From <= seq {
+				if same := known && !got.Differs(want); same || !w.plan.PackFrames {
+					return same
+				}
+			}
 		}
 	}
 	return false

@@ -41,6 +41,8 @@ type Plan struct {
 	// SpreadLeaders has any core node lead a stream among those with equal copies; else the
 	// first of them leads.
 	SpreadLeaders bool
+	// PackFrames has core nodes pack the frames of edges.
+	PackFrames bool
 	// WholeSpaces has edges fetch no session ahead of its space, as those of the first release.
 	WholeSpaces bool
 	// AheadOps is how many ops an edge must lack to fetch them; zero: the product's number, which small loads never reach.

@@ -17,7 +17,7 @@ func (n *node) publish(p protocol.Publish) {
 		n.stepEdge(drive.Failed(p.Feed, p.Attempt, k))
 	}
 	soon := func(k protocol.FailureKind) { n.later(0, func() { fail(k) }) }
-	if !n.link.up {
+	if !n.reachesStreams() {
 		soon(protocol.Unknown)
 		return
 	}
@@ -51,6 +51,16 @@ func (n *node) publish(p protocol.Publish) {
 		e.Detail = frameWords(frame)
 	}
 	n.w.say(e)
+	if p.Packer != "" {
+		n.sendToPack(p.Packer, data, func(seq uint64, err error) {
+			if err != nil {
+				fail(failureOf(err))
+				return
+			}
+			n.stepEdge(drive.PublishedOf(p, frame, seq))
+		})
+		return
+	}
 	sent := trust.Message{Subject: m.subject, Header: map[string][]string{trust.HeaderID: {m.id}}, Data: data}
 	n.atStream(p.Space, sent, fail, func(s *stream, leader *node, data []byte, reply func(func())) {
 		m.data = data
@@ -66,10 +76,16 @@ func (n *node) publish(p protocol.Publish) {
 	})
 }
 
+// reachesStreams reports whether a node can publish and ask. An edge that ships learns the number of streams from its
+// first attach. A simulated one needs that only to know that frames are packed.
+func (n *node) reachesStreams() bool {
+	return n.link.up && (n.core != nil || n.half.granted || !n.w.plan.PackFrames)
+}
+
 // askSubject asks the stream for the last message on a feed's subject.
 func (n *node) askSubject(a protocol.AskSubject) {
 	fail := func(k protocol.FailureKind) { n.stepEdge(drive.Failed(a.Feed, a.Attempt, k)) }
-	if !n.link.up {
+	if !n.reachesStreams() {
 		n.later(0, func() { fail(protocol.Unknown) })
 		return
 	}

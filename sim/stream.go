@@ -38,9 +38,10 @@ type stream struct {
 	until     time.Duration // then it does
 	term      int
 	committed uint64
-	pending   []*proposal         // of the leader, in order, not committed
-	ids       map[string]heldID   // of the leader's memory, by message id
-	subjects  map[string][]uint64 // numbers of the messages under a subject
+	pending   []*proposal                // of the leader, in order, not committed
+	ids       map[string]heldID          // of the leader's memory, by message id
+	subjects  map[string][]uint64        // numbers of the messages under a subject
+	packed    map[protocol.Feed][]uint64 // numbers of the packs with frames of a feed
 	electing  bool
 	stepping  bool // it is looked whether the leader steps down
 	catching  bool
@@ -98,7 +99,7 @@ func (s *stream) recreate() {
 		s.copies[c] = &replicaLog{}
 	}
 	s.committed, s.pending = 0, nil
-	s.ids, s.subjects = map[string]heldID{}, map[string][]uint64{}
+	s.ids, s.subjects, s.packed = map[string]heldID{}, map[string][]uint64{}, map[protocol.Feed][]uint64{}
 	s.watch()
 }
 
@@ -390,6 +391,7 @@ func (s *stream) commit(p *proposal) {
 	p.seq = uint64(len(log.log))
 	s.ids[m.id] = heldID{p.seq, s.w.now}
 	s.subjects[m.subject] = append(s.subjects[m.subject], p.seq)
+	s.noteFeeds(m, p.seq)
 	s.committed = p.seq
 	for _, o := range s.voters(s.leader) {
 		s.w.excuseDropped(s, s.copies[o].follow(log, p.seq))

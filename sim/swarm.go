@@ -60,6 +60,7 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.commitOps()
 	d.rng = split(seed, "plan", "leaders")
 	p.SpreadLeaders = d.one(6)
+	p.PackFrames = d.one(4)
 	d.rng = split(seed, "plan", "ahead")
 	lags := d.ahead()
 	d.rng = split(seed, "plan", "files")

@@ -26,6 +26,7 @@ type uplink struct {
 	wakeAt   protocol.Instant
 	alarm    alarm
 	met      bool // the other core nodes
+	granted  bool // an attach, in this run
 	ahead    *ahead.Set
 
 	again  map[protocol.Feed]resent
@@ -44,7 +45,7 @@ func (n *node) startHalves() error {
 	cfg.Instance = fmt.Sprintf("i%016x", n.rng.Uint64())
 	cfg.HeartbeatLost, cfg.KeepaliveEvery = t.scale(cfg.HeartbeatLost), t.scale(cfg.KeepaliveEvery)
 	if n.core == nil {
-		cfg.Quiet = min(t.scale(protocol.QuietFor), protocol.MaxQuiet)
+		cfg.Quiet, cfg.Packs = min(t.scale(protocol.QuietFor), protocol.MaxQuiet), true
 	}
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
 	cfg.BackoffMax = t.scale(cfg.BackoffMax)
@@ -163,6 +164,9 @@ func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err er
 func (h *uplink) Noticed(f protocol.Fact) {
 	n := h.n
 	n.w.fact(n, f)
+	if _, ok := f.(protocol.AttachGranted); ok {
+		h.granted = true
+	}
 	if r, ok := f.(protocol.Regressed); ok && r.Origin == n.origin {
 		h.behind = &protocol.FeedSeq{Feed: r.Feed, Seq: r.Ours}
 	}

@@ -66,6 +66,7 @@ type world struct {
 	wroteAt    map[string]time.Duration // true times of writes, by stampedName
 	lost       map[opName]bool          // ops that went with the storage of nodes
 	between    map[string][]vclock.Dot  // by space: ops that excuseBetween and excuseOrphans excused
+	packs      int                      // that core nodes have made
 	origins    map[vclock.Origin]bool   // that any node began to write under
 	upgrades   int
 	forgedLate int                          // answers, since the faults ended

@@ -3,9 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 const (
@@ -64,37 +67,104 @@ func (b *bench) chat(ctx context.Context, cores []*process, all []*sharer) error
 	return nil
 }
 
-// burstEdges write at once, each with one frame under way.
-const burstEdges = 512
+// burstEdges write burstOps at once, each with one frame under way.
+const burstEdges, burstOps = 512, 60
 
-// singleFrameLine measures how many ops a core node takes when each comes in a frame of its own, as from edges that chat.
+// singleFrameLine measures how many ops core nodes take when each comes in a frame of its own, as from edges that chat:
+// with pack_frames, beside the same without.
 func singleFrameLine(ctx context.Context, b *bench) error {
+	for _, cores := range []int{1, 3} {
+		single, err := b.burst(ctx, cores, false)
+		if err != nil {
+			return err
+		}
+		packed, err := b.burst(ctx, cores, true)
+		if err != nil {
+			return err
+		}
+		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, %d core, packed", burstEdges, cores), budget: ">= 3",
+			measured: packed.String(), reference: "not packed " + single.String(), ratio: ratio(packed.rate, single.rate),
+			verdict: judge(packed.rate >= 3*single.rate)})
+	}
+	return nil
+}
+
+// burstCost is what core nodes did with a burst of single frames.
+type burstCost struct {
+	rate      float64       // ops a second
+	processor time.Duration // for an op, of all core nodes
+}
+
+func (c burstCost) String() string {
+	return fmt.Sprintf("ops %s, %d us each", perSecond(c.rate), c.processor.Microseconds())
+}
+
+func (b *bench) burst(ctx context.Context, n int, packed bool) (cost burstCost, err error) {
+	var flags []string
+	if packed {
+		flags = []string{"--pack-frames"}
+	}
+	cores, err := b.cores(ctx, filepath.Join(b.dir, fmt.Sprint("burst-", n, "-", packed)), n, flags...)
+	if err != nil {
+		return cost, err
+	}
+	defer stopAll(cores)
 	own := func(i int) string { return fmt.Sprint("kiosk-", i) }
-	return b.withSharers(ctx, burstEdges, own, func(ctx context.Context, cores []*process, all []*sharer) error {
+	err = connectSharers(ctx, burstEdges, own, func(ctx context.Context, cores []*process, all []*sharer) error {
+		for _, s := range all {
+			if s.ops, err = makeOps(s.feed, 1+burstOps); err != nil {
+				return err
+			}
+		}
+		if err := warmUp(ctx, cores, all); err != nil {
+			return err
+		}
 		before, err := costOf(cores)
 		if err != nil {
 			return err
 		}
-		began, ops := time.Now(), len(all)*len(all[0].ops)
-		if err := eachSharer(all, func(_ int, s *sharer) error {
+		began, ops := time.Now(), len(all)*burstOps
+		if err := eachSharer(all, func(i int, s *sharer) error {
+			if packed {
+				s.packer = fmt.Sprint("core-", i%n+1)
+			}
 			js, err := jetstream.New(s.nc)
-			for i := 0; i < len(s.ops) && err == nil; i++ {
+			for i := 1; i < len(s.ops) && err == nil; i++ {
 				err = s.publish(ctx, js)
 			}
 			return err
 		}); err != nil {
 			return err
 		}
-		if err := applied(ctx, cores[0], uint64(ops)); err != nil {
-			return err
+		for _, core := range cores {
+			if err := applied(ctx, core, uint64(len(all)+ops)); err != nil {
+				return err
+			}
 		}
-		rate := float64(ops) / time.Since(began).Seconds()
+		cost.rate = float64(ops) / time.Since(began).Seconds()
 		after, err := costOf(cores)
+		cost.processor = (after.processor - before.processor) / time.Duration(ops)
+		return err
+	})(cores)
+	return cost, err
+}
+
+// warmUp has each edge send its first op, until the streams are there, and waits until all core nodes have them.
+func warmUp(ctx context.Context, cores []*process, all []*sharer) error {
+	err := eachSharer(all, func(_ int, s *sharer) error {
+		js, err := jetstream.New(s.nc)
 		if err != nil {
 			return err
 		}
-		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, 1 core", len(all)),
-			measured: fmt.Sprintf("ops %s, %d us each", perSecond(rate), (after.processor-before.processor).Microseconds()/int64(ops))})
-		return nil
+		return until(ctx, sharedLimit, func() (bool, error) {
+			try, cancel := context.WithTimeout(ctx, time.Second)
+			defer cancel()
+			s.head = protocol.Head{}
+			return s.publish(try, js) == nil, nil
+		})
 	})
+	for i := 0; i < len(cores) && err == nil; i++ {
+		err = applied(ctx, cores[i], uint64(len(all)))
+	}
+	return err
 }

@@ -174,8 +174,8 @@ func (b *bench) edge(ctx context.Context, dir, core string, more ...string) (*pr
 	return p, p.ready(ctx)
 }
 
-// cores starts a cluster of n core nodes below dir.
-func (b *bench) cores(ctx context.Context, dir string, n int) ([]*process, error) {
+// cores starts a cluster of n core nodes below dir, with further flags.
+func (b *bench) cores(ctx context.Context, dir string, n int, flags ...string) ([]*process, error) {
 	peers := make([]string, n)
 	for i := range peers {
 		addr, err := freeAddress()
@@ -192,7 +192,7 @@ func (b *bench) cores(ctx context.Context, dir string, n int) ([]*process, error
 		if n > 1 {
 			args = append(args, "--cluster", peers[i], "--peers", strings.Join(peers, ","))
 		}
-		p, err := start(b.binary, args...)
+		p, err := start(b.binary, append(args, flags...)...)
 		if err != nil {
 			stopAll(nodes)
 			return nil, err

@@ -37,6 +37,7 @@ type sharer struct {
 	granted chan struct{}
 	took    time.Duration // until it was attached
 	told    atomic.Int64  // ops
+	packer  string        // core node that packs its frames; empty: none does
 }
 
 func newSharer(i int, url, space string) (*sharer, error) {
@@ -103,6 +104,10 @@ func (s *sharer) publish(ctx context.Context, js jetstream.JetStream) error {
 		return err
 	}
 	s.head = frame.Head()
+	if s.packer != "" {
+		_, err = js.Publish(ctx, protocol.PackSubject(s.packer), data)
+		return err
+	}
 	_, err = js.PublishMsg(ctx, &nats.Msg{Subject: protocol.OpSubject(s.feed, partitions), Data: data,
 		Header: nats.Header{nats.MsgIdHdr: {protocol.MsgID(&frame, 0)}}})
 	return err
@@ -126,7 +131,14 @@ func sharedLine(ctx context.Context, b *bench) error { return b.share(ctx, share
 func (b *bench) withSharers(ctx context.Context, n int, space func(i int) string,
 	do func(ctx context.Context, cores []*process, all []*sharer) error,
 ) error {
-	return b.withCores(ctx, filepath.Join(b.dir, fmt.Sprint(space(0), "-", n)), 1, func(cores []*process) error {
+	return b.withCores(ctx, filepath.Join(b.dir, fmt.Sprint(space(0), "-", n)), 1, connectSharers(ctx, n, space, do))
+}
+
+// connectSharers gives what connects n edges to core nodes, in turns, and calls do.
+func connectSharers(ctx context.Context, n int, space func(i int) string,
+	do func(ctx context.Context, cores []*process, all []*sharer) error,
+) func([]*process) error {
+	return func(cores []*process) error {
 		ctx, cancel := context.WithTimeout(ctx, 3*sharedLimit)
 		defer cancel()
 		all := make([]*sharer, n)
@@ -138,13 +150,13 @@ func (b *bench) withSharers(ctx context.Context, n int, space func(i int) string
 			}
 		}()
 		if err := eachSharer(all, func(i int, _ *sharer) (err error) {
-			all[i], err = newSharer(i, cores[0].nats, space(i))
+			all[i], err = newSharer(i, cores[i%len(cores)].nats, space(i))
 			return err
 		}); err != nil {
 			return err
 		}
 		return do(ctx, cores, all)
-	})
+	}
 }
 
 // share measures n edges in one space, of which so many have written.

@@ -55,11 +55,13 @@ type publishAnswer struct {
 // number is that of the first time. It does not try again by itself. ctx needs a
 // deadline. Errors are [ErrDown], [ErrUnknownOutcome], [ErrWrongSequence] and
 // [ErrRefused]; after each of them ask for [Link.SubjectHead].
+// A frame for [protocol.PackSubject] has no msgID, and nothing is expected.
 func (l *Link) PublishFrame(ctx context.Context, subject string, data []byte, msgID string, expect uint64,
 ) (seq uint64, duplicate bool, err error) {
-	m := &nats.Msg{Subject: subject, Data: data, Header: nats.Header{}}
-	m.Header.Set(nats.MsgIdHdr, msgID)
-	m.Header.Set(nats.ExpectedLastSubjSeqHdr, strconv.FormatUint(expect, 10))
+	m := &nats.Msg{Subject: subject, Data: data}
+	if msgID != "" {
+		m.Header = nats.Header{nats.MsgIdHdr: {msgID}, nats.ExpectedLastSubjSeqHdr: {strconv.FormatUint(expect, 10)}}
+	}
 	answer, err := l.call(ctx, m)
 	if errors.Is(err, ErrNoResponder) {
 		err = fmt.Errorf("%w: no response from stream", ErrUnknownOutcome)

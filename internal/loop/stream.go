@@ -98,13 +98,13 @@ func (s *Stream) decode(msgs []Message) (frames []*protocol.Frame, n int, droppe
 		if m.Subject == "" {
 			continue
 		}
-		f, err := drive.DecodeFrame(m.Subject, m.Data, s.Partitions)
+		got, err := drive.DecodeFrames(m.Subject, m.Data, s.Partitions)
 		if err != nil {
 			s.Host.Dropped(m, err)
 			dropped = true
 			continue
 		}
-		if !fill.Add(f) {
+		if !fill.AddAll(got) {
 			return fill.Frames, i, dropped
 		}
 	}

@@ -59,7 +59,11 @@ func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInp
 	ctx, cancel := context.WithTimeout(ctx, drive.SendTimeout)
 	defer cancel()
 	begun := s.node.traces.Now()
-	seq, _, err := s.conn.PublishFrame(ctx, protocol.OpSubject(p.Feed, parts), data, protocol.MsgID(frame, p.Nonce), p.Expect)
+	subject, id := protocol.OpSubject(p.Feed, parts), protocol.MsgID(frame, p.Nonce)
+	if p.Packer != "" {
+		subject, id = protocol.PackSubject(p.Packer), ""
+	}
+	seq, _, err := s.conn.PublishFrame(ctx, subject, data, id, p.Expect)
 	if err != nil {
 		return drive.Failed(p.Feed, p.Attempt, s.cfg.Classify(err))
 	}

@@ -170,8 +170,11 @@ func (i Identity) judge(subject string, body protocol.Message) error {
 		return errors.Join(need(subject == protocol.SignalSubject(i.Name, b.Space, b.Session)), i.writes(b.Space))
 	case protocol.SignalAsk:
 		return errors.Join(need(subject == protocol.SignalSubject(i.Name, b.Space, b.Session)), i.reads(b.Space))
-	case protocol.Upload: // the answer to an OpAsk
-		return errors.Join(need(strings.HasPrefix(subject, OpAnswers)), i.reads(b.Frame.Space))
+	case protocol.Upload:
+		if isOfCore(subject, "cw.pack.") {
+			return i.writes(b.Frame.Space)
+		}
+		return errors.Join(need(strings.HasPrefix(subject, OpAnswers)), i.reads(b.Frame.Space)) // the answer to an OpAsk
 	}
 	return fmt.Errorf("%T on %.80q: %w", body, subject, ErrForbidden)
 }

@@ -97,6 +97,9 @@ func TestPass(t *testing.T) {
 		"session of another space":             {say("cw.session.core-1", protocol.SessionAsk{Space: "store-43", Session: "s"}), "", trust.ErrSpace},
 		"run of its origin":                    {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-7~a", Run: 2, Instance: "i"}), "cw.ask.all", nil},
 		"run of another node's origin":         {say("cw.ask.all", protocol.ResumeAsk{Origin: "till-8~a", Run: 2, Instance: "i"}), "", trust.ErrForbidden},
+		"frame to be packed":                   {say("cw.pack.core-1", upload("store-42")), "cw.pack.core-1", nil},
+		"frame to be packed where it reads":    {say("cw.pack.core-1", upload("customers-eu")), "", trust.ErrSpace},
+		"pack of its own":                      {say("cw.op.0.pack", protocol.Pack{Frames: []protocol.Frame{upload("store-42").Frame}}), "", protocol.ErrMalformed},
 		"time as another node":                 {say("cw.time.till-7", protocol.ClockAsk{Node: "till-8"}), "", trust.ErrForbidden},
 		"claim":                                {say("cw.claim.till-7", claim("till-7", "store-42")), "cw.claim.till-7", nil},
 		"claim as another node":                {say("cw.claim.till-7", claim("till-8", "store-42")), "", trust.ErrForbidden},
@@ -209,4 +212,8 @@ func TestPassNear(t *testing.T) {
 			t.Errorf("%s: got %d bytes, %v, want %v", name, len(out), err, c.want)
 		}
 	}
+}
+
+func upload(space string) protocol.Upload {
+	return protocol.Upload{Frame: protocol.NewFrame(protocol.Feed{Space: space, Origin: "till-7~a"}, protocol.Head{}, [][]byte{{1}})}
 }

@@ -280,7 +280,7 @@ func SubjectHead(a protocol.AskSubject, streamSeq uint64, data []byte) (protocol
 	if streamSeq == 0 {
 		return got, nil
 	}
-	frame, err := decodeUpload(data)
+	frame, err := DecodeUpload(data)
 	if err == nil && frame.Feed != a.Feed {
 		err = errForeignFrame(frame)
 	}
@@ -291,8 +291,8 @@ func SubjectHead(a protocol.AskSubject, streamSeq uint64, data []byte) (protocol
 	return got, nil
 }
 
-// decodeUpload reads an encoded Upload.
-func decodeUpload(data []byte) (*protocol.Frame, error) {
+// DecodeUpload reads an encoded Upload.
+func DecodeUpload(data []byte) (*protocol.Frame, error) {
 	m, err := protocol.DecodeMessage(data)
 	if err != nil {
 		return nil, err

@@ -84,7 +84,7 @@ func AnswerOp(r session.Reader, ask protocol.OpAsk) ([]byte, error) {
 // itself, or the rest of the fold that it is in. An answer that fails it is dropped;
 // another node may give a better one.
 func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
-	frame, err := decodeUpload(answer)
+	frame, err := DecodeUpload(answer)
 	if err == nil && frame.Folded > 0 && frame.From < ask.Seq && ask.Seq <= frame.To() { // the rest of the fold
 		frame.Folded -= uint64(ask.Seq - frame.From)
 		frame.From, frame.Prev = ask.Seq, protocol.Chain{}

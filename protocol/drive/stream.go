@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -135,7 +136,7 @@ func DecodeFrame(subject string, data []byte, partitions int) (*protocol.Frame, 
 	if err != nil {
 		return nil, err
 	}
-	frame, err := decodeUpload(data)
+	frame, err := DecodeUpload(data)
 	if err != nil {
 		return nil, err
 	}
@@ -145,19 +146,52 @@ func DecodeFrame(subject string, data []byte, partitions int) (*protocol.Frame, 
 	return frame, nil
 }
 
+// DecodeFrames is [DecodeFrame] for a message that may be a [protocol.Pack].
+func DecodeFrames(subject string, data []byte, partitions int) ([]*protocol.Frame, error) {
+	if !strings.HasSuffix(subject, ".pack") || strings.Count(subject, ".") != 3 {
+		frame, err := DecodeFrame(subject, data, partitions)
+		if err != nil {
+			return nil, err
+		}
+		return []*protocol.Frame{frame}, nil
+	}
+	m, err := protocol.DecodeMessage(data)
+	if err != nil {
+		return nil, err
+	}
+	pack, ok := m.(protocol.Pack)
+	if !ok {
+		return nil, fmt.Errorf("%T where a pack belongs: %w", m, protocol.ErrUnexpected)
+	}
+	frames := make([]*protocol.Frame, len(pack.Frames))
+	for i := range pack.Frames {
+		if frames[i] = &pack.Frames[i]; protocol.PackedSubject(protocol.Partition(frames[i].Space, partitions)) != subject {
+			return nil, errForeignFrame(frames[i])
+		}
+	}
+	return frames, nil
+}
+
 // Fill collects frames off a stream for one commit: at most MaxCoreIngestOps
-// ops, unless a single frame has more. The zero value is empty.
+// ops, unless a single message has more. The zero value is empty.
 type Fill struct {
 	Frames []*protocol.Frame
 	ops    int
 }
 
 // Add takes a frame; false if it has to wait for the next commit.
-func (c *Fill) Add(f *protocol.Frame) bool {
-	if len(c.Frames) > 0 && c.ops+len(f.Entries) > MaxCoreIngestOps {
+func (c *Fill) Add(f *protocol.Frame) bool { return c.AddAll([]*protocol.Frame{f}) }
+
+// AddAll is Add for the frames of one message.
+func (c *Fill) AddAll(frames []*protocol.Frame) bool {
+	ops := c.ops
+	for _, f := range frames {
+		ops += len(f.Entries)
+	}
+	if len(c.Frames) > 0 && ops > MaxCoreIngestOps {
 		return false
 	}
-	c.Frames, c.ops = append(c.Frames, f), c.ops+len(f.Entries)
+	c.Frames, c.ops = append(c.Frames, frames...), ops
 	return true
 }
 

@@ -200,7 +200,7 @@ func TestGiveWay(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			kept, err := decodeUpload(e.Value)
+			kept, err := DecodeUpload(e.Value)
 			if err != nil || kept.From != next {
 				t.Fatalf("evidence from op %d, %v, want %d", kept.From, err, next)
 			}

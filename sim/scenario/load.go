@@ -113,7 +113,7 @@ type builder struct {
 
 var topKeys = []string{
 	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "messages", "window",
-	"budget", "commit_ops", "spread_leaders", "whole_spaces", "ahead_ops", "retention", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
+	"budget", "commit_ops", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "retention", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
 // documents sorts the documents of a file into ours and those of Chaos Mesh.
@@ -161,6 +161,7 @@ func (b *builder) scenario(o object, bare bool) {
 	b.count(o.at("budget"), 0, &p.Budget)
 	b.count(o.at("commit_ops"), 0, &p.CommitOps)
 	b.boolean(o.at("spread_leaders"), &p.SpreadLeaders)
+	b.boolean(o.at("pack_frames"), &p.PackFrames)
 	b.boolean(o.at("whole_spaces"), &p.WholeSpaces)
 	b.count(o.at("ahead_ops"), 0, &p.AheadOps)
 	b.duration(o.at("retention"), &p.Retention)

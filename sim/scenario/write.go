@@ -117,6 +117,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.Identities {
 		w.line("identities: true")
 	}
+	if p.PackFrames {
+		w.line("pack_frames: true")
+	}
 	if p.SpreadLeaders {
 		w.line("spread_leaders: true")
 	}

@@ -1,13 +1,17 @@
 package recovery
 
 import (
+	"bytes"
 	"fmt"
+	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // A core node that lost its store reads it from the stream again; one that
@@ -121,13 +125,56 @@ func TestSnapshotOfEdge(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			testSnapshot(t, c.before, c.after, c.behind)
+			testSnapshot(t, e2etest.NewCluster(t, 2), c.before, c.after, c.behind)
 		})
 	}
 }
 
-func testSnapshot(t *testing.T, before, after, behind int) {
-	c := e2etest.NewCluster(t, 2)
+// The stream cannot refuse a packed frame that forks. The stores do, and the edge makes its ops again.
+func TestSnapshotWithPackedFrames(t *testing.T) {
+	t.Parallel()
+	for name, start := range map[string]func(testing.TB, int) *e2etest.Cluster{"plain": e2etest.NewCluster, "founded": e2etest.NewFounded} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := start(t, 0)
+			c.Core.End(t)
+			c.CoreConfig.PackFrames = true
+			c.StartCore()
+			c.AddSite("edge-1")
+			c.AddSite("edge-2")
+			testSnapshot(t, c, 20, 7, 9)
+			var answer struct{ Durability string }
+			e2etest.Call(t, "POST", c.Sites[0].URL+e2etest.Sessions+"/a/messages", map[string]any{"role": "user", "content": "firm"},
+				http.StatusCreated, &answer, "Causeway-Durability", "core")
+			if answer.Durability != "core" {
+				t.Errorf("durability %q, want core", answer.Durability)
+			}
+			if packs := packsStored(t, c.CoreConfig.Data); packs == 0 {
+				t.Error("the streams hold no pack")
+			}
+		})
+	}
+}
+
+// packsStored counts how often the files below dir have the subject of a pack.
+func packsStored(t *testing.T, dir string) (n int) {
+	t.Helper()
+	subject := []byte(protocol.PackedSubject(protocol.Partition("default", 4)))
+	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(path) != ".blk" {
+			return err
+		}
+		b, err := os.ReadFile(path)
+		n += bytes.Count(b, subject)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+func testSnapshot(t *testing.T, c *e2etest.Cluster, before, after, behind int) {
 	b := e2etest.NewBook(t)
 	s := c.Sites[0]
 	b.Write(c.Sites[1].URL, "other", 1)
