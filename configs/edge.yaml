@@ -63,6 +63,11 @@ settings: ""
 # that you take out of the list above may keep a backlog.
 guest_idle: 10m
 
+# How long the messages of a session that nobody uses are kept here. After that only
+# the core has their content, and it is fetched when somebody reads it. 0s keeps all.
+# See docs/OPERATIONS.md, "Less history at an edge".
+history: 0s
+
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.
 session_ttl: 0s

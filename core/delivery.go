@@ -200,6 +200,8 @@ func (h deliveryHost) Seed(heads []protocol.FeedHead) { h.d.progress.Seed(heads)
 
 func (h deliveryHost) Now() protocol.Instant { return protocol.Instant(time.Since(h.d.started)) }
 
+func (h deliveryHost) Wall() uint64 { return uint64(max(time.Now().UnixMilli(), 0)) }
+
 func (h deliveryHost) Wake(at protocol.Instant) {
 	if at == 0 {
 		h.d.timer.Stop()

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/gossip"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -55,6 +56,10 @@ type Config struct {
 	// followed meanwhile: longer means less waiting for clients that come back, and
 	// more traffic. Zero: other spaces are refused.
 	GuestIdle config.Duration `yaml:"guest_idle" help:"how long other spaces are carried after their last use here; 0 refuses them"`
+	// History is how long the edge keeps the contents of messages in a session that is neither
+	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
+	// Zero: the edge keeps everything.
+	History config.Duration `yaml:"history" help:"how long the messages of an idle session are kept here, not only at the core; 0 for ever"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
 	// the rollout settings: whoever may write there decides. Empty: nowhere.
 	Settings string `yaml:"settings" help:"space whose rollout settings replaces durability, session_ttl and the rates of limits"`
@@ -156,6 +161,9 @@ func (c Config) Validate() error {
 	}
 	if c.LinkTimeout != 0 { // else as soon as while something is sent
 		errs = append(errs, config.CheckRange("link_timeout", time.Duration(c.LinkTimeout), 5*time.Second, time.Hour))
+	}
+	if c.History != 0 {
+		errs = append(errs, config.CheckRange("history", time.Duration(c.History), time.Second, protocol.MaxHistory))
 	}
 	if c.GuestIdle != 0 {
 		errs = append(errs, config.CheckRange("guest_idle", time.Duration(c.GuestIdle), time.Second, 30*24*time.Hour))

@@ -76,7 +76,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Near: cfg.Neighbours, Alone: !cfg.hasCore(),
-		SessionTTL: time.Duration(cfg.SessionTTL), Rights: e.rights(),
+		SessionTTL: time.Duration(cfg.SessionTTL), History: time.Duration(cfg.History), Rights: e.rights(),
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
@@ -179,7 +179,7 @@ func (e *Edge) openLink() error {
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, e.instance, e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
 	mc.Near, mc.Quiet = e.cfg.Neighbours, min(2*time.Duration(e.cfg.LinkTimeout), protocol.MaxQuiet)
-	mc.Packs = true
+	mc.Packs, mc.History = true, time.Duration(e.cfg.History).Truncate(time.Millisecond)
 	sc := node.SyncConfig{
 		Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact, Guests: time.Duration(e.cfg.GuestIdle),
 	}

@@ -24,7 +24,7 @@ func SessionSubject(core string) string { return "cw.session." + Token(core) }
 
 func checkSessionOps(m SessionOps) error {
 	err := first(name(m.Space, "space"), name(m.Session, "session"), most(len(m.Ops), MaxSessionOps, "ops"),
-		need(len(m.Heads) == len(m.Ops), "a head for each op"))
+		need(len(m.Heads) == len(m.Ops), "a head for each op"), need(!hasOutlines(m.Ops), "whole ops"))
 	for _, h := range m.Causes {
 		err = first(err, need(h.Origin != "" && h.Seq > 0, "cause"))
 	}

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"fmt"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -14,9 +15,14 @@ import (
 func check(m Message) error {
 	switch m := m.(type) {
 	case Upload:
-		return need(len(m.Frame.Entries) > 0 || m.Frame.Folded > 0, "frame")
+		return first(need(len(m.Frame.Entries) > 0 || m.Frame.Folded > 0, "frame"), need(!m.Frame.HasOutlines(), "whole ops"))
 	case Pack:
-		return first(need(len(m.Frames) > 0, "frames"), most(len(m.Frames), MaxPackFrames, "frames"))
+		return first(need(len(m.Frames) > 0, "frames"), most(len(m.Frames), MaxPackFrames, "frames"),
+			need(!slices.ContainsFunc(m.Frames, func(f Frame) bool { return f.HasOutlines() }), "whole ops"))
+	case ContentsAsk:
+		return checkContentsAsk(m)
+	case Contents:
+		return first(most(len(m.Ops), MaxContents, "ops"), need(!hasOutlines(m.Ops), "whole ops"))
 	case Receipts:
 		return checkReceipts(m)
 	case Attach:
@@ -100,7 +106,8 @@ func checkReceipts(m Receipts) error {
 func checkAttach(m Attach) error {
 	err := first(need(m.Request != 0, "request"), name(m.Node, "node"), name(m.Instance, "instance"),
 		name(m.Cluster, "cluster"), need(m.Origin == "" || validOrigin(m.Origin), "origin"),
-		most(len(m.Spaces), MaxSpacesPerNode, "spaces"), need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"))
+		most(len(m.Spaces), MaxSpacesPerNode, "spaces"), need(m.Quiet >= 0 && m.Quiet <= 24*time.Hour, "quiet"),
+		need(m.History >= 0 && m.History <= MaxHistory, "history"))
 	if err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func samples() []Message {
 		Upload{Frame: hollow, Compression: Zstd},
 		Receipts{[]Receipt{{feedA, Head{7, c}, "core-1", "i1"}, {Feed{"s2", "edge-1~a"}, Head{}, "core-1", "i1"}}},
 		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{"s1", []OriginHead{head}, false}, {"s2", nil, false},
-			{"s3", []OriginHead{head}, true}}, 30 * time.Second},
+			{"s3", []OriginHead{head}, true}}, 30 * time.Second, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
 			{"s1", []FeedState{{head, Head{5, Chain{9}}, true},
 				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {"s2", nil}}, 0, 30 * time.Second, false},
@@ -84,6 +84,8 @@ func samples() []Message {
 		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3})},
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
+		ContentsAsk{"default", []vclock.Dot{{Origin: "till-7~abcdefgh", Seq: 3}}},
+		Contents{[]Entry{{Bytes: []byte("op")}}},
 		ResumeAsk{"till-7~abcdefgh", 3, "i1"},
 		Pack{[]Frame{NewFrame(Feed{"s1", "edge-1~a"}, Head{}, [][]byte{[]byte("op")}), NewFrame(Feed{"s2", "edge-2~a"}, Head{}, [][]byte{[]byte("x")})}},
 		ResumeTold{ResumeAsk{"till-7~abcdefgh", 3, "i1"}, "core-1", 3, 2, true},
@@ -390,7 +392,7 @@ func TestMessagesRefused(t *testing.T) {
 		Credit{}, Detach{}, Want{feedA, 0}, Want{Feed{"s1", ""}, 1}, Want{feedA, MaxSeq + 1}, HeadsAsk{"n", nil},
 		HeadsAsk{long, []Feed{feedA}}, ChainsAsk{"n", feedA, make([]vclock.Seq, MaxSeqsPerAsk+1)}, Refused{Request: 1},
 		Deliver{1, 1, nil, Plain}, Attach{Request: 1, Node: "n", Instance: "i", Cluster: "bad name"},
-		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0},
+		Attach{1, "n", "i", "c", "", false, []SpaceHeads{{Space: "b"}, {Space: "a"}}, 0, 0},
 		Attached{1, 1, "s", "i", 1, 2, 4, nil, 0, 0, false}, Receipts{make([]Receipt, MaxReceipts+1)},
 		Chains{Feed: feedA, Heads: []Head{{0, Chain{1}}}}, Chains{Feed: feedA, Folds: []Stretch{{Head{3, Chain{1}}, Head{3, Chain{1}}}}}, Upload{},
 	} {

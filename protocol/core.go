@@ -178,6 +178,7 @@ type (
 		After      vclock.Vector
 		MaxOps     int
 		MaxBytes   int
+		History    time.Duration // that of the Attach
 	}
 	// LookupChains asks for the chain of a feed at numbers, for a node.
 	LookupChains struct {

@@ -24,6 +24,7 @@ type attachment struct {
 	origin     vclock.Origin // under which the node writes: never sent back to it
 	everything bool
 	quiet      time.Duration // between its messages when nothing happens; zero: the usual time
+	history    time.Duration // see Attach
 	lines      []*line
 	turn       int // which line is next
 	sent       uint64
@@ -129,7 +130,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	}
 	a := &attachment{
 		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
-		everything: m.Everything, lastHeard: at, lastSent: at,
+		everything: m.Everything, history: m.History, lastHeard: at, lastSent: at,
 		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet),
 	}
 	c.enrol(a)
@@ -379,7 +380,7 @@ func (c *Core) pumpReads(out *CoreOutput) {
 func (o *CoreOutput) read(a *attachment, l *line) {
 	l.grew = false
 	o.Missing = append(o.Missing, ReadMissing{Attachment: a.id, Space: l.space, After: l.reached,
-		MaxOps: MaxDeliverOps, MaxBytes: a.budget})
+		MaxOps: MaxDeliverOps, MaxBytes: a.budget, History: a.history})
 }
 
 // answered ends the read that an input answers. It gives nil and no error for

@@ -30,6 +30,8 @@ type EdgeConfig struct {
 	// Packs says that the driver can send a frame to a core node that packs it: see Publish.Packer.
 	// Not for core nodes, whose ops may reach other stores without the stream.
 	Packs bool
+	// History is that of the node's [Attach].
+	History time.Duration
 
 	AttachTimeout  time.Duration // no answer to Attach: try again; doubles with each failure in a row
 	HeartbeatLost  time.Duration // no message of the attachment: make it anew

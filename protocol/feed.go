@@ -48,11 +48,13 @@ type Head struct {
 
 // Entry is one op of a frame. Hash is that of the bytes which the author wrote.
 // Hollow says that the op was emptied: Bytes is the op without its body, and
-// Hash is not the hash of Bytes.
+// Hash is not the hash of Bytes. Outline says the same of an op without the content
+// of its message, for an edge that asked for that: see Attach.History.
 type Entry struct {
-	Bytes  []byte
-	Hash   Hash
-	Hollow bool
+	Bytes   []byte
+	Hash    Hash
+	Hollow  bool
+	Outline bool
 }
 
 // Frame is a run of consecutive ops of one feed, or says that a run was folded: of

@@ -25,7 +25,8 @@ var codecs = byNumber(codecOf[Upload](), codecOf[Receipts](), codecOf[Attach](),
 	codecOf[Chains](), codecOf[Detach](), codecOf[DigestAsk](), codecOf[Digest](), codecOf[OpAsk](), codecOf[ClockAsk](),
 	codecOf[ClockTold](), codecOf[ClaimAsk](), codecOf[ClaimTold](), codecOf[Signal](), codecOf[SignalAsk](),
 	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk](),
-	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold](), codecOf[Pack]())
+	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold](), codecOf[Pack](),
+	codecOf[ContentsAsk](), codecOf[Contents]())
 
 func codecOf[T Message, P interface {
 	*T
@@ -83,6 +84,7 @@ func (m *Attach) fields(c *wire.Codec) {
 	c.Bool(6, &m.Everything)
 	wire.List(c, 7, &m.Spaces, MaxSpacesPerNode, (*SpaceHeads).fields)
 	c.Millis(8, &m.Quiet, 24*time.Hour)
+	c.Millis(9, &m.History, MaxHistory)
 }
 
 func (s *SpaceHeads) fields(c *wire.Codec) {
@@ -261,6 +263,18 @@ func (m *SessionOps) fields(c *wire.Codec) {
 	wire.List(c, 6, &m.Heads, MaxSessionOps, (*Head).fields)
 	wire.List(c, 7, &m.Causes, MaxFeedsPerAttach, (*OriginHead).fields)
 }
+
+func (m *ContentsAsk) fields(c *wire.Codec) {
+	nameField(c, 1, &m.Space)
+	wire.List(c, 2, &m.Ops, MaxContents, dotFields)
+}
+
+func dotFields(d *vclock.Dot, c *wire.Codec) {
+	originField(c, 1, &d.Origin)
+	seqField(c, 2, &d.Seq)
+}
+
+func (m *Contents) fields(c *wire.Codec) { wire.List(c, 1, &m.Ops, MaxContents, (*Entry).fields) }
 
 func (m *ResumeAsk) fields(c *wire.Codec) {
 	originField(c, 1, &m.Origin)

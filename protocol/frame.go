@@ -97,7 +97,7 @@ func (f *Frame) verify(hashed bool) error {
 		if len(e.Bytes) > MaxOpBytes {
 			return fail(i, fmt.Errorf("op of %d bytes: %w", len(e.Bytes), ErrTooBig))
 		}
-		if !hashed && !e.Hollow && HashOp(e.Bytes) != e.Hash {
+		if !hashed && !e.Hollow && !e.Outline && HashOp(e.Bytes) != e.Hash {
 			return fail(i, fmt.Errorf("hash of op: %w", ErrChain))
 		}
 		c = c.Next(e.Hash)
@@ -238,7 +238,10 @@ func (w *frameWire) entries() ([]Entry, error) {
 		return nil, fmt.Errorf("%d ops, want %d: %w", len(list), w.count, ErrMalformed)
 	}
 	for i := range list {
-		if e := &list[i]; !e.Hollow {
+		switch e := &list[i]; {
+		case e.Outline:
+			e.Hollow = false // it has a hash, too
+		case !e.Hollow:
 			e.Hash = HashOp(e.Bytes)
 		}
 	}
@@ -250,9 +253,10 @@ const entryBytes = 12
 
 func (e *Entry) fields(c *wire.Codec) {
 	c.Bytes(1, &e.Bytes, MaxOpBytes)
-	if (e.Hollow || !c.Writing()) && c.Hash(2, e.Hash[:]) {
+	if (e.Hollow || e.Outline || !c.Writing()) && c.Hash(2, e.Hash[:]) && !c.Writing() {
 		e.Hollow = true
 	}
+	c.Bool(3, &e.Outline)
 }
 
 func newPacker() *zstd.Encoder {

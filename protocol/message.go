@@ -13,7 +13,7 @@ import (
 // [Heartbeat], [Want], [HeadsAsk], [OpAsk], [ClockAsk],
 // [ClockTold], [ClaimAsk], [ClaimTold], [Signal], [SignalAsk], [ChainsAsk],
 // [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk],
-// [SessionAsk], [SessionOps], [ResumeAsk], [ResumeTold] and [Pack].
+// [SessionAsk], [SessionOps], [ResumeAsk], [ResumeTold], [Pack], [ContentsAsk] and [Contents].
 type Message interface{ number() protowire.Number }
 
 // Compression is how a frame's entries are packed. Numbers are on the wire and
@@ -46,6 +46,7 @@ type Attach struct {
 	Everything bool          // all spaces, those to come included
 	Spaces     []SpaceHeads  // ascending by name; what is held of the spaces wanted, and of left ones
 	Quiet      time.Duration // how rarely the node speaks when nothing happens; zero: as ever. Whole milliseconds
+	History    time.Duration // messages of sessions that are idle for longer may come as outlines; zero: none. Whole milliseconds
 }
 
 // SpaceHeads is what a node holds of a space.
@@ -167,34 +168,36 @@ type Detach struct{ Attachment uint64 }
 type Sum [32]byte
 
 // number is that of the message in an Envelope.
-func (Upload) number() protowire.Number     { return 2 }
-func (Receipts) number() protowire.Number   { return 3 }
-func (Attach) number() protowire.Number     { return 4 }
-func (Attached) number() protowire.Number   { return 5 }
-func (Refused) number() protowire.Number    { return 6 }
-func (Deliver) number() protowire.Number    { return 7 }
-func (Credit) number() protowire.Number     { return 8 }
-func (Heartbeat) number() protowire.Number  { return 9 }
-func (Want) number() protowire.Number       { return 10 }
-func (HeadsAsk) number() protowire.Number   { return 11 }
-func (ChainsAsk) number() protowire.Number  { return 12 }
-func (Chains) number() protowire.Number     { return 13 }
-func (Detach) number() protowire.Number     { return 14 }
-func (DigestAsk) number() protowire.Number  { return 15 }
-func (Digest) number() protowire.Number     { return 16 }
-func (OpAsk) number() protowire.Number      { return 20 }
-func (ClockAsk) number() protowire.Number   { return 21 }
-func (ClockTold) number() protowire.Number  { return 22 }
-func (ClaimAsk) number() protowire.Number   { return 23 }
-func (ClaimTold) number() protowire.Number  { return 24 }
-func (Signal) number() protowire.Number     { return 25 }
-func (SignalAsk) number() protowire.Number  { return 26 }
-func (NodeReport) number() protowire.Number { return 27 }
-func (FilePart) number() protowire.Number   { return 28 }
-func (FileHeld) number() protowire.Number   { return 29 }
-func (FileAsk) number() protowire.Number    { return 30 }
-func (SessionAsk) number() protowire.Number { return 31 }
-func (SessionOps) number() protowire.Number { return 32 }
-func (ResumeAsk) number() protowire.Number  { return 33 }
-func (ResumeTold) number() protowire.Number { return 34 }
-func (Pack) number() protowire.Number       { return 35 }
+func (Upload) number() protowire.Number      { return 2 }
+func (Receipts) number() protowire.Number    { return 3 }
+func (Attach) number() protowire.Number      { return 4 }
+func (Attached) number() protowire.Number    { return 5 }
+func (Refused) number() protowire.Number     { return 6 }
+func (Deliver) number() protowire.Number     { return 7 }
+func (Credit) number() protowire.Number      { return 8 }
+func (Heartbeat) number() protowire.Number   { return 9 }
+func (Want) number() protowire.Number        { return 10 }
+func (HeadsAsk) number() protowire.Number    { return 11 }
+func (ChainsAsk) number() protowire.Number   { return 12 }
+func (Chains) number() protowire.Number      { return 13 }
+func (Detach) number() protowire.Number      { return 14 }
+func (DigestAsk) number() protowire.Number   { return 15 }
+func (Digest) number() protowire.Number      { return 16 }
+func (OpAsk) number() protowire.Number       { return 20 }
+func (ClockAsk) number() protowire.Number    { return 21 }
+func (ClockTold) number() protowire.Number   { return 22 }
+func (ClaimAsk) number() protowire.Number    { return 23 }
+func (ClaimTold) number() protowire.Number   { return 24 }
+func (Signal) number() protowire.Number      { return 25 }
+func (SignalAsk) number() protowire.Number   { return 26 }
+func (NodeReport) number() protowire.Number  { return 27 }
+func (FilePart) number() protowire.Number    { return 28 }
+func (FileHeld) number() protowire.Number    { return 29 }
+func (FileAsk) number() protowire.Number     { return 30 }
+func (SessionAsk) number() protowire.Number  { return 31 }
+func (SessionOps) number() protowire.Number  { return 32 }
+func (ResumeAsk) number() protowire.Number   { return 33 }
+func (ResumeTold) number() protowire.Number  { return 34 }
+func (Pack) number() protowire.Number        { return 35 }
+func (ContentsAsk) number() protowire.Number { return 36 }
+func (Contents) number() protowire.Number    { return 37 }

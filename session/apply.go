@@ -59,7 +59,7 @@ func (m *meta) ready(r Reader, op *Op) (bool, error) {
 		if !held || err != nil {
 			return false, err
 		}
-		before, err := decodeOp(rec.Bytes)
+		before, err := decodeOp(rec.Known())
 		if _, erase := before.Body.(Erase); erase && err == nil && before.Session == op.Session {
 			return false, nil // that one is applied first, and kept
 		}
@@ -82,7 +82,7 @@ func (m *meta) elsewhere(r Reader, op *Op) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if other, err := decodeOp(rec.Bytes); err != nil || other.Session == op.Session {
+		if other, err := decodeOp(rec.Known()); err != nil || other.Session == op.Session {
 			return false, nil // it is applied first, or repaired
 		}
 	}

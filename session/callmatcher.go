@@ -82,7 +82,7 @@ func (c *callMatcher) stored(id string) (put Put, ok bool, err error) {
 	if err != nil || !ok {
 		return Put{}, false, err
 	}
-	op, _, err := opAt(c.rd.r, c.rd.space, at.puts[0])
+	op, _, err := outlineAt(c.rd.r, c.rd.space, at.puts[0])
 	put, ok = op.Body.(Put)
 	return put, ok, err
 }
@@ -301,7 +301,7 @@ func (rd *reading) caller(at stop) (caller, error) {
 	if err != nil {
 		return caller{}, err
 	}
-	op, _, err := opAt(rd.r, rd.space, e.shown)
+	op, _, err := outlineAt(rd.r, rd.space, e.shown)
 	if err != nil {
 		return caller{}, err
 	}

@@ -143,7 +143,7 @@ func slotOf(r Reader, space, session string, dot vclock.Dot) (uint64, bool, erro
 	if err != nil || !ok || rec.Fold != nil {
 		return 0, false, err
 	}
-	op, err := decodeOp(rec.Bytes)
+	op, err := decodeOp(rec.Known())
 	if err != nil {
 		return 0, false, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: repairHint}
 	}

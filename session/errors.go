@@ -53,6 +53,9 @@ type CorruptError struct {
 }
 
 func (e *CorruptError) Error() string {
+	if errors.Is(e.Err, ErrHistoryAway) {
+		return e.Err.Error()
+	}
 	return fmt.Sprintf("record %q: %v: %v", e.Key, ErrCorrupt, e.Err)
 }
 

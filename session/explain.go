@@ -37,7 +37,7 @@ func (rd *reading) explain(page []Message) error {
 		if page[i].Synthetic != "" {
 			continue
 		}
-		op, _, err := opAt(rd.r, rd.space, page[i].Dot)
+		op, _, err := outlineAt(rd.r, rd.space, page[i].Dot)
 		if err != nil {
 			return err
 		}
@@ -99,7 +99,7 @@ func (rd *reading) place(p *Placing, msgs []Message, a, b Op) error {
 			"its branch stands behind the one before it, which begins more than %d messages back", maxAncestors)
 		return nil
 	}
-	first, _, err := opAt(rd.r, rd.space, top.Dot)
+	first, _, err := outlineAt(rd.r, rd.space, top.Dot)
 	if err != nil {
 		return err
 	}

@@ -266,7 +266,7 @@ func (im *importer) here(name string) (vclock.Dot, bool, error) {
 	if err != nil || !ok || rec.Fold != nil {
 		return dot, false, err
 	}
-	op, err := decodeOp(rec.Bytes)
+	op, err := decodeOp(rec.Known())
 	return dot, err == nil && op.Session == im.cmd.Session, err
 }
 

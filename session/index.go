@@ -126,7 +126,7 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	last, _, err := opAt(r, space, e.dot)
+	last, _, err := outlineAt(r, space, e.dot)
 	if err != nil || last.Made().Trust != clocksync.Synced {
 		return false, err
 	}
@@ -135,7 +135,7 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 		if dot == last.Dot || last.Deps.Covers(dot) {
 			continue
 		}
-		if op, _, err := opAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {
+		if op, _, err := outlineAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {
 			return false, err
 		}
 	}
@@ -174,7 +174,7 @@ func reorder(tx Tx, space, session string, m *meta) error {
 				if !e.message {
 					continue
 				}
-				op, _, err := opAt(tx, space, e.shown)
+				op, _, err := outlineAt(tx, space, e.shown)
 				if err != nil {
 					return err
 				}

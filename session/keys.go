@@ -23,6 +23,7 @@ const (
 	recSet         = 'e' // + path
 	recUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
+	recOutlined    = 'z' // how far contents were left out
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	recSystem      = 'y' // + slot of a message of the system
 	recTool        = 'b' // + key: ledger of a tool call

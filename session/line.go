@@ -88,7 +88,7 @@ func (rd *reading) results(slot uint64) ([]stop, error) {
 		if err != nil {
 			return nil, err
 		}
-		op, _, err := opAt(rd.r, rd.space, e.shown)
+		op, _, err := outlineAt(rd.r, rd.space, e.shown)
 		if err != nil {
 			return nil, err
 		}

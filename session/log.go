@@ -199,7 +199,7 @@ func successor(r Reader, space, session string, m *meta) conflict.Successor {
 			if !e.message {
 				continue
 			}
-			op, _, err := opAt(r, space, e.shown)
+			op, _, err := outlineAt(r, space, e.shown)
 			if err != nil {
 				return 0, conflict.Rank{}, err
 			}

@@ -128,7 +128,7 @@ func (rd *reading) spotOf(slot uint64) (spot, error) {
 		if err != nil {
 			return spot{}, err
 		}
-		op, _, err := opAt(rd.r, rd.space, e.shown)
+		op, _, err := outlineAt(rd.r, rd.space, e.shown)
 		return spot{chat: string(chatKey(rd.space, rd.session, op.Stamp, op.Dot))}, err
 	}
 	if rd.segments == nil {
@@ -167,7 +167,7 @@ func idAt(r Reader, space, session string, slot uint64) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	op, _, err := opAt(r, space, e.shown)
+	op, _, err := outlineAt(r, space, e.shown)
 	if err != nil {
 		return "", err
 	}

@@ -145,7 +145,7 @@ func (rd *reading) turnOf(id string) (clocksync.Stamp, error) {
 		if err != nil {
 			return clocksync.Stamp{}, err
 		}
-		op, _, err := opAt(rd.r, rd.space, e.shown)
+		op, _, err := outlineAt(rd.r, rd.space, e.shown)
 		if err != nil {
 			return clocksync.Stamp{}, err
 		}

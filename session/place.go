@@ -100,7 +100,7 @@ func (a *applier) listSystem(x *Put, slot uint64) error {
 func (a *applier) putAgain(id string, at located, parent uint64, root bool) error {
 	m, space, session := a.m, a.op.Space, a.op.Session
 	a.at.again, m.putAgain = true, true
-	first, _, err := opAt(a.tx, space, at.puts[0])
+	first, _, err := outlineAt(a.tx, space, at.puts[0])
 	if err != nil {
 		return err
 	}
@@ -166,7 +166,7 @@ func (a *applier) place(parent string, rank conflict.Rank) (slot uint64, known b
 		if !a.op.Deps.Covers(dot) {
 			continue
 		}
-		op, _, err := opAt(a.tx, a.op.Space, dot)
+		op, _, err := outlineAt(a.tx, a.op.Space, dot)
 		if err != nil {
 			return 0, false, err
 		}

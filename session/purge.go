@@ -81,7 +81,7 @@ func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, er
 	if err != nil {
 		return 0, err
 	}
-	op, rec, err := opAt(tx, space, e.dot)
+	op, rec, err := outlineAt(tx, space, e.dot)
 	if err != nil {
 		return 0, err
 	}
@@ -93,6 +93,9 @@ func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, er
 		}
 	case !rec.Hollow:
 		if m.cameLate(&op) {
+			if err := rec.Away(space, e.dot); err != nil {
+				return 0, err
+			}
 			late = len(rec.Bytes)
 			if err := tx.Put(lateKey(space, session, e.dot), rec.Bytes); err != nil {
 				return 0, fmt.Errorf("keep late op %v: %w", e.dot, err)
@@ -161,7 +164,7 @@ func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([
 		if err != nil {
 			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 		}
-		op, rec, err := opAt(tx, space, dot)
+		op, rec, err := outlineAt(tx, space, dot)
 		if err != nil {
 			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 		}

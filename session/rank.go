@@ -143,7 +143,7 @@ func (m *meta) clockOf(r Reader, space string, dot vclock.Dot) (clocksync.Stamp,
 	if m.lastClock == 0 || dot.Seq == 0 {
 		return clocksync.Stamp{}, nil
 	}
-	op, _, err := opAt(r, space, dot)
+	op, _, err := outlineAt(r, space, dot)
 	if errors.Is(err, ErrCorrupt) {
 		err = nil
 	}

@@ -13,20 +13,22 @@ import (
 // (emptied), in a pack with others; [Records] finds both. Bytes are the op as its
 // author encoded it. In a hollow record they are the op with the body [Erased], and
 // Hash is the hash of the author's bytes. Of an op that was forgotten there is only
-// the fold that it is in.
+// the fold that it is in. A record with an Outline has no Bytes, and Hash as a hollow one.
 type Record struct {
 	Arrival uint64   // position among the ops of the space in order of arrival here
 	Slot    uint64   // position in the session's log, see [Applied]; 0 while the op waits
 	Chain   [32]byte // of the feed, after this op; within a fold zero
-	Hash    [32]byte // SHA-256 of the author's bytes; PutRecord needs it only if Hollow
+	Hash    [32]byte // SHA-256 of the author's bytes; PutRecord needs it only if Hollow or with an Outline
 	Hollow  bool     // the body was erased
 	Bytes   []byte
-	Fold    *Fold // what was forgotten with the op, which has neither Slot nor Bytes; else nil
+	Fold    *Fold  // what was forgotten with the op, which has neither Slot nor Bytes; else nil
+	Outline []byte // the op without its content, if that was left out; else nil. See [Outline]
 }
 
 const (
-	recordPlain  = 1
-	recordHollow = 2 // written by earlier versions, which had no packs
+	recordPlain   = 1
+	recordHollow  = 2 // written by earlier versions, which had no packs
+	recordOutline = 3
 )
 
 // PutRecord stores rec for the op of dot. To replace a hollow op by a whole one,
@@ -36,10 +38,13 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 		return putHollow(tx, space, dot, rec)
 	}
 	b := append(make([]byte, 0, 1+2*binary.MaxVarintLen64+32+len(rec.Bytes)), recordPlain)
+	if rec.Outline != nil {
+		b = append(append(b[:0], recordOutline), rec.Hash[:]...)
+	}
 	b = binary.AppendUvarint(b, rec.Arrival)
 	b = binary.AppendUvarint(b, rec.Slot)
 	b = append(b, rec.Chain[:]...)
-	b = append(b, rec.Bytes...)
+	b = append(b, rec.Known()...)
 	if err := tx.Put(OpKey(space, dot.Origin, dot.Seq), b); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
 	}
@@ -65,7 +70,7 @@ func PutAlone(tx Tx, space, session string, dot vclock.Dot, rec Record) error {
 }
 
 // RecordAt reads the record of dot, false if there is none. Hash is set in
-// hollow records only.
+// hollow records and outlines only.
 func RecordAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 	key := OpKey(space, dot.Origin, dot.Seq)
 	b, err := r.Get(key)
@@ -91,10 +96,11 @@ func RecordAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 func ParseRecord(key, b []byte) (Record, error) {
 	p := packed{rest: b}
 	var rec Record
-	switch p.byte() {
+	kind := p.byte()
+	switch kind {
 	case recordPlain:
-	case recordHollow:
-		rec.Hollow = true
+	case recordHollow, recordOutline:
+		rec.Hollow = kind == recordHollow
 		copy(rec.Hash[:], p.take(sha256.Size))
 	default:
 		p.fail()
@@ -105,6 +111,9 @@ func ParseRecord(key, b []byte) (Record, error) {
 	if p.err != nil || len(rec.Bytes) == 0 {
 		return Record{}, &CorruptError{Key: key, Err: errPacked, Hint: fetchHint}
 	}
+	if kind == recordOutline {
+		rec.Outline, rec.Bytes = rec.Bytes, nil
+	}
 	return rec, nil
 }
 
@@ -113,6 +122,15 @@ const fetchHint = "the op can be fetched again from another replica"
 // opAt reads and decodes an op that must be there. One that was forgotten has no
 // session.
 func opAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
+	op, rec, err := outlineAt(r, space, dot)
+	if err == nil && rec.Outline != nil {
+		return Op{}, Record{}, rec.Away(space, dot)
+	}
+	return op, rec, err
+}
+
+// outlineAt is opAt for callers that do not look at the content of a message, which may be left out.
+func outlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	rec, ok, err := RecordAt(r, space, dot)
 	if err != nil {
 		return Op{}, Record{}, err
@@ -123,17 +141,17 @@ func opAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	if rec.Fold != nil {
 		return Op{Dot: dot, Space: space, Body: Erased{}}, rec, nil
 	}
-	op, err := decodeOp(rec.Bytes)
+	op, err := decodeOp(rec.Known())
 	if err != nil {
 		return Op{}, Record{}, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: repairHint}
 	}
 	return op, rec, nil
 }
 
-// coveredOp is opAt for a dot that the vector of a session covers, and that may be of another session. If the session
+// coveredOp is outlineAt for a dot that the vector of a session covers, and that may be of another session. If the session
 // is here alone, such an op may be absent: the result is then of no session.
 func coveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, error) {
-	op, rec, err := opAt(r, space, dot)
+	op, rec, err := outlineAt(r, space, dot)
 	if errors.Is(err, ErrCorrupt) {
 		if alone, _ := r.Get(namedKey(space, session, recAlone, "")); alone != nil { // else err stands
 			return Op{}, Record{}, nil
@@ -144,7 +162,7 @@ func coveredOp(r Reader, space, session string, dot vclock.Dot) (Op, Record, err
 
 // hollow returns rec without what the op said: who wrote when, after what, stays.
 func hollow(op *Op, rec Record) (Record, error) {
-	if !rec.Hollow {
+	if !rec.Hollow && rec.Outline == nil {
 		rec.Hash = sha256.Sum256(rec.Bytes)
 	}
 	bare := Op{Dot: op.Dot, Space: op.Space, Session: op.Session, Deps: op.Deps, Stamp: op.Stamp, Clock: op.Clock, Body: Erased{}}
@@ -152,6 +170,6 @@ func hollow(op *Op, rec Record) (Record, error) {
 	if err != nil {
 		return Record{}, fmt.Errorf("empty op %v: %w", op.Dot, err)
 	}
-	rec.Hollow, rec.Bytes = true, b
+	rec.Hollow, rec.Bytes, rec.Outline = true, b, nil
 	return rec, nil
 }

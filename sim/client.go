@@ -266,7 +266,7 @@ func (w *world) decide(in *intent, n *node) bool {
 	if !w.clients.Decide(in.Want, seen) {
 		return false
 	}
-	in.do = in.action()
+	in.do = in.action(w.plan)
 	if in.Call.Kind == CallErase {
 		w.erases[in.place()] = true
 	}
@@ -274,7 +274,7 @@ func (w *world) decide(in *intent, n *node) bool {
 }
 
 // action is what a node is asked to do.
-func (in *intent) action() session.Action {
+func (in *intent) action(p *Plan) session.Action {
 	c := &in.Call
 	switch c.Kind {
 	case CallOpen:
@@ -282,7 +282,7 @@ func (in *intent) action() session.Action {
 	case CallAppend:
 		var do session.Append
 		for _, v := range in.Values {
-			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: quoted(v.Value)})
+			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: p.contentOf(v.Value)})
 		}
 		return do
 	case CallEdit:

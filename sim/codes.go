@@ -11,7 +11,7 @@ import (
 // codes are those of the refusals that clients may see.
 var codes = []string{
 	"base_too_old", "base_unknown", "batch_too_large", "counter_overflow", "disk_reserve", "edit_outside_text",
-	"idempotency_key_reused", "illegal_transition", "internal", "invalid_body", "message_exists", "message_not_found",
+	"history_away", "idempotency_key_reused", "illegal_transition", "internal", "invalid_body", "message_exists", "message_not_found",
 	"message_redacted", "message_too_large", "read_only", "record_damaged", "session_away", "session_ended",
 	"session_erased", "session_exists", "session_expired", "session_not_found", "space_away", "text_full",
 	"text_not_found", "too_large", "unavailable", "unknown_parent", "version_moved", "wrong_kind",

@@ -111,6 +111,8 @@ func (c *coreHalf) Seed(heads []protocol.FeedHead) { c.moved.Seed(heads) }
 
 func (c *coreHalf) Now() protocol.Instant { return c.n.instant() }
 
+func (c *coreHalf) Wall() uint64 { return c.n.now().Wall }
+
 func (c *coreHalf) Wake(at protocol.Instant) {
 	c.wakeAt = at
 	c.n.setAlarm(&c.alarm)
@@ -146,6 +148,9 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 
 func (c *coreHalf) Read(asked protocol.ReadMissing, got *drive.Missed) {
 	c.checkRead(asked, got.Read.Reached)
+	for _, f := range got.Frames {
+		c.n.noteDelivered(f)
+	}
 }
 
 func (c *coreHalf) Delivering(to protocol.Delivery) { c.checkCredit(to) }
@@ -220,7 +225,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 func (n *node) committed(what string, grown []protocol.FeedHead) {
 	e := Event{Kind: EvCommit, Node: n.lane, What: what, Space: grown[0].Space}
 	if n.w.log.detailed {
-		err := n.disk.mem.View(func(r session.Reader) error {
+		err := n.inspect(func(r session.Reader) error {
 			v, err := replica.Vector(r, e.Space)
 			e.Vector = v.String()
 			return err

@@ -204,7 +204,7 @@ func (d *disk) newest(key []byte) []byte {
 
 // look reads for the judges: what cannot be read is counted.
 func (n *node) look(fn func(session.Reader) error) {
-	if err := n.disk.mem.View(fn); err != nil {
+	if err := n.inspect(fn); err != nil {
 		n.w.facts["excuse_unreadable"]++
 	}
 }

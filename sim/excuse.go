@@ -143,7 +143,7 @@ func lengthOf(r session.Reader, f protocol.Feed) (seq vclock.Seq) {
 }
 
 func (w *world) headsAt(n *node, space string) (heads []protocol.FeedHead, err error) {
-	err = n.disk.mem.View(func(r session.Reader) error {
+	err = n.inspect(func(r session.Reader) error {
 		heads, err = replica.Heads(r, space)
 		return err
 	})
@@ -304,7 +304,7 @@ func (w *world) readElsewhere(n *node, f protocol.Feed, seq vclock.Seq) bool {
 		if o == n || o.gone {
 			continue
 		}
-		err := o.disk.mem.View(func(r session.Reader) error {
+		err := o.inspect(func(r session.Reader) error {
 			_, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
 			holds = holds || ok || err != nil
 			if err == nil && ok {

@@ -49,7 +49,7 @@ func Facts() []string {
 		"clock_alarm", "clock_alarm_over", "clock_behind", "clock_holdover", "clock_set", "clock_stepped", "clock_synced",
 		"books_unreadable", "clock_unsynced", "commit_divided", "commits_missing", "core_grew", "excuse_unreadable", "file_stored", "fork_refused",
 		"frame_dropped", "frames_packed",
-		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away",
+		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away", "history_fetched",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",
 		"op_in_between", "op_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",

@@ -116,7 +116,7 @@ func (w *world) excuseOrphans() error {
 			if !n.carries(space) {
 				continue
 			}
-			err := n.disk.mem.View(func(r session.Reader) error {
+			err := n.inspect(func(r session.Reader) error {
 				v, err := replica.Vector(r, space)
 				if err != nil {
 					return err

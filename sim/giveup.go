@@ -27,7 +27,7 @@ func (w *world) rememberDamaged(n *node, key []byte) {
 	if err != nil || what.Op == nil {
 		return
 	}
-	err = n.disk.mem.View(func(r session.Reader) error {
+	err = n.inspect(func(r session.Reader) error {
 		rec, ok, err := session.RecordAt(r, what.Op.Space, vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq})
 		if err != nil || !ok {
 			return err

@@ -70,7 +70,7 @@ func (n *node) checkWhole(c *Call, begun time.Duration) {
 func (w *world) shownByAll(space, id string) bool {
 	for _, c := range w.cores {
 		shown := false
-		err := c.disk.mem.View(func(r session.Reader) error {
+		err := c.inspect(func(r session.Reader) error {
 			v, err := session.Vector(r, space, id)
 			shown = !v.IsEmpty()
 			return err

@@ -140,6 +140,8 @@ func (n *node) start() {
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name}
 	if n.core != nil {
 		n.sweep.After = n.w.plan.Retention
+	} else {
+		n.sweep.History = n.w.plan.History
 	}
 	n.idle = drive.Idle{}
 	n.waiters, n.let, n.heard = nil, map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
@@ -359,7 +361,9 @@ func (n *node) mustBeRotten(damage error) {
 // noticed has a damaged record repaired, and passes err on.
 func (n *node) noticed(err error) error {
 	if corrupt, ok := errors.AsType[*session.CorruptError](err); ok {
-		n.mustBeRotten(err)
+		if !errors.Is(err, session.ErrHistoryAway) || n.core != nil {
+			n.mustBeRotten(err)
+		}
 		if !n.up {
 			return err
 		}

@@ -49,7 +49,7 @@ func (w *world) checkRelease(n *node, r protocol.FeedSeq) {
 // feed at a number: then it is not known what the node holds, other than if the
 // number is absent.
 func (w *world) damaged(c *node, f protocol.Feed, seq vclock.Seq) bool {
-	return c.disk.mem.View(func(r session.Reader) error {
+	return c.inspect(func(r session.Reader) error {
 		_, _, err := replica.ChainAt(r, f, seq)
 		return err
 	}) != nil
@@ -117,7 +117,7 @@ func (n *node) checkFence(in protocol.CoreInput, out protocol.CoreOutput) {
 
 // fenced reports whether an origin is fenced; unknown is for damaged records.
 func (n *node) fenced(o vclock.Origin, unknown bool) (fenced bool) {
-	err := n.disk.mem.View(func(r session.Reader) error {
+	err := n.inspect(func(r session.Reader) error {
 		list, err := replica.Fenced(r)
 		fenced = slices.Contains(list, o)
 		return err
@@ -323,7 +323,7 @@ func (n *node) checkTrueIdle(space, id string, ttl uint64, before func(*session.
 // eachOp visits the ops of a space, as far as they can be read. They are shared: visit
 // changes nothing of them.
 func (n *node) eachOp(space string, visit func(*session.Op, *session.Record)) {
-	_ = n.disk.mem.View(func(r session.Reader) error {
+	_ = n.inspect(func(r session.Reader) error {
 		heads, err := replica.Heads(r, space)
 		for _, h := range heads {
 			for rec, err := range session.Records(r, space, h.Origin, 1) {
@@ -341,7 +341,7 @@ func (n *node) eachOp(space string, visit func(*session.Op, *session.Record)) {
 
 // eachRecord visits the records whose keys have a prefix, up to one that is damaged.
 func (n *node) eachRecord(prefix string, visit func(key, value []byte)) {
-	_ = n.disk.mem.View(func(r session.Reader) error {
+	_ = n.inspect(func(r session.Reader) error {
 		for e, err := range r.Scan([]byte(prefix), nil, false) {
 			if err != nil {
 				return err

@@ -41,6 +41,8 @@ type Plan struct {
 	// SpreadLeaders has any core node lead a stream among those with equal copies; else the
 	// first of them leads.
 	SpreadLeaders bool
+	// History is how long edges keep the contents of idle sessions; zero: for ever.
+	History time.Duration
 	// PackFrames has core nodes pack the frames of edges.
 	PackFrames bool
 	// WholeSpaces has edges fetch no session ahead of its space, as those of the first release.

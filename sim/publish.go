@@ -46,6 +46,7 @@ func (n *node) publish(p protocol.Publish) {
 	m := &stored{subject: protocol.OpSubject(p.Feed, partitions), data: data, id: protocol.MsgID(frame, p.Nonce)}
 	n.checkNew(p, m.id)
 	n.checkFormer(frame)
+	n.w.notePublished(frame)
 	e := Event{Kind: EvPublish, Node: n.lane, What: "frame", Space: p.Space}
 	if n.w.log.detailed {
 		e.Detail = frameWords(frame)

@@ -38,7 +38,7 @@ func (n *node) checkWoken() {
 		return
 	}
 	var due []drive.Repair
-	err := n.disk.mem.View(func(r session.Reader) (err error) {
+	err := n.inspect(func(r session.Reader) (err error) {
 		due, _, err = drive.Stranded(r, nil)
 		return err
 	})
@@ -66,7 +66,7 @@ type filed struct {
 
 func (n *node) readRecords(space string) (*storeRecords, error) {
 	b := &storeRecords{heads: map[vclock.Origin]vclock.Seq{}, waiting: map[vclock.Dot]bool{}}
-	err := n.disk.mem.View(func(r session.Reader) error {
+	err := n.inspect(func(r session.Reader) error {
 		heads, err := replica.Heads(r, space)
 		if err != nil {
 			return err

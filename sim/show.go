@@ -15,9 +15,11 @@ import (
 )
 
 // show gives a session as the node's API shows it.
-func (n *node) show(space, id string) (*check.Seen, error) {
+func (n *node) show(space, id string) (*check.Seen, error) { return n.showThrough(n.shown, space, id) }
+
+func (n *node) showThrough(view func(func(session.Reader) error) error, space, id string) (*check.Seen, error) {
 	var s *check.Seen
-	err := n.shown(func(r session.Reader) error {
+	err := view(func(r session.Reader) error {
 		doc, err := session.View(r, space, id)
 		if gone := observe.Gone(err); gone != "" {
 			s = &check.Seen{Gone: gone}
@@ -45,7 +47,7 @@ func (n *node) show(space, id string) (*check.Seen, error) {
 func (n *node) ops(space string) ([]check.Op, error) {
 	var list []check.Op
 	gone := erasures{}
-	err := n.view(func(r session.Reader) error {
+	err := n.audit(func(r session.Reader) error {
 		after, more := vclock.Vector{}, true
 		var before vclock.Vector // what is listed
 		shown := n.half.ahead.Changes(r, n.name)
@@ -193,7 +195,7 @@ func (n *node) final(spaces []string) (check.Final, error) {
 
 func (n *node) finalOf(space string, f *check.Final) error {
 	var names []string
-	err := n.view(func(r session.Reader) error {
+	err := n.audit(func(r session.Reader) error {
 		sum, _, err := session.SpaceDigest(r, space)
 		if err != nil {
 			return err
@@ -223,7 +225,7 @@ func (n *node) finalOf(space string, f *check.Final) error {
 		if n.w.beside(id) {
 			continue
 		}
-		seen, err := n.show(space, id)
+		seen, err := n.showThrough(n.shownWhole, space, id)
 		if err != nil {
 			return fmt.Errorf("session %s: %w", id, err)
 		}

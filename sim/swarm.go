@@ -63,6 +63,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	p.PackFrames = d.one(4)
 	d.rng = split(seed, "plan", "ahead")
 	lags := d.ahead()
+	d.rng = split(seed, "plan", "history")
+	d.history()
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")

@@ -57,6 +57,7 @@ func TestSwarmDrawsEverything(t *testing.T) {
 		is("small commits", p.CommitOps > 0)
 		is("leaders at several core nodes", p.SpreadLeaders)
 		is("packed frames", p.PackFrames)
+		is("history left out", p.History > 0)
 		is("retention", p.Retention > 0)
 		is("bad times of links", p.Net.Burst.Enter > 0)
 		is("a gap in reordering", p.Net.ReorderGap > 0)

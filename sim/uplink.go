@@ -45,6 +45,7 @@ func (n *node) startHalves() error {
 	cfg.Instance = fmt.Sprintf("i%016x", n.rng.Uint64())
 	cfg.HeartbeatLost, cfg.KeepaliveEvery = t.scale(cfg.HeartbeatLost), t.scale(cfg.KeepaliveEvery)
 	if n.core == nil {
+		cfg.History = n.w.plan.History.Truncate(time.Millisecond)
 		cfg.Quiet, cfg.Packs = min(t.scale(protocol.QuietFor), protocol.MaxQuiet), true
 	}
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
@@ -229,7 +230,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 	leaves := r.Kind == loop.Renew || r.Kind == loop.Reissue // the origin, or what was written under it
 	n.update(forSync, func(tx session.Tx) (err error) {
 		if r.Kind == loop.Reissue {
-			old = n.ownOps(tx, r.At.Space)
+			old = n.ownOps(filledIn{tx, n}, r.At.Space)
 		}
 		done, err = r.Do(tx, n.rep, n.now(), n.identity())
 		if err == nil && leaves {

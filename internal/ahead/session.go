@@ -168,6 +168,9 @@ func (s *Session) applyReady(b *kv.Batch, r session.Reader, dots []vclock.Dot) (
 		if !held || rec.Fold != nil {
 			return nil, fmt.Errorf("op %v was forgotten: %w", dot, ErrNotAhead)
 		}
+		if err := rec.Away(s.Space, dot); err != nil {
+			return nil, err
+		}
 		op, err := session.DecodeOp(rec.Bytes)
 		if err == nil {
 			err = s.apply(b, op, rec)

@@ -112,7 +112,7 @@ func ownRemovals(r session.Reader, node, space, id string) (list []session.Op, e
 		if !held || rec.Fold != nil {
 			continue
 		}
-		op, err := session.DecodeOp(rec.Bytes)
+		op, err := session.DecodeOp(rec.Known())
 		if err != nil {
 			return nil, err
 		}

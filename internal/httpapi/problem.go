@@ -129,6 +129,7 @@ var kinds = []problemKind{
 	{503, "memory_reserve", "too little memory is left for writes"},
 	{503, "not_ready", "node is not ready"},
 	{503, "space_away", "the space was never here, and the core cannot be reached"},
+	{503, "history_away", "older messages are at the core, which cannot be reached"},
 	{503, "session_away", "not in the copy that is here, and the core cannot be reached"},
 	{503, "file_away", "the file has not come yet"},
 	{503, "no_arbiter", "the core cannot be asked to decide"},

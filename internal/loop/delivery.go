@@ -23,6 +23,8 @@ type DeliveryHost interface {
 	Seed(heads []protocol.FeedHead)
 
 	Now() protocol.Instant
+	// Wall is the time in milliseconds since 1970.
+	Wall() uint64
 	// Wake has [Delivery.Wake] called at that time; see [Host].
 	Wake(at protocol.Instant)
 	// Admits reports whether a node may be attached now.
@@ -230,7 +232,9 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	}
 	var got drive.Missed
 	err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
-		got, err = d.reads.Missing(r, m)
+		if got, err = d.reads.Missing(r, m); err == nil && m.History > 0 {
+			got, err = drive.Outlined(r, d.store.Node, got, drive.SweepCutoff(d.host.Wall(), m.History))
+		}
 		return got.Damage, err
 	})
 	if err != nil {

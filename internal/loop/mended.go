@@ -10,22 +10,24 @@ import (
 // MendWait is how long what a client asked for waits until a damaged record is repaired.
 const MendWait = 2 * time.Second
 
-// maxMended bounds the damaged records that one request has repaired.
+// maxMended bounds the damaged records that one request has repaired. Contents that it has fetched do not count.
 const maxMended = 8
 
 // Mended does what a client asked for. If a damaged record is in the way, mend has it
 // repaired (see [Repairs.Mend]), and it is done again: do may run several times.
 func Mended(do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
-	tried := make(map[string]bool)
+	tried, mended := make(map[string]bool), 0
 	repeat(func(more func(bool)) {
 		do(func(err error) {
 			c, damaged := errors.AsType[*session.CorruptError](err)
-			if !damaged || tried[string(c.Key)] || len(tried) == maxMended {
+			if !damaged || tried[string(c.Key)] || mended == maxMended {
 				then(err)
 				more(false)
 				return
 			}
-			tried[string(c.Key)] = true
+			if tried[string(c.Key)] = true; !isAway(c) {
+				mended++
+			}
 			mend(c, func() { more(true) })
 		})
 	}, func() {})

@@ -20,6 +20,10 @@ type RepairHost interface {
 	Remake(key []byte, then func(space string, err error))
 	// Fetch asks other nodes for an op.
 	Fetch(ask protocol.OpAsk, then func(answer []byte, err error))
+	// FetchContents asks the core node that the edge is attached to; see [Uplink.AttachedTo].
+	FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error))
+	// Wall is the time in milliseconds since 1970.
+	Wall() uint64
 	// Touch has feeds read again from where they end.
 	Touch(heads []protocol.FeedHead)
 	// Rebuilt tells that a session may show something else.
@@ -31,7 +35,8 @@ type RepairHost interface {
 }
 
 // Repairs repairs damaged records, one at a time. It tries again those that it could
-// not repair: perhaps nothing else reads them and finds the damage.
+// not repair: perhaps nothing else reads them and finds the damage. It also fetches the
+// contents that an edge has left at the core, which a read meets as it meets damage.
 type Repairs struct {
 	Host RepairHost
 	Node string // our name
@@ -42,6 +47,8 @@ type Repairs struct {
 	busy  bool
 	now   string         // key of the record that is being repaired
 	tries map[string]int // since the queue was empty, by key
+
+	filling map[string][]func() // wait for contents that are being fetched, by key
 }
 
 // maxTries bounds how often a record is tried before the next [Repairs.Tick]: what is repaired may stand in
@@ -53,6 +60,10 @@ const maxDamaged = 64
 
 // Met says that a record is damaged.
 func (r *Repairs) Met(c *session.CorruptError) {
+	if isAway(c) {
+		r.fillIn(c.Key, func() {})
+		return
+	}
 	key := string(c.Key)
 	if r.open[key] != nil {
 		return
@@ -69,6 +80,10 @@ func (r *Repairs) Met(c *session.CorruptError) {
 // Mend has a damaged record repaired, and calls then when that was tried, or when the record
 // is sound meanwhile.
 func (r *Repairs) Mend(c *session.CorruptError, then func()) {
+	if isAway(c) {
+		r.fillIn(c.Key, then)
+		return
+	}
 	key := string(c.Key)
 	if r.open[key] == nil && r.sound(c.Key) {
 		then()
@@ -140,6 +155,10 @@ func (r *Repairs) run() {
 		r.now = string(key)
 		r.tries[r.now]++
 		inTheWay := func(c *session.CorruptError, then func()) {
+			if isAway(c) {
+				r.fillIn(c.Key, then)
+				return
+			}
 			r.repair(c.Key, func(err error) {
 				r.tried(c.Key, err)
 				then()

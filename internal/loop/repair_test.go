@@ -168,3 +168,9 @@ func TestRepairInVain(t *testing.T) {
 		t.Error("it is not tried again later")
 	}
 }
+
+func (m *mender) FetchContents(_ protocol.ContentsAsk, then func([]byte, error)) {
+	then(nil, session.ErrHistoryAway)
+}
+
+func (m *mender) Wall() uint64 { return 0 }

@@ -25,6 +25,8 @@ type SweepHost interface {
 	Cutoff() uint64
 	// Holds reports whether enough core stores are known to hold an op.
 	Holds(space string, d vclock.Dot) bool
+	// Stored is [Uplink.Stored]. It is called only with Sweep.History.
+	Stored(space string, d vclock.Dot) bool
 	// Level reports whether this node has read what the streams hold now.
 	Level() bool
 	// Ran is for how long the process has been running.
@@ -37,14 +39,22 @@ type SweepHost interface {
 }
 
 // Sweep writes the expiry of idle sessions, removes what erased sessions left behind, and
-// forgets sessions that have been over for a long time.
+// forgets sessions that have been over for a long time. At an edge it may leave out history.
 type Sweep struct {
 	Host  SweepHost
 	Node  string        // our name
 	After time.Duration // when sessions are forgotten; zero: never. See [drive.Forgetting]
 	Alone bool          // there is no core
+	// History is how long an edge keeps the contents of a session that is neither written to nor fetched;
+	// zero: for ever. See [session.Outline].
+	History time.Duration
 
-	looked     []byte // up to where ops that wait were looked at
+	idle       drive.IdleSessions
+	nextRound  time.Duration // through all sessions, for History
+	unsure     bool          // this round met ops that too few core stores are known to hold
+	more       bool          // a step of this pass had more to do than it takes at a time
+	failed     bool          // or was put off
+	looked     []byte        // up to where ops that wait were looked at
 	forgetting drive.Forgetting
 	busy       bool
 }
@@ -64,16 +74,49 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	s.expire(func() {
-		s.purge(func() { s.carry(func() { s.settle(func() { s.forget(func() { s.busy = false }) }) }) })
-	})
+	steps := []func(then func()){s.expire, s.purge, s.carry, s.settle, s.forget, s.leaveOut}
+	passes := 0
+	repeat(func(again func(bool)) {
+		s.more, s.failed = false, false
+		each(steps, func(step func(func()), next func()) { step(next) }, func() {
+			passes++
+			again(s.more && !s.failed && passes < maxPasses)
+		})
+	}, func() { s.busy = false })
+}
+
+// maxPasses bounds the batches of each step in one sweep.
+const maxPasses = 64
+
+// took notes how many sessions a step was given: after a full batch there may be more.
+func (s *Sweep) took(sessions int) { s.more = s.more || sessions == drive.SweepBatch }
+
+func (s *Sweep) putOff(err error) {
+	s.failed = true
+	s.Host.PutOff(err)
+}
+
+// inSteps commits step until it says that there is no more, or fails.
+func (s *Sweep) inSteps(step func(session.Tx) (more bool, err error), done func()) {
+	repeat(func(then func(bool)) {
+		var more bool
+		s.Host.Update(func(tx session.Tx) (err error) {
+			more, err = step(tx)
+			return err
+		}, func(err error) {
+			if err != nil {
+				s.putOff(err)
+			}
+			then(more && err == nil)
+		})
+	}, done)
 }
 
 // try does something of which an error is told, and goes on.
 func (s *Sweep) try(do func(then func(error)), then func()) {
 	do(func(err error) {
 		if err != nil {
-			s.Host.PutOff(err)
+			s.putOff(err)
 		}
 		then()
 	})
@@ -86,8 +129,9 @@ func (s *Sweep) expire(then func()) {
 		return err
 	})
 	if err != nil {
-		s.Host.PutOff(err)
+		s.putOff(err)
 	}
+	s.took(len(due))
 	each(due, func(d session.Due, next func()) {
 		s.try(func(then func(error)) { s.expireOne(d, then) }, next)
 	}, then)
@@ -126,21 +170,11 @@ func (s *Sweep) purge(then func()) {
 		return err
 	})
 	if err != nil {
-		s.Host.PutOff(err)
+		s.putOff(err)
 	}
+	s.took(len(gone))
 	each(gone, func(g replica.Gone, next func()) {
-		repeat(func(then func(bool)) {
-			var more bool
-			s.Host.Update(func(tx session.Tx) (err error) {
-				more, err = drive.Purge(tx, g)
-				return err
-			}, func(err error) {
-				if err != nil {
-					s.Host.PutOff(err)
-				}
-				then(more && err == nil)
-			})
-		}, next)
+		s.inSteps(func(tx session.Tx) (bool, error) { return drive.Purge(tx, g) }, next)
 	}, func() {
 		if len(gone) > 0 {
 			s.Host.Purged(len(gone))
@@ -157,7 +191,7 @@ func (s *Sweep) carry(then func()) {
 		return err
 	})
 	if err != nil {
-		s.Host.PutOff(err)
+		s.putOff(err)
 	}
 	each(late, func(l session.LateDot, next func()) {
 		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
@@ -173,7 +207,7 @@ func (s *Sweep) settle(then func()) {
 		return err
 	})
 	if err != nil {
-		s.Host.PutOff(err)
+		s.putOff(err)
 	}
 	each(due, func(d drive.Repair, next func()) {
 		s.try(func(then func(error)) {
@@ -201,19 +235,21 @@ func (s *Sweep) forget(then func()) {
 		return list(r)
 	})
 	if err != nil {
-		s.Host.PutOff(err)
+		s.putOff(err)
 		then()
 		return
 	}
+	s.took(len(fresh))
 	s.notice(fresh, ran, func() {
 		if len(due) == 0 || !s.Host.Level() {
 			then()
 			return
 		}
 		if err := s.Host.View(list); err != nil { // without those of which the streams told meanwhile
-			s.Host.PutOff(err)
+			s.putOff(err)
 			due = nil
 		}
+		s.took(len(due))
 		each(due, func(o session.Over, next func()) {
 			s.try(func(then func(error)) { s.forgetOne(o, then) }, next)
 		}, then)
@@ -227,7 +263,7 @@ func (s *Sweep) notice(fresh []session.Over, ran time.Duration, then func()) {
 	}
 	s.Host.Update(func(tx session.Tx) error { return s.forgetting.Notice(tx, fresh, ran) }, func(err error) {
 		if err != nil {
-			s.Host.PutOff(err)
+			s.putOff(err)
 		} else {
 			s.forgetting.Noticed(ran)
 		}

@@ -96,3 +96,5 @@ func TestForget(t *testing.T) {
 		t.Errorf("%d sessions are forgotten, want one", h.forgotten)
 	}
 }
+
+func (h *sweeper) Stored(string, vclock.Dot) bool { return true }

@@ -54,6 +54,8 @@ type Uplink struct {
 	unread  []protocol.Feed // that moved, and whose heads are damaged
 	cursors drive.Cursors
 	origin  vclock.Origin // that the machine writes under
+	core    string        // see AttachedTo
+	stores  storeHeads
 
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
@@ -253,6 +255,8 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 		u.stirred = true
 	}
 	u.wake = out.WakeAt
+	u.noteCore(out.Facts)
+	u.stores.note(in, out.Facts)
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
 	u.tellFetcher(in, out.Facts)
@@ -339,6 +343,7 @@ func (u *Uplink) Tick() {
 		u.near.look = true // others may have come
 	}
 	u.askResume()
+	u.askStores()
 	u.host.Touch(u.unread)
 	u.unread = nil
 	if o := u.host.Origin(); o != u.origin && !u.writing { // taken when the hybrid clock was put back

@@ -16,21 +16,27 @@ import (
 func (h uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(answer []byte, err error)) {
 	n := h.s.node
 	h.s.Work(func(ctx context.Context) func() {
-		n.mu.Lock()
-		request := n.request
-		n.mu.Unlock()
-		data, err := protocol.AppendMessage(nil, ask)
-		if err != nil || request == nil {
-			return func() { then(nil, errors.Join(err, protocol.ErrUnexpected)) }
-		}
-		ctx, cancel := context.WithTimeout(ctx, loop.AheadTimeout)
-		defer cancel()
-		answer, err := request(ctx, protocol.SessionSubject(core), data)
-		if err != nil {
-			n.cfg.Log.Debug("session not had ahead of its space", slog.String("space", ask.Space), slog.Any("error", err))
-		}
+		answer, err := n.askForOps(ctx, core, ask)
 		return func() { then(answer, err) }
 	})
+}
+
+// askForOps asks a core node for ops of a session.
+func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message) ([]byte, error) {
+	n.mu.Lock()
+	request := n.request
+	n.mu.Unlock()
+	data, err := protocol.AppendMessage(nil, ask)
+	if err != nil || request == nil {
+		return nil, errors.Join(err, protocol.ErrUnexpected)
+	}
+	ctx, cancel := context.WithTimeout(ctx, loop.AheadTimeout)
+	defer cancel()
+	answer, err := request(ctx, protocol.SessionSubject(core), data)
+	if err != nil {
+		n.cfg.Log.Debug("ops of a session not fetched", slog.String("core", core), slog.Any("error", err))
+	}
+	return answer, err
 }
 
 // Show implements [loop.AheadHost].
@@ -43,7 +49,7 @@ func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	}
 }
 
-// AnswerSession gives another node a session ahead of its space; data is an encoded SessionAsk.
+// AnswerSession gives another node a session ahead of its space; data is an encoded SessionAsk or ContentsAsk.
 func (n *Node) AnswerSession(data []byte, reply string, publish func(subject string, data []byte) error) {
 	var answer []byte
 	err := n.read(context.Background(), func(r session.Reader) (err error) {

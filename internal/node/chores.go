@@ -21,7 +21,7 @@ func (n *Node) sweep(ctx context.Context) error {
 	if n.caughtUp == nil {
 		after = 0
 	}
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, After: after, Alone: n.cfg.Alone}
+	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, After: after, Alone: n.cfg.Alone, History: n.cfg.History}
 	n.lookForLate()
 	if err := s.Start(); err != nil {
 		return err
@@ -49,6 +49,13 @@ func (h sweepHost) Update(do func(session.Tx) error, then func(error)) {
 }
 
 func (h sweepHost) Expire(cmd session.Command, then func(error)) { h.write(store.Intake, cmd, then) }
+
+func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
+	if s := h.uplink; s != nil {
+		s.call(func(u *loop.Uplink) { yes = u.Stored(space, d) })
+	}
+	return yes
+}
 
 func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.write(store.Sync, cmd, then) }
 

@@ -68,6 +68,9 @@ func (n *Node) waiting(space string) (int, error) {
 func (n *Node) spaceDigest(ctx context.Context, space string) (d httpapi.Digest, err error) {
 	err = n.read(ctx, func(r session.Reader) error {
 		sum, sessions, err := session.SpaceDigest(r, space)
+		if errors.Is(err, session.ErrHistoryAway) { // all of it would have to be fetched
+			return fmt.Errorf("digest of space %s: %w: compare by pages, as causeway verify does", space, session.ErrHistoryAway)
+		}
 		if err != nil {
 			return err
 		}
@@ -85,12 +88,14 @@ func (n *Node) spaceDigest(ctx context.Context, space string) (d httpapi.Digest,
 }
 
 func (n *Node) digest(ctx context.Context, ask protocol.DigestAsk) (d protocol.Digest, err error) {
-	err = n.ViewAround(func(r session.Reader) (damage, err error) {
-		s := n.slotted(ctx, r)
-		defer s.leave()
-		d, damage, err = drive.Digest(s, ask)
-		return damage, err
+	var damage error
+	err = n.read(ctx, func(r session.Reader) (err error) {
+		if d, damage, err = drive.Digest(r, ask); errors.Is(damage, session.ErrHistoryAway) {
+			damage, err = nil, damage // the contents are fetched
+		}
+		return err
 	})
+	_ = n.seen(damage) // it is repaired, and the digest says that it is worth nothing
 	d.Node = n.cfg.Name
 	return d, err
 }

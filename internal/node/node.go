@@ -49,6 +49,8 @@ type Config struct {
 	// Retention is how long after they expired sessions are forgotten, and how long after
 	// their end they expire; zero: never. See [drive.Forgetting].
 	Retention time.Duration
+	// History is how long the contents of idle sessions are kept; zero: for ever. See [loop.Sweep].
+	History time.Duration
 	// SessionTTL is the idle time of sessions that are opened here without one; zero: none.
 	SessionTTL time.Duration
 	Log        *slog.Logger

@@ -63,7 +63,7 @@ func opAt(r session.Reader, space string, d vclock.Dot) (op session.Op, err erro
 	}
 	if !ok {
 		err = errors.New("record is gone")
-	} else if op, err = session.DecodeOp(rec.Bytes); err == nil {
+	} else if op, err = session.DecodeOp(rec.Known()); err == nil {
 		return op, nil
 	}
 	return op, &session.CorruptError{Key: session.OpKey(space, d.Origin, d.Seq), Err: err}

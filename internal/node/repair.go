@@ -19,7 +19,9 @@ import (
 // repaired. A full queue is no harm: the next read of the record asks again.
 func (n *Node) seen(err error) error {
 	if corrupt, ok := errors.AsType[*session.CorruptError](err); ok {
-		n.problems.set("record_damaged", corrupt.Error(), n.wall())
+		if !errors.Is(corrupt, session.ErrHistoryAway) {
+			n.problems.set("record_damaged", corrupt.Error(), n.wall())
+		}
 		select {
 		case n.damage <- func(r *loop.Repairs) { r.Met(corrupt) }:
 		default:
@@ -107,6 +109,20 @@ func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 func (h repairHost) Fetch(ask protocol.OpAsk, then func(answer []byte, err error)) {
 	then(h.fetchOp(h.ctx, ask))
 }
+
+func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
+	var core string
+	if s := h.uplink; s != nil {
+		s.call(func(u *loop.Uplink) { core = u.AttachedTo() })
+	}
+	if core == "" {
+		then(nil, session.ErrHistoryAway)
+		return
+	}
+	then(h.askForOps(h.ctx, core, ask))
+}
+
+func (h repairHost) Wall() uint64 { return uint64(max(h.wall().UnixMilli(), 0)) }
 
 func (h repairHost) Touch(heads []protocol.FeedHead) {
 	for _, f := range heads {

@@ -77,6 +77,7 @@ var codes = []struct {
 	{ErrUnsafeRemoval, "node_needed"},
 	{ErrSpaceAway, "space_away"},
 	{ErrSessionAway, "session_away"},
+	{session.ErrHistoryAway, "history_away"},
 	{ErrBadCursor, "bad_query"},
 	{ErrNoFile, "file_not_found"},
 	{ErrNoUpload, "upload_not_found"},

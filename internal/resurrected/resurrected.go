@@ -47,7 +47,7 @@ func Find(r session.Reader, space string, from []byte) (found []Suspect, next []
 			break
 		}
 		if rec, err := session.ParseRecord(e.Key, e.Value); err == nil {
-			if op, err := session.DecodeOp(rec.Bytes); err == nil {
+			if op, err := session.DecodeOp(rec.Known()); err == nil {
 				ops = append(ops, op)
 			}
 		}

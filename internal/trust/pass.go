@@ -158,6 +158,8 @@ func (i Identity) judge(subject string, body protocol.Message) error {
 		return errors.Join(need(isFile(subject)), i.reads(b.Space))
 	case protocol.SessionAsk:
 		return errors.Join(need(isOfCore(subject, "cw.session.")), i.reads(b.Space))
+	case protocol.ContentsAsk:
+		return errors.Join(need(isOfCore(subject, "cw.session.")), i.reads(b.Space))
 	case protocol.NodeReport:
 		return need(subject == protocol.ReportSubject(i.Name) && b.Node == i.Name)
 	case protocol.ClaimAsk:

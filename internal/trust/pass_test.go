@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 const partitions = 4
@@ -100,6 +101,7 @@ func TestPass(t *testing.T) {
 		"frame to be packed":                   {say("cw.pack.core-1", upload("store-42")), "cw.pack.core-1", nil},
 		"frame to be packed where it reads":    {say("cw.pack.core-1", upload("customers-eu")), "", trust.ErrSpace},
 		"pack of its own":                      {say("cw.op.0.pack", protocol.Pack{Frames: []protocol.Frame{upload("store-42").Frame}}), "", protocol.ErrMalformed},
+		"contents of another space":            {say("cw.session.core-1", protocol.ContentsAsk{Space: "store-43", Ops: []vclock.Dot{{Origin: "a~a", Seq: 1}}}), "", trust.ErrSpace},
 		"time as another node":                 {say("cw.time.till-7", protocol.ClockAsk{Node: "till-8"}), "", trust.ErrForbidden},
 		"claim":                                {say("cw.claim.till-7", claim("till-7", "store-42")), "cw.claim.till-7", nil},
 		"claim as another node":                {say("cw.claim.till-7", claim("till-8", "store-42")), "", trust.ErrForbidden},

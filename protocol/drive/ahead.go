@@ -65,14 +65,18 @@ func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.Sessio
 	return told, nil
 }
 
-// AnswerSession is [SessionOps] for a question and an answer as they are on the wire.
+// AnswerSession is [SessionOps] or [ContentsOf] for a question and an answer as they are on the wire.
 func AnswerSession(r session.Reader, question []byte) ([]byte, error) {
 	m, err := protocol.DecodeMessage(question)
-	ask, ok := m.(protocol.SessionAsk)
-	if err != nil || !ok {
-		return nil, errors.Join(err, protocol.ErrUnexpected)
+	var told protocol.Message
+	switch ask := m.(type) {
+	case protocol.SessionAsk:
+		told, err = SessionOps(r, ask)
+	case protocol.ContentsAsk:
+		told, err = ContentsOf(r, ask)
+	default:
+		err = errors.Join(err, protocol.ErrUnexpected)
 	}
-	told, err := SessionOps(r, ask)
 	if err != nil {
 		return nil, err
 	}

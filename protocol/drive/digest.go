@@ -39,14 +39,18 @@ func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damag
 		return d, nil, err
 	}
 	limit := cmp.Or(ask.Limit, protocol.MaxDigests)
-	h, bytes, messages := sha256.New(), 0, uint64(0)
+	h, bytes, messages, anyAway := sha256.New(), 0, uint64(0), false
 	for one, err := range session.Digests(r, ask.Space, ask.After, ask.Through) {
 		bad, err := apart(err)
 		if err != nil {
 			return d, nil, err
 		}
-		if damage = cmp.Or(damage, bad); bad != nil {
+		if bad != nil {
 			one.Sum = protocol.Sum{}
+		}
+		away := errors.Is(bad, session.ErrHistoryAway)
+		if anyAway = anyAway || away; !away { // contents are fetched for the digest of one session
+			damage = cmp.Or(damage, bad)
 		}
 		h.Write(one.Append(nil))
 		if ask.Each {
@@ -60,7 +64,7 @@ func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damag
 			break
 		}
 	}
-	if damage == nil {
+	if damage == nil && !anyAway {
 		h.Sum(d.Sum[:0])
 	}
 	return d, damage, nil

@@ -130,6 +130,6 @@ func Outdated(r session.Reader, ask protocol.OpAsk) (bool, error) {
 		wanted, err := replica.FollowsDamage(r, ask.Feed, fold)
 		return !wanted, err
 	}
-	_, malformed := session.DecodeOp(rec.Bytes)
+	_, malformed := session.DecodeOp(rec.Known())
 	return malformed == nil, nil
 }

@@ -278,7 +278,7 @@ func (n *Near) Told(ask protocol.Attach, data []byte) ([]protocol.Frame, error) 
 		return nil, fmt.Errorf("%T where an answer belongs: %w", m, protocol.ErrUnexpected)
 	}
 	return slices.DeleteFunc(d.Frames, func(f protocol.Frame) bool {
-		return f.Origin == ask.Origin || n.left[f.Feed] || !n.carries(f.Space)
+		return f.Origin == ask.Origin || n.left[f.Feed] || !n.carries(f.Space) || f.HasOutlines()
 	}), nil
 }
 

@@ -151,7 +151,7 @@ func Stranded(r session.Reader, from []byte) (due []Repair, next []byte, err err
 		if err != nil || !ok || rec.Fold != nil {
 			continue // damage is met by who reads the op
 		}
-		op, err := session.DecodeOp(rec.Bytes)
+		op, err := session.DecodeOp(rec.Known())
 		if err != nil {
 			continue
 		}

@@ -234,6 +234,8 @@ func GiveWay(tx session.Tx, f protocol.Feed, after vclock.Seq) (protocol.FeedHea
 		budget := replica.Budget{Ops: protocol.MaxFrameOps, Bytes: protocol.FrameBytesBudget}
 		if frame, err = replica.FrameAt(tx, f, next, budget); err == nil {
 			next, err = frame.To()+1, KeepEvidence(tx, frame)
+		} else if errors.Is(err, session.ErrHistoryAway) { // its author has it
+			next, err = next+1, nil
 		}
 	}
 	if err != nil {

@@ -49,15 +49,16 @@ func Purgeable(r session.Reader, holds func(space string, d vclock.Dot) bool) ([
 
 func mayPurge(r session.Reader, g replica.Gone, holds func(string, vclock.Dot) bool) (bool, error) {
 	at, err := session.Vector(r, g.Space, g.Session)
-	if err != nil {
-		return false, err
-	}
-	for o, seq := range at.All() {
-		if !holds(g.Space, vclock.Dot{Origin: o, Seq: seq}) {
-			return false, nil
+	return err == nil && holdsAll(g.Space, at, holds), err
+}
+
+func holdsAll(space string, version vclock.Vector, holds func(string, vclock.Dot) bool) bool {
+	for o, seq := range version.All() {
+		if !holds(space, vclock.Dot{Origin: o, Seq: seq}) {
+			return false
 		}
 	}
-	return true, nil
+	return true
 }
 
 // Purge removes a part of what an erased session left behind, the answers kept

@@ -284,9 +284,12 @@ func (c *cursor) peek(r session.Reader) (err error) {
 
 // frame reads a stretch of the feed: the op that the cursor has, and those
 // behind it that arrived before until, within the budget, which it reduces. A
-// damaged record ends the stretch before it: whoever reads on there is told. A fold
+// damaged record or an outline ends the stretch before it: whoever reads on there is told. A fold
 // is a frame of its own.
 func (c *cursor) frame(r session.Reader, until uint64, b *Budget) (*protocol.Frame, error) {
+	if err := c.rec.Away(c.feed.Space, vclock.Dot{Origin: c.feed.Origin, Seq: c.next}); err != nil {
+		return nil, err
+	}
 	f := &protocol.Frame{Feed: c.feed, From: c.next}
 	fold := c.rec.Fold
 	if fold != nil {
@@ -343,7 +346,7 @@ func (c *cursor) extend(r session.Reader, f *protocol.Frame, until uint64, left 
 			return nil
 		case err != nil:
 			return fmt.Errorf("read ops of %s of %s: %w", c.feed.Origin, c.feed.Space, err)
-		case left.Ops <= 0 || len(rec.Bytes) > left.Bytes || rec.Arrival >= until || rec.Fold != nil:
+		case left.Ops <= 0 || len(rec.Bytes) > left.Bytes || rec.Arrival >= until || rec.Fold != nil || rec.Outline != nil:
 			return nil
 		}
 		if c.take(f, rec, left); c.next > c.head.Seq {
@@ -433,6 +436,9 @@ func (c *cursor) take(f *protocol.Frame, rec session.Record, left *Budget) {
 }
 
 func entryOf(rec session.Record) protocol.Entry {
+	if rec.Outline != nil {
+		return protocol.Entry{Bytes: rec.Outline, Hash: rec.Hash, Outline: true}
+	}
 	if rec.Hollow {
 		return protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: true}
 	}

@@ -51,6 +51,9 @@ func (r *Replica) Reissue(tx session.Tx, now Now, f protocol.Feed, after vclock.
 	if err := c.cutDependents(); err != nil {
 		return nil, err
 	}
+	if err := c.whole(); err != nil {
+		return nil, err
+	}
 	heads, err := c.takeOut()
 	if err != nil {
 		return nil, err
@@ -110,6 +113,20 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 		c.origins = append(c.origins, o)
 	}
 	c.after[o], c.ops[o] = after, list
+	return nil
+}
+
+// whole returns an error if an op that is taken out is only an outline: it cannot be made again.
+func (c *cutting) whole() error {
+	for _, o := range c.origins {
+		for i := range c.ops[o] {
+			dot := c.ops[o][i].Dot
+			rec, err := record(c.tx, protocol.Feed{Space: c.space, Origin: o}, dot.Seq)
+			if err := cmp.Or(err, rec.Away(c.space, dot)); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }
 
@@ -259,13 +276,13 @@ func (c *cutting) dependsOn(op *session.Op, left map[vclock.Origin][]session.Op)
 }
 
 // opAt reads the op of a record that must exist. Of one that was forgotten it gives
-// the record alone.
+// the record alone. The op may be an outline.
 func opAt(r session.Reader, f protocol.Feed, seq vclock.Seq) (session.Op, session.Record, error) {
 	rec, err := record(r, f, seq)
 	if err != nil || rec.Fold != nil {
 		return session.Op{}, rec, err
 	}
-	op, err := session.DecodeOp(rec.Bytes)
+	op, err := session.DecodeOp(rec.Known())
 	if err != nil {
 		return op, rec, damaged(session.OpKey(f.Space, f.Origin, seq), err)
 	}

@@ -185,7 +185,7 @@ func lastStamp(r session.Reader, h protocol.FeedHead) (clocksync.Stamp, error) {
 		}
 		if err == nil {
 			var op session.Op
-			if op, err = session.DecodeOp(rec.Bytes); err == nil && !op.Imported {
+			if op, err = session.DecodeOp(rec.Known()); err == nil && !op.Imported {
 				return op.Made(), nil
 			}
 			continue
@@ -268,8 +268,11 @@ func (a *appender) store(e protocol.Entry, slot uint64) error {
 	a.space.arrivals++
 	dot := vclock.Dot{Origin: a.feed.Origin, Seq: a.head.Seq}
 	rec := session.Record{Arrival: a.space.arrivals, Slot: slot, Chain: a.head.Chain, Hollow: e.Hollow, Bytes: e.Bytes}
-	if e.Hollow {
+	if e.Hollow || e.Outline {
 		rec.Hash = e.Hash
+	}
+	if e.Outline {
+		rec.Outline, rec.Bytes = e.Bytes, nil
 	}
 	return session.PutRecord(a.tx, a.feed.Space, dot, rec)
 }

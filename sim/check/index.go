@@ -293,7 +293,7 @@ func (s *session) identify(w int32, id string) {
 }
 
 // openCodes are refusals that do not tell whether there was an effect.
-var openCodes = []string{"internal", "unavailable", "read_only", "record_damaged"}
+var openCodes = []string{"internal", "unavailable", "read_only", "record_damaged", "history_away"}
 
 // refused reports whether a call surely had no effect.
 func (c *Call) refused() bool {

@@ -129,6 +129,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.AheadOps > 0 {
 		w.line("ahead_ops: %d", p.AheadOps)
 	}
+	if p.History > 0 {
+		w.line("history: %s", show(p.History))
+	}
 	if p.Retention > 0 {
 		w.line("retention: %s", show(p.Retention))
 	}

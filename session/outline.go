@@ -1,0 +1,188 @@
+package session
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// An edge may keep the messages of idle sessions as outlines: ops without their content, beside the hash of the whole
+// op. Applying an op does not look at its content, so such a session is listed, merged and written to like any other.
+// A read that needs a content gets a [CorruptError] around [ErrHistoryAway]. The op is then fetched, as a damaged one
+// is, and its hash proves it.
+
+// ErrHistoryAway says that a node has left out the content of a message, and that the core has it.
+var ErrHistoryAway = errors.New("the content of older messages is at the core, and could not be fetched")
+
+// MinOutlined is how many bytes a content must have to be left out: the hash takes some room too.
+const MinOutlined = 64
+
+// Outline encodes an op of the store without its content. It returns nil for an op that stays whole: one that is no
+// message, a short one, one of the system, which a model is always shown, or one that was put twice, which the
+// session's conflicts may show.
+func Outline(r Reader, op Op) ([]byte, error) {
+	put, ok := op.Body.(Put)
+	if !ok || len(put.Content) < MinOutlined || modelapi.RoleFor(put.Role) == modelapi.System {
+		return nil, nil
+	}
+	if twice, err := r.Get(namedKey(op.Space, op.Session, recPuts, MessageID(&op))); twice != nil || err != nil {
+		return nil, err
+	}
+	put.Content = nil
+	op.Body = put
+	return op.Append(nil)
+}
+
+// Known gives the bytes that a record has of its op: the outline, if that is all.
+func (rec *Record) Known() []byte {
+	if rec.Outline != nil {
+		return rec.Outline
+	}
+	return rec.Bytes
+}
+
+// Away returns an error around [ErrHistoryAway] if the record of an op has only its outline.
+func (rec *Record) Away(space string, dot vclock.Dot) error {
+	if rec.Outline == nil {
+		return nil
+	}
+	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: fetchHint}
+}
+
+// IdleSince reports whether a session was last written to before a time, in milliseconds since 1970.
+func IdleSince(r Reader, space, session string, before uint64) (bool, error) {
+	m, err := metaAt(r, space, session)
+	return m.idleSince(before), err
+}
+
+func (m *meta) idleSince(before uint64) bool {
+	return m != nil && !m.gone() && m.active().Wall < before
+}
+
+// outlined is what a node notes of the outlines of a session.
+type outlined struct {
+	through uint64 // slot up to which all are outlines that can be
+	fetched uint64 // when a content was fetched last, in milliseconds since 1970
+}
+
+func outlinedAt(r Reader, space, session string) (outlined, error) {
+	key := namedKey(space, session, recOutlined, "")
+	b, err := r.Get(key)
+	if err != nil || b == nil {
+		return outlined{}, err
+	}
+	p := packed{rest: b}
+	h := outlined{through: p.uint(), fetched: p.uint()}
+	return h, p.end(key)
+}
+
+func (h outlined) put(tx Tx, space, session string) error {
+	return tx.Put(namedKey(space, session, recOutlined, ""), binary.AppendUvarint(binary.AppendUvarint(nil, h.through), h.fetched))
+}
+
+// Outlinable gives the version of a session if [LeaveOut] has something to look at in it, and it was neither written
+// to nor fetched since a time. Else the version is empty.
+func Outlinable(r Reader, space, session string, before uint64) (vclock.Vector, error) {
+	m, err := metaAt(r, space, session)
+	if err != nil || !m.idleSince(before) {
+		return vclock.Vector{}, err
+	}
+	h, err := outlinedAt(r, space, session)
+	if err != nil || h.through >= m.slots || h.fetched >= before {
+		return vclock.Vector{}, err
+	}
+	return m.vector, nil
+}
+
+// LeaveOut replaces up to limit ops of a session by their outlines, and reports whether there are more. The core must
+// have all that version covers. It does nothing unless [Outlinable] still gives that version.
+func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64, limit int) (more bool, err error) {
+	now, err := Outlinable(tx, space, session, before)
+	if err != nil || now.IsEmpty() || !version.Includes(now) {
+		return false, err
+	}
+	m, err := metaAt(tx, space, session)
+	if err != nil {
+		return false, err
+	}
+	h, err := outlinedAt(tx, space, session)
+	for ; err == nil && limit > 0 && h.through < m.slots; limit-- {
+		h.through++
+		err = leaveOut(tx, space, session, h.through)
+	}
+	if err != nil {
+		return false, fmt.Errorf("leave out the history of session %s: %w", session, err)
+	}
+	return h.through < m.slots, h.put(tx, space, session)
+}
+
+func leaveOut(tx Tx, space, session string, slot uint64) error {
+	e, err := entryAt(tx, space, session, slot)
+	if err != nil {
+		return err
+	}
+	op, rec, err := outlineAt(tx, space, e.dot)
+	if err != nil {
+		return err
+	}
+	if rec.Outline, err = Outline(tx, op); rec.Outline == nil || err != nil {
+		return err
+	}
+	rec.Hash, rec.Bytes = sha256.Sum256(rec.Bytes), nil
+	return PutRecord(tx, space, e.dot, rec)
+}
+
+// OutlinesNear lists an op of which there is only the outline, and then those near it in its session, nearest first.
+// It looks at up to reach ops before it and behind it. The list is empty if the op is whole.
+func OutlinesNear(r Reader, space string, dot vclock.Dot, reach uint64) ([]vclock.Dot, error) {
+	op, rec, err := outlineAt(r, space, dot)
+	if err != nil || rec.Outline == nil {
+		return nil, err
+	}
+	list := []vclock.Dot{dot}
+	m, err := metaAt(r, space, op.Session)
+	if err != nil || m == nil || m.erased || rec.Slot == 0 {
+		return list, err
+	}
+	for i := uint64(1); i <= reach; i++ {
+		for _, slot := range [...]uint64{rec.Slot - min(i, rec.Slot), rec.Slot + i} {
+			if slot == 0 || slot > m.slots {
+				continue
+			}
+			e, err := entryAt(r, space, op.Session, slot)
+			if err != nil {
+				return nil, err
+			}
+			near, _, err := RecordAt(r, space, e.dot)
+			if err != nil {
+				return nil, err
+			}
+			if near.Outline != nil {
+				list = append(list, e.dot)
+			}
+		}
+	}
+	return list, nil
+}
+
+// FillIn puts an encoded op of a space in place of its outline; now is the time in milliseconds since 1970. It ignores
+// bytes whose hash is not that of an outline here.
+func FillIn(tx Tx, space string, encoded []byte, now uint64) error {
+	op, malformed := decodeOp(encoded)
+	if malformed != nil {
+		return nil
+	}
+	rec, _, err := RecordAt(tx, space, op.Dot)
+	if err != nil || rec.Outline == nil || rec.Hash != sha256.Sum256(encoded) {
+		return err
+	}
+	rec.Outline, rec.Bytes = nil, encoded
+	if err := PutRecord(tx, space, op.Dot, rec); err != nil || rec.Slot == 0 {
+		return err
+	}
+	return outlined{fetched: now}.put(tx, space, op.Session)
+}
