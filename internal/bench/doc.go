@@ -24,7 +24,8 @@
 // takes 35 %, applying 28 %, the journal and its memtable 8 %.
 //
 // One op a frame: the stream takes 36 %, half of it in one fsync for each frame. An atomic batch of JetStream has one
-// fsync for all its frames, but it is staged in files of its own: below 32 frames it is no faster.
+// fsync for all its frames, but it is staged in files of its own: below 32 frames it is no faster. With pack_frames
+// the stream takes 5 %. Three core nodes share the two processors of the benchmark, and each applies every op.
 //
 // The committer waits a moment for the callers it just answered and the raw log does not, which flatters the
 // committer. Append is measured at an edge without a core; raw JetStream figures come from an extra stream on the

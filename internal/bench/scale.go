@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -26,7 +27,7 @@ func duration(what string, d time.Duration) sample {
 
 // scaleLine measures what may depend on the restarts, the ops and the spaces of a node. A ratio of 1 is flat, 10 is linear.
 func scaleLine(ctx context.Context, b *bench) error {
-	return errors.Join(b.restarts(ctx), b.joins(ctx), b.spaces(ctx))
+	return errors.Join(b.restarts(ctx), b.joins(ctx), b.history(ctx), b.forgetting(ctx), b.spaces(ctx))
 }
 
 // tenfold compares the figures at n and at 10 n of something. grow adds those in [from, to) and measures.
@@ -174,3 +175,82 @@ func get(url string) (bytes int64, took time.Duration, err error) {
 }
 
 func kilobytes(bytes int64) float64 { return float64(bytes) / 1000 }
+
+// history has two new edges fetch a space of idle sessions: one keeps everything, one leaves the contents at the core.
+func (b *bench) history(ctx context.Context) error {
+	const sessions, each, contentBytes = 400, 100, 2000
+	dir := filepath.Join(b.dir, "history")
+	return b.withCores(ctx, dir, 1, func(cores []*process) error {
+		core := cores[0]
+		err := errors.Join(open(core.host(), "s", sessions), callEach(core.host(), 0, sessions, func(i int) call {
+			return call{"", "POST", fmt.Sprintf("/s%d/messages", i), string(batchBody(each, contentBytes))}
+		}))
+		if err != nil {
+			return err
+		}
+		time.Sleep(2 * time.Second) // the sessions become idle
+		var figures [2]string
+		for i, history := range []string{"1s", "0s"} {
+			data, began := filepath.Join(dir, fmt.Sprint("edge-", i)), time.Now()
+			edge, err := b.edge(ctx, data, core.nats, "--history", history)
+			if err == nil {
+				err = applied(ctx, edge, sessions*(each+1))
+			}
+			took := time.Since(began)
+			edge.stop()
+			size, failed := bytesBelow(data)
+			if err := errors.Join(err, failed); err != nil {
+				return err
+			}
+			figures[i] = fmt.Sprintf("%.1f s, %d MB", took.Seconds(), size/1e6)
+		}
+		b.add(row{what: fmt.Sprintf("a new edge with history has %d idle messages of %d B", sessions*each, contentBytes),
+			measured: figures[0], reference: "without " + figures[1]})
+		return nil
+	})
+}
+
+// bytesBelow is the size of the files below a directory.
+func bytesBelow(dir string) (size int64, err error) {
+	err = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		info, err := e.Info()
+		if err == nil {
+			size += info.Size()
+		}
+		return err
+	})
+	return size, err
+}
+
+// forgetting has a core node forget sessions that have all ended.
+func (b *bench) forgetting(ctx context.Context) error {
+	const sessions = 5000
+	dir := filepath.Join(b.dir, "forgetting")
+	err := b.withCores(ctx, dir, 1, func(cores []*process) error {
+		host := cores[0].host()
+		return errors.Join(open(host, "s", sessions), callEach(host, 0, sessions, func(i int) call {
+			return call{"", "POST", fmt.Sprintf("/s%d/messages", i), string(batchBody(20, payloadBytes))}
+		}), callEach(host, 0, sessions, func(i int) call { return call{"", "POST", fmt.Sprintf("/s%d/transitions", i), `{"to":"ended"}`} }))
+	})
+	if err != nil {
+		return err
+	}
+	cores, err := b.cores(ctx, dir, 1, "--retention", "1s")
+	if err != nil {
+		return err
+	}
+	defer stopAll(cores)
+	began := time.Now()
+	err = until(ctx, catchUpLimit, func() (bool, error) {
+		var st struct{ Retention struct{ Forgotten int } }
+		err := fetch(cores[0].url+"/v1/status", &st)
+		return st.Retention.Forgotten >= sessions, err
+	})
+	if err == nil {
+		b.add(row{what: "ended sessions of 20 messages that are expired and forgotten", measured: perSecond(sessions / time.Since(began).Seconds())})
+	}
+	return err
+}
