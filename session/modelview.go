@@ -261,7 +261,7 @@ func (v *modelView) ofSystem(g group) (bool, error) {
 	if caller, err := v.standsWith(g.head.entry); !g.head.entry.message || caller != 0 || err != nil {
 		return false, err
 	}
-	op, _, err := opAt(v.r, v.space, g.head.entry.shown)
+	op, _, err := outlineAt(v.r, v.space, g.head.entry.shown)
 	if err != nil {
 		return false, err
 	}

@@ -50,7 +50,7 @@ func (rec *Record) Away(space string, dot vclock.Dot) error {
 	if rec.Outline == nil {
 		return nil
 	}
-	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: fetchHint}
+	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: "try again when the edge is attached"}
 }
 
 // IdleSince reports whether a session was last written to before a time, in milliseconds since 1970.

@@ -74,7 +74,7 @@ func (n *node) mend(c *session.CorruptError, then func()) {
 		}
 	}
 	n.repairs.Mend(c, once)
-	n.later(loop.MendWait, once)
+	n.later(loop.WaitFor(c), once)
 }
 
 func (n *node) touchHead(h protocol.FeedHead) {

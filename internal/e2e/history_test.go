@@ -28,15 +28,14 @@ func awaitHistoryAway(t *testing.T, node string) {
 func TestHistoryAtTheCore(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewFounded(t, 0)
-	short := func(cfg *edge.Config) { cfg.History = config.Duration(time.Second) }
-	author := c.AddSiteWith("edge-1", short)
+	author := c.AddSiteWith("edge-1", shortHistory)
 	e2etest.Call(t, "POST", author.URL+e2etest.Sessions, map[string]any{"id": "s", "context": map[string]int{"a": 1}}, http.StatusCreated, nil)
 	var said []string
 	for i := range 300 { // more than one answer of the core has
 		said = append(said, string(e2etest.Say(t, author.URL, "s", "user", fmt.Sprint(i, strings.Repeat("x", 2000))).Content))
 	}
 	awaitHistoryAway(t, author.URL)
-	late := c.AddSiteWith("edge-2", short)
+	late := c.AddSiteWith("edge-2", shortHistory)
 	e2etest.Await(t, "the new edge to have the space", func() bool { return e2etest.VersionOf(t, late.URL) == e2etest.VersionOf(t, c.CoreURL) })
 	awaitHistoryAway(t, late.URL)
 
@@ -77,4 +76,63 @@ func TestHistoryAtTheCore(t *testing.T) {
 	if !slices.Equal(shown, said) {
 		t.Errorf("%d messages are shown, which are not the %d that were said", len(shown), len(said))
 	}
+}
+
+func shortHistory(cfg *edge.Config) { cfg.History = config.Duration(time.Second) }
+
+// TestHistoryNeeded: an edge says that it cannot send on when the core is restored to a time before what the edge has
+// left out. It goes on when the core has that again.
+func TestHistoryNeeded(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	c.Converge("default", c.URLs()...)
+	swap := func(keep, restore string) {
+		c.Core.End(t)
+		e2etest.CopyTo(t, keep, c.CoreConfig.Data)
+		if restore != "" {
+			e2etest.Remove(t, c.CoreConfig.Data)
+			e2etest.CopyTo(t, c.CoreConfig.Data, restore)
+		}
+		c.StartCore()
+	}
+	older, newer := t.TempDir()+"/older", t.TempDir()+"/newer"
+	swap(older, "")
+	e2etest.Say(t, s.URL, "s", "user", strings.Repeat("x", 200))
+	awaitHistoryAway(t, s.URL)
+	swap(newer, older)
+	e2etest.Say(t, s.URL, "s", "user", "after the restore")
+	e2etest.Await(t, "the edge to say that it is stuck", func() bool { return e2etest.StatusOf(t, s.URL).InMode("history_needed") })
+
+	swap(t.TempDir()+"/stuck", newer)
+	e2etest.Await(t, "the edge to go on", func() bool {
+		return e2etest.VersionOf(t, s.URL) == e2etest.VersionOf(t, c.CoreURL) && !e2etest.StatusOf(t, s.URL).InMode("history_needed")
+	})
+}
+
+// TestWorkBesideHistory: without the core, a model is shown the newest messages of a session whose older ones are left
+// out. A file that is stored then reaches the core, also after a restart.
+func TestWorkBesideHistory(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	e2etest.Say(t, s.URL, "s", "user", strings.Repeat("x", 200))
+	awaitHistoryAway(t, s.URL)
+	cutAll(t, c)
+	var file struct{ ID string }
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions+"/s/files", "a file", http.StatusCreated, &file)
+	e2etest.Say(t, s.URL, "s", "user", "see "+file.ID)
+	e2etest.Say(t, s.URL, "s", "assistant", "seen") // the message before a page is read too
+	e2etest.Say(t, s.URL, "s", "user", "what is it?")
+	e2etest.Call(t, "GET", s.URL+e2etest.Sessions+"/s/messages?view=model&limit=1", nil, http.StatusOK, nil)
+	s.Run.End(t)
+	c.StartSite(s)
+	s.Cut(true)
+	e2etest.Await(t, "the file to be at the core", func() bool {
+		var list json.RawMessage
+		e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/files", nil, http.StatusOK, &list)
+		return strings.Contains(string(list), file.ID)
+	})
 }

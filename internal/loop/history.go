@@ -118,8 +118,13 @@ type storeHeads struct {
 // note takes down the receipts in an input, and how many are needed.
 func (s *storeHeads) note(in protocol.EdgeInput, facts []protocol.Fact) {
 	for _, f := range facts {
-		if granted, ok := f.(protocol.AttachGranted); ok {
-			s.required = granted.Required
+		switch f := f.(type) {
+		case protocol.AttachGranted:
+			s.required = f.Required
+		case protocol.StoreReplaced:
+			for _, stores := range s.heads {
+				delete(stores, f.Store)
+			}
 		}
 	}
 	got, _ := received[protocol.Receipts](in)

@@ -10,6 +10,14 @@ import (
 // MendWait is how long what a client asked for waits until a damaged record is repaired.
 const MendWait = 2 * time.Second
 
+// WaitFor is how long a client waits for a record. Contents come in large answers, which take time on a thin link.
+func WaitFor(c *session.CorruptError) time.Duration {
+	if isAway(c) {
+		return AheadTimeout
+	}
+	return MendWait
+}
+
 // maxMended bounds the damaged records that one request has repaired. Contents that it has fetched do not count.
 const maxMended = 8
 

@@ -244,7 +244,7 @@ func (n *Node) fetchWanted(ctx context.Context) error {
 
 func (k *fileKeeper) fetchAll(ctx context.Context, space, id string) error {
 	var named map[string]bool
-	err := k.node.look(func(r session.Reader) (err error) {
+	err := k.node.show(ctx, func(r session.Reader) (err error) {
 		named, _, err = session.FilesNamed(r, space, id)
 		return err
 	})

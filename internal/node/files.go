@@ -455,6 +455,10 @@ func (k *fileKeeper) tidyAll(space, id string, entries []files.Entry, all bool) 
 	gone, known := false, true
 	err := k.node.View(func(r session.Reader) (err error) {
 		named, gone, err = session.FilesNamed(r, space, id)
+		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
+			known = false
+			return nil
+		}
 		own := func(o vclock.Origin) bool { return o.Node() == k.node.cfg.Name }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones
 		known = !waits

@@ -46,7 +46,7 @@ func (n *Node) withRepair(ctx context.Context, do func() error) (err error) {
 func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
 	defer then()
 	done := make(chan struct{})
-	wait, cancel := context.WithTimeout(ctx, loop.MendWait)
+	wait, cancel := context.WithTimeout(ctx, loop.WaitFor(c))
 	defer cancel()
 	select {
 	case n.damage <- func(r *loop.Repairs) { r.Mend(c, func() { close(done) }) }:

@@ -6,7 +6,7 @@ import "time"
 const (
 	MaxEdgeIngestOps = 256     // ops that an edge takes into one commit: fits its transaction
 	MaxCoreIngestOps = 1024    // the same at a core node
-	SweepBatch       = 256     // due or erased sessions looked at in one sweep
+	SweepBatch       = 256     // due or erased sessions looked at in one pass of a sweep
 	MaxIdleNotes     = 1 << 16 // sessions of which a node remembers when it saw them change; twice as many at most
 	PurgeBatch       = 250     // records of an erased session removed in one commit: 5 ms of work
 	// A digest of several sessions ends with the one that reaches one of these.
