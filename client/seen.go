@@ -19,8 +19,8 @@ type seen struct {
 
 // both is a version that covers two.
 func both(a, b string) string {
-	v, _, err := session.ParseSealed(a)
-	w, _, bad := session.ParseSealed(b)
+	v, err := session.ParseVersion(a)
+	w, bad := session.ParseVersion(b)
 	if err != nil || bad != nil {
 		return b // of a node that has other versions than we know
 	}

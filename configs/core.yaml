@@ -67,6 +67,11 @@ stream_age: 30d
 # that write at once. The same at all core nodes. See docs/OPERATIONS.md, "Many edges".
 pack_frames: false
 
+# Whether versions that name many origins are shortened: short, long or auto. Nodes of
+# the first release refuse short ones, so auto is long in a store that was upgraded from it.
+# The same at all core nodes. See docs/API.md, "Versions".
+versions: auto
+
 # How long a session is kept after it expired; then it is forgotten, at all nodes,
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose

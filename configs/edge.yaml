@@ -68,6 +68,10 @@ guest_idle: 10m
 # See docs/OPERATIONS.md, "Less history at an edge".
 history: 0s
 
+# Whether versions that name many origins are shortened: short, long or auto. It counts only
+# without a core; else the core decides. See docs/API.md, "Versions".
+versions: auto
+
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.
 session_ttl: 0s

@@ -62,6 +62,9 @@ type Config struct {
 	// PackFrames has small frames of many edges go into one message of a stream, which costs the
 	// core less. A write is at level core only when a core store has it too. The same at all core nodes.
 	PackFrames bool `yaml:"pack_frames" help:"put small frames of many edges into one message of a stream"`
+	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of the first
+	// release refuse short ones, so "auto" shortens only if that release has never written to this store.
+	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.
@@ -117,7 +120,7 @@ func DefaultConfig() Config {
 	return Config{
 		Node: "core-1", ClusterName: "causeway", Data: "data/core-1",
 		API: "127.0.0.1:7001", NATS: "127.0.0.1:7201", Cluster: "127.0.0.1:7301",
-		Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
+		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
 		Clock: node.DefaultClockConfig(), Log: "info",
@@ -146,7 +149,7 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize())
+	errs = append(errs, c.checkSize(), node.CheckVersions(c.Versions))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))

@@ -101,7 +101,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, SweepGrace: drive.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Retention: time.Duration(cfg.Retention),
-		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(),
+		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
 	})
 	if err != nil {
 		return err

@@ -60,6 +60,8 @@ type Config struct {
 	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
 	// Zero: the edge keeps everything.
 	History config.Duration `yaml:"history" help:"how long the messages of an idle session are kept here, not only at the core; 0 for ever"`
+	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
+	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
 	// the rollout settings: whoever may write there decides. Empty: nowhere.
 	Settings string `yaml:"settings" help:"space whose rollout settings replaces durability, session_ttl and the rates of limits"`
@@ -120,8 +122,9 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{
 		Node: "edge-1", ClusterName: "causeway", Data: "data/edge-1",
-		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, GuestIdle: config.Duration(10 * time.Minute),
-		Compress: "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
+		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions,
+		GuestIdle: config.Duration(10 * time.Minute),
+		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
 		Clock: node.DefaultClockConfig(), Log: "info",
 	}
@@ -162,6 +165,7 @@ func (c Config) Validate() error {
 	if c.LinkTimeout != 0 { // else as soon as while something is sent
 		errs = append(errs, config.CheckRange("link_timeout", time.Duration(c.LinkTimeout), 5*time.Second, time.Hour))
 	}
+	errs = append(errs, node.CheckVersions(c.Versions))
 	if c.History != 0 {
 		errs = append(errs, config.CheckRange("history", time.Duration(c.History), time.Second, protocol.MaxHistory))
 	}

@@ -83,7 +83,7 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if err != nil {
 		return Written{}, err
 	}
-	if written, err = emit(env, ops, m.vector); err != nil {
+	if written, err = emit(tx, env, ops, m.vector); err != nil {
 		return written, err
 	}
 	written.Others = w.others
@@ -147,7 +147,7 @@ func checkAction(do Action) error {
 		return do.check()
 	case SetExpiry:
 		return do.check()
-	case PatchContext, Move, RedactMessage, ExpireSession, EraseSession, ClearLate, ClearSession, CarryLate:
+	case PatchContext, Move, RedactMessage, ExpireSession, EraseSession, ClearLate, ClearSession, CarryLate, Checkpoint:
 		return nil
 	}
 	return fmt.Errorf("no action: %w", ErrInvalid)
@@ -207,6 +207,9 @@ func replayed(r Reader, space string, c command) (Written, error) {
 	for i := range c.count {
 		dot := vclock.Dot{Origin: c.first.Origin, Seq: c.first.Seq + vclock.Seq(i)}
 		op, _, err := opAt(r, space, dot)
+		if err == nil {
+			err = Widen(r, &op)
+		}
 		if err != nil {
 			return Written{}, err
 		}
@@ -235,6 +238,9 @@ func admit(m *meta, cmd *Command) error {
 			err = nil
 		}
 	}
+	if _, is := cmd.Do.(Checkpoint); is && errors.Is(err, ErrNoSession) { // its session is never opened
+		return nil
+	}
 	if _, erases := cmd.Do.(EraseSession); erases && errors.Is(err, ErrSessionExpired) || m != nil && cmd.clears(m) {
 		err = nil
 	}
@@ -252,7 +258,7 @@ func admit(m *meta, cmd *Command) error {
 		case Append, EditMessage, PatchContext, AdjustContext, EditText, ClaimTool: // what was claimed may be completed
 			return ErrSessionEnded
 		case OpenSession, Move, RedactMessage, CompleteTool, ExpireSession, SetExpiry, EraseSession, ClearLate, ClearSession,
-			CarryLate, Import:
+			CarryLate, Import, Checkpoint:
 		}
 	}
 	return nil
@@ -314,6 +320,8 @@ func (w *author) bodies() ([]Body, error) {
 			return nil, nil
 		}
 		return one(Erase{Forget: true}), nil
+	case Checkpoint:
+		return w.takeCheckpoint(do)
 	case Import, ClearSession, CarryLate: // see Author
 	}
 	panic("session: action of no known type")
@@ -480,9 +488,13 @@ func (op *Op) fits() error {
 	return err
 }
 
-func emit(env Env, ops []Op, version vclock.Vector) (Written, error) {
+func emit(r Reader, env Env, ops []Op, version vclock.Vector) (Written, error) {
 	for i := range ops {
-		if err := env.Emit(ops[i]); err != nil {
+		op, err := shortened(r, ops[i])
+		if err == nil {
+			err = env.Emit(op)
+		}
+		if err != nil {
 			return Written{}, fmt.Errorf("write op %v: %w", ops[i].Dot, err)
 		}
 		version = version.With(ops[i].Dot)

@@ -81,6 +81,9 @@ func (rd *reading) replaced(fork []conflict.Branch, out []bool) error {
 
 func (rd *reading) sibling(b conflict.Branch) (sibling, error) {
 	msg, op, err := rd.put(b.From)
+	if err == nil {
+		err = Widen(rd.r, &op)
+	}
 	if err != nil {
 		return sibling{}, err
 	}

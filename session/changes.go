@@ -209,6 +209,8 @@ func (x Deadline) describe(op *Op, c *Change) {
 	}
 }
 
+func (Checkpoint) describe(_ *Op, c *Change) { c.Type, c.Session = "checkpoint", "" }
+
 func (Erase) describe(_ *Op, c *Change)   { c.Type = "erase" }
 func (Erased) describe(_ *Op, c *Change)  { c.Type = "erased" }
 func (Unknown) describe(_ *Op, c *Change) { c.Type = "unknown" }
@@ -243,7 +245,11 @@ func shownChange(r Reader, m *meta, op *Op) (Change, error) {
 	if _, erase := op.Body.(Erase); m.gone() && !erase {
 		return erasedChange(op), nil
 	}
-	c := ChangeOf(op)
+	wide := *op
+	if err := Widen(r, &wide); err != nil {
+		return Change{}, err
+	}
+	c := ChangeOf(&wide)
 	if c.Message == nil || c.Message.Redacted || !m.edits {
 		return c, nil
 	}

@@ -218,7 +218,7 @@ func (c *carrying) take(op *Op, last string) (string, error) {
 			case SetRemove:
 			}
 		}
-	case Open, Transition, Edit, Redact, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Unknown:
+	case Open, Transition, Edit, Redact, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
 		return last, nil
 	}
 	known, err := commandsAt(c.tx, c.space, c.to, importedPrefix+change.Op)

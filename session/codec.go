@@ -44,8 +44,11 @@ const (
 	fieldClaim      = 27
 	fieldComplete   = 28
 	fieldDeadline   = 29
-	fieldLast       = fieldDeadline // the last that is known
+	fieldCheckpoint = 30
+	fieldLast       = fieldCheckpoint // the last that is known
 	fieldBodyMax    = 127
+
+	fieldBase = 128
 )
 
 // LastKind is the last kind of op that this version applies; see [HasUnknown].
@@ -75,6 +78,9 @@ func (op *Op) fields(c *wire.Codec) {
 	wire.Text(c, fieldSubject, &op.Subject, MaxActorBytes)
 }
 
+// lastFields are those that follow the body.
+func (op *Op) lastFields(c *wire.Codec) { wire.Uint(c, fieldBase, &op.Base, math.MaxUint64) }
+
 // Append appends the encoded op to b and returns the longer slice. Equal ops
 // give equal bytes. It returns ErrInvalid for an op that [DecodeOp] would
 // refuse, but does not look into the JSON of messages, which [Author] checks;
@@ -87,7 +93,9 @@ func (op *Op) Append(b []byte) ([]byte, error) {
 	c := wire.Writer(b)
 	op.fields(&c)
 	b, _ = c.Written() // there is nothing that could fail
-	b = op.Body.append(b)
+	c = wire.Writer(op.Body.append(b))
+	op.lastFields(&c)
+	b, _ = c.Written()
 	if n := len(b) - start; n > MaxOpBytes {
 		return b[:start], &LimitError{Err: ErrTooBig, What: "op", Got: n, Max: MaxOpBytes}
 	}
@@ -120,7 +128,7 @@ func checkContent(body Body) error {
 		err = checkParts("edit", part{"content", x.Content}, part{"metadata", x.Metadata})
 	case Complete:
 		err = checkParts("complete", part{"result", x.Result})
-	case Open, Transition, Redact, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Unknown:
+	case Open, Transition, Redact, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
@@ -146,6 +154,7 @@ func decodeOp(b []byte) (Op, error) {
 			}
 		}
 		op.fields(&c)
+		op.lastFields(&c)
 	}
 	if err := c.Err(); err != nil {
 		return Op{}, fmt.Errorf("%w: %v", ErrMalformed, err)
@@ -188,6 +197,8 @@ func decodeBody(kind protowire.Number, raw []byte) (Body, error) {
 		return readBody(&c, (*Erased).fields)
 	case fieldDeadline:
 		return readBody(&c, (*Deadline).fields)
+	case fieldCheckpoint:
+		return readBody(&c, (*Checkpoint).fields)
 	}
 	return Unknown{Kind: uint32(kind), Raw: raw}, nil
 }

@@ -71,12 +71,16 @@ func sampleOps() []Op {
 	behind := ops[6] // a Set that ranks by another stamp than its clock gave
 	behind.Dot.Seq, behind.Clock = vclock.Seq(len(ops)+1), clocksync.Stamp{Wall: 1_760_000_100_000, Logical: 7}
 	ops = append(ops, behind)
-	for _, body := range []Body{Erase{Forget: true, Cleared: true}, Deadline{After: time.Minute}, Deadline{Never: true}} {
+	for _, body := range []Body{Erase{Forget: true, Cleared: true}, Deadline{After: time.Minute}, Deadline{Never: true},
+		Checkpoint{Of: 1<<63 | 1, Held: ops[0].Deps}} {
 		op := ops[1]
 		op.Dot.Seq, op.Body = vclock.Seq(len(ops)+1), body
 		ops = append(ops, op)
 	}
-	return ops
+	short := ops[3] // a Put
+	short.Dot.Seq = vclock.Seq(len(ops) + 1)
+	short.Deps, short.Base = vclock.Of(ops[4].Dot), 2
+	return append(ops, short)
 }
 
 func encode(tb testing.TB, op *Op) []byte {
@@ -204,7 +208,7 @@ func TestDecodeToleratesExtraFields(t *testing.T) {
 	t.Parallel()
 	for _, op := range sampleOps() {
 		b := encode(t, &op)
-		for _, extra := range [][]byte{{0x88, 0x08, 5}, {0x82, 0x08, 2, 'h', 'i'}} { // fields 129 and 128
+		for _, extra := range [][]byte{{0x88, 0x08, 5}, {0x92, 0x08, 2, 'h', 'i'}} { // fields 129 and 130
 			got, err := DecodeOp(slices.Concat(extra, b))
 			if err != nil || !reflect.DeepEqual(got, op) {
 				t.Errorf("DecodeOp with an extra field = %+v, %v", got, err)

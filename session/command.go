@@ -36,7 +36,7 @@ func (cmd *Command) subjectBeside(actor string) string {
 // Action is the closed set of requests: [OpenSession], [Move], [Append],
 // [EditMessage], [RedactMessage], [PatchContext], [AdjustContext],
 // [EditText], [ClaimTool], [CompleteTool], [ExpireSession], [SetExpiry], [EraseSession],
-// [ClearLate], [ClearSession], [CarryLate], [Import].
+// [ClearLate], [ClearSession], [CarryLate], [Import], [Checkpoint].
 //
 //sumtype:decl
 type Action interface{ isAction() }
@@ -123,7 +123,7 @@ type Env struct {
 
 // Written tells what [Author] did.
 type Written struct {
-	Ops      []Op          // what was emitted now, or under the same key before
+	Ops      []Op          // what was emitted now, or under the same key before; see [Widen]
 	Replayed bool          // the key was known and the request the same: nothing was written
 	Version  vclock.Vector // the session's vector after the (first) write
 	Seal     Seal          // for EditText: of Version

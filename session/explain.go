@@ -37,7 +37,7 @@ func (rd *reading) explain(page []Message) error {
 		if page[i].Synthetic != "" {
 			continue
 		}
-		op, _, err := outlineAt(rd.r, rd.space, page[i].Dot)
+		op, err := wideAt(rd.r, rd.space, page[i].Dot)
 		if err != nil {
 			return err
 		}

@@ -33,6 +33,9 @@ func (x Complete) append(b []byte) []byte {
 func (x Deadline) append(b []byte) []byte {
 	return appendBody(b, fieldDeadline, &x, (*Deadline).fields)
 }
+func (x Checkpoint) append(b []byte) []byte {
+	return appendBody(b, fieldCheckpoint, &x, (*Checkpoint).fields)
+}
 func (x Erase) append(b []byte) []byte  { return appendBody(b, fieldErase, &x, (*Erase).fields) }
 func (x Expire) append(b []byte) []byte { return appendBody(b, fieldExpire, &x, (*Expire).fields) }
 func (x Erased) append(b []byte) []byte { return appendBody(b, fieldErased, &x, (*Erased).fields) }
@@ -161,6 +164,22 @@ func (x *Complete) fields(c *wire.Codec) {
 func (x *Deadline) fields(c *wire.Codec) {
 	c.Millis(1, &x.After, math.MaxInt64)
 	c.Bit(2, &x.Never)
+}
+
+// fields takes a vector of more than [vclock.MaxWidth] origins: a space can have that many.
+func (x *Checkpoint) fields(c *wire.Codec) {
+	c.Fixed64(1, &x.Of)
+	var raw []byte
+	if c.Writing() {
+		raw = x.Held.AppendBinary(nil)
+	}
+	if c.Bytes(2, &raw, maxCheckpointBytes); c.Writing() || raw == nil {
+		return
+	}
+	held, rest, err := vclock.DecodeRecord(raw)
+	if x.Held = held; err != nil || len(rest) > 0 {
+		c.Fail(fmt.Errorf("vector of a checkpoint: %w", ErrMalformed))
+	}
 }
 
 func (x *Erase) fields(c *wire.Codec) {

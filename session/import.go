@@ -158,7 +158,7 @@ func importCopy(tx Tx, env Env, cmd *Command, do *Import, m *meta) (Written, err
 			return Written{}, err
 		}
 	}
-	written, err := emit(env, im.ops, m.vector)
+	written, err := emit(tx, env, im.ops, m.vector)
 	written.Imported = &im.done
 	return written, err
 }

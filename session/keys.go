@@ -34,6 +34,8 @@ const (
 	recTextRepeats = 'w' // + name, of texts with ops under one key that say the same
 	recTextSaved   = 's' // + name: history of the first ops of the list
 	recTextShown   = 'v' // + name: text of the same
+	recCheckpoint  = 'f' // + id, in CheckpointSession: dot of the op
+	recCheckpoints = 'g' // + whose; + whose, sum, id; likewise
 )
 
 // OpKey is where the op record of (origin, seq) in the space lies.

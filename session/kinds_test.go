@@ -94,6 +94,7 @@ func eachName(v reflect.Value, field string, visit func(string, reflect.Value)) 
 	switch {
 	case v.Type() == reflect.TypeFor[vclock.Dot](), v.Kind() == reflect.String, v.Kind() == reflect.Map:
 		visit(field, v)
+	case v.Type() == reflect.TypeFor[vclock.Vector](): // of a checkpoint, which is named by it
 	case v.Kind() == reflect.Struct:
 		for i := range v.NumField() {
 			eachName(v.Field(i), field+"."+v.Type().Field(i).Name, visit)

@@ -168,6 +168,9 @@ func (rd *reading) message(at stop, only bool) (msg Message, ok bool, err error)
 // show is the message that op puts, at a stop whose entry was read.
 func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 	e := at.entry
+	if err := Widen(rd.r, op); err != nil {
+		return Message{}, err
+	}
 	msg = messageOf(op)
 	if msg.Overtaken, err = rd.overtaken(op); err != nil {
 		return Message{}, err

@@ -383,3 +383,12 @@ func Vector(r Reader, space, session string) (vclock.Vector, error) {
 	}
 	return m.vector, nil
 }
+
+// ShownVector is [Vector], but empty for a session that clients do not see.
+func ShownVector(r Reader, space, session string) (vclock.Vector, error) {
+	m, err := metaAt(r, space, session)
+	if err != nil || m.refusal() != nil {
+		return vclock.Vector{}, err
+	}
+	return m.vector, nil
+}

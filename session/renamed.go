@@ -53,6 +53,7 @@ func (x Set) renamed(Renaming) Body        { return x }
 func (x Adjust) renamed(Renaming) Body     { return x }
 func (x Expire) renamed(Renaming) Body     { return x }
 func (x Deadline) renamed(Renaming) Body   { return x }
+func (x Checkpoint) renamed(Renaming) Body { return x }
 func (x Erase) renamed(Renaming) Body      { return x }
 func (x Erased) renamed(Renaming) Body     { return x }
 func (x Unknown) renamed(Renaming) Body    { return x }

@@ -57,6 +57,8 @@ func (op *Op) validate() error {
 		return fmt.Errorf("session %.40q", op.Session)
 	case op.Deps.Covers(op.Dot):
 		return fmt.Errorf("op %v depends on itself", op.Dot)
+	case op.Base > op.Deps.At(op.Dot.Origin):
+		return fmt.Errorf("op %v does not depend on its base", op.Dot)
 	case op.Stamp.Wall > clocksync.MaxWall || op.Stamp.Trust > clocksync.Synced:
 		return fmt.Errorf("stamp %v", op.Stamp)
 	case op.Clock.Wall > clocksync.MaxWall || op.Clock.Trust != clocksync.Unsynced:
@@ -108,6 +110,11 @@ func validBody(body Body) error {
 	case Deadline:
 		if x.After < 0 || x.After%time.Millisecond != 0 || x.Never && x.After != 0 {
 			return fmt.Errorf("deadline after %v", x.After)
+		}
+		return nil
+	case Checkpoint:
+		if x.Held.IsEmpty() || len(x.Held.AppendBinary(nil)) > maxCheckpointBytes {
+			return errors.New("checkpoint is empty or too big")
 		}
 		return nil
 	case Expire, Erase, Erased:

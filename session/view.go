@@ -81,7 +81,7 @@ type Message struct {
 
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
-	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown"; of spaces also "forgotten"; of late writes also "damaged"
+	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown"; of spaces also "forgotten", "checkpoint"; of late writes also "damaged"
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
 	Version string          `json:"version"` // cursor: everything up to and including this change

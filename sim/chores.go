@@ -117,6 +117,7 @@ func (n *node) keepRepairing() {
 func (n *node) keepSweeping() {
 	n.later(n.w.plan.Timing.sweep(), func() {
 		n.checkWoken()
+		n.checkVersions()
 		n.sweep.Do()
 		if n.half.loop != nil {
 			n.half.loop.Tick()
@@ -223,6 +224,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {
 		h.checkOwnOrder(tx, a.Grown, a.Session)
+		h.checkDeps(tx, a.Ops)
 	}
 	h.time.wrote()
 }

@@ -47,7 +47,7 @@ func Countable() []string {
 func Facts() []string {
 	names := []string{
 		"clock_alarm", "clock_alarm_over", "clock_behind", "clock_holdover", "clock_set", "clock_stepped", "clock_synced",
-		"books_unreadable", "clock_unsynced", "commit_divided", "commits_missing", "core_grew", "excuse_unreadable", "file_stored", "fork_refused",
+		"books_unreadable", "clock_unsynced", "commit_divided", "commits_missing", "core_grew", "deps_shortened", "excuse_unreadable", "file_stored", "fork_refused",
 		"frame_dropped", "frames_packed",
 		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away", "history_fetched",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",
@@ -57,7 +57,7 @@ func Facts() []string {
 		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired",
 		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
-		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "unknown_op_kept", "unreachable", "version_back", "version_started", "version_used",
+		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "unknown_op_kept", "unreachable", "version_back", "version_expanded", "version_started", "version_used",
 		"write_came_late", "written_ahead",
 	}
 	for _, f := range [...]protocol.Fact{

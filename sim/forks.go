@@ -345,6 +345,11 @@ func (n *node) ownOps(r session.Reader, space string) (list []session.Op) {
 			list = append(list, readable(r, h.Feed)...)
 		}
 	}
+	for i := range list {
+		if err := session.Widen(r, &list[i]); err != nil {
+			n.w.facts["excuse_unreadable"]++
+		}
+	}
 	return list
 }
 

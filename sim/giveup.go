@@ -99,7 +99,7 @@ func aboutMessage(op *session.Op) string {
 	case session.Redact:
 		return b.Message
 	case session.Open, session.Transition, session.Set, session.Adjust, session.TextEdit, session.Claim,
-		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Unknown:
+		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.Unknown:
 	}
 	return ""
 }

@@ -63,6 +63,7 @@ type node struct {
 	mover   drive.Mover
 	repairs loop.Repairs
 	sweep   loop.Sweep
+	sweeps  int          // since the beginning
 	most    check.Sample // bytes of its records, if they are bounded
 	idle    drive.Idle
 	largest [len(queues)]check.Sample // of each queue, since the beginning
@@ -139,7 +140,7 @@ func (n *node) start() {
 	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name}
 	if n.core != nil {
-		n.sweep.After = n.w.plan.Retention
+		n.sweep.After, n.sweep.Wide = n.w.plan.Retention, n.w.plan.Wide
 	} else {
 		n.sweep.History = n.w.plan.History
 	}

@@ -182,5 +182,5 @@ func (d *drawing) rollouts(seed uint64) {
 // beside reports whether a session is none that the checkers know of.
 func (w *world) beside(id string) bool {
 	name, _ := session.NameOf(id)
-	return name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0
+	return id == session.CheckpointSession || name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0
 }

@@ -65,6 +65,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	lags := d.ahead()
 	d.rng = split(seed, "plan", "history")
 	d.history()
+	d.rng = split(seed, "plan", "checkpoints")
+	d.checkpoints(seed)
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")

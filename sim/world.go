@@ -67,6 +67,7 @@ type world struct {
 	lost       map[opName]bool          // ops that went with the storage of nodes
 	between    map[string][]vclock.Dot  // by space: ops that excuseBetween and excuseOrphans excused
 	packs      int                      // that core nodes have made
+	issued     []issued                 // see checkVersions
 	published  map[protocol.Hash][]byte // ops, where edges leave history out
 	origins    map[vclock.Origin]bool   // that any node began to write under
 	upgrades   int

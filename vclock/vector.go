@@ -105,6 +105,24 @@ func (v Vector) Without(o Origin) Vector {
 	return Vector{slices.Delete(slices.Clone(v.entries), i, i+1)}
 }
 
+// Beyond returns the entries of v that w does not cover. Merged with w they give the union of both.
+func (v Vector) Beyond(w Vector) Vector {
+	if w.IsEmpty() {
+		return v
+	}
+	var beyond []Dot
+	rest := w.entries
+	for _, d := range v.entries {
+		for len(rest) > 0 && rest[0].Origin < d.Origin {
+			rest = rest[1:]
+		}
+		if len(rest) == 0 || rest[0].Origin != d.Origin || rest[0].Seq < d.Seq {
+			beyond = append(beyond, d)
+		}
+	}
+	return Vector{beyond}
+}
+
 // Merge returns the least upper bound: the union of both sets. If that is one of them, both
 // share their memory from then on, which [Vector.Compare] notices.
 func (v Vector) Merge(w Vector) Vector {

@@ -40,6 +40,16 @@ func replyBrief(w http.ResponseWriter, ans *Answer) {
 	w.WriteHeader(status)
 }
 
+// pageVersions shortens the versions of messages. If the page is brief, it gives one for all in their place.
+func (a *api) pageVersions(space, id string, messages []session.Message, brief bool) (all string, err error) {
+	if brief {
+		all, err = takeVersions(messages)
+		a.shorten(space, id, &all)
+	}
+	a.shortenMessages(space, id, messages)
+	return all, err
+}
+
 // takeVersions empties the versions of messages, and returns one that covers them all.
 func takeVersions(messages []session.Message) (string, error) {
 	var all vclock.Vector

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -38,22 +39,29 @@ func entityTags(r *http.Request, header string) []entityTag {
 var anyTag = entityTag{version: "*"}
 
 // ifMatch notes which versions a write may be made on.
-func ifMatch(r *http.Request, cmd *session.Command) error {
+func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
 	tags := entityTags(r, headerIfMatch)
 	if len(tags) == 0 || slices.Contains(tags, anyTag) {
 		return nil
 	}
 	var versions []vclock.Vector
 	for _, tag := range tags {
-		at, err := version(tag.version, headerIfMatch)
-		if err == nil {
+		v, err := version(tag.version, headerIfMatch)
+		if err != nil && tag.quoted {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		switch at, err := expand(v); {
+		case err == nil:
 			versions = append(versions, at)
-		} else if !tag.quoted {
+		case !errors.Is(err, session.ErrNoCheckpoint):
 			return err
 		}
 	}
 	if len(versions) == 0 {
-		return problem("version_moved", "%s names no version of a session", headerIfMatch).at(headerIfMatch)
+		return problem("version_moved", "%s names no version of a session that this node knows", headerIfMatch).at(headerIfMatch)
 	}
 	if cmd.IfMatch = &versions[0]; len(versions) > 1 {
 		cmd.IfMatchToo = new(versions[1:])
@@ -61,21 +69,44 @@ func ifMatch(r *http.Request, cmd *session.Command) error {
 	return nil
 }
 
-// has reports whether If-None-Match names the version.
-func has(r *http.Request, version string) bool {
+// matching reads the one version that a write may be made on.
+func (a *api) matching(space, token, field string) (*vclock.Vector, error) {
+	v, err := version(token, field)
+	if err != nil {
+		return nil, err
+	}
+	at, err := a.expander(space)(v)
+	if errors.Is(err, session.ErrNoCheckpoint) {
+		err = problem("version_moved", "%s names no version that this node knows", field).at(field)
+	}
+	return &at, err
+}
+
+// has reports whether If-None-Match names a long version, in any form.
+func (a *api) has(r *http.Request, long string) bool {
 	return slices.ContainsFunc(entityTags(r, headerIfNoneMatch), func(tag entityTag) bool {
-		return tag == anyTag || tag.version == version
+		if tag == anyTag || tag.version == long {
+			return true
+		}
+		v, err := session.ParseVersion(tag.version)
+		if err != nil || !v.Short() {
+			return false
+		}
+		at, err := a.svc.Expand(r.PathValue("space"), v)
+		return err == nil && session.SealedVersion(at, v.Seal) == long
 	})
 }
 
-// unchanged answers a client that has the version already; then there is nothing else to say.
-func unchanged(w http.ResponseWriter, r *http.Request, version string) bool {
-	w.Header()["Etag"] = []string{etag(version)}
-	if !has(r, version) {
-		return false
+// unchanged answers a client that has the version already; then there is nothing else to say. It
+// shortens the version.
+func (a *api) unchanged(w http.ResponseWriter, r *http.Request, version *string) bool {
+	has := a.has(r, *version)
+	a.shorten(r.PathValue("space"), r.PathValue("session"), version)
+	w.Header()["Etag"] = []string{etag(*version)}
+	if has {
+		w.WriteHeader(http.StatusNotModified)
 	}
-	w.WriteHeader(http.StatusNotModified)
-	return true
+	return has
 }
 
 // ifNoneMatch refuses a write to a session that is as the client does not want it. One that
@@ -89,8 +120,9 @@ func (a *api) ifNoneMatch(r *http.Request) error {
 		return err
 	}
 	doc, err := a.svc.Session(r.Context(), space, id)
-	if err != nil || !has(r, doc.Version) {
+	if err != nil || !a.has(r, doc.Version) {
 		return nil // the write reports a fault
 	}
+	a.shorten(space, id, &doc.Version)
 	return problem("version_moved", "%s: the session is there at %s", headerIfNoneMatch, doc.Version).at(headerIfNoneMatch)
 }

@@ -60,7 +60,7 @@ func (a *api) copySession(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) importSession(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, readImport)
+	ans, err := a.write(w, r, a.readImport)
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (a *api) importSession(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readImport reads a part of a copy, or edits of a text.
-func readImport(b []byte, cmd *session.Command) (session.Action, error) {
+func (a *api) readImport(b []byte, cmd *session.Command) (session.Action, error) {
 	rd, _, err := readerOf(b)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func readImport(b []byte, cmd *session.Command) (session.Action, error) {
 		return err
 	})
 	if err == nil && text != nil {
-		return readImportedText(text, cmd)
+		return a.readImportedText(text, cmd)
 	}
 	return do, err
 }
@@ -191,7 +191,7 @@ func (rd reader) named(b []byte, path string) (d session.Draft, id string, err e
 	return d, id, err
 }
 
-func readImportedText(v []byte, cmd *session.Command) (session.Action, error) {
+func (a *api) readImportedText(v []byte, cmd *session.Command) (session.Action, error) {
 	var text struct {
 		session.Said
 		Name  string          `json:"name"`
@@ -213,5 +213,5 @@ func readImportedText(v []byte, cmd *session.Command) (session.Action, error) {
 		return nil, err
 	}
 	cmd.Said = &text.Said
-	return readTextEdits(b, text.Name)
+	return readTextEdits(b, text.Name, a.expander(cmd.Space))
 }

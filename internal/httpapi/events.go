@@ -20,9 +20,9 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	since, wait := q.since(w, r), q.wait()
+	from, wait := q.since(w, r), q.wait()
 	if last := r.Header.Get("Last-Event-Id"); last != "" && q.err == nil { // of a client that comes back
-		since, q.err = version(last, "Last-Event-ID")
+		from, q.err = version(last, "Last-Event-ID")
 	}
 	if q.err != nil {
 		return q.err
@@ -47,6 +47,10 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer leave()
+	since, err := a.awaitSince(r, space, from)
+	if err != nil {
+		return err
+	}
 	e.sub, err = a.hub.Subscribe(space, id, since, wait > 0, wake, note)
 	if err != nil {
 		return overloaded(err)

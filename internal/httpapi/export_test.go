@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Kind is a row of the table of codes.
@@ -30,7 +31,9 @@ var (
 )
 
 // ReadTextEdits reads the body of an edit.
-func ReadTextEdits(b []byte) (session.EditText, error) { return readTextEdits(b, "notes") }
+func ReadTextEdits(b []byte) (session.EditText, error) {
+	return readTextEdits(b, "notes", func(v session.Version) (vclock.Vector, error) { return v.Beyond, nil })
+}
 
 // WithLeave makes the context of a request that was admitted.
 func WithLeave(ctx context.Context, leave func()) context.Context {

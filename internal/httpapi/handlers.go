@@ -65,7 +65,7 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (Answe
 	if err != nil {
 		return Answer{}, err
 	}
-	cmd, level, err := command(r, body)
+	cmd, level, err := a.command(r, body)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -75,7 +75,9 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (Answe
 	if err := a.mayWrite(r, &cmd); err != nil {
 		return Answer{}, err
 	}
-	return a.svc.Write(r.Context(), cmd, level)
+	ans, err := a.svc.Write(r.Context(), cmd, level)
+	a.shortenAnswer(&cmd, &ans)
+	return ans, err
 }
 
 // changing serves a call that changes a session and shows it.
@@ -187,6 +189,7 @@ func (a *api) getMessage(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	a.shorten(space, id, &msg.Version)
 	return reply(w, http.StatusOK, &msg)
 }
 
@@ -224,7 +227,7 @@ func (a *api) getSession(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if unchanged(w, r, doc.Version) {
+	if a.unchanged(w, r, &doc.Version) {
 		return nil
 	}
 	return reply(w, http.StatusOK, &doc)
@@ -253,6 +256,7 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 		if err != nil {
 			return err
 		}
+		a.shortenDocuments(page.Sessions)
 		page.Behind = a.svc.Behind(space)
 		return reply(w, http.StatusOK, page)
 	}
@@ -260,6 +264,7 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return badPage(err)
 	}
+	a.shortenDocuments(docs)
 	return reply(w, http.StatusOK, &sessionsPage{Sessions: list(docs), Next: next, Behind: a.svc.Behind(space)})
 }
 
@@ -306,10 +311,8 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 		return badPage(err)
 	}
 	page := messagesPage{Next: next}
-	if brief {
-		if page.Version, err = takeVersions(msgs); err != nil {
-			return err
-		}
+	if page.Version, err = a.pageVersions(space, id, msgs, brief); err != nil {
+		return err
 	}
 	return reply(w, http.StatusOK, listing{msgs, &page})
 }
@@ -320,9 +323,13 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	since, limit, wait, brief := q.since(w, r), q.limit(), q.wait(), q.brief()
+	from, limit, wait, brief := q.since(w, r), q.limit(), q.wait(), q.brief()
 	if q.err != nil {
 		return q.err
+	}
+	since, err := a.awaitSince(r, space, from)
+	if err != nil {
+		return err
 	}
 	if wait > 0 {
 		leave, err := a.enter(w)
@@ -345,7 +352,10 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	if brief {
 		dropVersions(changes)
 	}
-	return reply(w, http.StatusOK, &changesPage{list(changes), next.String(), !whole})
+	page := changesPage{list(changes), next.String(), !whole}
+	a.shortenChanges(space, id, changes)
+	a.shorten(space, id, &page.Next)
+	return reply(w, http.StatusOK, &page)
 }
 
 func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request) error {
@@ -357,6 +367,7 @@ func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	a.shorten(space, id, &s.Version)
 	return reply(w, http.StatusOK, &s)
 }
 
@@ -380,6 +391,8 @@ func (a *api) late(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	page := latePage{Writes: list(late.Writes), Version: late.Version.String()}
+	a.shortenChanges(space, id, page.Writes)
+	a.shorten(space, id, &page.Version)
 	if !late.Next.IsZero() {
 		page.Next = late.Next.String()
 	}

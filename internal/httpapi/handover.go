@@ -1,9 +1,12 @@
 package httpapi
 
 import (
+	"errors"
 	"net/http"
 	"strings"
 	"time"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // headerBehind tells that the node does not have yet what the client saw elsewhere.
@@ -13,7 +16,7 @@ const headerBehind = "Causeway-Behind"
 const handOver = 5 * time.Second
 
 // catchUp waits until the node has what the client of a session saw elsewhere: the
-// last [headerVersion] that it was given, sent back. Without a core nothing comes.
+// last [headerVersion] that it was given, sent back.
 func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay *visit) error {
 	token := r.Header.Get(headerVersion)
 	if token == "" || !strings.Contains(r.Pattern, "{session}") {
@@ -23,9 +26,17 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 	if err != nil {
 		return err
 	}
-	seen, err := version(token, headerVersion)
+	last, err := version(token, headerVersion)
 	if err != nil {
 		return err
+	}
+	deadline := stay.patience()
+	seen, err := a.await(r.Context(), space, last, deadline)
+	if errors.Is(err, session.ErrNoCheckpoint) {
+		w.Header().Set(headerBehind, "true")
+	}
+	if err != nil {
+		return nil // whoever reads the session reports a fault
 	}
 	woken := make(chan struct{}, 1) // closed by nobody
 	defer a.followName(space, id, func() {
@@ -34,11 +45,8 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 		default:
 		}
 	})()
-	patience := time.NewTimer(handOver)
+	patience := time.NewTimer(time.Until(deadline))
 	defer patience.Stop()
-	if !stay.seen.IsZero() {
-		patience.Reset(0)
-	}
 	for {
 		if whole, err := a.svc.Covers(space, id, seen); whole || err != nil {
 			return nil // whoever reads the session reports a fault

@@ -295,6 +295,7 @@ func stateRefusals() []badInput {
 			failing(&session.LimitError{Err: session.ErrTooBig, What: "leaves", Got: 1025, Max: 1024})},
 		{"damaged record", 500, "record_damaged",
 			failing(&session.CorruptError{Key: []byte("s/x"), Err: errors.New("checksum"), Hint: "run causeway status"})},
+		{"short version without its checkpoint", 503, "version_away", failing(session.ErrNoCheckpoint)},
 		{"content that is at the core", 503, "history_away",
 			failing(&session.CorruptError{Key: []byte("o/x"), Err: session.ErrHistoryAway, Hint: "try again"})},
 		{"anything unforeseen", 500, "internal", failing(errors.New("secret detail"))},

@@ -15,7 +15,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/session"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Headers of the contract, in canonical form.
@@ -120,7 +119,7 @@ func checkMediaType(r *http.Request) error {
 
 // command begins a command from path and headers. body is what came, for the
 // digest that tells a retry from another request under the same key.
-func command(r *http.Request, body []byte) (session.Command, Durability, error) {
+func (a *api) command(r *http.Request, body []byte) (session.Command, Durability, error) {
 	space, id, err := target(r)
 	if err != nil {
 		return session.Command{}, "", err
@@ -138,7 +137,7 @@ func command(r *http.Request, body []byte) (session.Command, Durability, error) 
 	if cmd.Key != "" {
 		cmd.Request = requestDigest(r, body)
 	}
-	if err = ifMatch(r, &cmd); err != nil {
+	if err = ifMatch(r, &cmd, a.expander(space)); err != nil {
 		return cmd, "", err
 	}
 	level, err := durability(r)
@@ -228,14 +227,6 @@ func durability(r *http.Request) (Durability, error) {
 	default:
 		return "", problem("bad_header", "%s is %.40q, want local or core", headerDurability, v).at(headerDurability)
 	}
-}
-
-func version(token, field string) (vclock.Vector, error) {
-	v, _, err := session.ParseSealed(token)
-	if err != nil {
-		return v, problem("bad_version", "%s: %v", field, err).at(field)
-	}
-	return v, nil
 }
 
 // sessionID names a session whose client gave no id. With a key the name

@@ -241,8 +241,8 @@ func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 		over := wait == 0
-		if m != nil && (!has(r, m.ID) || over) {
-			if unchanged(w, r, m.ID) {
+		if m != nil && (!a.has(r, m.ID) || over) {
+			if a.unchanged(w, r, &m.ID) {
 				return nil
 			}
 			return reply(w, http.StatusOK, &versionAnswer{m.ID, m.Content, m.At})

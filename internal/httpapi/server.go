@@ -110,8 +110,8 @@ func newAPI(svc Service, o Options) *api {
 		svc: svc, log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: &audit{tell: o.Audit}, identity: o.Identity,
 		administer: o.Administer, traces: o.Traces, copies: o.Backup,
 		digesting: make(chan struct{}, 1),
-		hub:       push.NewHub(svc, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces}),
 	}
+	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
 	if a.files = o.Files; a.files == nil {
 		a.files = noFiles{}
 	}

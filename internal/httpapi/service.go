@@ -54,6 +54,11 @@ type Service interface {
 	// Covers reports whether the node holds everything that since covers, a
 	// version of the session or, for id "", of the space.
 	Covers(space, id string, since vclock.Vector) (bool, error)
+	// Shorten gives the shortest form of each of these versions of a session or, for id "", of the space. id may be
+	// the session's name.
+	Shorten(space, id string, versions []vclock.Vector) []session.Version
+	// Expand gives all that a short version covers, or [session.ErrNoCheckpoint].
+	Expand(space string, v session.Version) (vclock.Vector, error)
 	// Behind reports whether a part of the space is still on its way from the core.
 	Behind(space string) bool
 	// Follow calls moved after each change of the session or, for id "", of the
@@ -115,6 +120,8 @@ type Answer struct {
 	Imported   *session.Imported // for Import
 	// Fallback says why the answer is Degraded: core_timeout, core_unreachable or no_core.
 	Fallback string
+
+	token string // Version and Seal as the client gets them
 }
 
 // AnswerOf puts together what the client of a write is told: core says that the core's

@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"net/http"
 
-	"github.com/causeway-sync/causeway/vclock"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // sinceSchema is the body of a call that lists what a version does not cover.
@@ -14,7 +14,7 @@ type sinceSchema struct {
 
 // since gives the version from which on changes are wanted: that of a large space outgrows
 // what proxies take as an address, and comes in a body.
-func (q *query) since(w http.ResponseWriter, r *http.Request) vclock.Vector {
+func (q *query) since(w http.ResponseWriter, r *http.Request) session.Version {
 	token := q.values.Get("since")
 	if r.Method == http.MethodPost && q.err == nil {
 		token, q.err = readSince(w, r, token)

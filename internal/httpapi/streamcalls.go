@@ -16,14 +16,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/session"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // streamMessage is a message of a client, as it was read.
 type streamMessage struct {
 	kind, ref      string
 	space, session string
-	since          vclock.Vector
+	since          session.Version
 	wait           time.Duration
 	target         string // of an edit or a redaction: the id of a message, or the name of a text
 	text           bool   // target is a text
@@ -103,8 +102,12 @@ func (s *stream) do(n uint64, msg *streamMessage) error {
 				return err
 			}
 		}
+		since, err := s.api.await(s.ctx, space, msg.since, stay.patience())
+		if err != nil {
+			return err
+		}
 		return overloaded(s.conn.Follow(push.Following{
-			Space: space, Session: id, Since: msg.since, Wait: msg.wait, Mute: msg.mute,
+			Space: space, Session: id, Since: since, Wait: msg.wait, Mute: msg.mute,
 			Fail:    func(err error) []byte { return failure("", space, msg.session, stay.judge(err)) },
 			Request: n, Answer: acknowledge(msg, nil),
 		}))

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -50,7 +51,7 @@ func (a *api) getText(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	if unchanged(w, r, t.Version) {
+	if a.unchanged(w, r, &t.Version) {
 		return nil
 	}
 	return reply(w, http.StatusOK, &t)
@@ -64,13 +65,13 @@ func (a *api) undoText(w http.ResponseWriter, r *http.Request) error {
 	return a.writeText(w, r, readTextUndo)
 }
 
-func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func(b []byte, name string) (session.EditText, error)) error {
-	ans, err := a.write(w, r, func(b []byte, _ *session.Command) (session.Action, error) {
+func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func([]byte, string, expander) (session.EditText, error)) error {
+	ans, err := a.write(w, r, func(b []byte, cmd *session.Command) (session.Action, error) {
 		name := r.PathValue("name")
 		if err := checkName(name, "name"); err != nil {
 			return nil, err
 		}
-		return read(b, name)
+		return read(b, name, a.expander(cmd.Space))
 	})
 	if err != nil {
 		return err
@@ -79,7 +80,7 @@ func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func(b []by
 	return reply(w, status, &textAnswer{version, list(ans.Edits), ans.Durability, ans.Degraded, ans.Fallback})
 }
 
-func readTextEdits(b []byte, name string) (session.EditText, error) {
+func readTextEdits(b []byte, name string, expand expander) (session.EditText, error) {
 	do := session.EditText{Name: name}
 	rd, err := newReader(b)
 	if err != nil {
@@ -88,7 +89,7 @@ func readTextEdits(b []byte, name string) (session.EditText, error) {
 	err = rd.members(b, "", func(name string, v []byte) error {
 		switch name {
 		case "base":
-			return rd.base(v, &do)
+			return rd.base(v, &do, expand)
 		case "edits":
 			return rd.elements(v, name, func(i int, v []byte) error {
 				if i == session.MaxTextCallEdits {
@@ -107,7 +108,7 @@ func readTextEdits(b []byte, name string) (session.EditText, error) {
 	return do, err
 }
 
-func readTextUndo(b []byte, name string) (session.EditText, error) {
+func readTextUndo(b []byte, name string, expand expander) (session.EditText, error) {
 	do := session.EditText{Name: name, Undo: true}
 	if len(bytes.TrimSpace(b)) == 0 {
 		return do, nil
@@ -120,13 +121,13 @@ func readTextUndo(b []byte, name string) (session.EditText, error) {
 		if name != "base" {
 			return unknownField(name)
 		}
-		return rd.base(v, &do)
+		return rd.base(v, &do, expand)
 	})
 	return do, err
 }
 
 // base reads a version, or null for the present one.
-func (rd reader) base(v []byte, do *session.EditText) error {
+func (rd reader) base(v []byte, do *session.EditText, expand expander) error {
 	if string(v) == "null" {
 		return nil
 	}
@@ -134,12 +135,16 @@ func (rd reader) base(v []byte, do *session.EditText) error {
 	if err != nil {
 		return err
 	}
-	at, seal, err := session.ParseSealed(token)
+	base, err := version(token, "base")
 	if err != nil {
-		return problem("bad_version", "base: %v", err).at("base")
+		return err
 	}
-	do.Base, do.Seal = &at, seal
-	return nil
+	at, err := expand(base)
+	if errors.Is(err, session.ErrNoCheckpoint) {
+		return fmt.Errorf("its checkpoint is not here: %w", session.ErrBaseUnknown)
+	}
+	do.Base, do.Seal = &at, base.Seal
+	return err
 }
 
 func (rd reader) textEdit(b []byte, path string) (text.Edit, error) {

@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/session"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // maxTogether bounds the writes of one commit.
@@ -43,7 +42,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	whole, level, err := command(r, body)
+	whole, level, err := a.command(r, body)
 	if err != nil {
 		return err
 	}
@@ -97,7 +96,8 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	answer := togetherAnswer{Durability: last.Durability, Degraded: last.Degraded, Fallback: last.Fallback}
 	for i := range all {
 		name, _ := session.NameOf(cmds[i].Session)
-		one := writtenAnswer{Session: name, Version: all[i].Version.String()}
+		a.shortenAnswer(&cmds[i], &all[i])
+		one := writtenAnswer{Session: name, Version: all[i].token}
 		for _, m := range all[i].Messages {
 			one.Messages = append(one.Messages, m.ID)
 		}
@@ -128,9 +128,7 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		case "if_match":
 			token := ""
 			if token, err = rd.str(v, at+".if_match"); err == nil {
-				var on vclock.Vector
-				on, err = version(token, at+".if_match")
-				cmd.IfMatch = &on
+				cmd.IfMatch, err = a.matching(cmd.Space, token, at+".if_match")
 			}
 		default:
 			err = unknownField(member)

@@ -30,10 +30,8 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 		return badPage(err)
 	}
 	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left}
-	if brief {
-		if page.Version, err = takeVersions(p.Messages); err != nil {
-			return err
-		}
+	if page.Version, err = a.pageVersions(space, id, p.Messages, brief); err != nil {
+		return err
 	}
 	if mq.For == "" {
 		return reply(w, http.StatusOK, listing{p.Messages, &page})

@@ -20,6 +20,8 @@ type SweepHost interface {
 
 	// Idle lists sessions that may be due; see [drive.Idle.Due].
 	Idle(r session.Reader) ([]session.Due, error)
+	// Changed lists what has changed since the process had run for so long; see [drive.Idle.Since].
+	Changed(since time.Duration) []drive.Changed
 	// Cutoff is the time before which a session must have expired for this node to write that;
 	// see [drive.SweepCutoff].
 	Cutoff() uint64
@@ -39,7 +41,8 @@ type SweepHost interface {
 }
 
 // Sweep writes the expiry of idle sessions, removes what erased sessions left behind, and
-// forgets sessions that have been over for a long time. At an edge it may leave out history.
+// forgets sessions that have been over for a long time. It may also leave out history, and write
+// checkpoints.
 type Sweep struct {
 	Host  SweepHost
 	Node  string        // our name
@@ -48,15 +51,18 @@ type Sweep struct {
 	// History is how long an edge keeps the contents of a session that is neither written to nor fetched;
 	// zero: for ever. See [session.Outline].
 	History time.Duration
+	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
+	Wide int
 
-	idle       drive.IdleSessions
-	nextRound  time.Duration // through all sessions, for History
-	unsure     bool          // this round met ops that too few core stores are known to hold
-	more       bool          // a step of this pass had more to do than it takes at a time
-	failed     bool          // or was put off
-	looked     []byte        // up to where ops that wait were looked at
-	forgetting drive.Forgetting
-	busy       bool
+	idle         drive.IdleSessions
+	nextRound    time.Duration // through all sessions, for History
+	unsure       bool          // this round met ops that too few core stores are known to hold
+	more         bool          // a step of this pass had more to do than it takes at a time
+	failed       bool          // or was put off
+	looked       []byte        // up to where ops that wait were looked at
+	checkpointed time.Duration // when it looked for checkpoints last
+	forgetting   drive.Forgetting
+	busy         bool
 }
 
 // Start reads for how long the store was in use before.
@@ -74,7 +80,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.purge, s.carry, s.settle, s.forget, s.leaveOut}
+	steps := []func(then func()){s.expire, s.purge, s.carry, s.settle, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	repeat(func(again func(bool)) {
 		s.more, s.failed = false, false

@@ -15,6 +15,7 @@ import (
 type sweeper struct {
 	*stub
 	due                               []session.Due
+	changed                           []drive.Changed
 	held, level                       bool
 	ran                               time.Duration
 	expired, forgotten, purged, later int
@@ -98,3 +99,34 @@ func TestForget(t *testing.T) {
 }
 
 func (h *sweeper) Stored(string, vclock.Dot) bool { return true }
+
+func (h *sweeper) Changed(time.Duration) []drive.Changed { return h.changed }
+
+// TestCheckpoints: a node that has read the streams writes those of the space and of what has changed, after a pause.
+func TestCheckpoints(t *testing.T) {
+	t.Parallel()
+	h := &sweeper{stub: newStub(t, "core-1"), changed: []drive.Changed{{Space: shop, Sessions: []string{"a", "erased", "unknown"}}}}
+	for _, id := range []string{"a", "quiet", "erased"} {
+		h.write(shop, id)
+	}
+	h.do(shop, "erased", session.EraseSession{})
+	for _, step := range []struct {
+		when  string
+		wide  int
+		ran   time.Duration
+		level bool
+		want  int
+	}{
+		{"without Wide", 0, time.Hour, true, 0},
+		{"below Wide", 2, time.Hour, true, 0},
+		{"at once", 1, time.Second, true, 0},
+		{"behind the streams", 1, time.Hour, false, 0},
+		{"in time", 1, time.Hour, true, 2},
+	} {
+		h.ran, h.level, h.forgotten = step.ran, step.level, 0
+		s := Sweep{Host: h, Node: "core-1", Wide: step.wide}
+		if s.Do(); h.forgotten != step.want || h.later != 0 {
+			t.Errorf("%s: %d checkpoints and %d errors, want %d and none", step.when, h.forgotten, h.later, step.want)
+		}
+	}
+}

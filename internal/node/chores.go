@@ -22,6 +22,10 @@ func (n *Node) sweep(ctx context.Context) error {
 		after = 0
 	}
 	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, After: after, Alone: n.cfg.Alone, History: n.cfg.History}
+	var err error
+	if s.Wide, err = n.wide(); err != nil {
+		return err
+	}
 	n.lookForLate()
 	if err := s.Start(); err != nil {
 		return err
@@ -69,6 +73,12 @@ func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 	return h.idle.decide.Due(r, h.running(), h.now(), h.cfg.SweepGrace)
 }
 
+func (h sweepHost) Changed(since time.Duration) []drive.Changed {
+	h.idle.mu.Lock()
+	defer h.idle.mu.Unlock()
+	return h.idle.decide.Since(protocol.Instant(since))
+}
+
 func (h sweepHost) Cutoff() uint64 { return drive.SweepCutoff(h.now().Wall, h.cfg.SweepGrace) }
 
 // Holds reports whether enough core stores are known to hold an op.
@@ -79,7 +89,7 @@ func (h sweepHost) Holds(space string, d vclock.Dot) bool {
 	return h.atCore(space, d)
 }
 
-func (h sweepHost) Level() bool { return h.caughtUp(h.ctx) }
+func (h sweepHost) Level() bool { return h.cfg.Alone || h.caughtUp(h.ctx) }
 
 func (h sweepHost) Ran() time.Duration { return time.Duration(h.running()) }
 

@@ -51,6 +51,8 @@ type Config struct {
 	Retention time.Duration
 	// History is how long the contents of idle sessions are kept; zero: for ever. See [loop.Sweep].
 	History time.Duration
+	// Versions says whether the node writes the checkpoints with which all nodes shorten versions; see [CheckVersions].
+	Versions string
 	// SessionTTL is the idle time of sessions that are opened here without one; zero: none.
 	SessionTTL time.Duration
 	Log        *slog.Logger
@@ -242,6 +244,9 @@ func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
 	err := lifecycle.Run(inner, parts...)
 	if n.uplink != nil && ctx.Err() != nil {
 		n.uplink.suspend(outer)
+	}
+	if n.cfg.Alone && ctx.Err() != nil {
+		n.lastCheckpoints(outer)
 	}
 	stopNode()
 	err = errors.Join(err, <-done, n.Close())

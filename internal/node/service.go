@@ -87,7 +87,7 @@ func (n *Node) usual(cmd session.Command) session.Command {
 		}
 	case session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext,
 		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.ExpireSession, session.SetExpiry,
-		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate:
+		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint:
 	}
 	return cmd
 }

@@ -78,6 +78,7 @@ var codes = []struct {
 	{ErrSpaceAway, "space_away"},
 	{ErrSessionAway, "session_away"},
 	{session.ErrHistoryAway, "history_away"},
+	{session.ErrNoCheckpoint, "version_away"},
 	{ErrBadCursor, "bad_query"},
 	{ErrNoFile, "file_not_found"},
 	{ErrNoUpload, "upload_not_found"},

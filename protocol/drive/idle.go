@@ -1,6 +1,8 @@
 package drive
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -38,6 +40,30 @@ func (i *Idle) Changed(at protocol.Instant, space string, sessions ...string) {
 		i.since = i.turned
 		i.former, i.recent, i.turned = i.recent, nil, at
 	}
+}
+
+// Changed names sessions of a space that have changed.
+type Changed struct {
+	Space    string
+	Sessions []string
+}
+
+// Since lists by name what has changed from a moment on, as far as it is remembered.
+func (i *Idle) Since(from protocol.Instant) []Changed {
+	sessions := map[string][]string{}
+	for _, notes := range []map[place]protocol.Instant{i.former, i.recent} {
+		for p, at := range notes { // in any order: they are sorted
+			if at >= from {
+				sessions[p.space] = append(sessions[p.space], p.session)
+			}
+		}
+	}
+	var list []Changed
+	for _, space := range slices.Sorted(maps.Keys(sessions)) {
+		slices.Sort(sessions[space])
+		list = append(list, Changed{space, slices.Compact(sessions[space])})
+	}
+	return list
 }
 
 // Due lists sessions for which [Expiry] or [session.Postpone] is due now, with what

@@ -74,7 +74,7 @@ func shown(do session.Action) (document, tool bool) {
 	case session.ClaimTool, session.CompleteTool:
 		return false, true
 	case session.Append, session.EditText, session.EditMessage, session.RedactMessage, session.EraseSession,
-		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import:
+		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import, session.Checkpoint:
 	}
 	return false, false
 }

@@ -103,7 +103,7 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 		if list = append(list, op); c.count+len(list)-len(c.ops[o]) > MaxReissue {
 			return fmt.Errorf("reissue ops of %s and what depends on them: at most %d", o, MaxReissue)
 		}
-		return nil
+		return session.Widen(c.tx, &list[len(list)-1]) // its base may get another number
 	})
 	if err != nil {
 		return err

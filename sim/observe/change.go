@@ -38,6 +38,8 @@ func Change(c *session.Change) (check.Op, error) {
 		}
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
+	case "checkpoint":
+		o.Kind = "erased" // says nothing to the checkers
 	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten":
 	default:
 		err = fmt.Errorf("type %q", c.Type)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
@@ -131,11 +132,11 @@ func (h *holders) needs(c *check.Call) (need []vclock.Dot, known bool) {
 	if c.Outcome != check.OK || c.Version == "" {
 		return nil, false
 	}
-	v, err := vclock.Parse(c.Version)
-	if err != nil || v.IsEmpty() {
+	v, err := session.ParseVersion(c.Version)
+	if err != nil || v.Beyond.IsEmpty() {
 		return nil, false
 	}
-	for origin, seq := range v.All() {
+	for origin, seq := range v.Beyond.All() {
 		need = append(need, vclock.Dot{Origin: origin, Seq: seq})
 	}
 	return need, true

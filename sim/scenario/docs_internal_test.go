@@ -90,6 +90,7 @@ var facts = [...]struct{ names, noticed string }{
 	{"origin_resumed origin_not_resumed origin_not_suspended",
 		"an edge with neighbours goes on under the origin of its last run; its disk failed at that, or at the stop before"},
 	{"frames_packed", "a core node put several frames into one message"},
+	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
 	{"history_fetched", "an edge got contents that it had left at the core"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},

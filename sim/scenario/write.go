@@ -129,6 +129,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.AheadOps > 0 {
 		w.line("ahead_ops: %d", p.AheadOps)
 	}
+	if p.Wide > 0 {
+		w.line("wide: %d", p.Wide)
+	}
 	if p.History > 0 {
 		w.line("history: %s", show(p.History))
 	}

@@ -27,6 +27,32 @@ func (s *Service) Locate(space, name string) (id string, err error) {
 	return id, err
 }
 
+// Shorten finds checkpoints.
+func (s *Service) Shorten(space, id string, versions []vclock.Vector) (short []session.Version) {
+	err := s.view(func(r session.Reader) error {
+		for _, v := range versions {
+			one, err := session.CheckpointsOf(r, space).Shorten(id, v)
+			if short = append(short, one); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		panic(err)
+	}
+	return short
+}
+
+// Expand reads a checkpoint.
+func (s *Service) Expand(space string, v session.Version) (all vclock.Vector, err error) {
+	err = s.view(func(r session.Reader) error {
+		all, err = v.Vector(r, space)
+		return err
+	})
+	return all, err
+}
+
 // Session shows one session.
 func (s *Service) Session(_ context.Context, space, id string) (doc session.Document, err error) {
 	err = s.view(func(r session.Reader) error {

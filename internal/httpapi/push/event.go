@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/flate"
 
@@ -22,6 +23,8 @@ type Event struct {
 	envelope
 	message string // id of the message that it puts; empty for other changes
 	got     func() // tells the traces that a reader has it; nil: they do not ask
+
+	token atomic.Pointer[string] // the topic's, once it is known
 
 	plain    sync.Once // guards frame
 	frame    []byte    // as a WebSocket frame, with the topic's token
@@ -89,16 +92,16 @@ func (e *Event) appendJSON(b []byte, token string) []byte {
 }
 
 // appendFrame appends the change as a WebSocket frame for one client.
-func appendFrame(b []byte, d *live.Delivery[*Event], deflate int) []byte {
+func appendFrame(b []byte, d *live.Delivery[*Event], token string, deflate int) []byte {
 	e := d.Event
 	if !d.Shared || deflate != 0 && deflate != FullWindow {
-		return appendText(b, e.text(d.Version.String()), deflate)
+		return appendText(b, e.text(token), deflate)
 	}
 	if deflate != 0 && len(e.head)+len(e.json) >= deflateFrom {
-		e.packed.Do(func() { e.deflated = appendText(nil, e.text(d.Version.String()), deflate) })
+		e.packed.Do(func() { e.deflated = appendText(nil, e.text(token), deflate) })
 		return append(b, e.deflated...)
 	}
-	e.plain.Do(func() { e.frame = appendText(nil, e.text(d.Version.String()), 0) })
+	e.plain.Do(func() { e.frame = appendText(nil, e.text(token), 0) })
 	return append(b, e.frame...)
 }
 

@@ -16,6 +16,7 @@ type Source interface {
 	Page(space, id string, since vclock.Vector) (changes []session.Change, more bool, err error)
 	Held(space, id string) (vclock.Vector, error)
 	Covers(space, id string, since vclock.Vector) (bool, error)
+	Shorten(space, id string, versions []vclock.Vector) []session.Version
 	Follow(space, id string, moved func()) (stop func())
 	HasMessage(space, id, message string) (bool, error)
 	Wire() (node string, w Wire)

@@ -9,12 +9,12 @@ import (
 func AppendEvents(b []byte, batch *Batch) []byte {
 	for i := range batch.Changes {
 		d := &batch.Changes[i]
-		token := d.Version.String()
+		token := batch.tokens[i]
 		b = append(append(append(b, "id: "...), token...), "\nevent: change\ndata: "...)
 		b = append(d.Event.appendJSON(b, token), "\n\n"...)
 	}
 	if batch.Tell {
-		token := batch.Version.String()
+		token := batch.Token()
 		b = append(append(append(b, "id: "...), token...), "\nevent: caught_up\ndata: {\"version\":\""...)
 		b = append(append(b, token...), '"')
 		if batch.Standing == live.Behind {

@@ -145,6 +145,8 @@ type Batch struct {
 	Standing live.Standing
 	Tell     bool // Standing is to be told, behind the changes
 	Version  vclock.Vector
+
+	tokens []string // of each change, then of Version if Tell is set
 }
 
 // Delivered says that the client has the changes.
@@ -161,6 +163,14 @@ func (b *Batch) Empty() bool { return len(b.Changes) == 0 && !b.Tell }
 
 // Next gives what comes next. An error is final for the subscription.
 func (s *Sub) Next() (Batch, error) {
+	b, err := s.next()
+	if err == nil && !b.Empty() {
+		b.tokens = s.topic.tokens(&b)
+	}
+	return b, err
+}
+
+func (s *Sub) next() (Batch, error) {
 	for {
 		b, load, err := s.take()
 		if err != nil || !b.Empty() {

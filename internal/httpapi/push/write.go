@@ -178,7 +178,7 @@ func (c *Conn) follow(b []byte, f *Follower) []byte {
 		c.sent = append(c.sent, batch)
 	}
 	for i := range batch.Changes {
-		b = appendFrame(b, &batch.Changes[i], c.deflate)
+		b = appendFrame(b, &batch.Changes[i], batch.tokens[i], c.deflate)
 	}
 	if batch.Tell {
 		b = appendText(b, caughtUp(f.as, &batch), c.deflate)
@@ -218,7 +218,7 @@ func caughtUp(n name, b *Batch) []byte {
 		Session string `json:"session,omitempty"`
 		Version string `json:"version"`
 		Behind  bool   `json:"behind,omitempty"`
-	}{"caught_up", n.space, n.session, b.Version.String(), b.Standing == live.Behind})
+	}{"caught_up", n.space, n.session, b.Token(), b.Standing == live.Behind})
 	if err != nil {
 		panic("push: want a message that encodes, have " + err.Error())
 	}

@@ -1,0 +1,88 @@
+package node
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strconv"
+
+	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Values of [Config.Versions].
+const (
+	ShortVersions = "short"
+	LongVersions  = "long"
+	AutoVersions  = "auto" // short, unless [drive.Upgraded]
+)
+
+// CheckVersions refuses what is no value of the setting versions; empty counts as auto.
+func CheckVersions(value string) error {
+	if slices.Contains([]string{"", AutoVersions, ShortVersions, LongVersions}, value) {
+		return nil
+	}
+	return &config.FieldError{Path: "versions", Got: strconv.Quote(value), Rule: "auto, short or long"}
+}
+
+// wide gives [loop.Sweep.Wide]. The core writes the checkpoints; where there is none, each edge does.
+func (n *Node) wide() (int, error) {
+	if n.cfg.Versions == LongVersions || n.caughtUp == nil && !n.cfg.Alone {
+		return 0, nil
+	}
+	var upgraded bool
+	err := n.View(func(r session.Reader) (err error) {
+		upgraded, err = drive.Upgraded(r)
+		return err
+	})
+	if upgraded && n.cfg.Versions != ShortVersions {
+		return 0, err
+	}
+	return session.WideVersion, err
+}
+
+// lastCheckpoints writes those that are due when an edge without a core stops: its runs may all be shorter than the
+// pause between two looks.
+func (n *Node) lastCheckpoints(ctx context.Context) {
+	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name}
+	var err error
+	if s.Wide, err = n.wide(); err != nil {
+		s.Host.PutOff(err)
+		return
+	}
+	s.Checkpoint(func() {})
+}
+
+// Shorten implements [httpapi.Service].
+func (n *Node) Shorten(space, id string, versions []vclock.Vector) []session.Version {
+	short := make([]session.Version, len(versions))
+	for i, v := range versions {
+		short[i].Beyond = v
+	}
+	err := n.look(func(r session.Reader) (err error) {
+		known := session.CheckpointsOf(r, space)
+		for i := 0; i < len(versions) && err == nil; i++ {
+			short[i], err = known.Shorten(id, versions[i])
+		}
+		return err
+	})
+	if err != nil { // a damaged record is being repaired
+		n.cfg.Log.Debug("versions stay long", slog.String("space", space), slog.Any("error", err))
+	}
+	return short
+}
+
+// Expand implements [httpapi.Service].
+func (n *Node) Expand(space string, v session.Version) (all vclock.Vector, err error) {
+	if err := n.carried(space); err != nil {
+		return all, err
+	}
+	err = n.look(func(r session.Reader) (err error) {
+		all, err = v.Vector(r, space)
+		return err
+	})
+	return all, err
+}

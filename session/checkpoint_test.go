@@ -1,0 +1,258 @@
+package session
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// origins is a vector of n origins, of which the first moved ones have written once more.
+func origins(n, moved int) vclock.Vector {
+	dots := make([]vclock.Dot, n)
+	for i := range dots {
+		dots[i] = vclock.Dot{Origin: vclock.Origin(fmt.Sprintf("till-%d~%08x", i, uint32(i)*2654435761)), Seq: 5}
+		if i < moved {
+			dots[i].Seq++
+		}
+	}
+	return vclock.Of(dots...)
+}
+
+func (r *replica) shorten(id string, v vclock.Vector) string {
+	r.tb.Helper()
+	short, err := CheckpointsOf(r.tx, space).Shorten(id, v)
+	if err != nil {
+		r.tb.Fatal(err)
+	}
+	return short.String()
+}
+
+func (r *replica) expand(token string) (vclock.Vector, error) {
+	v, err := ParseVersion(token)
+	if err != nil {
+		return vclock.Vector{}, err
+	}
+	return v.Vector(r.tx, space)
+}
+
+func TestShortVersions(t *testing.T) {
+	t.Parallel()
+	core, edge, cutOff := newReplica(t, "core"), newReplica(t, "edge"), newReplica(t, "cut")
+	for _, n := range []int{100, 1000, 2 * vclock.MaxWidth} {
+		core.do(CheckpointSession, Checkpoint{Held: origins(n, 0)})
+	}
+	core.do(CheckpointSession, Checkpoint{Of: CheckpointOf("ann"), Held: origins(40, 0)})
+	if again := core.do(CheckpointSession, Checkpoint{Held: origins(100, 0)}); len(again.Ops) > 0 {
+		t.Error("a checkpoint is written twice")
+	}
+	syncAll(core, edge)
+	for _, c := range []struct {
+		id    string
+		v     vclock.Vector
+		lists int // origins in the token; -1: all, in the long form
+	}{
+		{"", origins(99, 99), -1},
+		{"", origins(100, 0), 0},
+		{"", origins(102, 3), 5},
+		{"", origins(1000, 1), 1},
+		{"", origins(999, 99), 998}, // its sum is above that of a checkpoint which it does not include,
+		{"", origins(2*vclock.MaxWidth+1, 0), 1},
+		{"", origins(41, 0), -1},
+		{"ann", origins(41, 0), 1},
+		{SessionOf("ann", 3), origins(41, 0), 1},
+		{"bob", origins(41, 0), -1},
+		{"bob", origins(101, 0), 1}, // a version of the space
+	} {
+		token := core.shorten(c.id, c.v)
+		v, err := ParseVersion(token)
+		if err != nil || v.Short() != (c.lists >= 0) || v.Short() && v.Beyond.Len() != c.lists {
+			t.Errorf("%d origins of %q: short %v with %d origins, %v; want %d", c.v.Len(), c.id, v.Short(), v.Beyond.Len(), err, c.lists)
+		}
+		if got, err := edge.expand(token); err != nil || got.Compare(c.v) != vclock.Equal || edge.shorten(c.id, c.v) != token {
+			t.Errorf("%d origins of %q: another node reads %d origins, %v, or has another token", c.v.Len(), c.id, got.Len(), err)
+		}
+		if _, err := cutOff.expand(token); errors.Is(err, ErrNoCheckpoint) != v.Short() {
+			t.Errorf("%d origins of %q at a node without checkpoints: %v", c.v.Len(), c.id, err)
+		}
+	}
+}
+
+func TestParseVersion(t *testing.T) {
+	t.Parallel()
+	whole := Version{Checkpoint: CheckpointID{7: 1}, Beyond: origins(2, 0), Seal: "AAAAAAAA"}
+	if got, err := ParseVersion(whole.String()); err != nil || got.String() != whole.String() || got.Seal != whole.Seal {
+		t.Errorf("ParseVersion(%s) = %+v, %v", whole, got, err)
+	}
+	id := whole.String()[:12]
+	for _, bad := range []string{
+		"~", "~AA", id, id + ".AAAAAAAA", id + "A", id + "AA.", id + "~AA", "~" + id + "AA", "~AAAAAAAAAAAAA", "~AAAAAAAAAABAA", "~AAAA\nAAAAAEAA",
+	} {
+		if got, err := ParseVersion(bad); !errors.Is(err, vclock.ErrMalformed) {
+			t.Errorf("ParseVersion(%q) = %+v, %v", bad, got, err)
+		}
+	}
+	if got := whole.Merge(Version{Beyond: origins(3, 0)}); got.Checkpoint != whole.Checkpoint || got.Beyond.Len() != 3 || got.Seal != "" {
+		t.Errorf("Merge = %+v", got)
+	}
+}
+
+func TestCheckpointIsDue(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t, "core")
+	due := func(v vclock.Vector, after time.Duration) bool {
+		_, is, err := CheckpointsOf(r.tx, space).Due("", v, 32, r.wall+uint64(after.Milliseconds()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return is
+	}
+	if due(origins(31, 0), 0) || !due(origins(32, 0), 0) || due(origins(30_000, 0), 0) {
+		t.Error("want the first checkpoint from 32 origins on, and none that is too big for an op")
+	}
+	r.do(CheckpointSession, Checkpoint{Held: origins(100, 0)})
+	for _, c := range []struct {
+		n, moved int
+		after    time.Duration
+		want     bool
+	}{{131, 0, 0, false}, {132, 0, 0, true}, {100, 100, 23 * time.Hour, false}, {100, 31, 24 * time.Hour, false}, {100, 32, 24 * time.Hour, true}} {
+		if got := due(origins(c.n, c.moved), c.after); got != c.want {
+			t.Errorf("due with %+v: %v", c, got)
+		}
+	}
+}
+
+// Clients cannot reach the checkpoints, and a node that does not know them has the same digest.
+func TestCheckpointsStayOutOfSight(t *testing.T) {
+	t.Parallel()
+	r, earlier := newReplica(t, "core"), newReplica(t, "edge")
+	op := r.do(CheckpointSession, Checkpoint{Held: origins(40, 0)}).Ops[0]
+	op.Body = Unknown{Kind: fieldBodyMax}
+	if _, err := Apply(earlier.tx, op); err != nil || earlier.digest(CheckpointSession) != r.digest(CheckpointSession) {
+		t.Errorf("the digests differ, or %v", err)
+	}
+	name, _ := NameOf(CheckpointSession)
+	for _, name := range []string{name, CheckpointSession, ExactName(name)} {
+		if id, err := Locate(r.tx, space, name); id == CheckpointSession || err != nil {
+			t.Errorf("Locate(%s) = %s, %v", name, id, err)
+		}
+	}
+	r.do("s", OpenSession{})
+	if _, err := r.try(Command{Session: "s", Do: Checkpoint{Held: origins(40, 0)}}); !errors.Is(err, ErrInvalid) {
+		t.Errorf("checkpoint in a session of a client: %v", err)
+	}
+}
+
+// shownWhole is all that depends on what authors had seen.
+func (r *replica) shownWhole(id string) string {
+	r.tb.Helper()
+	changes, _, err := Changes(r.tx, space, id, vclock.Vector{}, 0)
+	if err != nil {
+		r.tb.Fatal(err)
+	}
+	model, err := ModelView(r.tx, space, id, Query{Model: true, Last: 1000})
+	if err != nil {
+		r.tb.Fatal(err)
+	}
+	return r.dump(id) + marshal(r.tb, r.messages(id, Query{Explain: true}), changes, model)
+}
+
+// converse has many replicas write, reply to old messages, repeat each other, call tools and answer calls. It gives what
+// was answered and what each shows, and how many ops have a base.
+func converse(t *testing.T, seed uint64, short bool) (shown string, based int) {
+	rng := rand.New(rand.NewPCG(seed, 1))
+	all := []*replica{newReplica(t, "core")}
+	for i := range 20 {
+		all = append(all, newReplica(t, fmt.Sprint("edge-", i)))
+	}
+	writers := all[1:]
+	writers[0].do("s", OpenSession{Order: Order(seed % 2)})
+	if short {
+		all[0].do(CheckpointSession, Checkpoint{Of: CheckpointOf("s"), Held: origins(1, 0)})
+	}
+	var order []*replica // who wrote each op
+	catchUp := func(r *replica, upTo int) {
+		written := map[*replica]int{}
+		for _, from := range order[:max(upTo, 0)] {
+			if written[from]++; written[from] > len(r.feeds[from.origin]) {
+				r.pull(from, from.origin, 1)
+			}
+		}
+	}
+	for _, r := range writers {
+		r.pull(all[0], all[0].origin, -1)
+		r.pull(writers[0], writers[0].origin, -1)
+	}
+	order = append(order, writers[0])
+	var out strings.Builder
+	for i := range 120 {
+		r := writers[rng.IntN(min(len(writers), 3+i%2*i))]
+		catchUp(r, len(order)-rng.IntN(3)*rng.IntN(6))
+		draft, seen := say(fmt.Sprint(i)), r.messages("s", Query{})
+		switch rng.IntN(6) {
+		case 0:
+			if len(seen) > 0 {
+				draft.Parent = &seen[rng.IntN(len(seen))].ID
+			}
+		case 1:
+			draft = Draft{Role: "assistant", ToolCalls: fmt.Appendf(nil, `[{"id":"c%d","function":{"name":"f"}}]`, rng.IntN(8))}
+		case 2:
+			draft.Role, draft.ToolCallID = "tool", fmt.Sprint("c", rng.IntN(8))
+		}
+		r.wall += uint64(10 * i)
+		w, err := r.keyed("s", fmt.Sprint(i/2+rng.IntN(4)), Append{Messages: []Draft{draft, say("more")}})
+		fmt.Fprintln(&out, w.Version, w.Replayed, err)
+		for i := 0; i < len(w.Ops) && !w.Replayed; i++ {
+			order = append(order, r)
+		}
+	}
+	for _, r := range writers {
+		for _, b := range r.feeds[r.origin] {
+			if op, err := DecodeOp(b); err == nil && op.Base != 0 {
+				based++
+			}
+		}
+	}
+	for _, r := range writers[:3] {
+		catchUp(r, len(order))
+		out.WriteString(r.shownWhole("s") + r.digest("s"))
+	}
+	expect(t, writers[:3], "s")
+	return out.String(), based
+}
+
+// A conversation with short dependencies shows exactly what the same one shows with whole ones.
+func TestShortDepsChangeNothing(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(6) {
+		want, none := converse(t, seed, false)
+		got, based := converse(t, seed, true)
+		if got != want || none > 0 || based < 50 {
+			t.Errorf("seed %d: same: %v; %d ops have a base, and %d without a checkpoint", seed, got == want, based, none)
+		}
+	}
+}
+
+// The op of a message does not grow with the origins that wrote long ago.
+func TestShortDepsAreFlat(t *testing.T) {
+	t.Parallel()
+	size := func(n int) int {
+		r := newReplica(t, "till")
+		r.do("s", OpenSession{})
+		r.do(CheckpointSession, Checkpoint{Of: CheckpointOf("s"), Held: origins(1, 0)})
+		for o := range origins(n, 0).All() {
+			r.origin = o
+			r.do("s", Append{Messages: []Draft{say("good morning")}})
+		}
+		r.origin = "till~today"
+		r.do("s", Append{Messages: []Draft{say("1"), say("2"), say("3")}})
+		return len(r.feeds[r.origin][2])
+	}
+	if few, many := size(50), size(500); many > few+2 {
+		t.Errorf("the op has %d bytes after 50 origins, and %d after 500", few, many)
+	}
+}

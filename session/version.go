@@ -1,0 +1,70 @@
+package session
+
+import (
+	"encoding/base64"
+	"fmt"
+	"strings"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Version is a version as clients hold it. In its long form it lists all origins. In its short form it names a
+// [Checkpoint], and lists only the origins that go beyond that.
+type Version struct {
+	Checkpoint CheckpointID // zero in the long form
+	Beyond     vclock.Vector
+	Seal       Seal
+}
+
+// WideVersion is the number of origins from which a version gets a checkpoint: its long form has about 500 characters.
+const WideVersion = 32
+
+// shortMark begins a short version, before the id of its checkpoint; no long one has it.
+const shortMark = "~"
+
+// Short reports whether v names a checkpoint.
+func (v Version) Short() bool { return v.Checkpoint != CheckpointID{} }
+
+// String gives the token.
+func (v Version) String() string {
+	token := SealedVersion(v.Beyond, v.Seal)
+	if !v.Short() {
+		return token
+	}
+	return shortMark + base64.RawURLEncoding.EncodeToString(v.Checkpoint[:]) + token
+}
+
+// ParseVersion reads a token of either form. Errors are as for [vclock.Parse].
+func ParseVersion(token string) (v Version, err error) {
+	if rest, short := strings.CutPrefix(token, shortMark); short {
+		n := min(base64.RawURLEncoding.EncodedLen(len(v.Checkpoint)), len(rest))
+		id, err := base64.RawURLEncoding.Strict().DecodeString(rest[:n])
+		if token = rest[n:]; err != nil || copy(v.Checkpoint[:], id) < len(v.Checkpoint) || !v.Short() || token == "" || token[:1] == sealMark {
+			return Version{}, fmt.Errorf("checkpoint of a version: %w", vclock.ErrMalformed)
+		}
+	}
+	if v.Beyond, v.Seal, err = ParseSealed(token); err != nil {
+		return Version{}, err
+	}
+	return v, nil
+}
+
+// Merge gives a version without a seal that covers v and later. Of two different checkpoints it keeps that of later.
+func (v Version) Merge(later Version) Version {
+	if later.Short() {
+		v.Checkpoint = later.Checkpoint
+	}
+	return Version{Checkpoint: v.Checkpoint, Beyond: v.Beyond.Merge(later.Beyond)}
+}
+
+// Vector gives all that the version covers, or [ErrNoCheckpoint].
+func (v Version) Vector(r Reader, space string) (vclock.Vector, error) {
+	if !v.Short() {
+		return v.Beyond, nil
+	}
+	c, err := checkpointAt(r, space, v.Checkpoint)
+	if err != nil {
+		return vclock.Vector{}, err
+	}
+	return c.held.Merge(v.Beyond), nil
+}

@@ -1,0 +1,109 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Changed implements [loop.SweepHost].
+func (h sweepHost) Changed(since time.Duration) []drive.Changed {
+	return h.n.idle.Since(protocol.Instant(since))
+}
+
+// issued is a short version that a node gave, and what it stands for.
+type issued struct {
+	space, token string
+	whole        vclock.Vector
+}
+
+// keptIssued is how many of the latest short versions are tried at other nodes.
+const keptIssued = 8
+
+// checkVersions is an oracle: a short version means at every node what it meant where it was made, or is refused. The
+// node also makes some: of each space and of its first session.
+func (n *node) checkVersions() {
+	w := n.w
+	if n.sweeps++; w.plan.Wide == 0 || n.sweeps%8 != 0 {
+		return
+	}
+	n.look(func(r session.Reader) error {
+		for _, is := range w.issued {
+			v, err := session.ParseVersion(is.token)
+			if err != nil {
+				w.problem("a short version means the same everywhere", n.lane, "%s: %v", is.token, err)
+				continue
+			}
+			got, err := v.Vector(r, is.space)
+			switch {
+			case errors.Is(err, session.ErrNoCheckpoint):
+			case err != nil:
+				return err
+			case got.Compare(is.whole) != vclock.Equal:
+				w.problem("a short version means the same everywhere", n.lane, "%s is %s, want %s", is.token, got, is.whole)
+			default:
+				w.facts["version_expanded"]++
+			}
+		}
+		for _, space := range w.spaces() {
+			if err := n.issue(r, space); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func (n *node) issue(r session.Reader, space string) error {
+	ids, err := session.SessionNames(r, space, "", 1)
+	for _, id := range append(ids, "") {
+		var whole vclock.Vector
+		if err == nil && id == "" {
+			whole, err = replica.Vector(r, space)
+		} else if err == nil {
+			whole, err = session.Vector(r, space, id)
+		}
+		if err != nil {
+			return err
+		}
+		var v session.Version
+		v, err = session.CheckpointsOf(r, space).Shorten(id, whole)
+		if w := n.w; v.Short() && !slices.ContainsFunc(w.issued, func(is issued) bool { return is.token == v.String() }) {
+			w.issued = append(w.issued[max(len(w.issued)+1-keptIssued, 0):], issued{space, v.String(), whole})
+		}
+	}
+	return err
+}
+
+// checkDeps is an oracle: the short dependencies of a message that was written just now stand for all that its author saw.
+func (n *node) checkDeps(r session.Reader, written []session.Op) {
+	for i := 0; i < len(written) && n.w.plan.Wide > 0; i++ {
+		want := &written[i]
+		rec, _, err := session.RecordAt(r, want.Space, want.Dot)
+		if err != nil || rec.Bytes == nil {
+			continue
+		}
+		op, err := session.DecodeOp(rec.Bytes)
+		if err != nil || op.Base == 0 {
+			continue
+		}
+		n.w.facts["deps_shortened"]++
+		if err := session.Widen(r, &op); err == nil && op.Deps.Compare(want.Deps) != vclock.Equal {
+			n.w.problem("short dependencies stand for all", n.lane, "%v follows %s, want %s", op.Dot, op.Deps, want.Deps)
+		}
+	}
+}
+
+// checkpoints has the core of some plans write checkpoints for a few origins. Plans of the first seeds stay as they
+// were: tests name them.
+func (d *drawing) checkpoints(seed uint64) {
+	if seed > 1<<20 && d.one(3) {
+		d.plan.Wide = 1 + d.rng.IntN(3)
+	}
+}
