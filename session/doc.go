@@ -49,6 +49,10 @@
 // chain of hashes proves, so a transaction that was rolled back does no harm. Of two ops under one key that say
 // the same, the later by stamp is withdrawn, by events that follow from that op alone.
 //
+// Checkpoints: a short version must mean the same at every node, so its base is an op, which reaches all of them.
+// The op lies in a session that never ends, since ops of other sessions are forgotten. A base by time or by
+// arrival would not do: an edge that returns brings ops with old stamps.
+//
 // Emptied ops: a chain covers the hash of an op and not its bytes, so an erased session's ops can go and the feed
 // still verifies.
 //
