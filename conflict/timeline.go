@@ -102,6 +102,21 @@ func (t *Timeline) extends(parent uint64, r Rank) bool {
 		!slices.ContainsFunc(t.Runs, func(run Run) bool { return run.Parent == parent })
 }
 
+// Split parts the runs into older ones, of which none replies to a recent one, and at least keep recent ones, from 1.
+// [Timeline.Add] takes recent alone if the parent is 0 or lies in it; all else needs the runs of both.
+func (t Timeline) Split(keep int) (older, recent Timeline) {
+	cut, highest := 0, uint64(0) // of the parents before i
+	for i := 1; i <= len(t.Runs)-keep; i++ {
+		if highest = max(highest, t.Runs[i-1].Parent); highest < t.Runs[i].From {
+			cut = i
+		}
+	}
+	if cut == 0 {
+		return Timeline{}, t
+	}
+	return Timeline{Runs: t.Runs[:cut:cut], Tip: t.Runs[cut-1].Rank}, Timeline{Runs: t.Runs[cut:], Tip: t.Tip}
+}
+
 // Move gives the message at slot another parent and a rank that is not higher
 // than before. It starts a run of its own; the rest of its run goes with it.
 // After an error the order is unchanged.

@@ -27,7 +27,12 @@ func (t Timeline) AppendBinary(b []byte) []byte {
 // DecodeTimeline reads one timeline from the front of b and returns the rest.
 // It returns ErrMalformed for bytes that AppendBinary cannot have written for
 // a timeline that [Timeline.Add] and [Timeline.Move] made.
-func DecodeTimeline(b []byte) (Timeline, []byte, error) {
+func DecodeTimeline(b []byte) (Timeline, []byte, error) { return decodeTimeline(b, false) }
+
+// DecodeRecent is [DecodeTimeline] for the recent part of [Timeline.Split].
+func DecodeRecent(b []byte) (Timeline, []byte, error) { return decodeTimeline(b, true) }
+
+func decodeTimeline(b []byte, recent bool) (Timeline, []byte, error) {
 	r := reader{b: b}
 	n := r.count("runs", MaxRuns, 8)
 	var t Timeline
@@ -51,7 +56,13 @@ func DecodeTimeline(b []byte) (Timeline, []byte, error) {
 	if n > 0 {
 		t.Tip = Rank{r.stamp(), r.dot()}
 	}
+	if recent && n == 0 {
+		r.fail("runs")
+	}
 	for _, run := range t.Runs {
+		if recent && run.Parent < t.Runs[0].From {
+			continue
+		}
 		if p, ok := t.find(run.Parent); !ok || (p >= 0 && t.Runs[p].To != run.Parent) {
 			r.fail("parent of a run")
 		}

@@ -180,6 +180,9 @@ func (a *applier) apply() error {
 	if err := listOver(a.tx, a.op.Space, a.op.Session, a.m); err != nil {
 		return err
 	}
+	if err := putRuns(a.tx, a.op.Space, a.op.Session, a.m); err != nil {
+		return err
+	}
 	return putMeta(a.tx, a.op.Space, a.op.Session, a.m)
 }
 

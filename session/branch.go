@@ -35,6 +35,9 @@ func (rd *reading) thought(through uint64) (thought, error) {
 	if len(rd.m.line.Runs) < 2 || through == 0 && rd.m.order() == Chat { // many speak there, and reply to each other
 		return thought{}, nil
 	}
+	if err := rd.loadLine(); err != nil {
+		return thought{}, err
+	}
 	path := rd.m.line.Path(through)
 	kept, err := rd.m.line.Pruned(func(fork []conflict.Branch) ([]bool, error) {
 		out := make([]bool, len(fork))

@@ -256,3 +256,30 @@ func TestShortDepsAreFlat(t *testing.T) {
 		t.Errorf("the op has %d bytes after 50 origins, and %d after 500", few, many)
 	}
 }
+
+// The token of a page of sessions holds a version of the space.
+func TestPageTokenIsShort(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t, "core")
+	for _, id := range []string{"a", "b", "c"} {
+		r.do(id, OpenSession{})
+	}
+	held := origins(1000, 0).With(r.do(CheckpointSession, Checkpoint{Held: origins(1000, 0)}).Ops[0].Dot)
+	q := ListQuery{Limit: 1, Held: &held}
+	var listed []string
+	for more := true; more; more = q.After != "" {
+		docs, next, err := List(r.tx, space, q)
+		if q.After = next; err != nil || len(next) > 100 {
+			t.Fatalf("token of %d bytes, %v", len(next), err)
+		}
+		for _, d := range docs {
+			listed = append(listed, d.ID)
+		}
+		if len(listed) == 1 { // it moves to the front, and is listed at the end
+			held = held.With(r.do("a", Move{To: "active"}).Ops[0].Dot)
+		}
+	}
+	if got := strings.Join(listed, " "); got != "c b a" {
+		t.Errorf("listed are %s", got)
+	}
+}

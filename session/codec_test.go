@@ -333,7 +333,7 @@ func FuzzStoredRecords(f *testing.F) {
 		_, _ = decodeDots(nil, b)
 		_, _ = ParseRecord(nil, b)
 		_, _ = parseTimedKey(expiryPrefix, b)
-		_, _ = parsePlace(string(b))
+		_, _ = parsePlace(newTx(), space, string(b))
 	})
 }
 

@@ -196,7 +196,7 @@ type ListQuery struct {
 // session that is written to between two pages moves to the front. Such sessions follow
 // at the end, by name, and may be listed twice.
 func List(r Reader, space string, q ListQuery) (docs []Document, next string, err error) {
-	after, err := parsePlace(q.After)
+	after, err := parsePlace(r, space, q.After)
 	if err != nil {
 		return nil, "", err
 	}
@@ -209,7 +209,9 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 		held = *q.Held
 	}
 	if q.After == "" {
-		after.held = held
+		if err := after.hold(r, space, held); err != nil {
+			return nil, "", err
+		}
 	}
 	for bucket, err := range buckets(r, space, q.Label, after) {
 		if err != nil {
@@ -230,14 +232,14 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 				return nil, "", err
 			}
 			docs = append(docs, doc)
-			p.held = after.held
+			p.held, p.short = after.held, after.short
 			next = p.token()
 		}
 	}
 	if q.After == "" || after.held.IsEmpty() || after.held.Includes(held) {
 		return docs, "", nil
 	}
-	return listByName(r, space, q, place{named: true, held: after.held}, docs)
+	return listByName(r, space, q, place{named: true, held: after.held, short: after.short}, docs)
 }
 
 func (p *place) matches(q ListQuery) bool {

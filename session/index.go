@@ -165,7 +165,11 @@ func Postpone(tx Tx, due Due) error {
 // reorder makes the chat index fit the order of the session after that changed.
 func reorder(tx Tx, space, session string, m *meta) error {
 	if m.order() == Chat {
-		for _, seg := range m.line.Segments() {
+		line, err := m.wholeLine(tx, space, session)
+		if err != nil {
+			return err
+		}
+		for _, seg := range line.Segments() {
 			for slot := seg.From; slot <= seg.To; slot++ {
 				e, err := entryAt(tx, space, session, slot)
 				if err != nil {

@@ -24,6 +24,7 @@ const (
 	recUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recOutlined    = 'z' // how far contents were left out
+	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	recSystem      = 'y' // + slot of a message of the system
 	recTool        = 'b' // + key: ledger of a tool call

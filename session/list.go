@@ -21,6 +21,7 @@ type place struct {
 	m       *meta
 	named   bool
 	held    vclock.Vector // of the space when the first page was read; by name: only what came since
+	short   Version       // the same, as it is in the token
 }
 
 func (p place) compare(q place) int {
@@ -41,14 +42,25 @@ func (p place) token() string {
 	}
 	b = packText(b, p.session)
 	if !p.held.IsEmpty() {
-		b = p.held.AppendBinary(b)
+		b = p.short.Beyond.AppendBinary(b)
+	}
+	if p.short.Short() {
+		b = append(b, p.short.Checkpoint[:]...)
 	}
 	return base64.RawURLEncoding.EncodeToString(b)
 }
 
 var errToken = fmt.Errorf("token of a page: %w", ErrInvalid)
 
-func parsePlace(token string) (place, error) {
+// hold notes what the replica holds of the space.
+func (p *place) hold(r Reader, space string, held vclock.Vector) (err error) {
+	if p.held, p.short = held, (Version{Beyond: held}); held.Len() >= WideVersion {
+		p.short, err = CheckpointsOf(r, space).Shorten("", held)
+	}
+	return err
+}
+
+func parsePlace(r Reader, space, token string) (place, error) {
 	if token == "" {
 		return place{}, nil
 	}
@@ -69,12 +81,16 @@ func parsePlace(token string) (place, error) {
 	}
 	at.session = p.text()
 	if p.err == nil && len(p.rest) > 0 {
-		at.held, p.rest, p.err = vclock.Decode(p.rest)
+		at.short.Beyond, p.rest, p.err = vclock.Decode(p.rest)
+	}
+	if len(p.rest) == len(at.short.Checkpoint) {
+		at.short.Checkpoint, p.rest = CheckpointID(p.rest), nil
 	}
 	if p.err != nil || len(p.rest) > 0 || !ValidName(at.session) && !(at.named && at.session == "") {
 		return place{}, errToken
 	}
-	return at, nil
+	at.held, err = at.short.Vector(r, space)
+	return at, err
 }
 
 func stampAt(b []byte) clocksync.Stamp {
@@ -90,7 +106,7 @@ func listByName(r Reader, space string, q ListQuery, after place, docs []Documen
 		if err != nil {
 			return nil, "", err
 		}
-		p.named, p.held = true, after.held
+		p.named, p.held, p.short = true, after.held, after.short
 		if !p.m.visible() || !p.matches(q) || !p.held.IsEmpty() && p.held.Includes(p.m.vector) {
 			continue
 		}

@@ -198,6 +198,9 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 }
 
 func (rd *reading) children(slot uint64) ([]string, error) {
+	if err := rd.loadLine(); err != nil {
+		return nil, err
+	}
 	heads, inside := rd.m.line.Replies(slot)
 	if inside {
 		next, _, err := successor(rd.r, rd.space, rd.session, rd.m)(slot)

@@ -42,7 +42,8 @@ type meta struct {
 	look      uint64          // where it stands in the expiry index; 0 nowhere
 	opens     []opening       // who opened it, smallest rank first: that one decides
 	life      conflict.Lifecycle
-	line      conflict.Timeline
+	line      conflict.Timeline // perhaps without its older runs
+	older     olderRuns
 	owner     owner
 	tail      tail
 	expiry    *expiry
@@ -181,6 +182,7 @@ const (
 	metaCleared   = 1 << 15
 	metaDeadline  = 1 << 16
 	metaSystems   = 1 << 17
+	metaOlder     = 1 << 18
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -226,6 +228,9 @@ func (m *meta) append(b []byte) []byte {
 	if len(m.deadlines) > 0 {
 		b = m.appendDeadlines(b)
 	}
+	if m.older.apart {
+		b = binary.AppendUvarint(b, m.older.last)
+	}
 	return b
 }
 
@@ -254,6 +259,7 @@ func (m *meta) flags() uint64 {
 	set(metaSystems, m.systems && !m.erased)
 	set(metaCleared, m.cleared)
 	set(metaDeadline, len(m.deadlines) > 0 && !m.erased)
+	set(metaOlder, m.older.apart && !m.erased)
 	return f
 }
 
@@ -302,7 +308,11 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		m.opens = append(m.opens, p.opening())
 	}
 	m.life = unpack(&p, conflict.DecodeLifecycle)
-	m.line = unpack(&p, conflict.DecodeTimeline)
+	if flags&metaOlder != 0 {
+		m.line, m.older = unpack(&p, conflict.DecodeRecent), olderRuns{apart: true, stored: true}
+	} else {
+		m.line = unpack(&p, conflict.DecodeTimeline)
+	}
 	m.tail = tail{slot: p.uint(), id: p.text()}
 	if flags&metaExpiry != 0 {
 		m.expiry = &expiry{seen: p.vector(), live: p.vector()}
@@ -318,6 +328,9 @@ func decodeMeta(key, b []byte) (*meta, error) {
 	}
 	if flags&metaDeadline != 0 {
 		m.deadlines = p.deadlines()
+	}
+	if m.older.apart {
+		m.older.last = p.uint()
 	}
 	return m, p.end(key)
 }

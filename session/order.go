@@ -25,6 +25,8 @@ type reading struct {
 	segments []conflict.Segment // of the line; see spotOf
 }
 
+func (rd *reading) loadLine() error { return rd.m.loadLine(rd.r, rd.space, rd.session) }
+
 // stop is a message on the way: its slot, and in a tree the forks above it.
 type stop struct {
 	slot  uint64
@@ -44,6 +46,10 @@ func (rd *reading) from(slot uint64, back bool) iter.Seq2[stop, error] {
 
 func (rd *reading) turns(slot uint64, back bool) iter.Seq2[stop, error] {
 	return func(yield func(stop, error) bool) {
+		if err := rd.loadLine(); err != nil {
+			yield(stop{}, err)
+			return
+		}
 		segments := rd.m.line.Segments()
 		if back {
 			slices.Reverse(segments)
@@ -132,6 +138,9 @@ func (rd *reading) spotOf(slot uint64) (spot, error) {
 		return spot{chat: string(chatKey(rd.space, rd.session, op.Stamp, op.Dot))}, err
 	}
 	if rd.segments == nil {
+		if err := rd.loadLine(); err != nil {
+			return spot{}, err
+		}
 		rd.segments = rd.m.line.Segments()
 	}
 	in := slices.IndexFunc(rd.segments, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
@@ -141,10 +150,14 @@ func (rd *reading) spotOf(slot uint64) (spot, error) {
 // lastMessage is the id of the last message of the session's order, empty if
 // there is none. On a linear session it reads nothing.
 func lastMessage(r Reader, space, session string, m *meta) (string, error) {
-	slot := m.line.Last()
-	if m.order() == Chat {
+	var slot uint64
+	if m.order() != Chat {
+		var err error
+		if slot, err = m.lastSlot(r, space, session); err != nil {
+			return "", err
+		}
+	} else {
 		rd := reading{r: r, space: space, session: session, m: m}
-		slot = 0
 		for at, err := range rd.from(0, true) {
 			if err != nil {
 				return "", err

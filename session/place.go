@@ -72,7 +72,7 @@ func (a *applier) put(x *Put) error {
 	if err := a.listSystem(x, a.slot); err != nil {
 		return err
 	}
-	if err := m.line.Add(a.slot, parent, rank, successor(a.tx, space, session, m)); err != nil {
+	if err := a.addToLine(parent, rank); err != nil {
 		return fmt.Errorf("place message %s: %w", id, err)
 	}
 	m.messages++
@@ -113,6 +113,9 @@ func (a *applier) putAgain(id string, at located, parent uint64, root bool) erro
 	at.puts = slices.Insert(at.puts, 0, a.op.Dot)
 	slices.SortFunc(at.puts[1:], vclock.Dot.Compare)
 	if err := a.putLocated(id, at); err != nil {
+		return err
+	}
+	if err := m.loadLine(a.tx, space, session); err != nil {
 		return err
 	}
 	// The move looks at the ranks of messages as they were, this one's included:
