@@ -190,6 +190,7 @@ const (
 	WrongSequence                    // somebody else wrote to the subject
 	Rejected                         // the stream refuses: full, too big, not allowed
 	Unreadable                       // the frame could not be read locally
+	LeftOut                          // its content is not here, but was left at the core
 )
 
 // String names the kind in lower case.
@@ -201,6 +202,8 @@ func (k FailureKind) String() string {
 		return "wrong_sequence"
 	case Rejected:
 		return "rejected"
+	case LeftOut:
+		return "left_out"
 	default:
 		return "unreadable"
 	}

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -104,6 +105,38 @@ func (u *Uplink) noteCore(facts []protocol.Fact) {
 		case protocol.AttachFailed, protocol.AttachmentLost:
 			u.core = ""
 		}
+	}
+}
+
+// noteStuck keeps the mode history_needed in force while feeds cannot be sent on, because the core lacks ops whose
+// contents this edge has left there. After each attach that is found out anew: the core may have them again.
+func (u *Uplink) noteStuck(in protocol.EdgeInput, facts []protocol.Fact) {
+	const mode = "history_needed"
+	before := len(u.stuck)
+	switch in := in.(type) {
+	case protocol.PublishFailed:
+		if in.Kind == protocol.LeftOut && !slices.Contains(u.stuck, in.Feed) {
+			u.stuck = append(u.stuck, in.Feed)
+		}
+	case protocol.Published:
+		u.stuck = slices.DeleteFunc(u.stuck, func(f protocol.Feed) bool { return f == in.Feed })
+	}
+	for _, f := range facts {
+		if _, granted := f.(protocol.AttachGranted); granted {
+			u.stuck = nil
+		}
+	}
+	switch len(u.stuck) {
+	case before:
+	case 0:
+		u.host.Solved(mode)
+	default:
+		detail := fmt.Sprintf("the core lacks messages of space %s whose content is not here: later changes of %s cannot be sent",
+			u.stuck[0].Space, u.stuck[0].Origin)
+		if others := len(u.stuck) - 1; others > 0 {
+			detail += fmt.Sprintf(", nor those of %d more feeds", others)
+		}
+		u.host.Problem(drive.Problem{Name: mode, Detail: detail})
 	}
 }
 

@@ -22,6 +22,7 @@ type operator struct {
 
 func (o *operator) Noticed(protocol.Fact)   {}
 func (o *operator) Problem(p drive.Problem) { o.told = append(o.told, p.Name+": "+p.Detail) }
+func (o *operator) Solved(name string)      { o.told = append(o.told, name+" is over") }
 func (o *operator) Origin() vclock.Origin   { return "edge-1~aaaaaaaa" }
 func (o *operator) Now() protocol.Instant   { return o.now }
 func (o *operator) Wake(protocol.Instant)   {}

@@ -56,6 +56,7 @@ type Uplink struct {
 	origin  vclock.Origin // that the machine writes under
 	core    string        // see AttachedTo
 	stores  storeHeads
+	stuck   []protocol.Feed // see noteStuck
 
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
@@ -257,6 +258,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.wake = out.WakeAt
 	u.noteCore(out.Facts)
 	u.stores.note(in, out.Facts)
+	u.noteStuck(in, out.Facts)
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
 	u.tellFetcher(in, out.Facts)

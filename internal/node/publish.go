@@ -2,8 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -32,18 +30,6 @@ func (s *Sync) ask(ctx context.Context, a protocol.AskSubject) protocol.EdgeInpu
 	return got
 }
 
-// noteHistory keeps the mode history_needed in force while a feed cannot be sent on, because the core lacks an op
-// whose content this edge has left there.
-func (s *Sync) noteHistory(f protocol.Feed, read bool, err error) {
-	const mode = "history_needed"
-	if errors.Is(err, session.ErrHistoryAway) {
-		s.stuck.Store(&f)
-		s.node.Degrade(mode, fmt.Sprintf("the core lacks messages of space %s whose content is not here: later changes of %s cannot be sent", f.Space, f.Origin))
-	} else if was := s.stuck.Load(); read && was != nil && *was == f && s.stuck.CompareAndSwap(was, nil) {
-		s.node.Recover(mode)
-	}
-}
-
 func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInput {
 	s.frames.Add(1)
 	defer s.frames.Add(-1)
@@ -57,7 +43,6 @@ func (s *Sync) publish(ctx context.Context, p protocol.Publish) protocol.EdgeInp
 		frame, err = replica.PublishFrame(r, p)
 		return err
 	})
-	s.noteHistory(p.Feed, frame != nil, err)
 	if err != nil || frame == nil {
 		in, early := drive.NotPublished(p, err)
 		if !early {

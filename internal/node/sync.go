@@ -60,10 +60,9 @@ type Sync struct {
 	timer    *time.Timer
 	progress *Progress
 	tasks    sync.WaitGroup
-	parts    atomic.Int64                  // partitions of the cluster; zero: not known yet
-	stuck    atomic.Pointer[protocol.Feed] // see noteHistory
-	frames   atomic.Int64                  // on their way to the core
-	complete atomic.Bool                   // see [loop.Uplink.Complete]
+	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
+	frames   atomic.Int64 // on their way to the core
+	complete atomic.Bool  // see [loop.Uplink.Complete]
 
 	mu     sync.Mutex // guards what follows; held by callers of the loop
 	loop   *loop.Uplink

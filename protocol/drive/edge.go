@@ -257,6 +257,9 @@ func NotPublished(p protocol.Publish, err error) (in protocol.EdgeInput, early b
 	if e, ok := errors.AsType[*replica.EarlyError](err); ok {
 		return protocol.Early{Feed: p.Feed, Attempt: p.Attempt, Behind: e.Behind}, true
 	}
+	if errors.Is(err, session.ErrHistoryAway) {
+		return Failed(p.Feed, p.Attempt, protocol.LeftOut), false
+	}
 	return Failed(p.Feed, p.Attempt, protocol.Unreadable), false
 }
 
