@@ -67,6 +67,9 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 func Uncovered(r Reader, space, session string, since vclock.Vector) iter.Seq2[vclock.Dot, error] {
 	return func(yield func(vclock.Dot, error) bool) {
 		m, err := shownMeta(r, space, session)
+		if session == CheckpointSession && m != nil && errors.Is(err, ErrNoSession) { // it is never opened
+			err = nil
+		}
 		if err != nil && !errors.Is(err, ErrSessionExpired) {
 			yield(vclock.Dot{}, err)
 			return

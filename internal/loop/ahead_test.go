@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // newcomer is an edge that has nothing yet of a space with one session, "s". The test answers its questions.
@@ -304,5 +305,23 @@ func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	e.answer(nil)
 	if e.pass(time.Minute); e.set != nil || *served != nil || *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("sessions %v are ahead, the request: %v, %d more questions", e.set.All(), *served, len(e.asked))
+	}
+}
+
+// TestCheckpointsComeAhead: a short version can be read before its space is here.
+func TestCheckpointsComeAhead(t *testing.T) {
+	t.Parallel()
+	e := newNewcomer(t)
+	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: e.core.Origin(), Seq: 2})}
+	e.core.do(shop, session.CheckpointSession, x)
+	served := e.visit(session.CheckpointSession)
+	e.answer(nil)
+	var got vclock.Vector
+	err := e.View(func(r session.Reader) (err error) {
+		got, err = session.Version{Checkpoint: x.ID()}.Vector(e.set.Over(r), shop)
+		return err
+	})
+	if *served != nil || err != nil || got.Compare(x.Held) != vclock.Equal {
+		t.Errorf("the request got %v; the version is %v, %v", *served, got, err)
 	}
 }
