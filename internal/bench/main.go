@@ -54,6 +54,7 @@ func lines() []line {
 		{"20", singleFrameLine},
 		{"21", toolLine},
 		{"22", scaleLine},
+		{"23", refillLine},
 		{"overload", overloadLine},
 	}
 }

@@ -77,7 +77,9 @@ func (b *bench) restarts(ctx context.Context) error {
 		took, failed := say.time(edge.host(), 50)
 		page, _, unread := get(edge.url + sessionsPath + "/a0/messages?tail=true&limit=50")
 		brief, _, unreadBrief := get(edge.url + sessionsPath + "/a0/messages?tail=true&limit=50&brief=true")
-		return []sample{duration("start", median(starts[len(starts)-15:])), {"files of the store", float64(len(files)), "files"},
+		var doc struct{ Version string }
+		err = errors.Join(err, fetch(edge.url+sessionsPath+"/a0", &doc))
+		return []sample{{"version of the session", float64(len(doc.Version)), "B"}, duration("start", median(starts[len(starts)-15:])), {"files of the store", float64(len(files)), "files"},
 			duration("append", took), {"last 50", kilobytes(page), "KB"}, {"last 50, brief", kilobytes(brief), "KB"},
 		}, errors.Join(err, failed, unread, unreadBrief)
 	})
