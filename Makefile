@@ -16,7 +16,8 @@ COLD := github.com/causeway-sync/causeway/cmd/... \
   internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
   crypto/ecdh crypto/elliptic crypto/hpke crypto/internal/fips140/bigmod encoding/pem html net/netip os os/user path/filepath text/tabwriter \
   vendor/golang.org/x/net/dns/... vendor/golang.org/x/text/...
-RELEASE := -trimpath -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
+# A node serves HTTP/1.1 only, and all that it calls speak that too: HTTP/2 would add 0.5 MB.
+RELEASE := -trimpath -tags nethttpomithttp2 -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
 FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
