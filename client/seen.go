@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"net/http"
 	"sync"
 
@@ -15,16 +16,21 @@ const headerVersion = "Causeway-Version"
 type seen struct {
 	mu            sync.Mutex // guards what follows
 	node, version string
+	behind        bool // that node lacked some of it
 }
 
-// both is a version that covers two.
-func both(a, b string) string {
-	v, err := session.ParseVersion(a)
-	w, bad := session.ParseVersion(b)
-	if err != nil || bad != nil {
-		return b // of a node that has other versions than we know
+// both is a version that covers an earlier one and a later one. Two checkpoints cannot be compared here: the later
+// version covers the earlier one, unless its node was behind.
+func both(earlier, later string, behind bool) string {
+	v, err := session.ParseVersion(earlier)
+	w, bad := session.ParseVersion(later)
+	if err != nil || bad != nil { // of a node that has other versions than we know
+		return later
 	}
-	return v.Merge(w).String()
+	if v.Checkpoint != w.Checkpoint && !behind {
+		return later
+	}
+	return session.Version{Checkpoint: cmp.Or(v.Checkpoint, w.Checkpoint), Beyond: v.Beyond.Merge(w.Beyond)}.String()
 }
 
 // elsewhere is the version that was seen at another node than this; empty for none.
@@ -48,8 +54,11 @@ func (s *seen) note(node string, h http.Header) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.node != node {
+		s.behind = h.Get("Causeway-Behind") != ""
+	}
 	if v := h.Get(headerVersion); v != "" {
-		s.node, s.version = node, both(s.version, v)
+		s.node, s.version = node, both(s.version, v, s.behind)
 	} else if s.version != "" {
 		s.node = node
 	}

@@ -110,11 +110,14 @@ func (cmd *Command) check() (patch map[string]any, err error) {
 }
 
 func (cmd *Command) checkNames() error {
+	_, checkpoint := cmd.Do.(Checkpoint)
 	switch {
 	case !ValidName(cmd.Space):
 		return fmt.Errorf("space %.140q: %w", cmd.Space, ErrInvalid)
 	case !ValidName(cmd.Session):
 		return fmt.Errorf("session %.140q: %w", cmd.Session, ErrInvalid)
+	case checkpoint != (cmd.Session == CheckpointSession):
+		return fmt.Errorf("the name %s is for checkpoints, and no other is: %w", CheckpointSession, ErrInvalid)
 	case len(cmd.Actor) > MaxActorBytes || len(cmd.Subject) > MaxActorBytes:
 		return &LimitError{Err: ErrTooBig, What: "actor", Got: max(len(cmd.Actor), len(cmd.Subject)), Max: MaxActorBytes}
 	case len(cmd.Key) > MaxKeyBytes:

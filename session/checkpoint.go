@@ -10,8 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// CheckpointSession holds the checkpoints of a space. It is never opened, and [Locate] gives it for no name.
-const CheckpointSession = generationOpen + "checkpoints" + generationMark + "0"
+// CheckpointSession holds the checkpoints of a space. It is never opened, and takes no other command.
+const CheckpointSession = "causeway~checkpoints"
 
 // ErrNoCheckpoint says that the checkpoint of a short [Version] is not here.
 var ErrNoCheckpoint = errors.New("session: the checkpoint of the version is not here")
@@ -206,9 +206,6 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 
 // takeCheckpoint makes the op of a checkpoint, unless it is known.
 func (w *author) takeCheckpoint(x Checkpoint) ([]Body, error) {
-	if w.cmd.Session != CheckpointSession {
-		return nil, fmt.Errorf("checkpoint in session %s: %w", w.cmd.Session, ErrInvalid)
-	}
 	id := x.ID()
 	known, err := w.tx.Get(append(listedKey(w.cmd.Space, x.Of, sumOf(x.Held)), id[:]...))
 	if err != nil || known != nil {

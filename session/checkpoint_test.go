@@ -96,9 +96,6 @@ func TestParseVersion(t *testing.T) {
 			t.Errorf("ParseVersion(%q) = %+v, %v", bad, got, err)
 		}
 	}
-	if got := whole.Merge(Version{Beyond: origins(3, 0)}); got.Checkpoint != whole.Checkpoint || got.Beyond.Len() != 3 || got.Seal != "" {
-		t.Errorf("Merge = %+v", got)
-	}
 }
 
 func TestCheckpointIsDue(t *testing.T) {
@@ -126,7 +123,7 @@ func TestCheckpointIsDue(t *testing.T) {
 	}
 }
 
-// Clients cannot reach the checkpoints, and a node that does not know them has the same digest.
+// Clients cannot change the checkpoints, and a node that does not know them has the same digest.
 func TestCheckpointsStayOutOfSight(t *testing.T) {
 	t.Parallel()
 	r, earlier := newReplica(t, "core"), newReplica(t, "edge")
@@ -135,10 +132,9 @@ func TestCheckpointsStayOutOfSight(t *testing.T) {
 	if _, err := Apply(earlier.tx, op); err != nil || earlier.digest(CheckpointSession) != r.digest(CheckpointSession) {
 		t.Errorf("the digests differ, or %v", err)
 	}
-	name, _ := NameOf(CheckpointSession)
-	for _, name := range []string{name, CheckpointSession, ExactName(name)} {
-		if id, err := Locate(r.tx, space, name); id == CheckpointSession || err != nil {
-			t.Errorf("Locate(%s) = %s, %v", name, id, err)
+	for _, do := range []Action{OpenSession{}, OpenSession{Renew: true}, EraseSession{}, ClearSession{}, Import{Open: &ImportedOpening{}}} {
+		if _, err := r.try(Command{Session: CheckpointSession, Do: do}); !errors.Is(err, ErrInvalid) {
+			t.Errorf("%T in the session of checkpoints: %v", do, err)
 		}
 	}
 	r.do("s", OpenSession{})

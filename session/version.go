@@ -49,14 +49,6 @@ func ParseVersion(token string) (v Version, err error) {
 	return v, nil
 }
 
-// Merge gives a version without a seal that covers v and later. Of two different checkpoints it keeps that of later.
-func (v Version) Merge(later Version) Version {
-	if later.Short() {
-		v.Checkpoint = later.Checkpoint
-	}
-	return Version{Checkpoint: v.Checkpoint, Beyond: v.Beyond.Merge(later.Beyond)}
-}
-
 // Vector gives all that the version covers, or [ErrNoCheckpoint].
 func (v Version) Vector(r Reader, space string) (vclock.Vector, error) {
 	if !v.Short() {

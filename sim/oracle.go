@@ -241,6 +241,9 @@ func (n *node) reached() uint64 { return uint64(n.rep.Ahead(replica.Now{}).Milli
 // noteStamp notes the stamp of a write that is durable. One that is ahead of the
 // hybrid clock is borrowed: the clock does not stand for it.
 func (n *node) noteStamp(a drive.Answer) {
+	if len(a.Ops) == 0 { // a checkpoint that was known
+		return
+	}
 	if op := a.Ops[len(a.Ops)-1]; op.Made().Wall <= n.reached() {
 		n.stamped = stamped{op.Dot.Origin, op.Made().Wall}
 	}

@@ -238,7 +238,9 @@ export class CausewaySaver extends BaseCheckpointSaver {
       } catch (error) {
         if (GONE.includes(error.code)) return new Thread();
         if (codeOf(error) === "session_not_found") return thread; // the node that has it is away
-        throw error;
+        if (codeOf(error) !== "version_away") throw error;
+        thread = new Thread(); // this node cannot tell what was read
+        continue;
       }
       if (thread.since && !page.behind && page.changes.some(({ type }) => type === "open")) {
         thread = new Thread(); // it was deleted and began anew, or began at two nodes

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"slices"
@@ -70,12 +71,12 @@ func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
 }
 
 // matching reads the one version that a write may be made on.
-func (a *api) matching(space, token, field string) (*vclock.Vector, error) {
+func (a *api) matching(ctx context.Context, space, token, field string) (*vclock.Vector, error) {
 	v, err := version(token, field)
 	if err != nil {
 		return nil, err
 	}
-	at, err := a.expander(space)(v)
+	at, err := a.expander(ctx, space)(v)
 	if errors.Is(err, session.ErrNoCheckpoint) {
 		err = problem("version_moved", "%s names no version that this node knows", field).at(field)
 	}

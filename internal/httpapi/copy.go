@@ -60,7 +60,9 @@ func (a *api) copySession(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) importSession(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, a.readImport)
+	ans, err := a.write(w, r, func(b []byte, cmd *session.Command) (session.Action, error) {
+		return readImport(b, cmd, a.expander(r.Context(), cmd.Space))
+	})
 	if err != nil {
 		return err
 	}
@@ -73,7 +75,7 @@ func (a *api) importSession(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readImport reads a part of a copy, or edits of a text.
-func (a *api) readImport(b []byte, cmd *session.Command) (session.Action, error) {
+func readImport(b []byte, cmd *session.Command, expand expander) (session.Action, error) {
 	rd, _, err := readerOf(b)
 	if err != nil {
 		return nil, err
@@ -105,7 +107,7 @@ func (a *api) readImport(b []byte, cmd *session.Command) (session.Action, error)
 		return err
 	})
 	if err == nil && text != nil {
-		return a.readImportedText(text, cmd)
+		return readImportedText(text, cmd, expand)
 	}
 	return do, err
 }
@@ -191,7 +193,7 @@ func (rd reader) named(b []byte, path string) (d session.Draft, id string, err e
 	return d, id, err
 }
 
-func (a *api) readImportedText(v []byte, cmd *session.Command) (session.Action, error) {
+func readImportedText(v []byte, cmd *session.Command, expand expander) (session.Action, error) {
 	var text struct {
 		session.Said
 		Name  string          `json:"name"`
@@ -213,5 +215,5 @@ func (a *api) readImportedText(v []byte, cmd *session.Command) (session.Action, 
 		return nil, err
 	}
 	cmd.Said = &text.Said
-	return readTextEdits(b, text.Name, a.expander(cmd.Space))
+	return readTextEdits(b, text.Name, expand)
 }

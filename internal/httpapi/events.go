@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // events follows a session or a space as Server-Sent Events.
@@ -21,7 +22,8 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 	}
 	q := newQuery(r)
 	from, wait := q.since(w, r), q.wait()
-	if last := r.Header.Get("Last-Event-Id"); last != "" && q.err == nil { // of a client that comes back
+	last := r.Header.Get("Last-Event-Id")
+	if last != "" && q.err == nil { // of a client that comes back
 		from, q.err = version(last, "Last-Event-ID")
 	}
 	if q.err != nil {
@@ -48,6 +50,12 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer leave()
 	since, err := a.awaitSince(r, space, from)
+	if errors.Is(err, session.ErrNoCheckpoint) && last != "" { // an EventSource gives up at an error, but not at the end of a stream
+		defer e.end()
+		e.buffer = push.AppendProblemEvent(nil, encode(asProblem(err)))
+		_ = e.flush() // the client may have gone
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -327,10 +327,6 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil {
 		return q.err
 	}
-	since, err := a.awaitSince(r, space, from)
-	if err != nil {
-		return err
-	}
 	if wait > 0 {
 		leave, err := a.enter(w)
 		if err != nil {
@@ -340,6 +336,10 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 		if err := extendDeadlines(w, wait); err != nil {
 			return err
 		}
+	}
+	since, err := a.awaitSince(r, space, from)
+	if err != nil {
+		return err
 	}
 	changes, next, err := a.svc.Changes(r.Context(), space, id, since, limit, wait)
 	if err != nil {

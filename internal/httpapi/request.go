@@ -137,7 +137,7 @@ func (a *api) command(r *http.Request, body []byte) (session.Command, Durability
 	if cmd.Key != "" {
 		cmd.Request = requestDigest(r, body)
 	}
-	if err = ifMatch(r, &cmd, a.expander(space)); err != nil {
+	if err = ifMatch(r, &cmd, a.expander(r.Context(), space)); err != nil {
 		return cmd, "", err
 	}
 	level, err := durability(r)

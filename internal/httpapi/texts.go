@@ -71,7 +71,7 @@ func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func([]byte
 		if err := checkName(name, "name"); err != nil {
 			return nil, err
 		}
-		return read(b, name, a.expander(cmd.Space))
+		return read(b, name, a.expander(r.Context(), cmd.Space))
 	})
 	if err != nil {
 		return err

@@ -128,7 +128,7 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		case "if_match":
 			token := ""
 			if token, err = rd.str(v, at+".if_match"); err == nil {
-				cmd.IfMatch, err = a.matching(cmd.Space, token, at+".if_match")
+				cmd.IfMatch, err = a.matching(ctx, cmd.Space, token, at+".if_match")
 			}
 		default:
 			err = unknownField(member)

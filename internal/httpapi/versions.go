@@ -125,18 +125,28 @@ func version(token, field string) (session.Version, error) {
 // expander gives all that a version of a client covers, or [session.ErrNoCheckpoint].
 type expander func(session.Version) (vclock.Vector, error)
 
-func (a *api) expander(space string) expander {
+// expander is for writes. They wait for a checkpoint only while a part of the space is on its way.
+func (a *api) expander(ctx context.Context, space string) expander {
 	return func(v session.Version) (vclock.Vector, error) {
-		if !v.Short() {
-			return v.Beyond, nil
+		all, err := a.expand(space, v)
+		if !errors.Is(err, session.ErrNoCheckpoint) || !a.svc.Behind(space) {
+			return all, err
 		}
-		return a.svc.Expand(space, v)
+		Committed(ctx) // a write that waits for the core must not keep others out
+		return a.await(ctx, space, v, time.Now().Add(handOver))
 	}
+}
+
+func (a *api) expand(space string, v session.Version) (vclock.Vector, error) {
+	if !v.Short() {
+		return v.Beyond, nil
+	}
+	return a.svc.Expand(space, v)
 }
 
 // await expands a version that a client got elsewhere. It waits for the checkpoint until the deadline.
 func (a *api) await(ctx context.Context, space string, v session.Version, deadline time.Time) (vclock.Vector, error) {
-	all, err := a.expander(space)(v)
+	all, err := a.expand(space, v)
 	if !errors.Is(err, session.ErrNoCheckpoint) {
 		return all, err
 	}

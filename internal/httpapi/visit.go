@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -17,6 +18,8 @@ type Host interface {
 	// last, zero if it is now. With [refusal.ErrSpaceAway] there is no copy. id is the session
 	// that is asked for, if it is one.
 	Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error)
+	// Asks reports whether the answer of the core is still missing, which may have the session.
+	Asks(space, id string) bool
 	// Prefetch has a space fetched for somebody who is about to come, and reports
 	// whether the session is here already.
 	Prefetch(ctx context.Context, space, id string) (here bool, err error)
@@ -29,6 +32,7 @@ const headerSeen = "Causeway-Seen"
 type visit struct {
 	seen  time.Time // zero: what is here is current, or the space is always carried
 	leave func()
+	asks  func() bool // see [Host.Asks]; may be nil
 }
 
 func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
@@ -42,7 +46,7 @@ func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
 	if err != nil {
 		return visit{leave: func() {}}, err
 	}
-	return visit{seen, leave}, nil
+	return visit{seen, leave, func() bool { return a.host.Asks(space, id) }}, nil
 }
 
 // meet has a session come ahead of its space that the address of a request does not name.
@@ -84,6 +88,9 @@ func visitOf(r *http.Request) *visit {
 
 // judge changes the answer that something does not exist: if the copy here is old, it may exist by now.
 func (v *visit) judge(err error) error {
+	if errors.Is(err, session.ErrNoSession) && v.asks != nil && v.asks() {
+		return problem("session_away", "the session is not here, and the core has not answered yet")
+	}
 	if err == nil || v.seen.IsZero() {
 		return err
 	}

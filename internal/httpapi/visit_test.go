@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -23,6 +24,7 @@ type host struct {
 	httpapitest.Service
 	seen   time.Time // of its copies
 	err    error
+	asks   bool
 	visits int
 	inside int
 
@@ -41,6 +43,8 @@ func (h *host) Visit(context.Context, string, string) (time.Time, func(), error)
 }
 
 func (h *host) Prefetch(_ context.Context, _, id string) (bool, error) { return id == "here", h.err }
+
+func (h *host) Asks(string, string) bool { return h.asks }
 
 func (h *host) Covers(space, id string, since vclock.Vector) (bool, error) {
 	h.mu.Lock()
@@ -76,7 +80,10 @@ func TestVisit(t *testing.T) {
 	}
 	check("POST", sessionsURL, `{"id":"s"}`, 201, "", "")
 	check("GET", at("t", ""), "", 404, "session_not_found", "")
-	h.seen = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	h.asks = true
+	check("GET", at("t", ""), "", 503, "session_away", "")
+	check("POST", sessionsURL, `{"id":"u"}`, 201, "", "")
+	h.seen, h.asks = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), false
 	check("GET", at("s", ""), "", 200, "", "2026-01-02T03:04:05Z")
 	check("POST", at("s", "messages"), hello, 201, "", "2026-01-02T03:04:05Z")
 	check("GET", at("t", ""), "", 503, "session_away", "2026-01-02T03:04:05Z")
@@ -146,4 +153,58 @@ func TestHandOver(t *testing.T) {
 			t.Errorf("a version that is none = %d, want 400", w.Code)
 		}
 	})
+}
+
+// behindHost is a host to which the checkpoints come when they are asked for.
+type behindHost struct {
+	host
+	checkpoint session.Checkpoint
+}
+
+func (h *behindHost) Behind(string) bool { return true }
+
+func (h *behindHost) Visit(ctx context.Context, space, id string) (time.Time, func(), error) {
+	var err error
+	if id == session.CheckpointSession {
+		_, err = h.Write(ctx, session.Command{Space: space, Session: id, Do: h.checkpoint}, "")
+	}
+	return time.Time{}, func() {}, err
+}
+
+// A node that is catching up fetches the checkpoint of a version, wherever the request has that.
+func TestCheckpointIsFetched(t *testing.T) {
+	t.Parallel()
+	for name, ask := range map[string]func(version string) *http.Request{
+		"If-Match": func(v string) *http.Request { return request("POST", at("s", "messages"), hello, "If-Match", v) },
+		"since":    func(v string) *http.Request { return request("GET", at("s", "changes?since="+v), "") },
+		"base": func(v string) *http.Request {
+			return request("POST", at("s", "texts/t/edits"), `{"base":"`+v+`","edits":[{"pos":0,"ins":"a"}]}`)
+		},
+		"batch": func(v string) *http.Request {
+			return request("POST", "/v1/spaces/default/batch", `{"writes":[{"session":"s","type":"append","if_match":"`+v+`","body":`+hello+`}]}`)
+		},
+	} {
+		h := &behindHost{}
+		f := &fixture{svc: &h.Service, h: httpapi.Handler(h, nil)}
+		held, err := vclock.Parse(f.must(t, "POST", sessionsURL, `{"id":"s"}`).Header().Get("Causeway-Version"))
+		h.checkpoint.Held = held
+		if w := f.do(ask(session.Version{Checkpoint: h.checkpoint.ID()}.String())); w.Code >= 300 || err != nil {
+			t.Errorf("%s: %d %s, %v", name, w.Code, w.Body, err)
+		}
+	}
+}
+
+// An EventSource that comes back with a version which the node cannot read gets a stream that ends, so that it tries again.
+func TestEventsWithoutTheCheckpoint(t *testing.T) {
+	t.Parallel()
+	h := &host{seen: time.Now()}
+	f := &fixture{svc: &h.Service, h: httpapi.Handler(h, nil)}
+	version := session.Version{Checkpoint: session.CheckpointID{1}}.String()
+	for status, r := range map[int]*http.Request{
+		200: request("GET", at("s", "events"), "", "Last-Event-ID", version), 503: request("GET", at("s", "events?since="+version), ""),
+	} {
+		if w := f.do(r); w.Code != status || !strings.Contains(w.Body.String(), "version_away") {
+			t.Errorf("got %d %s, want %d with version_away", w.Code, w.Body, status)
+		}
+	}
 }

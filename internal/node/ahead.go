@@ -89,6 +89,12 @@ func (n *Node) mayHide(space string) (yes bool) {
 	return yes
 }
 
+// Asks implements [httpapi.Host].
+func (n *Node) Asks(space, id string) (yes bool) {
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.Asks(space, id) })
+	return yes
+}
+
 // Behind implements [httpapi.Service].
 func (n *Node) Behind(space string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.Behind(space) })

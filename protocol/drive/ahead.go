@@ -16,11 +16,9 @@ const sessionBytes = 64 << 10
 // SessionOps answers a node that wants a session ahead of the rest of its space. A name
 // stands for the latest session that was opened under it.
 func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.SessionOps, err error) {
-	told = protocol.SessionOps{Space: ask.Space, Session: ask.Session}
-	if ask.Session != session.CheckpointSession {
-		if told.Session, err = session.Locate(r, ask.Space, ask.Session); err != nil {
-			return told, err
-		}
+	told = protocol.SessionOps{Space: ask.Space}
+	if told.Session, err = session.Locate(r, ask.Space, ask.Session); err != nil {
+		return told, err
 	}
 	size := 0
 	var causes vclock.Vector

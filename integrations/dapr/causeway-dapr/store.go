@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -155,7 +156,7 @@ func (s *store) write(ctx context.Context, changes []change) error {
 			if last[changes[i].key] != i {
 				continue
 			}
-			more, err := s.writes(ctx, &changes[i])
+			more, err := s.writes(ctx, &changes[i], try == 0)
 			if err != nil {
 				return err
 			}
@@ -183,13 +184,15 @@ func (s *store) write(ctx context.Context, changes []change) error {
 	return err
 }
 
-// writes gives what a change takes, as the key is now.
-func (s *store) writes(ctx context.Context, c *change) ([]together, error) {
+// writes gives what a change takes, as the key is now. One state may have several short versions, so in the first try the
+// node compares those.
+func (s *store) writes(ctx context.Context, c *change, firstTry bool) ([]together, error) {
 	now, err := s.get(ctx, c.key)
 	if err != nil {
 		return nil, err
 	}
-	if c.etag != "" && (now == nil || now.version != c.etag) || c.first && c.etag == "" && now != nil {
+	short := now != nil && (strings.HasPrefix(now.version, "~") || strings.HasPrefix(c.etag, "~"))
+	if c.etag != "" && (now == nil || now.version != c.etag && !(short && firstTry)) || c.first && c.etag == "" && now != nil {
 		return nil, fmt.Errorf("%w: %s", errMoved, c.key)
 	}
 	id := name(c.key)

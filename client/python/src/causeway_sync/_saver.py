@@ -68,10 +68,13 @@ class Threads:
             try:
                 page = yield from calls.changes(since)
             except Problem as problem:
-                if problem.code not in MISSING:
+                again = problem.code == "version_away"  # the node cannot tell what was read
+                if problem.code not in MISSING and not again:
                     raise
                 with self.lock:
                     thread.reset()
+                if again:
+                    continue
                 return thread
             with self.lock:
                 if thread.take(since, page) and not page["changes"]:  # pages are bounded in bytes too
