@@ -24,6 +24,7 @@ const (
 	sharedTold  = 20
 	sharedEvery = 250 * time.Millisecond
 	sharedLimit = time.Minute
+	everybody   = "bench.all" // a subject
 )
 
 // sharer is one of many edges, as far as the core sees it: a connection, a feed and
@@ -37,6 +38,7 @@ type sharer struct {
 	granted chan struct{}
 	took    time.Duration // until it was attached
 	told    atomic.Int64  // ops
+	plain   atomic.Int64  // messages to everybody
 	packer  string        // core node that packs its frames; empty: none does
 }
 
@@ -51,6 +53,9 @@ func newSharer(i int, url, space string) (*sharer, error) {
 		return nil, err
 	}
 	if _, err = s.nc.Subscribe(protocol.DeliverSubject(s.name), s.take); err != nil {
+		return nil, err
+	}
+	if _, err = s.nc.Subscribe(everybody, func(*nats.Msg) { s.plain.Add(1) }); err != nil {
 		return nil, err
 	}
 	_, err = s.nc.Subscribe("bench."+s.name, func(m *nats.Msg) { _ = m.Respond(nil) }) // a lost answer ends the wait
@@ -216,9 +221,10 @@ func (b *bench) attachAll(ctx context.Context, where string, cores []*process, a
 	return nil
 }
 
-// tellAll measures what it costs to tell all edges of an op, beside a plain message to each and its answer.
+// tellAll measures what it costs to tell all edges of an op, beside a plain message to each and its answer, and
+// beside the least that NATS needs: one message that all receive and nobody answers.
 func (b *bench) tellAll(ctx context.Context, cores []*process, all []*sharer, js jetstream.JetStream) error {
-	costs := make([]time.Duration, 2)
+	costs := make([]time.Duration, 3)
 	for i, round := range []func(n int) error{
 		func(n int) error { return all[n].publish(ctx, js) },
 		func(int) error {
@@ -226,6 +232,11 @@ func (b *bench) tellAll(ctx context.Context, cores []*process, all []*sharer, js
 				_, err := all[0].nc.Request("bench."+s.name, s.ops[1], sharedLimit)
 				return err
 			})
+		},
+		func(n int) error {
+			return errors.Join(all[0].nc.Publish(everybody, all[0].ops[1]), until(ctx, sharedLimit, func() (bool, error) {
+				return !slices.ContainsFunc(all, func(s *sharer) bool { return s.plain.Load() <= int64(n) }), nil
+			}))
 		},
 	} {
 		before, err := costOf(cores)
@@ -254,6 +265,8 @@ func (b *bench) tellAll(ctx context.Context, cores []*process, all []*sharer, js
 	b.add(row{what: "  one op told to all, processor", budget: "<= " + millis(budget), measured: millis(costs[0]),
 		reference: "a plain message to each, and its answer " + millis(costs[1]), ratio: ratio(float64(costs[0]), float64(costs[1])),
 		verdict: judge(costs[0] <= budget)})
+	b.add(row{what: "  the same", measured: millis(costs[0]), reference: "one plain message to all, no answers " + millis(costs[2]),
+		ratio: ratio(float64(costs[0]), float64(costs[2]))})
 	return nil
 }
 
