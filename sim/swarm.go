@@ -67,6 +67,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.history()
 	d.rng = split(seed, "plan", "checkpoints")
 	d.checkpoints(seed)
+	d.rng = split(seed, "plan", "origins")
+	d.keepOrigins(seed)
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")

@@ -59,7 +59,7 @@ func Crowded(r session.Reader, most int) (Problem, error) {
 	}
 	return Problem{"neighbours_off", fmt.Sprintf(
 		"the spaces here have %d origins together, of %d that an edge can sync; neighbours are not synced with, since that takes "+
-			"one at each crash", count, protocol.MaxFeedsPerAttach)}, nil
+			"one at each crash unless keep_origin is set", count, protocol.MaxFeedsPerAttach)}, nil
 }
 
 var sharesKey = []byte("n/near")
