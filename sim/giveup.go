@@ -82,6 +82,7 @@ func (w *world) eachOp(r session.Reader, space string, visit func(*session.Op)) 
 				continue
 			}
 			if o, err := session.DecodeOp(rec.Bytes); err == nil {
+				_ = session.Widen(r, &o) // beside a damaged base it keeps its short dependencies
 				visit(&o)
 			}
 		}
