@@ -14,6 +14,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/gossip"
 	"github.com/causeway-sync/causeway/internal/httpapi"
@@ -288,6 +290,16 @@ func (c *Core) Run(ctx context.Context) error {
 			}
 			return g.Run(ctx)
 		}})
+	}
+	for i, part := range parts {
+		parts[i].Run = func(inner context.Context) error {
+			err := part.Run(inner)
+			starting := errors.Is(err, ErrNotReady) || errors.Is(err, nats.ErrConnectionClosed)
+			if starting && ctx.Err() != nil { // a stop during the start is no failure
+				return inner.Err()
+			}
+			return err
+		}
 	}
 	c.log.Info("core node starts", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()),
 		slog.String("nats", c.NATS()), slog.Int("nodes", c.cfg.Nodes()))
