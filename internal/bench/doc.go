@@ -27,6 +27,27 @@
 // fsync for all its frames, but it is staged in files of its own: below 32 frames it is no faster. With pack_frames
 // the stream takes 5 %. Three core nodes share the two processors of the benchmark, and each applies every op.
 //
+// One op to 1,000 edges: half of the time is what the NATS server needs to write any message to 1,000 connections. The
+// rest is mostly each edge's own delivery and its credit.
+//
+// # What would be faster
+//
+// Append: an append allocates 200 objects and 20 KB, spread over all layers. With GOGC=400 it takes 7 % less processor
+// time; profile-guided optimization gains nothing. The rate of the bare handler needs an op that is one record, and a
+// server without net/http.
+//
+// Committer: each value is written twice, to the journal and to Badger. The journal would have to be the value log.
+//
+// Edge to edge: core nodes and edges would have to pass an op on before their own sync.
+//
+// Core ingest: a machine for each core node.
+//
+// One op to many edges: one message for all edges of a space, without credit, and edges spread over more core nodes.
+//
+// The list by activity: an index entry that moves with each write, which would cost each append two more records.
+//
+// # What the references leave out
+//
 // The committer waits a moment for the callers it just answered and the raw log does not, which flatters the
 // committer. Append is measured at an edge without a core; raw JetStream figures come from an extra stream on the
 // core's own servers.
