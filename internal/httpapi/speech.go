@@ -49,7 +49,7 @@ func mayWrite(who *token.Claims, cmd *session.Command, find findMessage) error {
 	case session.Import:
 		err = mayImport(who, &do)
 	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.SetExpiry,
-		session.CarryLate:
+		session.CarryLate, session.Checkpoint: // no request makes the last two
 	}
 	if err == nil && cmd.Said != nil {
 		err = maySpeakFor(who, cmd.Said, "")

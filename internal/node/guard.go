@@ -218,7 +218,7 @@ func rolesOf(cmd *session.Command) []string {
 		return roles
 	case session.EditMessage, session.RedactMessage:
 		return []string{"*"} // of a message whose role is not looked up: rules for all roles count
-	case session.ExpireSession, session.CarryLate, session.Import: // no rule is for them
+	case session.ExpireSession, session.CarryLate, session.Import, session.Checkpoint: // no rule is for them
 	}
 	return nil
 }

@@ -38,9 +38,7 @@ func Change(c *session.Change) (check.Op, error) {
 		}
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
-	case "checkpoint":
-		o.Kind = "erased" // says nothing to the checkers
-	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten":
+	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint":
 	default:
 		err = fmt.Errorf("type %q", c.Type)
 	}
