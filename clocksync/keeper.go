@@ -333,10 +333,13 @@ func (k *Keeper) enter(to State, out *Output) {
 // take notes a sample.
 func (k *Keeper) take(at Reading, in Sampled) {
 	s := &k.sources[in.Source]
+	s.same++
+	if s.last.Unvouched && !in.Unvouched { // the new verdict comes after the pause is chosen
+		s.same = 0
+	}
 	s.asked, s.why, s.heard, s.last, s.leap = false, "", at.Elapsed, in.Sample, in.Leap
 	s.answers++
 	s.missed = 0
-	s.same++
 	if in.Unvouched {
 		s.filter = filter{}
 	} else if s.add(in.point(), k.drift, k.growth) {

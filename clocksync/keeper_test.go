@@ -325,6 +325,24 @@ func TestCalm(t *testing.T) {
 	}
 }
 
+// TestCalmEndsWhenSourceVouches: the second agreement that a clock needs is asked for after
+// a poll, not after the calm pause.
+func TestCalmEndsWhenSourceVouches(t *testing.T) {
+	t.Parallel()
+	core := honest()
+	core.unvouched = true
+	w := newWorldOf(t, 1, clocksync.Config{Poll: 64 * time.Second, PollMax: time.Hour, Limit: 250 * time.Millisecond,
+		Sources: []clocksync.SourceConfig{{Name: "core", Optional: true, Poll: 16 * time.Second, Calm: 128 * time.Second}}}, core)
+	w.run(10 * time.Minute)
+	w.want(clocksync.StateUnsynced, clocksync.Unsynced)
+	w.sources[0].unvouched, w.sources[0].agreed = false, true
+	for before := w.asked[0]; w.asked[0] == before; {
+		w.run(time.Second)
+	}
+	w.run(20 * time.Second)
+	w.want(clocksync.StateSynced, clocksync.Synced)
+}
+
 func TestUnvouchedPeer(t *testing.T) {
 	t.Parallel()
 	peer := honest()
