@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -65,7 +67,23 @@ func (p *peer) stored(fn func(session.Reader) error) {
 // shown is what clients see.
 func (p *peer) shown(fn func(session.Reader) error) {
 	p.t.Helper()
-	p.stored(func(r session.Reader) error { return fn(p.set.Over(r)) })
+	p.stored(func(r session.Reader) error {
+		p.scanSideBySide(p.set.Over(r))
+		return fn(p.set.Over(r))
+	})
+}
+
+// scanSideBySide reads each session as two clients would. The race detector fails the test if a scan writes.
+func (p *peer) scanSideBySide(r session.Reader) {
+	var clients sync.WaitGroup
+	for _, one := range slices.Repeat(p.set.All(), 2) {
+		clients.Go(func() {
+			for range r.Scan(session.Prefix(space, one.ID), nil, false) {
+				break
+			}
+		})
+	}
+	clients.Wait()
 }
 
 func (p *peer) now() replica.Now { return replica.Now{Wall: p.wall} }

@@ -211,6 +211,7 @@ func (s *Session) keep(b *kv.Batch) (err error) {
 	if b.Size().Entries == 0 {
 		return nil
 	}
+	b.Order() // clients read it side by side
 	s.records = b
 	if s.held, err = session.Vector(b, s.Space, s.ID); err != nil {
 		return err
@@ -227,6 +228,7 @@ func (s *Session) keep(b *kv.Batch) (err error) {
 			return err
 		}
 	}
+	flat.Order()
 	s.records, s.layers = flat, 1
 	return nil
 }

@@ -57,20 +57,20 @@ func (c *cache) keep(key string, value []byte) {
 }
 
 // written replaces the value of a key that is held. It takes value over.
-func (c *cache) written(key, value []byte) {
-	if before, ok := c.young[string(key)]; ok {
+func (c *cache) written(key string, value []byte) {
+	if before, ok := c.young[key]; ok {
 		if len(value) > cacheValueMax {
 			c.bytes -= len(key) + len(before) + cacheEntryBytes
-			delete(c.young, string(key))
+			delete(c.young, key)
 			return
 		}
 		c.bytes += len(value) - len(before)
-		c.young[string(key)] = value
+		c.young[key] = value
 		return
 	}
-	if _, ok := c.old[string(key)]; ok {
-		delete(c.old, string(key))
-		c.keep(string(key), value)
+	if _, ok := c.old[key]; ok {
+		delete(c.old, key)
+		c.keep(key, value)
 	}
 }
 

@@ -22,7 +22,7 @@ func TestCacheAgainstAMap(t *testing.T) {
 					value = bytes.Repeat([]byte{rapid.Byte().Draw(rt, "value")}, n)
 				}
 				truth[key] = value
-				c.written([]byte(key), value)
+				c.written(key, value)
 				continue
 			}
 			got, ok := c.find([]byte(key))

@@ -40,7 +40,7 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 }
 
 // fewEntries go into the memtable in less time than it takes to wake another thread.
-const fewEntries = 16
+const fewEntries = 256
 
 // write syncs the prepared record of the journal, and puts b into the memtable, where no reader sees it yet.
 // For a large batch both run side by side.

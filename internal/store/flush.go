@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	badger "github.com/dgraph-io/badger/v4"
+
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -45,7 +47,7 @@ func (s *Store) turn(size kv.Size) error {
 		return err
 	}
 	full := s.active
-	s.active = newMemtable(max(tableBytes(s.opt.Profile), needs(size)))
+	s.active = newMemtable(max(tableBytes(s.opt.Profile), needs(size)), len(full.latest))
 	s.show(func(now *snapshot) *snapshot {
 		tables := []*memtable{s.active}
 		if full.last != 0 {
@@ -118,13 +120,17 @@ func (s *Store) store(m *memtable, salt uint64) (err error) {
 	txn := s.db.NewTransaction(true)
 	defer txn.Discard()
 	set := func(key, value []byte) error { return txn.Set(key, kv.Seal(key, value)) }
-	next := m.scan(nil, nil, false, m.last)
-	for w, ok := next(); ok; w, ok = next() {
-		key := []byte(w.Key)
+	entries, buf := make([]badger.Entry, 0, len(m.latest)), make([]byte, 0, m.size.Payload)
+	for w := range m.all() {
+		at := len(buf)
+		buf = append(buf, w.Key...)
+		key := slices.Clip(buf[at:])
 		if w.Deleted {
 			err = txn.Delete(key)
 		} else {
-			err = set(key, w.Value)
+			buf = kv.AppendSealed(buf, key, w.Value)
+			entries = append(entries, badger.Entry{Key: key, Value: slices.Clip(buf[at+len(key):])})
+			err = txn.SetEntry(&entries[len(entries)-1])
 		}
 		if err != nil {
 			return fmt.Errorf("write %q: %w", key, err)
@@ -148,7 +154,7 @@ func (s *Store) settle() bool {
 	for s.flushing != nil || s.active.last != 0 {
 		if s.flushing == nil {
 			s.flushing = s.active
-			s.active = newMemtable(0)
+			s.active = newMemtable(0, 0)
 			go s.flush(s.flushing)
 		}
 		select {

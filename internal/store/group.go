@@ -23,6 +23,7 @@ type group struct {
 // pace is what the last group was like.
 type pace struct {
 	took     time.Duration // its commit, if it wrote anything
+	entries  int           // keys that it wrote
 	expected int           // requests in it, and those that had come meanwhile
 	until    time.Time     // the next group waits for as many until then
 }
@@ -45,10 +46,11 @@ func (s *Store) begin() *group {
 	s.land(g)
 	if s.flight == nil {
 		s.rest(g)
-		return g
+	} else {
+		g.snap = s.share(s.flight.snap)
+		g.batch = kv.NewBatch(s.flight.batch, s.limits.threshold)
 	}
-	g.snap = s.share(s.flight.snap)
-	g.batch = kv.NewBatch(s.flight.batch, s.limits.threshold)
+	g.batch.Expect(s.pace.entries)
 	return g
 }
 
@@ -82,7 +84,7 @@ func (s *Store) land(g *group) bool {
 	s.flight = nil
 	s.drop(f.snap)
 	s.pace.expected = len(f.ran) + len(g.ran) + len(s.waiting) + len(s.queue)
-	if f.batch.Size().Entries > 0 {
+	if s.pace.entries = f.batch.Size().Entries; s.pace.entries > 0 {
 		s.pace.took = f.took
 	}
 	s.pace.until = time.Now().Add(min(2*s.pace.took, waitMax))
@@ -194,7 +196,7 @@ func (s *Store) launch(g *group) {
 		return
 	}
 	for w := range g.batch.All() {
-		s.cache.written([]byte(w.Key), w.Value) // if the commit fails there is a new cache
+		s.cache.written(w.Key, w.Value) // if the commit fails there is a new cache
 	}
 	s.flight = g
 	go func() {

@@ -1,39 +1,48 @@
 package store
 
 import (
-	"bytes"
-	"encoding/binary"
-	"math"
-
-	"github.com/dgraph-io/badger/v4/skl"
-	"github.com/dgraph-io/badger/v4/y"
+	"iter"
+	"sync"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
 // memtable holds commits that are in the journal and not yet in Badger. One goroutine writes;
 // any number may read what was written up to a commit that they know.
+//
+// Keys are ordered when a scan needs them: a load of writes pays for a map entry only.
 type memtable struct {
-	list  *skl.Skiplist // by key and number of the commit
-	left  int64         // room in the list
-	size  kv.Size       // of all batches together
-	first uint64        // number of the first commit; 0 if there is none
+	left  int64   // room
+	size  kv.Size // of all batches together
+	first uint64  // number of the first commit; 0 if there is none
 	last  uint64
+
+	mu        sync.RWMutex // guards the next three
+	latest    map[string]*version
+	keys      kv.Keys
+	unordered []string // of latest, and not yet in keys
 
 	ended chan struct{} // closed by flush; guards what follows
 	taken bool          // Badger has it all
 }
 
-// nodeBytes is the most that an entry takes in the list beside its key and value.
-const nodeBytes = int64(skl.MaxNodeSize) + 32
+// version is what one commit wrote at a key. It does not change.
+type version struct {
+	value  []byte // nil: the key was deleted
+	number uint64
+	before *version
+}
 
-// newMemtable makes one with room for so many bytes.
-func newMemtable(room int64) *memtable {
-	return &memtable{list: skl.NewSkiplist(room + nodeBytes), left: room, ended: make(chan struct{})}
+// entryBytes is about what an entry takes in memory beside its key and value, and more than it takes in the journal.
+const entryBytes = 128
+
+// newMemtable makes one with room for so many bytes, which expects about so many keys.
+func newMemtable(room int64, keys int) *memtable {
+	return &memtable{left: room, latest: make(map[string]*version, keys), ended: make(chan struct{})}
 }
 
 // needs gives the room that a batch takes.
-func needs(size kv.Size) int64 { return int64(size.Payload) + int64(size.Entries)*nodeBytes }
+func needs(size kv.Size) int64 { return int64(size.Payload) + int64(size.Entries)*entryBytes }
 
 // with gives the size of the table with one more batch.
 func (m *memtable) with(size kv.Size) kv.Size {
@@ -43,20 +52,19 @@ func (m *memtable) with(size kv.Size) kv.Size {
 	}
 }
 
-// deletedMeta marks a key that a commit deleted.
-const deletedMeta = 1
-
-// put adds a commit, which needs room.
+// put adds a commit, which needs room. It shares the keys and values of the batch.
 func (m *memtable) put(number uint64, b *kv.Batch) {
-	var key []byte
+	versions := make([]version, 0, b.Size().Entries)
+	m.mu.Lock()
 	for w := range b.All() {
-		key = versioned(key[:0], w.Key, number)
-		v := y.ValueStruct{Value: w.Value}
-		if w.Deleted {
-			v.Meta = deletedMeta
+		before := m.latest[w.Key]
+		if before == nil {
+			m.unordered = append(m.unordered, w.Key)
 		}
-		m.list.Put(key, v)
+		versions = append(versions, version{value: w.Value, number: number, before: before})
+		m.latest[w.Key] = &versions[len(versions)-1]
 	}
+	m.mu.Unlock()
 	m.left -= needs(b.Size())
 	m.size = m.with(b.Size())
 	if m.first == 0 {
@@ -65,82 +73,95 @@ func (m *memtable) put(number uint64, b *kv.Batch) {
 	m.last = number
 }
 
-// versioned appends key as the list orders it: by its bytes, the latest commit first.
-func versioned(b []byte, key string, number uint64) []byte {
-	return binary.BigEndian.AppendUint64(append(b, key...), math.MaxUint64-number)
+// asOf gives the last write up to a commit, without its key. v may be nil.
+func (v *version) asOf(number uint64) (w kv.Write, found bool) {
+	for v != nil && v.number > number {
+		v = v.before
+	}
+	if v == nil {
+		return w, false
+	}
+	return kv.Write{Value: v.value, Deleted: v.value == nil}, true
 }
 
 // get gives what was last written at key up to a commit. The value belongs to the table.
 func (m *memtable) get(key []byte, number uint64) (w kv.Write, found bool) {
-	v := m.list.Get(y.KeyWithTs(key, number))
-	if v.Version == 0 {
-		return kv.Write{}, false
+	m.mu.RLock()
+	v := m.latest[string(key)]
+	m.mu.RUnlock()
+	return v.asOf(number)
+}
+
+// all yields the last write at each key, in no order. Nobody may put meanwhile.
+func (m *memtable) all() iter.Seq[kv.Write] {
+	return func(yield func(kv.Write) bool) {
+		for key, v := range m.latest {
+			if !yield(kv.Write{Key: key, Value: v.value, Deleted: v.value == nil}) {
+				return
+			}
+		}
 	}
-	return writeOf(v), true
 }
 
 // pending gives writes in the order of a scan; ok is false at the end.
 type pending func() (w kv.Write, ok bool)
 
+// How many keys a scan looks up at once: at first, and at most. Many scans end at their first entry.
+const (
+	pageFirst = 4
+	pageMost  = 256
+)
+
 // scan gives the last write up to a commit at each key that a scan comes to; see [session.Reader].
 func (m *memtable) scan(prefix, from []byte, reverse bool, number uint64) pending {
-	it := m.list.NewIterator()
-	seek := func(key []byte) { it.Seek(y.KeyWithTs(key, newest)) }
-	begin := string(prefix)
-	switch {
-	case !reverse && string(from) > begin:
-		begin = string(from)
-	case reverse:
-		seek = func(key []byte) { it.SeekForPrev(y.KeyWithTs(key, newest)) }
-		if from != nil && (string(from) <= string(prefix) || bytes.HasPrefix(from, prefix)) {
-			begin = string(from) + "\x00" // the key that follows from
-		} else if begin = string(after(prefix)); begin == "" {
-			seek = func([]byte) { it.SeekToLast() }
+	m.order()
+	within, next, bounded := string(prefix), string(from), from != nil
+	var page []kv.Write
+	size, more := pageFirst, true
+	return func() (w kv.Write, ok bool) {
+		for len(page) == 0 && more {
+			page, next, more = m.page(m.keys.Scan(within, next, bounded, reverse), size, number)
+			size, bounded = min(4*size, pageMost), true
 		}
-	}
-	seek([]byte(begin))
-	return func() (w kv.Write, found bool) {
-		for it.Valid() && !found {
-			key := y.ParseKey(it.Key())
-			switch {
-			case !bytes.HasPrefix(key, prefix):
-				return kv.Write{}, false
-			case reverse:
-				it.SeekForPrev(y.KeyWithTs(key, newest))
-				w, found = m.get(key, number)
-			case y.ParseTs(it.Key()) > number: // committed later
-				it.Seek(y.KeyWithTs(key, number))
-				continue
-			default:
-				w, found = writeOf(it.Value()), true
-				leave(it, key)
-			}
-			w.Key = string(key)
+		if len(page) == 0 {
+			return w, false
 		}
-		return w, found
+		w, page = page[0], page[1:]
+		return w, true
 	}
 }
 
-// leave moves an iterator from the writes at a key to the next key. Mostly there are few.
-func leave(it *skl.Iterator, key []byte) {
-	for range 4 {
-		if it.Next(); !it.Valid() || !bytes.Equal(y.ParseKey(it.Key()), key) {
-			return
+// order puts all keys in order.
+func (m *memtable) order() {
+	m.mu.RLock()
+	ordered := len(m.unordered) == 0
+	m.mu.RUnlock()
+	if ordered {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, key := range m.unordered {
+		m.keys.Insert(key)
+	}
+	m.unordered = m.unordered[:0]
+}
+
+// page gives the writes up to a commit at the first so many keys, and the key after those if there is one.
+func (m *memtable) page(keys iter.Seq[string], size int, number uint64) (page []kv.Write, next string, more bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for key := range keys {
+		if size--; size < 0 {
+			return page, key, true
+		}
+		if w, found := m.latest[key].asOf(number); found {
+			w.Key = key
+			page = append(page, w)
 		}
 	}
-	it.Seek(y.KeyWithTs(key, oldest))
+	return page, "", false
 }
-
-func writeOf(v y.ValueStruct) kv.Write {
-	return kv.Write{Value: v.Value, Deleted: v.Meta == deletedMeta}
-}
-
-// No commit has these numbers: the first one stands before, the other one behind all that were
-// written at a key.
-const (
-	newest = math.MaxUint64
-	oldest = 0
-)
 
 // newer gives the writes of both, and where both have a key, that of a.
 func newer(a, b pending, reverse bool) pending {

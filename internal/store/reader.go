@@ -7,6 +7,7 @@ import (
 	"iter"
 	"runtime/debug"
 	"slices"
+	"sync"
 
 	badger "github.com/dgraph-io/badger/v4"
 
@@ -27,6 +28,38 @@ type snapshot struct {
 type base struct {
 	txn  *badger.Txn
 	refs int
+
+	mu     sync.RWMutex        // guards what follows
+	absent map[string]struct{} // short keys that txn does not have: each call on a session asks for one
+}
+
+// Bounds of the absent keys that a base remembers.
+const (
+	absentKeysMax  = 1024
+	absentBytesMax = 256 // of one
+)
+
+// get is [badger.Txn.Get]; it gives nil for an absent key.
+func (b *base) get(key []byte) (*badger.Item, error) {
+	b.mu.RLock()
+	_, absent := b.absent[string(key)]
+	b.mu.RUnlock()
+	if absent {
+		return nil, nil
+	}
+	item, err := b.txn.Get(key)
+	if !errors.Is(err, badger.ErrKeyNotFound) {
+		return item, err
+	}
+	if len(key) <= absentBytesMax {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.absent == nil || len(b.absent) == absentKeysMax {
+			b.absent = make(map[string]struct{})
+		}
+		b.absent[string(key)] = struct{}{}
+	}
+	return nil, nil
 }
 
 // hold takes a share in the present snapshot.
@@ -127,12 +160,12 @@ func (r reader) Get(key []byte) ([]byte, error) {
 func (r reader) get(key []byte) (value []byte, err error) {
 	defer func() { err = caught(recover(), key, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	item, err := r.snap.base.txn.Get(key)
-	if errors.Is(err, badger.ErrKeyNotFound) {
-		return nil, nil
-	}
+	item, err := r.snap.base.get(key)
 	if err != nil {
 		return nil, kv.Damaged(key, err)
+	}
+	if item == nil {
+		return nil, nil
 	}
 	return valueOf(key, item)
 }

@@ -60,7 +60,7 @@ func (s *Store) replay(found []journal.Record, before uint64) error {
 	if len(found) > 0 {
 		s.log.Info("store reads its journal", slog.Int("commits", len(found)))
 	}
-	m := newMemtable(tableBytes(s.opt.Profile))
+	m := newMemtable(tableBytes(s.opt.Profile), 0)
 	m.last = s.commit
 	for _, r := range found {
 		b, err := s.batchOf(r)
@@ -71,7 +71,7 @@ func (s *Store) replay(found []journal.Record, before uint64) error {
 			if err := s.take(m, before); err != nil {
 				return err
 			}
-			m = newMemtable(max(tableBytes(s.opt.Profile), needs(b.Size())))
+			m = newMemtable(max(tableBytes(s.opt.Profile), needs(b.Size())), 0)
 		}
 		m.put(r.Number, b)
 	}

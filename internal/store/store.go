@@ -164,7 +164,7 @@ func (s *Store) open() error {
 	if err != nil {
 		return err
 	}
-	s.active = newMemtable(tableBytes(s.opt.Profile))
+	s.active = newMemtable(tableBytes(s.opt.Profile), 0)
 	s.show(func(*snapshot) *snapshot {
 		next := now(nil)
 		next.tables, next.number = []*memtable{s.active}, s.commit

@@ -25,16 +25,17 @@ const MaxKeyBytes = 32 << 10
 // its own reads. It can take back what was written since a mark, so that one
 // function of a group can fail without harm to the others.
 //
-// Cost: a write is one map entry and one place in an ordered list; a scan
-// merges the pending keys of its range with the base.
+// Cost: a write is one map entry. Keys are ordered when a scan needs them, which most batches never see.
 type Batch struct {
 	base    session.Reader
 	inline  int
-	pending map[string]write
-	keys    Keys
+	pending []Write        // in the order in which the keys were first written
+	index   map[string]int // of pending
 	undo    []undo
 	size    Size
 	writes  uint64 // counts up with every change
+	keys    Keys   // of the first pending writes, in order
+	buffer  []byte
 }
 
 // Size is what a batch amounts to in the store.
@@ -45,14 +46,9 @@ type Size struct {
 	Outside int // most that the values stored elsewhere take there, with their keys
 }
 
-type write struct {
-	value   []byte
-	deleted bool
-}
-
 type undo struct {
-	key    string
-	before write
+	at     int // in pending
+	before Write
 	fresh  bool // the key was not pending before
 }
 
@@ -66,7 +62,14 @@ const recordBytes = 22 + 8 + 4
 // NewBatch returns an empty batch over base. Values of at least inline bytes,
 // envelope included, count as stored elsewhere in [Size].Inline.
 func NewBatch(base session.Reader, inline int) *Batch {
-	return &Batch{base: base, inline: inline, pending: make(map[string]write)}
+	return &Batch{base: base, inline: inline, index: make(map[string]int)}
+}
+
+// Expect makes room for so many keys in a batch that is still empty.
+func (b *Batch) Expect(keys int) {
+	if len(b.pending) == 0 {
+		b.pending, b.index = make([]Write, 0, keys), make(map[string]int, keys)
+	}
 }
 
 // Rest has b read base, which holds what its former one did.
@@ -74,14 +77,10 @@ func (b *Batch) Rest(base session.Reader) { b.base = base }
 
 // Get is described at [session.Reader].
 func (b *Batch) Get(key []byte) ([]byte, error) {
-	w, ok := b.pending[string(key)]
-	switch {
-	case !ok:
-		return b.base.Get(key)
-	case w.deleted:
-		return nil, nil
+	if at, ok := b.index[string(key)]; ok {
+		return b.pending[at].Value, nil
 	}
-	return w.value, nil
+	return b.base.Get(key)
 }
 
 // Put is described at [session.Tx].
@@ -89,16 +88,27 @@ func (b *Batch) Put(key, value []byte) error {
 	if err := checkKey(key); err != nil {
 		return err
 	}
-	b.set(string(key), write{value: cloned(value)})
+	b.set(key, Write{Value: cloned(value)})
 	return nil
 }
+
+// AvailableBuffer gives an empty buffer in which to encode the value of the next Put.
+func (b *Batch) AvailableBuffer() []byte {
+	if b.buffer == nil {
+		b.buffer = make([]byte, 0, bufferBytes)
+	}
+	return b.buffer
+}
+
+// bufferBytes holds the record of most messages.
+const bufferBytes = 2 << 10
 
 // Delete is described at [session.Tx].
 func (b *Batch) Delete(key []byte) error {
 	if err := checkKey(key); err != nil {
 		return err
 	}
-	b.set(string(key), write{deleted: true})
+	b.set(key, Write{Deleted: true})
 	return nil
 }
 
@@ -118,17 +128,14 @@ func (b *Batch) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 
 // merge walks the base and the pending keys side by side; pending ones win.
 func (b *Batch) merge(prefix, from []byte, reverse bool, yield func(session.Entry, error) bool) {
-	var keys []string
-	for key := range b.keys.Scan(string(prefix), string(from), from != nil, reverse) {
-		keys = append(keys, key)
-	}
+	b.Order()
+	keys := slices.Collect(b.keys.Scan(string(prefix), string(from), from != nil, reverse))
 	over := NewOverlay(func() (w Write, ok bool) {
 		if len(keys) == 0 {
 			return w, false
 		}
-		key := keys[0]
-		keys = keys[1:]
-		return Write{Key: key, Value: b.pending[key].value, Deleted: b.pending[key].deleted}, true
+		w, keys = b.pending[b.index[keys[0]]], keys[1:]
+		return w, true
 	}, reverse, yield)
 	for e, err := range b.base.Scan(prefix, from, reverse) {
 		if err != nil {
@@ -143,20 +150,30 @@ func (b *Batch) merge(prefix, from []byte, reverse bool, yield func(session.Entr
 	over.Rest()
 }
 
+// Order puts the keys in order, which a scan would do otherwise. Until the next write, any number of goroutines may
+// read the batch then.
+func (b *Batch) Order() {
+	for _, w := range b.pending[b.keys.Len():] {
+		b.keys.Insert(w.Key)
+	}
+}
+
 // Mark names the present state for [Batch.Rollback].
 func (b *Batch) Mark() int { return len(b.undo) }
 
 // Rollback takes back every write since mark.
 func (b *Batch) Rollback(mark int) {
 	for _, u := range slices.Backward(b.undo[mark:]) {
-		b.count(u.key, b.pending[u.key], -1)
-		if u.fresh {
-			delete(b.pending, u.key)
-			b.keys.Remove(u.key)
+		w := b.pending[u.at]
+		b.count(w, -1)
+		if u.fresh { // then it is the last one
+			delete(b.index, w.Key)
+			b.keys.Remove(w.Key)
+			b.pending = slices.Delete(b.pending, u.at, u.at+1)
 			continue
 		}
-		b.pending[u.key] = u.before
-		b.count(u.key, u.before, 1)
+		b.pending[u.at] = u.before
+		b.count(u.before, 1)
 	}
 	b.undo = b.undo[:mark]
 	b.writes++
@@ -178,44 +195,39 @@ type Write struct {
 	Deleted bool
 }
 
-// All yields the pending writes in the order of their keys.
-func (b *Batch) All() iter.Seq[Write] {
-	return func(yield func(Write) bool) {
-		for key := range b.keys.Scan("", "", false, false) {
-			w := b.pending[key]
-			if !yield(Write{Key: key, Value: w.value, Deleted: w.deleted}) {
-				return
-			}
-		}
-	}
-}
+// All yields the pending writes, one for each key.
+func (b *Batch) All() iter.Seq[Write] { return slices.Values(b.pending) }
 
-func (b *Batch) set(key string, w write) {
-	before, had := b.pending[key]
-	b.undo = append(b.undo, undo{key: key, before: before, fresh: !had})
+// set makes w, which has no key yet, the pending write at key.
+func (b *Batch) set(key []byte, w Write) {
+	at, had := b.index[string(key)]
 	if had {
-		b.count(key, before, -1)
+		b.count(b.pending[at], -1)
 	} else {
-		b.keys.Insert(key)
+		at = len(b.pending)
+		b.pending = append(b.pending, Write{Key: string(key)})
+		b.index[b.pending[at].Key] = at
 	}
-	b.count(key, w, 1)
-	b.pending[key] = w
+	b.undo = append(b.undo, undo{at: at, before: b.pending[at], fresh: !had})
+	w.Key = b.pending[at].Key
+	b.pending[at] = w
+	b.count(w, 1)
 	b.writes++
 }
 
 // count adds an entry to the size, or takes it off with sign -1.
-func (b *Batch) count(key string, w write, sign int) {
-	value := len(w.value) + Overhead
-	if w.deleted {
+func (b *Batch) count(w Write, sign int) {
+	key, value := len(w.Key), len(w.Value)+Overhead
+	if w.Deleted {
 		value = 0
 	}
 	b.size.Entries += sign
-	b.size.Payload += sign * (len(key) + value)
-	if outside := Outside(len(key), value, b.inline); outside > 0 {
+	b.size.Payload += sign * (key + value)
+	if outside := Outside(key, value, b.inline); outside > 0 {
 		b.size.Outside += sign * outside
 		value = pointerBytes
 	}
-	b.size.Inline += sign * (len(key) + value)
+	b.size.Inline += sign * (key + value)
 }
 
 // Outside is the most that an entry takes where values of at least so many bytes are stored, with the

@@ -103,25 +103,11 @@ func (k *Keys) up(prefix, from string, hasFrom bool, yield func(string) bool) {
 }
 
 func (k *Keys) down(prefix, from string, hasFrom bool, yield func(string) bool) {
-	for c := len(k.chunks) - 1; c >= 0; c-- {
+	behind := func(key string) bool { return hasFrom && key > from || key > prefix && !strings.HasPrefix(key, prefix) }
+	for c := sort.Search(len(k.chunks), func(i int) bool { return behind(k.chunks[i][0]) }) - 1; c >= 0; c-- {
 		chunk := k.chunks[c]
-		if chunk[0] > prefix && !strings.HasPrefix(chunk[0], prefix) {
-			continue // the whole chunk lies behind the prefix
-		}
-		if hasFrom && chunk[0] > from {
-			continue
-		}
-		for _, key := range slices.Backward(chunk) {
-			if hasFrom && key > from {
-				continue
-			}
-			if !strings.HasPrefix(key, prefix) {
-				if key > prefix {
-					continue
-				}
-				return
-			}
-			if !yield(key) {
+		for _, key := range slices.Backward(chunk[:sort.Search(len(chunk), func(i int) bool { return behind(chunk[i]) })]) {
+			if !strings.HasPrefix(key, prefix) || !yield(key) {
 				return
 			}
 		}
