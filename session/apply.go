@@ -187,8 +187,7 @@ func (a *applier) apply() error {
 }
 
 func putMeta(tx Tx, space, session string, m *meta) error {
-	b := m.append(make([]byte, 0, m.stored+128))
-	if err := tx.Put(metaKey(space, session), b); err != nil {
+	if err := putEncoded(tx, metaKey(space, session), m.append); err != nil {
 		return fmt.Errorf("store head of session %s: %w", session, err)
 	}
 	return nil

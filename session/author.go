@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -45,7 +44,7 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 		return Written{}, ErrSessionErased
 	}
 	if do, ok := cmd.Do.(Import); ok {
-		return importCopy(tx, env, &cmd, &do, m)
+		return importCopy(tx, env, &cmd, new(do), m)
 	}
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = importedPrefix+cmd.Said.Op, Digest{}
@@ -62,7 +61,9 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if partly {
 		cmd.IfMatch = nil // it held at the node that took the command first
 	}
-	m = cmp.Or(m, &meta{})
+	if m == nil {
+		m = &meta{}
+	}
 	if err := admit(m, &cmd); err != nil {
 		return Written{}, err
 	}

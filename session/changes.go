@@ -168,7 +168,9 @@ func ChangeOf(op *Op) Change {
 
 func (x Open) describe(_ *Op, c *Change)       { c.Type, c.Context = "open", patchOf(x.Context) }
 func (x Transition) describe(_ *Op, c *Change) { c.Type, c.State = "transition", x.To.String() }
-func (x Put) describe(op *Op, c *Change)       { c.Type, c.Message = "message", new(messageOf(op)) }
+func (x Put) describe(op *Op, c *Change) {
+	c.Type, c.Message = "message", new(messageAt(op, c.Version))
+}
 
 func (x Edit) describe(_ *Op, c *Change) {
 	c.Type, c.Message = "edit", &Message{

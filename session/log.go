@@ -84,7 +84,7 @@ func entryAt(r Reader, space, session string, slot uint64) (entry, error) {
 }
 
 func putEntry(tx Tx, space, session string, slot uint64, e entry) error {
-	if err := tx.Put(logKey(space, session, slot), e.append(make([]byte, 0, 48))); err != nil {
+	if err := putEncoded(tx, logKey(space, session, slot), e.append); err != nil {
 		return fmt.Errorf("store slot %d of session %s: %w", slot, session, err)
 	}
 	return nil

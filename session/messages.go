@@ -221,7 +221,10 @@ func (rd *reading) children(slot uint64) ([]string, error) {
 }
 
 // messageOf is the message as its put says it.
-func messageOf(op *Op) Message {
+func messageOf(op *Op) Message { return messageAt(op, op.Deps.With(op.Dot).String()) }
+
+// messageAt is messageOf for a caller who has the version that the op made.
+func messageAt(op *Op, version string) Message {
 	put, ok := op.Body.(Put)
 	if !ok {
 		return Message{}
@@ -230,7 +233,7 @@ func messageOf(op *Op) Message {
 		Dot: op.Dot, ID: MessageID(op), Role: put.Role, Content: modelapi.Whole(put.Content), Name: put.Name,
 		ToolCalls: modelapi.Whole(put.ToolCalls), ToolCallID: put.ToolCallID, Parent: put.Parent,
 		Metadata: modelapi.Whole(put.Metadata), More: modelapi.Whole(put.More), At: op.Stamp.Time(), Actor: op.Actor,
-		Origin: string(op.Dot.Origin), Version: op.Deps.With(op.Dot).String(),
+		Origin: string(op.Dot.Origin), Version: version,
 	}
 }
 

@@ -52,7 +52,6 @@ type meta struct {
 	deadlines []deadline    // by dot
 	cleared   bool          // with forgotten: the next session of the name goes on
 	known     vclock.Vector // with forgotten, until it is purged: the ops that were held then; others came late
-	stored    int           // bytes of the record that it was read from; the next one is as long, or a little longer
 }
 
 // opening is one opening of the session, without its context.
@@ -285,7 +284,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 	}
 	flags := p.uint()
 	m := &meta{
-		stored: len(b), erased: flags&metaErased != 0, registers: flags&metaRegisters != 0, counters: flags&metaCounters != 0,
+		erased: flags&metaErased != 0, registers: flags&metaRegisters != 0, counters: flags&metaCounters != 0,
 		sets: flags&metaSets != 0, edits: flags&metaEdits != 0, putAgain: flags&metaPutAgain != 0,
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,

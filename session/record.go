@@ -37,18 +37,21 @@ func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	if rec.Hollow {
 		return putHollow(tx, space, dot, rec)
 	}
-	b := append(make([]byte, 0, 1+2*binary.MaxVarintLen64+32+len(rec.Bytes)), recordPlain)
-	if rec.Outline != nil {
-		b = append(append(b[:0], recordOutline), rec.Hash[:]...)
-	}
-	b = binary.AppendUvarint(b, rec.Arrival)
-	b = binary.AppendUvarint(b, rec.Slot)
-	b = append(b, rec.Chain[:]...)
-	b = append(b, rec.Known()...)
-	if err := tx.Put(OpKey(space, dot.Origin, dot.Seq), b); err != nil {
+	if err := putEncoded(tx, OpKey(space, dot.Origin, dot.Seq), rec.append); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
 	}
 	return nil
+}
+
+// append encodes a record that is not hollow.
+func (rec *Record) append(b []byte) []byte {
+	if rec.Outline == nil {
+		b = append(b, recordPlain)
+	} else {
+		b = append(append(b, recordOutline), rec.Hash[:]...)
+	}
+	b = binary.AppendUvarint(binary.AppendUvarint(b, rec.Arrival), rec.Slot)
+	return append(append(b, rec.Chain[:]...), rec.Known()...)
 }
 
 // PutAlone is [PutRecord] for an op of a session that is here without the other sessions of its space. An emptied

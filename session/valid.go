@@ -22,16 +22,29 @@ func ValidName(s string) bool {
 		return false
 	}
 	for i := range len(s) {
-		c := s[i]
-		switch {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':
-		case i > 0 && (c == '.' || c == '_' || c == '~' || c == ':' || c == '-'):
-		default:
+		if nameBytes[s[i]] == 0 {
 			return false
 		}
 	}
-	return true
+	return nameBytes[s[0]] == anywhere
 }
+
+// Where in a name a byte may stand.
+const (
+	notFirst = 1
+	anywhere = 2
+)
+
+// nameBytes tells that for each byte; 0 is nowhere. An op has five names, which are checked at each step.
+var nameBytes = func() (table [256]uint8) {
+	for _, c := range "._~:-" {
+		table[c] = notFirst
+	}
+	for _, c := range "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789" {
+		table[c] = anywhere
+	}
+	return table
+}()
 
 // ReservedID reports whether s looks like a message id that nodes make
 // themselves: the id of a keyed message, or the dot of an op.

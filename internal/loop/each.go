@@ -4,21 +4,21 @@ package loop
 // no recursion, so a host may answer at once, any number of times.
 func repeat(do func(then func(more bool)), done func()) {
 	for {
-		inside, answered, again := true, false, false
+		var call struct{ returned, answered, more bool }
 		do(func(more bool) {
 			switch {
-			case inside:
-				answered, again = true, more
+			case !call.returned:
+				call.answered, call.more = true, more
 			case more:
 				repeat(do, done)
 			default:
 				done()
 			}
 		})
-		if inside = false; !answered {
+		if call.returned = true; !call.answered {
 			return // it goes on with the answer
 		}
-		if !again {
+		if !call.more {
 			done()
 			return
 		}

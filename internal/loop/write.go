@@ -52,11 +52,15 @@ type Outcome struct {
 // Do carries it out. A claim of a tool call is decided by what is here, then by the core,
 // then, if that cannot be asked, by this node, and the outcome says so.
 func (w Write) Do(then func(Outcome, error)) {
-	do, claims := w.Cmd.Do.(session.ClaimTool)
-	if !claims {
-		w.write(then)
+	if do, claims := w.Cmd.Do.(session.ClaimTool); claims {
+		w.decide(do, then)
 		return
 	}
+	w.write(then)
+}
+
+// decide carries out a claim.
+func (w Write) decide(do session.ClaimTool, then func(Outcome, error)) {
 	do.Arbitrated = false // nobody but the core says so
 	w.Cmd.Do = do
 	known := func(out Outcome, err error) {

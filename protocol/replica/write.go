@@ -19,6 +19,8 @@ type Replica struct {
 	clock  clocksync.Clock
 	texts  session.Texts
 	before []former // oldest first; the commit that ended one may have failed
+
+	buffer [4 << 10]byte // in which most ops are encoded
 }
 
 // former is how a replica wrote before it took a new origin.
@@ -114,6 +116,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 	if err != nil {
 		return session.Written{}, err
 	}
+	a.encoded = r.buffer[:0]
 	written, err := session.Author(tx, session.Env{
 		Next: func() vclock.Dot { return vclock.Dot{Origin: r.origin, Seq: a.head.Seq + 1} },
 		Stamp: func(after clocksync.Stamp) (clocksync.Stamp, error) {
@@ -216,7 +219,8 @@ type appender struct {
 	head  protocol.Head
 	space spaceState
 
-	conflicts int // see [Ingested]
+	encoded   []byte // the last op of our own; the next one takes its place
+	conflicts int    // see [Ingested]
 }
 
 func newAppender(tx session.Tx, f protocol.Feed) (*appender, error) {
@@ -247,10 +251,11 @@ func (a *appender) append(op session.Op) error {
 			return fmt.Errorf("op %v of session %s: %w", op.Dot, op.Session, ErrOvertakes)
 		}
 	}
-	b, err := op.Append(make([]byte, 0, 192)) // room for what comes before the body
+	b, err := op.Append(a.encoded[:0])
 	if err != nil {
 		return fmt.Errorf("encode op %v: %w", op.Dot, err)
 	}
+	a.encoded = b
 	if len(b) > session.MaxOpBytes {
 		return &session.LimitError{Err: session.ErrTooBig, What: "op", Got: len(b), Max: session.MaxOpBytes}
 	}
