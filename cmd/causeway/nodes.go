@@ -75,6 +75,7 @@ func runNode[T interface{ Validate() error }](
 	if ownsProcess(ctx) {
 		node.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
+		defer node.RelaxWhenBusy()()
 		defer node.ReleaseWhenIdle()()
 	}
 	lines := newLogQueue(std.err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"os"
 	"runtime/debug"
 	"runtime/metrics"
 	"sync"
@@ -43,6 +44,45 @@ func ReleaseWhenIdle() (stop func()) {
 			debug.FreeOSMemory()
 		}
 	})
+}
+
+// RelaxWhenBusy lets the heap grow further between two collections while the process allocates fast, until stop is
+// called. A node's live heap is small, so a load of writes would start dozens of collections a second. The memory
+// limit holds all the same. GOGC, if set, stays as it is.
+func RelaxWhenBusy() (stop func()) {
+	if os.Getenv("GOGC") != "" {
+		return func() {}
+	}
+	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
+	last, percent := uint64(0), usualGrowth
+	stopWatching := every(intakeEvery, func() {
+		metrics.Read(samples)
+		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
+		if next := growth(total-last, live); next != percent {
+			percent = next
+			debug.SetGCPercent(percent)
+		}
+		last = total
+	})
+	return func() {
+		stopWatching()
+		debug.SetGCPercent(usualGrowth)
+	}
+}
+
+const (
+	usualGrowth = 100      // of the heap between two collections, in percent of the live heap
+	busyBytes   = 16 << 20 // allocated in intakeEvery
+	busyGrowth  = 40 << 20 // bytes
+)
+
+// growth gives the collector's percentage for a process that has allocated so much in intakeEvery. It moves in steps
+// of 50, since each change stops the world.
+func growth(allocated, live uint64) int {
+	if allocated < busyBytes {
+		return usualGrowth
+	}
+	return max(usualGrowth, int(busyGrowth*2/max(live, 8<<20))*50)
 }
 
 // Bytes that a process allocates.

@@ -41,6 +41,20 @@ func TestBurstEnds(t *testing.T) {
 	}
 }
 
+// A busy process with a small heap gets about 40 MB of room. Every other one keeps the runtime's default.
+func TestGrowth(t *testing.T) {
+	t.Parallel()
+	const mb = 1 << 20
+	for _, c := range []struct {
+		allocated, live uint64
+		want            int
+	}{{mb, 10 * mb, 100}, {50 * mb, 10 * mb, 400}, {50 * mb, 15 * mb, 250}, {50 * mb, 0, 500}, {50 * mb, 500 * mb, 100}} {
+		if got := growth(c.allocated, c.live); got != c.want {
+			t.Errorf("growth(%d MB, %d MB) = %d, want %d", c.allocated/mb, c.live/mb, got, c.want)
+		}
+	}
+}
+
 // This test is not parallel: the collector's limit belongs to the process.
 func TestLimitCollector(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
