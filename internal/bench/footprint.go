@@ -141,24 +141,12 @@ func importLine(ctx context.Context, b *bench) error {
 
 // sameVersion waits until both nodes hold the same of the default space.
 func sameVersion(ctx context.Context, nodes []*process) error {
-	version := func(p *process) (string, error) {
-		st, err := p.status()
-		if err != nil {
-			return "", err
-		}
-		for _, s := range st.Spaces {
-			if s.Space == "default" {
-				return s.Version, nil
-			}
-		}
-		return "", nil
-	}
 	return until(ctx, catchUpLimit, func() (bool, error) {
-		one, err := version(nodes[0])
+		one, err := nodes[0].version()
 		if err != nil {
 			return false, err
 		}
-		two, err := version(nodes[1])
+		two, err := nodes[1].version()
 		return err == nil && one == two, err
 	})
 }

@@ -17,22 +17,27 @@ type growth struct {
 	calls []call
 }
 
+// countOne changes one value of a context.
+const countOne = `{"ops":[{"op":"add","path":"/count","by":1}]}`
+
+func newBranch(int) call {
+	return call{"", "POST", "/a0/messages", `{"role":"user","content":"x","parent":""}`}
+}
+
 func growths() []growth {
 	say := call{"append", "POST", "/a0/messages", string(messageBody(payloadBytes))}
 	tail := call{"last 50", "GET", "/a0/messages?tail=true&limit=50", ""}
 	const view = "/a0/messages?view=model&for=openai&"
-	const count = `{"ops":[{"op":"add","path":"/count","by":1}]}`
 	turn := func(int) call {
 		return call{"", "POST", say.path, `{"messages":[{"role":"user","content":"Is it here?"},{"role":"assistant","content":"Yes."}]}`}
 	}
 	return []growth{
 		{"turns", 3000, turn, []call{{"model view of 50", "GET", view + "last=50", ""}, tail, say}},
 		{"turns", 50, turn, []call{{"model view of all", "GET", view + "tokens=1000000", ""}}},
-		{"branches", 300, func(int) call { return call{"", "POST", say.path, `{"role":"user","content":"x","parent":""}`} },
-			[]call{say, tail}},
+		{"branches", 300, newBranch, []call{say, tail}},
 		{"context values", 300, func(i int) call { return call{"", "PATCH", "/a0/context", fmt.Sprintf(`{"k%d":1}`, i)} },
-			[]call{say, {"read them all", "GET", "/a0", ""}, {"change one", "POST", "/a0/context/ops", count},
-				{"change one, brief", "POST", "/a0/context/ops?brief=true", count}}},
+			[]call{say, {"read them all", "GET", "/a0", ""}, {"change one", "POST", "/a0/context/ops", countOne},
+				{"change one, brief", "POST", "/a0/context/ops?brief=true", countOne}, {"list the session", "GET", "?limit=1", ""}}},
 		{"active sessions", 2000, func(i int) call { return call{"", "POST", "", fmt.Sprintf(`{"id":"s%d"}`, i)} },
 			[]call{say, {"list 50 by activity", "GET", "?limit=50", ""}, {"list 50 by name", "GET", "?limit=50&sort=name", ""},
 				{"find by label", "GET", "?label=a%3Db", ""}}},

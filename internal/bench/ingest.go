@@ -130,7 +130,12 @@ type nodeStatus struct {
 	Link *struct {
 		State string `json:"state"`
 	} `json:"link"`
-	Spaces []struct {
+	Core struct {
+		Ready    bool     `json:"ready"`
+		Attached []string `json:"attached"`
+	} `json:"core"`
+	Degraded []struct{} `json:"degraded"`
+	Spaces   []struct {
 		Space   string `json:"space"`
 		Version string `json:"version"`
 		Ops     uint64 `json:"ops"`
@@ -142,6 +147,17 @@ func (p *process) status() (nodeStatus, error) {
 	var st nodeStatus
 	err := fetch(p.url+"/v1/status", &st)
 	return st, err
+}
+
+// version gives the long version of the default space; empty if the node has none.
+func (p *process) version() (string, error) {
+	st, err := p.status()
+	for _, s := range st.Spaces {
+		if s.Space == "default" {
+			return s.Version, err
+		}
+	}
+	return "", err
 }
 
 func (st nodeStatus) ops() (n uint64) {

@@ -55,6 +55,11 @@ func lines() []line {
 		{"21", toolLine},
 		{"22", scaleLine},
 		{"23", refillLine},
+		{"24", idleLine},
+		{"25", stallLine},
+		{"26", enlargeLine},
+		{"27", storageLine},
+		{"28", originsLine},
 		{"overload", overloadLine},
 	}
 }

@@ -97,17 +97,25 @@ func (p *process) ready(ctx context.Context) error {
 
 // anon gives the anonymous memory of the process in bytes.
 func (p *process) anon() (int64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	kb, err := p.counter("status", "RssAnon")
+	return kb << 10, err
+}
+
+// written gives the bytes that the process has had written to disks.
+func (p *process) written() (int64, error) { return p.counter("io", "write_bytes") }
+
+// counter reads a number from one of the kernel's files about the process.
+func (p *process) counter(file, name string) (int64, error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.cmd.Process.Pid, file))
 	if err != nil {
 		return 0, err
 	}
 	for l := range strings.Lines(string(text)) {
-		if rest, ok := strings.CutPrefix(l, "RssAnon:"); ok {
-			kb, err := strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
-			return kb << 10, err
+		if rest, ok := strings.CutPrefix(l, name+":"); ok {
+			return strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
 		}
 	}
-	return 0, errors.New("this system does not tell anonymous memory")
+	return 0, fmt.Errorf("this system does not tell %s of a process", name)
 }
 
 // metric reads one of the node's figures.
@@ -176,6 +184,21 @@ func (b *bench) edge(ctx context.Context, dir, core string, more ...string) (*pr
 
 // cores starts a cluster of n core nodes below dir, with further flags.
 func (b *bench) cores(ctx context.Context, dir string, n int, flags ...string) ([]*process, error) {
+	nodes, err := b.startCores(dir, n, flags...)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range nodes {
+		if err := p.ready(ctx); err != nil {
+			stopAll(nodes)
+			return nil, fmt.Errorf("core node: %w: %s", err, p.errs.String())
+		}
+	}
+	return nodes, nil
+}
+
+// startCores is cores without the wait until they are ready.
+func (b *bench) startCores(dir string, n int, flags ...string) ([]*process, error) {
 	peers := make([]string, n)
 	for i := range peers {
 		addr, err := freeAddress()
@@ -198,12 +221,6 @@ func (b *bench) cores(ctx context.Context, dir string, n int, flags ...string) (
 			return nil, err
 		}
 		nodes = append(nodes, p)
-	}
-	for _, p := range nodes {
-		if err := p.ready(ctx); err != nil {
-			stopAll(nodes)
-			return nil, fmt.Errorf("core node: %w: %s", err, p.errs.String())
-		}
 	}
 	return nodes, nil
 }

@@ -32,33 +32,36 @@ type absentee struct {
 	machine *protocol.Edge
 	link    *link.Link
 	inputs  chan protocol.EdgeInput
+	stays   bool // attached, when it has synced
 	began   time.Time
 	took    time.Duration // until enough core stores had everything
 }
 
-func newAbsentee(i int, servers []string) (*absentee, error) {
+// newAbsentee makes an edge with so many ops. With a linkTimeout it is quiet while nothing happens.
+func newAbsentee(i int, servers []string, ops int, linkTimeout time.Duration) (*absentee, error) {
 	a := &absentee{name: fmt.Sprintf("away-%d", i), inputs: make(chan protocol.EdgeInput, 64)}
 	feed := protocol.Feed{Space: a.name, Origin: vclock.Origin(a.name + "~1")}
 	var err error
-	if a.ops, err = makeOps(feed, returnOps); err != nil {
+	if a.ops, err = makeOps(feed, ops); err != nil {
 		return nil, err
 	}
 	frame := protocol.NewFrame(feed, protocol.Head{}, a.ops)
 	a.feed = &frame
 	mc := protocol.DefaultEdgeConfig()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin, mc.Spaces = a.name, a.name, "causeway", feed.Origin, []string{a.name}
+	mc.Quiet = 2 * linkTimeout
 	if a.machine, err = protocol.NewEdge(mc, rand.New(rand.NewPCG(1, uint64(i)))); err != nil {
 		return nil, err
 	}
 	lc := link.DefaultConfig()
-	lc.Node, lc.Servers = a.name, slices.Clone(servers)
+	lc.Node, lc.Servers, lc.Notice = a.name, slices.Clone(servers), linkTimeout
 	lc.OnUp = func(server string) { a.inputs <- protocol.LinkUp{Core: server} }
 	lc.OnDown = func(error) { a.inputs <- protocol.LinkDown{} }
 	a.link, err = link.New(lc)
 	return a, err
 }
 
-// run syncs until everything is released.
+// run syncs until everything is released. An edge that stays runs until it fails or ctx ends.
 func (a *absentee) run(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	var tasks sync.WaitGroup
@@ -86,7 +89,7 @@ func (a *absentee) run(ctx context.Context) error {
 	pending := []protocol.EdgeInput{protocol.Persisted{Feed: a.feed.Feed, Head: a.feed.Head()}}
 	wake := time.NewTimer(0)
 	defer wake.Stop()
-	for a.took == 0 {
+	for a.took == 0 || a.stays {
 		if len(pending) == 0 {
 			select {
 			case in := <-a.inputs:
@@ -179,7 +182,7 @@ func returnLine(ctx context.Context, b *bench) error {
 		all := make([]*absentee, returnEdges)
 		for i := range all {
 			var err error
-			if all[i], err = newAbsentee(i, slices.Concat(servers[i%3:], servers[:i%3])); err != nil {
+			if all[i], err = newAbsentee(i, slices.Concat(servers[i%3:], servers[:i%3]), returnOps, 0); err != nil {
 				return err
 			}
 		}

@@ -25,6 +25,10 @@ func duration(what string, d time.Duration) sample {
 	return sample{what, float64(d) / float64(time.Millisecond), "ms"}
 }
 
+func megabytes(what string, bytes int64) sample {
+	return sample{what, float64(bytes) / (1 << 20), "MB"}
+}
+
 // scaleLine measures what may depend on the restarts, the ops and the spaces of a node. A ratio of 1 is flat, 10 is linear.
 func scaleLine(ctx context.Context, b *bench) error {
 	return errors.Join(b.restarts(ctx), b.joins(ctx), b.history(ctx), b.forgetting(ctx), b.spaces(ctx))
@@ -40,11 +44,16 @@ func (b *bench) tenfold(of string, n int, grow func(from, to int) ([]sample, err
 	if err != nil {
 		return fmt.Errorf("%d %s: %w", 10*n, of, err)
 	}
-	for i, f := range many {
-		b.add(row{what: fmt.Sprintf("%d %s: %s", 10*n, of, f.what), measured: fmt.Sprintf("%.2f %s", f.value, f.unit),
-			reference: fmt.Sprintf("with %d: %.2f %s", n, few[i].value, f.unit), ratio: ratio(f.value, few[i].value)})
-	}
+	b.compare(fmt.Sprint(10*n, " ", of), many, fmt.Sprint("with ", n), few)
 	return nil
+}
+
+// compare adds a row for each figure, beside the same figure of another case.
+func (b *bench) compare(what string, figures []sample, other string, references []sample) {
+	for i, f := range figures {
+		b.add(row{what: what + ": " + f.what, measured: fmt.Sprintf("%.2f %s", f.value, f.unit),
+			reference: fmt.Sprintf("%s: %.2f %s", other, references[i].value, f.unit), ratio: ratio(f.value, references[i].value)})
+	}
 }
 
 // restarts has an edge write in one session after each start, under a new origin, as an edge with neighbours does.
@@ -136,11 +145,12 @@ func (b *bench) spaces(ctx context.Context) error {
 		began := time.Now()
 		err = b.withCores(ctx, dir, 1, func(cores []*process) error {
 			start := time.Since(began)
+			memory, unknown := cores[0].anon()
 			_, status, err := get(cores[0].url + "/v1/status")
 			size, metrics, failed := get(cores[0].url + "/metrics")
 			figures = []sample{duration("start", start), duration("status", status), duration("metrics", metrics),
-				{"size of the metrics", kilobytes(size), "KB"}}
-			return errors.Join(err, failed)
+				{"size of the metrics", kilobytes(size), "KB"}, megabytes("memory after the start", memory)}
+			return errors.Join(err, failed, unknown)
 		})
 		return figures, err
 	})
