@@ -133,9 +133,9 @@ func (h sweepHost) View(read func(session.Reader) error) error { return h.n.view
 
 func (h sweepHost) Update(do func(session.Tx) error, then func(error)) { h.n.update(forSync, do, then) }
 
-func (h sweepHost) Expire(cmd session.Command, then func(error)) {
+func (h sweepHost) Write(cmd session.Command, then func(error)) {
 	h.n.write(cmd, func(a drive.Answer, err error) {
-		if err == nil && len(a.Ops) > 0 {
+		if _, expiry := cmd.Do.(session.ExpireSession); expiry && err == nil && len(a.Ops) > 0 {
 			h.n.checkExpiry(cmd.Space, cmd.Session, a.Ops[0].Dot)
 		}
 		then(err)

@@ -27,7 +27,8 @@ func (s *Sweep) checkpoint(then func()) {
 	s.Checkpoint(then)
 }
 
-// Checkpoint writes the checkpoints that are due in what has changed since it looked last.
+// Checkpoint writes the checkpoints that are due in what has changed since it looked last. After one that could
+// not be written, it looks at the same changes again.
 func (s *Sweep) Checkpoint(then func()) {
 	if s.Wide == 0 {
 		then()
@@ -35,7 +36,7 @@ func (s *Sweep) Checkpoint(then func()) {
 	}
 	ran := s.Host.Ran()
 	var due []session.Command
-	for _, changed := range s.Host.Changed(s.checkpointed) {
+	for _, changed := range s.Host.Changed(s.covered) {
 		err := s.Host.View(func(r session.Reader) error {
 			more, err := drive.Checkpoints(r, s.Node, changed, s.Wide, s.Host.Cutoff())
 			due = append(due, more...)
@@ -50,7 +51,17 @@ func (s *Sweep) Checkpoint(then func()) {
 		return
 	}
 	s.checkpointed = ran
+	covered := ran
 	each(due, func(cmd session.Command, next func()) {
-		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
-	}, then)
+		s.Host.Write(cmd, func(err error) {
+			if err != nil {
+				s.putOff(err)
+				covered = s.covered
+			}
+			next()
+		})
+	}, func() {
+		s.covered = covered
+		then()
+	})
 }

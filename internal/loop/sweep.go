@@ -13,9 +13,9 @@ import (
 type SweepHost interface {
 	View(read func(session.Reader) error) error
 	Update(do func(session.Tx) error, then func(error))
-	// Expire and Forget write a command. The latter makes room, and may be written although
-	// the disk is nearly full.
-	Expire(cmd session.Command, then func(error))
+	// Write and Forget write a command. The former is refused when the disk is down to its reserve.
+	// The latter makes room, and may be written although the disk is nearly full.
+	Write(cmd session.Command, then func(error))
 	Forget(cmd session.Command, then func(error))
 
 	// Idle lists sessions that may be due; see [drive.Idle.Due].
@@ -61,6 +61,7 @@ type Sweep struct {
 	failed       bool          // or was put off
 	looked       []byte        // up to where ops that wait were looked at
 	checkpointed time.Duration // when it looked for checkpoints last
+	covered      time.Duration // what changed before has the checkpoints that were due
 	forgetting   drive.Forgetting
 	busy         bool
 }
@@ -156,7 +157,7 @@ func (s *Sweep) expireOne(d session.Due, then func(error)) {
 		then(nil)
 		return
 	}
-	s.Host.Expire(cmd, func(err error) {
+	s.Host.Write(cmd, func(err error) {
 		if drive.Settled(err) {
 			postpone()
 			return

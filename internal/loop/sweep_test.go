@@ -18,14 +18,15 @@ type sweeper struct {
 	changed                           []drive.Changed
 	held, level                       bool
 	ran                               time.Duration
-	expired, forgotten, purged, later int
+	refusal                           error // of Write
+	written, forgotten, purged, later int
 }
 
 func (s *sweeper) Update(do func(session.Tx) error, then func(error)) { then(s.disk.Update(do)) }
 
-func (s *sweeper) Expire(_ session.Command, then func(error)) {
-	s.expired++
-	then(errors.New("disk full"))
+func (s *sweeper) Write(_ session.Command, then func(error)) {
+	s.written++
+	then(s.refusal)
 }
 
 func (s *sweeper) Forget(_ session.Command, then func(error)) {
@@ -45,13 +46,13 @@ func (s *sweeper) PutOff(error)                               { s.later++ }
 // TestSweepAfterAnError: what failed is done again with the next sweep.
 func TestSweepAfterAnError(t *testing.T) {
 	t.Parallel()
-	h := &sweeper{stub: newStub(t, "edge-1")}
+	h := &sweeper{stub: newStub(t, "edge-1"), refusal: errors.New("disk full")}
 	h.due = []session.Due{{Space: shop, Session: "a", Idle: true}, {Space: shop, Session: "b", Idle: true}}
 	s := Sweep{Host: h, Node: "edge-1"}
 	s.Do()
 	s.Do()
-	if h.expired != 4 || h.later != 4 {
-		t.Errorf("got %d tries and %d errors, want 4 of each", h.expired, h.later)
+	if h.written != 4 || h.later != 4 {
+		t.Errorf("got %d tries and %d errors, want 4 of each", h.written, h.later)
 	}
 }
 
@@ -123,10 +124,10 @@ func TestCheckpoints(t *testing.T) {
 		{"behind the streams", 1, time.Hour, false, 0},
 		{"in time", 1, time.Hour, true, 2},
 	} {
-		h.ran, h.level, h.forgotten = step.ran, step.level, 0
+		h.ran, h.level, h.written = step.ran, step.level, 0
 		s := Sweep{Host: h, Node: "core-1", Wide: step.wide}
-		if s.Do(); h.forgotten != step.want || h.later != 0 {
-			t.Errorf("%s: %d checkpoints and %d errors, want %d and none", step.when, h.forgotten, h.later, step.want)
+		if s.Do(); h.written != step.want || h.later != 0 {
+			t.Errorf("%s: %d checkpoints and %d errors, want %d and none", step.when, h.written, h.later, step.want)
 		}
 	}
 }

@@ -52,7 +52,7 @@ func (h sweepHost) Update(do func(session.Tx) error, then func(error)) {
 	then(h.Node.Update(h.ctx, do))
 }
 
-func (h sweepHost) Expire(cmd session.Command, then func(error)) { h.write(store.Intake, cmd, then) }
+func (h sweepHost) Write(cmd session.Command, then func(error)) { h.write(store.Intake, cmd, then) }
 
 func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 	if s := h.uplink; s != nil {
