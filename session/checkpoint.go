@@ -1,10 +1,12 @@
 package session
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -21,6 +23,9 @@ var ErrNoCheckpoint = errors.New("session: the checkpoint of the version is not 
 type Checkpoint struct {
 	Of   uint64 // whose versions it shortens, see [CheckpointOf]
 	Held vclock.Vector
+	// At is what the author's clock showed, in milliseconds since 1970; zero: the stamp of the op counts. That stamp is
+	// later than those of all checkpoints before it, so one clock that was ahead puts all later stamps ahead.
+	At uint64
 }
 
 func (Checkpoint) isAction() {}
@@ -117,7 +122,7 @@ func checkpointAt(r Reader, space string, id CheckpointID) (checkpoint, error) {
 	if !ok || x.ID() != id {
 		return checkpoint{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
 	}
-	return checkpoint{id, x.Held, op.Made().Wall}, nil
+	return checkpoint{id, x.Held, cmp.Or(x.At, op.Made().Wall)}, nil
 }
 
 // Checkpoints finds the checkpoints of a space for versions. It reads each only once; use one for one read of the store.
@@ -154,6 +159,11 @@ func (c *Checkpoints) listed(of, most uint64) (ids []CheckpointID, err error) {
 
 // within gives the greatest checkpoint that v includes; the zero value if it finds none.
 func (c *Checkpoints) within(of uint64, v vclock.Vector) (checkpoint, error) {
+	return c.withinUntil(of, v, math.MaxUint64)
+}
+
+// withinUntil is within for the checkpoints that were made up to a time.
+func (c *Checkpoints) withinUntil(of uint64, v vclock.Vector, until uint64) (checkpoint, error) {
 	ids, err := c.listed(of, sumOf(v))
 	if err != nil {
 		return checkpoint{}, err
@@ -166,7 +176,7 @@ func (c *Checkpoints) within(of uint64, v vclock.Vector) (checkpoint, error) {
 			}
 			c.read[id] = found
 		}
-		if v.Includes(found.held) {
+		if found.made <= until && v.Includes(found.held) {
 			return found, nil
 		}
 	}
@@ -190,8 +200,12 @@ const checkpointAge = 24 * time.Hour
 // Due gives the checkpoint that is to be written for v, the present version of a session, or of the space if id is
 // empty; false if none is. One is due when wide origins have come since the last one, or when that many have
 // written since and it is a day old. now is in milliseconds since 1970.
+//
+// A checkpoint from the future has no age: that of the one before it counts, and without one the day is over. So core
+// nodes whose clocks are far apart do not answer each other's checkpoints without end: each finds its own.
 func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Checkpoint, bool, error) {
-	x := Checkpoint{Of: CheckpointOf(id), Held: v}
+	now = max(now, 1) // zero is no time in a checkpoint
+	x := Checkpoint{Of: CheckpointOf(id), Held: v, At: now}
 	if v.Len() < wide {
 		return x, false, nil
 	}
@@ -199,7 +213,11 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 	if err != nil {
 		return x, false, err
 	}
-	old := now >= last.made+uint64(checkpointAge.Milliseconds())
+	dated, err := c.withinUntil(x.Of, v, now)
+	if err != nil {
+		return x, false, err
+	}
+	old := dated.held.IsEmpty() || now-dated.made >= uint64(checkpointAge.Milliseconds())
 	due := v.Len() >= last.held.Len()+wide || old && v.Beyond(last.held).Len() >= wide
 	return x, due && validBody(x) == nil, nil
 }

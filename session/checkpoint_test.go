@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -119,6 +120,65 @@ func TestCheckpointIsDue(t *testing.T) {
 	}{{131, 0, 0, false}, {132, 0, 0, true}, {100, 100, 23 * time.Hour, false}, {100, 31, 24 * time.Hour, false}, {100, 32, 24 * time.Hour, true}} {
 		if got := due(origins(c.n, c.moved), c.after); got != c.want {
 			t.Errorf("due with %+v: %v", c, got)
+		}
+	}
+}
+
+// busyCore is a core whose nodes have one store and several clocks. All origins write between two looks.
+type busyCore struct {
+	*replica
+	now  time.Time
+	held vclock.Vector
+}
+
+func newBusyCore(t *testing.T) *busyCore {
+	return &busyCore{newReplica(t, "core"), time.UnixMilli(1_760_000_000_000), origins(32, 0)}
+}
+
+// run has nodes whose clocks are so far off look every ten minutes, and counts the checkpoints that they write.
+func (c *busyCore) run(length time.Duration, clocks ...time.Duration) (written int) {
+	c.tb.Helper()
+	for end := c.now.Add(length); c.now.Before(end); c.now = c.now.Add(10 * time.Minute) {
+		for _, off := range clocks {
+			for o, seq := range c.held.All() {
+				c.held = c.held.With(vclock.Dot{Origin: o, Seq: seq + 1})
+			}
+			c.wall = uint64(max(c.now.Add(off).UnixMilli(), 0))
+			x, due, err := CheckpointsOf(c.tx, space).Due("", c.held, 32, c.wall)
+			if err != nil {
+				c.tb.Fatal(err)
+			}
+			if due {
+				written += len(c.do(CheckpointSession, x).Ops)
+			}
+		}
+	}
+	return written
+}
+
+// A checkpoint from the future does not put off the next one, and that one is good for a day.
+func TestCheckpointFromTheFuture(t *testing.T) {
+	t.Parallel()
+	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
+	for _, c := range []struct {
+		ahead, length time.Duration // of the wrong clock
+	}{{5 * time.Hour, time.Minute}, {10 * year, time.Minute}, {10 * year, 2 * checkpointTries * day}} {
+		core := newBusyCore(t)
+		core.run(c.length, c.ahead)
+		got := []int{core.run(time.Minute, 0), core.run(day-10*time.Minute, 0), core.run(time.Minute, 0), core.run(3*day, 0)}
+		if want := []int{1, 0, 1, 3}; !slices.Equal(got, want) {
+			t.Errorf("after %+v: %v checkpoints at once, within the day, at its end, and in three more; want %v", c, got, want)
+		}
+	}
+}
+
+// Nodes whose clocks stay far apart write a few checkpoints a day.
+func TestCheckpointsOfClocksApart(t *testing.T) {
+	t.Parallel()
+	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
+	for _, clocks := range [][]time.Duration{{0, time.Second}, {0, 5 * time.Hour}, {0, year}, {year, 0}, {0, -100 * year}, {-year, year, 0}} {
+		if got := newBusyCore(t).run(5*day, clocks...); got < 5 || got > 5*checkpointTries+1 {
+			t.Errorf("clocks that are off by %v: %d checkpoints in five days", clocks, got)
 		}
 	}
 }

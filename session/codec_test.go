@@ -80,7 +80,9 @@ func sampleOps() []Op {
 	short := ops[3] // a Put
 	short.Dot.Seq = vclock.Seq(len(ops) + 1)
 	short.Deps, short.Base = vclock.Of(ops[4].Dot), 2
-	return append(ops, short)
+	dated := ops[1]
+	dated.Dot.Seq, dated.Body = short.Dot.Seq+1, Checkpoint{Of: 1, Held: ops[0].Deps, At: 1_760_000_000_000}
+	return append(ops, short, dated)
 }
 
 func encode(tb testing.TB, op *Op) []byte {

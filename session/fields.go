@@ -173,7 +173,8 @@ func (x *Checkpoint) fields(c *wire.Codec) {
 	if c.Writing() {
 		raw = x.Held.AppendBinary(nil)
 	}
-	if c.Bytes(2, &raw, maxCheckpointBytes); c.Writing() || raw == nil {
+	c.Bytes(2, &raw, maxCheckpointBytes)
+	if wire.Uint(c, 3, &x.At, math.MaxUint64); c.Writing() || raw == nil {
 		return
 	}
 	held, rest, err := vclock.DecodeRecord(raw)
