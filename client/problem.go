@@ -85,7 +85,7 @@ const (
 var unheardCodes = []string{
 	"space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
 	"tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-	notCauseway,
+	"version_away", notCauseway,
 }
 
 // awayStatuses are answers of a node that takes nothing now, or of a proxy before
@@ -113,7 +113,7 @@ func judge(err error) verdict {
 		return refused
 	case p.Status == http.StatusTooManyRequests:
 		return tooMany
-	case slices.Contains(awayStatuses, p.Status):
+	case slices.Contains(awayStatuses, p.Status) && p.Code != "version_away":
 		return away
 	case slices.Contains(unheardCodes, p.Code):
 		return unheard

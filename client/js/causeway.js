@@ -19,7 +19,7 @@ const ROUNDS = 9; // after which its other refusals count too: a quarter of a mi
 
 // Problems that another node may not have; behind those that tell less.
 const LOCAL = ["space_not_found", "session_not_found", "message_not_found", "text_not_found", "unknown_parent",
-  "base_unknown", "tool_call_unknown", "tool_claim_unknown", "record_damaged", "internal"];
+  "base_unknown", "tool_call_unknown", "tool_claim_unknown", "version_away", "record_damaged", "internal"];
 
 /** A node's refusal. Go by its code. */
 export class Problem extends Error {

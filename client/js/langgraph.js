@@ -40,6 +40,12 @@ class Thread {
     else if (role === "writes") this.#addWrites(content);
   }
 
+  /** Whether changes are of another thread than the known one: they share no checkpoint or write. Parts are the same in any thread. */
+  strangeTo(changes) {
+    const own = changes.filter(({ message }) => message && message.role !== "part");
+    return this.messages.size > 0 && own.length > 0 && !own.some(({ message }) => this.messages.has(message.id));
+  }
+
   #addCheckpoint(content) {
     const { ns, id, at, values } = content, all = entry(this.checkpoints, ns);
     if (!(all.get(id)?.at > at)) all.set(id, content);
@@ -238,10 +244,11 @@ export class CausewaySaver extends BaseCheckpointSaver {
       } catch (error) {
         if (GONE.includes(error.code)) return new Thread();
         if (codeOf(error) === "session_not_found") return thread; // the node that has it is away
-        if (codeOf(error) !== "version_away") throw error;
-        thread = new Thread(); // this node cannot tell what was read
+        if (codeOf(error) !== "version_away" || !thread.since) throw error;
+        thread.since = ""; // this node cannot tell what was read, and may lack it
         continue;
       }
+      if (!thread.since && thread.strangeTo(page.changes)) thread = new Thread(); // it was deleted and began anew
       if (thread.since && !page.behind && page.changes.some(({ type }) => type === "open")) {
         thread = new Thread(); // it was deleted and began anew, or began at two nodes
         continue;

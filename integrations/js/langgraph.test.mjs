@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Annotation, Command, END, START, StateGraph, interrupt } from "@langchain/langgraph";
+import { Client } from "@causeway-sync/client";
 import { CausewaySaver } from "@causeway-sync/client/langgraph";
 import { clientOf, door, edges, link, until } from "./cluster.mjs";
 
@@ -64,6 +65,52 @@ for (const known of [false, true]) {
     assert.equal((await new CausewaySaver(clientOf(edges[0])).branches(config)).length, 1);
   });
 }
+
+/** A client whose next read to the end gives a short version, with a checkpoint that no node has. */
+class Shortening extends Client {
+  shorten = false;
+
+  async call(method, path, options) {
+    const answer = await super.call(method, path, options);
+    if (!this.shorten || answer.changes?.length !== 0) return answer;
+    this.shorten = false;
+    return { ...answer, next: "~AAAAAAAAAAEAA" };
+  }
+}
+
+for (const known of [false, true]) {
+  test(`a program goes on at an edge without the checkpoint of its version, which ${known ? "has" : "lacks"} the thread`, async (t) => {
+    const config = thread(`short-${known}`), client = new Shortening({ nodes: edges }), graph = order(new CausewaySaver(client));
+    t.after(() => Promise.all([door(1, true), link(1, true)]));
+    const before = known ? ["earlier", "found", "yes", "sent"] : [];
+    if (known) {
+      await graph.invoke({ log: ["earlier"] }, config);
+      await graph.invoke(new Command({ resume: "yes" }), config);
+      await until(async () => (await logAt(edges[1], config))?.length === 4);
+    }
+    await link(1, false);
+    await graph.invoke({ log: ["begun"] }, config);
+    client.shorten = true;
+    await graph.getState(config);
+    assert.equal(client.shorten, false);
+    await door(1, false);
+    const done = await graph.invoke(new Command({ resume: "yes" }), config);
+    assert.deepEqual(done.log, [...before, "begun", "found", "yes", "sent"]);
+    assert.deepEqual(await logAt(edges[1], config), done.log);
+  });
+}
+
+test("a deleted thread does not come back at an edge without the checkpoint of its version", async () => {
+  const config = thread("short-again"), client = new Shortening({ nodes: [edges[0]] }), saver = new CausewaySaver(client);
+  await order(saver).invoke({ log: ["first"] }, config);
+  client.shorten = true;
+  await saver.getTuple(config);
+  const other = new CausewaySaver(clientOf(edges[0]));
+  await other.deleteThread("short-again");
+  await order(other).invoke({ log: ["second"] }, config);
+  const logs = (await saver.branches(config)).map(({ checkpoint }) => checkpoint.channel_values.log);
+  assert.deepEqual(logs, [["second", "found"]]);
+});
 
 test("a thread that was deleted begins anew, also for a program that knew it", async () => {
   const config = thread("again"), saver = new CausewaySaver(clientOf(edges[0]));

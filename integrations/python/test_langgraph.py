@@ -80,6 +80,39 @@ async def test_failover(name: str) -> None:
     assert found["log"] == ["1", "hi", "2", "hi"]
 
 
+def shorten(saver: CausewaySaver, config: Any) -> None:
+    """Has a saver read a thread up to a short version, with a checkpoint that no node has."""
+    saver.get_tuple(config)
+    _, thread = saver._threads.get(config["configurable"]["thread_id"])
+    thread.since = "~AAAAAAAAAAEAA"
+
+
+def test_failover_without_the_checkpoint(name: str) -> None:
+    """An edge that cannot read the version is read anew. What only the other edge has stays known."""
+    config = {"configurable": {"thread_id": name}}
+    saver = CausewaySaver(Client(*EDGES))
+    greeter, other = (graph(one, lambda state: {"log": ["hi"]}) for one in (saver, CausewaySaver(Client(EDGES[1]))))
+    greeter.invoke({"log": ["1"]}, config)
+    until(lambda: other.get_state(config).values.get("log") == ["1", "hi"])
+    with cut("links/edge-1"):
+        greeter.invoke({"log": ["2"]}, config)
+        shorten(saver, config)
+        with cut("doors/edge-1"):
+            assert greeter.get_state(config).values["log"] == ["1", "hi", "2", "hi"]
+            assert greeter.invoke({"log": ["3"]}, config)["log"] == ["1", "hi", "2", "hi", "3", "hi"]
+
+
+def test_deleted_without_the_checkpoint(name: str) -> None:
+    """A deleted thread does not come back when a node cannot read the version."""
+    config = {"configurable": {"thread_id": name}}
+    saver, other = CausewaySaver(Client(EDGES[0])), CausewaySaver(Client(EDGES[0]))
+    graph(saver, lambda state: {"log": ["hi"]}).invoke({"log": ["first"]}, config)
+    shorten(saver, config)
+    other.delete_thread(name)
+    graph(other, lambda state: {"log": ["hi"]}).invoke({"log": ["second"]}, config)
+    assert [found.checkpoint["channel_values"]["log"] for found in saver.branches(config)] == [["second", "hi"]]
+
+
 def test_deltas(name: str) -> None:
     """A channel that stores what is new is whole after pruning, and what is long comes back."""
     config = {"configurable": {"thread_id": name}}

@@ -82,7 +82,7 @@ class Index:
 class Thread:
     """What a thread holds, as far as its changes were read.
 
-    Invariant: ``records`` is what the messages hold at the version ``since``.
+    Invariant: ``records`` is what the messages hold at the version ``since``, and what was read at nodes that had more.
     """
 
     since: str = ""
@@ -103,6 +103,9 @@ class Thread:
         if since and not page.get("behind") and any(change["type"] == "open" for change in page["changes"]):
             self.reset()  # another session has the name now
             return False
+        ids = [one["id"] for change in page["changes"] if (one := change.get("message")) and one.get("role") != "part"]
+        if not since and ids and self.records.keys().isdisjoint(ids):
+            self.reset()  # what was read before is of another session
         for change in page["changes"]:
             if message := change.get("message"):
                 self.note(message, change["op"])
@@ -120,8 +123,9 @@ class Thread:
             content = message["content"]
             record = Record(message["id"], message["role"], stamp, content, content.get("parts", ""))
             records = self.parts.setdefault(content["of"], {}) if record.role == "part" else self.records
+            if record.message not in records:
+                self.size += len(str(content))
             records[record.message] = record
-            self.size += len(str(content))
 
     def whole(self, record: Record) -> Content:
         """The content of a record, of its parts if it has any."""

@@ -120,7 +120,7 @@ NOT_CAUSEWAY = "not_causeway"
 UNHEARD_CODES = {
     "space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
     "tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-    NOT_CAUSEWAY,
+    "version_away", NOT_CAUSEWAY,
 }  # fmt: skip
 AT_FAULT = {400, 405, 406, 413, 414, 415, 431}  # statuses of a proxy that will say the same again
 
@@ -132,7 +132,7 @@ def judge(error: CausewayError) -> Verdict:
         return Verdict.REFUSED
     if error.status == 429:
         return Verdict.TOO_MANY
-    if error.status in (502, 503, 504):
+    if error.status in (502, 503, 504) and error.code != "version_away":
         return Verdict.AWAY
     return Verdict.UNHEARD if error.code in UNHEARD_CODES else Verdict.REFUSED
 

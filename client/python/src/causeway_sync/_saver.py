@@ -68,13 +68,14 @@ class Threads:
             try:
                 page = yield from calls.changes(since)
             except Problem as problem:
-                again = problem.code == "version_away"  # the node cannot tell what was read
-                if problem.code not in MISSING and not again:
+                if since and problem.code == "version_away":  # the node cannot tell what was read, and may lack it
+                    with self.lock:
+                        thread.since = ""
+                    continue
+                if problem.code not in MISSING:
                     raise
                 with self.lock:
                     thread.reset()
-                if again:
-                    continue
                 return thread
             with self.lock:
                 if thread.take(since, page) and not page["changes"]:  # pages are bounded in bytes too
