@@ -33,7 +33,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("export", "[flags]", std)
 	node.bindSpace(fs)
 	out := fs.String("out", "", "file to write, compressed if it ends in .gz (default standard output)")
-	partial := fs.Bool("partial", false, "write what the node has, without waiting for what is on its way")
+	partial := fs.Bool("partial", false, "write the sessions that are whole at the node, without waiting for others")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	if err := parseFlags(fs, args); err != nil {
 		return err
@@ -43,6 +43,12 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	ex := &exporter{client: client, space: node.space}
+	if *partial {
+		if ex.once, err = node.client(); err != nil {
+			return err
+		}
+		ex.once.Tries = 1
+	}
 	if *out != "" {
 		ex.files = filesBeside(*out)
 	}
@@ -61,6 +67,9 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	}
 	if err != nil {
 		return err
+	}
+	for _, id := range ex.away {
+		fmt.Fprintf(std.err, "session %s is not in the output: the node could not fetch its older messages from the core\n", id)
 	}
 	if ex.left > 0 {
 		fmt.Fprintf(std.err, "%d files are not in the output: --out has them written beside it\n", ex.left)
@@ -116,6 +125,8 @@ func ignoreGone(err error) error {
 // exporter writes the sessions of a space, sorted by id.
 type exporter struct {
 	client               *client.Client
+	once                 *client.Client // tries a call once; only if sessions whose history is away are left out
+	away                 []string       // sessions that were
 	space                string
 	files                string // directory for files; empty: they are left out
 	left                 int    // files that were
@@ -126,6 +137,7 @@ type exporter struct {
 type fetched struct {
 	chatfile.Conversation
 	gone bool // erased or expired since it was listed
+	away bool // left out, since its history is
 	err  error
 }
 
@@ -165,7 +177,10 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		if c.err != nil {
 			return c.err
 		}
-		if c.gone {
+		if c.away {
+			ex.away = append(ex.away, c.ID)
+		}
+		if c.gone || c.away {
 			continue
 		}
 		if err := printJSON(buffered, c.Conversation); err != nil {
@@ -220,12 +235,15 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 func (ex *exporter) fetch(ctx context.Context, id string) fetched {
 	var whole session.Copy
 	for after := "?"; after != ""; {
-		var part session.Copy
-		err := ex.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(ex.space, id, "/copy"+after)}, &part)
-		if isGone(err) {
+		part, err := ex.part(ctx, id, after)
+		switch away := isAway(err); {
+		case isGone(err):
 			return fetched{gone: true}
-		}
-		if err != nil {
+		case away && ex.once != nil:
+			return fetched{Conversation: chatfile.Conversation{ID: id}, away: true}
+		case away:
+			return fetched{err: fmt.Errorf("session %s: %w; --partial leaves such sessions out", id, err)}
+		case err != nil:
 			return fetched{err: fmt.Errorf("session %s: %w", id, err)}
 		}
 		if whole.Session == nil {
@@ -249,6 +267,21 @@ func (ex *exporter) fetch(ctx context.Context, id string) fetched {
 	}
 	return fetched{Conversation: c}
 }
+
+// part reads a part of a session. A partial export does not wait for history: each of thousands of sessions would take
+// seconds.
+func (ex *exporter) part(ctx context.Context, id, query string) (part session.Copy, err error) {
+	call := client.Call{Method: http.MethodGet, Path: client.Path(ex.space, id, "/copy"+query)}
+	if ex.once != nil {
+		if err = ex.once.Do(ctx, call, &part); err == nil || isAway(err) {
+			return part, err
+		}
+	}
+	err = ex.client.Do(ctx, call, &part)
+	return part, err
+}
+
+func isAway(err error) bool { return client.IsCode(err, "history_away") }
 
 func isGone(err error) bool {
 	p, ok := errors.AsType[*client.Problem](err)
