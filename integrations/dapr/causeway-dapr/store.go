@@ -184,6 +184,13 @@ func (s *store) write(ctx context.Context, changes []change) error {
 	return err
 }
 
+// mayBeSame reports whether an ETag that differs from a version may name the same state: it is a version too, and one
+// of them is short.
+func mayBeSame(version, etag string) bool {
+	v, err := session.ParseVersion(etag)
+	return err == nil && (v.Short() || strings.HasPrefix(version, "~"))
+}
+
 // writes gives what a change takes, as the key is now. One state may have several short versions, so in the first try the
 // node compares those.
 func (s *store) writes(ctx context.Context, c *change, firstTry bool) ([]together, error) {
@@ -191,7 +198,7 @@ func (s *store) writes(ctx context.Context, c *change, firstTry bool) ([]togethe
 	if err != nil {
 		return nil, err
 	}
-	short := now != nil && (strings.HasPrefix(now.version, "~") || strings.HasPrefix(c.etag, "~"))
+	short := now != nil && mayBeSame(now.version, c.etag)
 	if c.etag != "" && (now == nil || now.version != c.etag && !(short && firstTry)) || c.first && c.etag == "" && now != nil {
 		return nil, fmt.Errorf("%w: %s", errMoved, c.key)
 	}
