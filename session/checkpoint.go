@@ -21,22 +21,54 @@ var ErrNoCheckpoint = errors.New("session: the checkpoint of the version is not 
 // Checkpoint gives a vector a name that all nodes know, so that a [Version] needs to list only what goes beyond it.
 // It changes no session. As an [Action] it asks for the op; nothing is written if the checkpoint is known.
 type Checkpoint struct {
-	Of   uint64 // whose versions it shortens, see [CheckpointOf]
-	Held vclock.Vector
+	Of   uint64        // whose versions it shortens, see [CheckpointOf]
+	Held vclock.Vector // with a Base, only what goes beyond that
 	// At is what the author's clock showed, in milliseconds since 1970; zero: the stamp of the op counts. That stamp is
 	// later than those of all checkpoints before it, so one clock that was ahead puts all later stamps ahead.
 	At uint64
+
+	Base  CheckpointID // an earlier checkpoint; zero: none
+	Total uint64       // with a Base: the sum of all counters, those that only the base has included
+	// Chains are those of the feeds at the counters of Held, in its order, or none. With them a checkpoint of a space also
+	// shortens what nodes tell each other of their feeds.
+	Chains [][32]byte
 }
 
 func (Checkpoint) isAction() {}
 
-// CheckpointID is the hash of a checkpoint's vector. So it means the same at each node, also after a fork.
+// CheckpointID is the hash of what a checkpoint says. So it means the same at each node, also after a fork.
 type CheckpointID [8]byte
 
 // ID names the checkpoint.
 func (x Checkpoint) ID() CheckpointID {
-	sum := sha256.Sum256(x.Held.AppendBinary(nil))
+	b := x.Held.AppendBinary(nil)
+	if x.Base != (CheckpointID{}) {
+		b = append(b, x.Base[:]...)
+	}
+	sum := sha256.Sum256(x.appendChains(b))
 	return CheckpointID(sum[:len(CheckpointID{})])
+}
+
+func (x Checkpoint) appendChains(b []byte) []byte {
+	for i := range x.Chains {
+		b = append(b, x.Chains[i][:]...)
+	}
+	return b
+}
+
+// total is the sum of the counters of all that the checkpoint covers.
+func (x Checkpoint) total() uint64 { return cmp.Or(x.Total, sumOf(x.Held)) }
+
+func (x Checkpoint) validate() error {
+	switch {
+	case x.Held.IsEmpty() || len(x.Held.AppendBinary(nil))+len(x.Chains)*sha256.Size > maxCheckpointBytes:
+		return errors.New("checkpoint is empty or too big")
+	case len(x.Chains) != 0 && len(x.Chains) != x.Held.Len():
+		return fmt.Errorf("checkpoint of %d origins with %d chains", x.Held.Len(), len(x.Chains))
+	case (x.Base == CheckpointID{}) != (x.Total == 0):
+		return errors.New("checkpoint with only one of base and total")
+	}
+	return nil
 }
 
 // CheckpointOf gives [Checkpoint.Of] for a session, or for the space if id is empty. The sessions of one name share it.
@@ -49,8 +81,11 @@ func CheckpointOf(id string) uint64 {
 	return binary.BigEndian.Uint64(sum[:]) | 1
 }
 
-// maxCheckpointBytes bounds the encoded vector of a checkpoint: about 15,000 origins.
-const maxCheckpointBytes = MaxMessageBytes
+// Bounds of a checkpoint.
+const (
+	maxCheckpointBytes = MaxMessageBytes // of its encoded vector and its chains: about 5,000 origins
+	maxCheckpointParts = 256             // itself and its bases
+)
 
 func checkpointKey(space string, id CheckpointID) []byte {
 	return namedKey(space, CheckpointSession, recCheckpoint, string(id[:]))
@@ -81,7 +116,7 @@ func (x Checkpoint) apply(a *applier) error {
 	if err := a.tx.Put(checkpointKey(a.op.Space, id), packDot(nil, a.op.Dot)); err != nil {
 		return fmt.Errorf("store checkpoint: %w", err)
 	}
-	if err := a.tx.Put(append(listedKey(a.op.Space, x.Of, sumOf(x.Held)), id[:]...), []byte{1}); err != nil {
+	if err := a.tx.Put(append(listedKey(a.op.Space, x.Of, x.total()), id[:]...), []byte{1}); err != nil {
 		return fmt.Errorf("list checkpoint: %w", err)
 	}
 	return a.tx.Put(checkpointsPrefix(a.op.Space, x.Of), []byte{1})
@@ -95,34 +130,48 @@ func hasCheckpoint(r Reader, space, id string) (bool, error) {
 
 // checkpoint is a [Checkpoint] as it was read.
 type checkpoint struct {
-	id   CheckpointID
-	held vclock.Vector
-	made uint64 // milliseconds since 1970
+	id    CheckpointID
+	parts []Checkpoint  // itself, its base, the base of that, and so on
+	held  vclock.Vector // of all parts
+	made  uint64        // milliseconds since 1970
 }
 
-func checkpointAt(r Reader, space string, id CheckpointID) (checkpoint, error) {
+func checkpointAt(r Reader, space string, id CheckpointID) (c checkpoint, err error) {
+	if c.parts, err = CheckpointsOf(r, space).Parts(id); err != nil {
+		return c, err
+	}
+	for i := range c.parts {
+		c.held = c.held.Merge(c.parts[i].Held)
+	}
+	c.id, c.made = id, c.parts[0].At
+	return c, nil
+}
+
+// partAt reads a checkpoint without its base. Its At is set in any case.
+func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 	key := checkpointKey(space, id)
 	b, err := r.Get(key)
 	if err != nil {
-		return checkpoint{}, fmt.Errorf("read checkpoint: %w", err)
+		return Checkpoint{}, fmt.Errorf("read checkpoint: %w", err)
 	}
 	if b == nil {
-		return checkpoint{}, ErrNoCheckpoint
+		return Checkpoint{}, ErrNoCheckpoint
 	}
 	p := packed{rest: b}
 	dot := p.dot()
 	if err := p.end(key); err != nil {
-		return checkpoint{}, err
+		return Checkpoint{}, err
 	}
 	op, _, err := opAt(r, space, dot)
 	if err != nil {
-		return checkpoint{}, err
+		return Checkpoint{}, err
 	}
 	x, ok := op.Body.(Checkpoint)
 	if !ok || x.ID() != id {
-		return checkpoint{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
+		return Checkpoint{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
 	}
-	return checkpoint{id, x.Held, cmp.Or(x.At, op.Made().Wall)}, nil
+	x.At = cmp.Or(x.At, op.Made().Wall)
+	return x, nil
 }
 
 // Checkpoints finds the checkpoints of a space for versions. It reads each only once; use one for one read of the store.
@@ -135,6 +184,28 @@ type Checkpoints struct {
 // CheckpointsOf reads nothing yet.
 func CheckpointsOf(r Reader, space string) *Checkpoints {
 	return &Checkpoints{r: r, space: space, read: map[CheckpointID]checkpoint{}}
+}
+
+// Parts gives a checkpoint, its base, the base of that, and so on; [ErrNoCheckpoint] unless all are here.
+func (c *Checkpoints) Parts(id CheckpointID) (parts []Checkpoint, err error) {
+	for len(parts) < maxCheckpointParts {
+		x, err := partAt(c.r, c.space, id)
+		if err != nil {
+			return nil, err
+		}
+		if parts, id = append(parts, x), x.Base; id == (CheckpointID{}) {
+			return parts, nil
+		}
+	}
+	return nil, ErrNoCheckpoint
+}
+
+// Latest names the last few checkpoints of the space whose counters add up to at most a sum, the last one first.
+func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
+	if has, err := hasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
+		return nil, err
+	}
+	return c.listed(CheckpointOf(""), sum)
 }
 
 // checkpointTries bounds the checkpoints that are tried for a version.
@@ -171,7 +242,9 @@ func (c *Checkpoints) withinUntil(of uint64, v vclock.Vector, until uint64) (che
 	for _, id := range ids {
 		found, known := c.read[id]
 		if !known {
-			if found, err = checkpointAt(c.r, c.space, id); err != nil {
+			if found, err = checkpointAt(c.r, c.space, id); errors.Is(err, ErrNoCheckpoint) {
+				continue // its base was taken out with a fork
+			} else if err != nil {
 				return checkpoint{}, err
 			}
 			c.read[id] = found
@@ -199,7 +272,7 @@ const checkpointAge = 24 * time.Hour
 
 // Due gives the checkpoint that is to be written for v, the present version of a session, or of the space if id is
 // empty; false if none is. One is due when wide origins have come since the last one, or when that many have
-// written since and it is a day old. now is in milliseconds since 1970.
+// written since and it is a day old. now is in milliseconds since 1970. The caller may add the chains.
 //
 // A checkpoint from the future has no age: that of the one before it counts, and without one the day is over. So core
 // nodes whose clocks are far apart do not answer each other's checkpoints without end: each finds its own.
@@ -218,14 +291,51 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 		return x, false, err
 	}
 	old := dated.held.IsEmpty() || now-dated.made >= uint64(checkpointAge.Milliseconds())
-	due := v.Len() >= last.held.Len()+wide || old && v.Beyond(last.held).Len() >= wide
-	return x, due && validBody(x) == nil, nil
+	if x.Held = v.Beyond(last.held); v.Len() < last.held.Len()+wide && (!old || x.Held.Len() < wide) {
+		return x, false, nil
+	}
+	x, parts := x.upon(last)
+	return x, parts <= maxCheckpointParts, nil
+}
+
+// upon gives a base to a checkpoint that has what goes beyond the last one, and tells how many parts it has then. It
+// takes in the parts of the last one that are no larger than itself. So checkpoints have few parts, and an origin is
+// written only a few times. What does not fit into one op is left to the next checkpoint.
+func (x Checkpoint) upon(last checkpoint) (_ Checkpoint, parts int) {
+	for !fitsCheckpoint(x.Held) {
+		x.Held = firstHalf(x.Held)
+	}
+	total, bases := sumOf(last.held.Merge(x.Held)), last.parts
+	for x.Base = last.id; len(bases) > 0 && bases[0].Held.Len() <= x.Held.Len(); bases = bases[1:] {
+		both := bases[0].Held.Merge(x.Held)
+		if !fitsCheckpoint(both) {
+			break
+		}
+		x.Held, x.Base = both, bases[0].Base
+	}
+	if len(bases) > 0 {
+		x.Total = total
+	}
+	return x, 1 + len(bases)
+}
+
+// fitsCheckpoint reports whether a checkpoint has room for a vector and its chains.
+func fitsCheckpoint(v vclock.Vector) bool {
+	return len(v.AppendBinary(nil))+v.Len()*sha256.Size <= maxCheckpointBytes
+}
+
+func firstHalf(v vclock.Vector) vclock.Vector {
+	dots := make([]vclock.Dot, 0, v.Len())
+	for o, seq := range v.All() {
+		dots = append(dots, vclock.Dot{Origin: o, Seq: seq})
+	}
+	return vclock.Of(dots[:len(dots)/2]...)
 }
 
 // takeCheckpoint makes the op of a checkpoint, unless it is known.
 func (w *author) takeCheckpoint(x Checkpoint) ([]Body, error) {
 	id := x.ID()
-	known, err := w.tx.Get(append(listedKey(w.cmd.Space, x.Of, sumOf(x.Held)), id[:]...))
+	known, err := w.tx.Get(append(listedKey(w.cmd.Space, x.Of, x.total()), id[:]...))
 	if err != nil || known != nil {
 		return nil, err
 	}

@@ -109,8 +109,8 @@ func TestCheckpointIsDue(t *testing.T) {
 		}
 		return is
 	}
-	if due(origins(31, 0), 0) || !due(origins(32, 0), 0) || due(origins(30_000, 0), 0) {
-		t.Error("want the first checkpoint from 32 origins on, and none that is too big for an op")
+	if due(origins(31, 0), 0) || !due(origins(32, 0), 0) {
+		t.Error("want the first checkpoint from 32 origins on")
 	}
 	r.do(CheckpointSession, Checkpoint{Held: origins(100, 0)})
 	for _, c := range []struct {
@@ -120,6 +120,39 @@ func TestCheckpointIsDue(t *testing.T) {
 	}{{131, 0, 0, false}, {132, 0, 0, true}, {100, 100, 23 * time.Hour, false}, {100, 31, 24 * time.Hour, false}, {100, 32, 24 * time.Hour, true}} {
 		if got := due(origins(c.n, c.moved), c.after); got != c.want {
 			t.Errorf("due with %+v: %v", c, got)
+		}
+	}
+}
+
+// Checkpoints follow any number of origins, whether these come a few at a time or at once. Each has few parts, an origin is
+// written only a few times, and versions stay short and mean what they did.
+func TestCheckpointsBuildOnEachOther(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ origins, step int }{{6400, 32}, {30_000, 30_000}} {
+		r, written := newReplica(t, "core"), 0
+		var v vclock.Vector
+		for n := c.step; n <= c.origins; n += c.step {
+			for v = origins(n, n/c.step); ; {
+				x, due, err := CheckpointsOf(r.tx, space).Due("", v, 32, r.wall)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if !due {
+					break
+				}
+				x.Chains = make([][32]byte, x.Held.Len())
+				if written += x.Held.Len(); len(r.do(CheckpointSession, x).Ops) == 0 {
+					t.Fatalf("%d origins: a checkpoint that is known is due", n)
+				}
+			}
+		}
+		token := r.shorten("", v)
+		if got, err := r.expand(token); err != nil || got.Compare(v) != vclock.Equal || len(token) > 100 {
+			t.Fatalf("%d origins: a version of %d B stands for %d origins, %v", c.origins, len(token), got.Len(), err)
+		}
+		short, _ := ParseVersion(token)
+		if parts, err := CheckpointsOf(r.tx, space).Parts(short.Checkpoint); err != nil || len(parts) > 12 || written > 6*c.origins {
+			t.Errorf("%d origins: %d parts, %v; %d origins were written in all", c.origins, len(parts), err, written)
 		}
 	}
 }

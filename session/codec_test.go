@@ -82,7 +82,9 @@ func sampleOps() []Op {
 	short.Deps, short.Base = vclock.Of(ops[4].Dot), 2
 	dated := ops[1]
 	dated.Dot.Seq, dated.Body = short.Dot.Seq+1, Checkpoint{Of: 1, Held: ops[0].Deps, At: 1_760_000_000_000}
-	return append(ops, short, dated)
+	based := ops[1]
+	based.Dot.Seq, based.Body = dated.Dot.Seq+1, Checkpoint{Held: ops[0].Deps, Base: CheckpointID{1, 7: 2}, Total: 1 << 41, Chains: [][32]byte{{1}, {31: 2}}}
+	return append(ops, short, dated, based)
 }
 
 func encode(tb testing.TB, op *Op) []byte {

@@ -166,21 +166,13 @@ func (x *Deadline) fields(c *wire.Codec) {
 	c.Bit(2, &x.Never)
 }
 
-// fields takes a vector of more than [vclock.MaxWidth] origins: a space can have that many.
 func (x *Checkpoint) fields(c *wire.Codec) {
 	c.Fixed64(1, &x.Of)
-	var raw []byte
-	if c.Writing() {
-		raw = x.Held.AppendBinary(nil)
-	}
-	c.Bytes(2, &raw, maxCheckpointBytes)
-	if wire.Uint(c, 3, &x.At, math.MaxUint64); c.Writing() || raw == nil {
-		return
-	}
-	held, rest, err := vclock.DecodeRecord(raw)
-	if x.Held = held; err != nil || len(rest) > 0 {
-		c.Fail(fmt.Errorf("vector of a checkpoint: %w", ErrMalformed))
-	}
+	c.WideVector(2, &x.Held)
+	wire.Uint(c, 3, &x.At, math.MaxUint64)
+	c.Hash(4, x.Base[:])
+	wire.Uint(c, 5, &x.Total, math.MaxUint64)
+	wire.Hashes(c, 6, &x.Chains, maxCheckpointBytes, func(h *[32]byte) []byte { return h[:] })
 }
 
 func (x *Erase) fields(c *wire.Codec) {

@@ -126,10 +126,7 @@ func validBody(body Body) error {
 		}
 		return nil
 	case Checkpoint:
-		if x.Held.IsEmpty() || len(x.Held.AppendBinary(nil)) > maxCheckpointBytes {
-			return errors.New("checkpoint is empty or too big")
-		}
-		return nil
+		return x.validate()
 	case Expire, Erase, Erased:
 		return nil
 	case Unknown:

@@ -98,7 +98,12 @@ func (v Vector) String() string {
 // Parse reads a version token. The empty string is the empty vector. It
 // returns an error that wraps ErrMalformed or ErrTooWide for anything else
 // that [Vector.String] cannot have written.
-func Parse(token string) (Vector, error) {
+func Parse(token string) (Vector, error) { return parse(token, MaxWidth) }
+
+// ParseRecord is [Parse] for what a node says that it holds; see [DecodeRecord].
+func ParseRecord(token string) (Vector, error) { return parse(token, math.MaxUint64) }
+
+func parse(token string, widest uint64) (Vector, error) {
 	if token == "" {
 		return Vector{}, nil
 	}
@@ -106,7 +111,7 @@ func Parse(token string) (Vector, error) {
 	if err != nil || strings.ContainsAny(token, "\r\n") { // which base64 skips
 		return Vector{}, fmt.Errorf("version token: %w", ErrMalformed)
 	}
-	v, rest, err := Decode(b)
+	v, rest, err := decode(b, widest)
 	if err != nil {
 		return Vector{}, fmt.Errorf("version token: %w", err)
 	}

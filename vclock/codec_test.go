@@ -95,6 +95,9 @@ func TestMaxWidth(t *testing.T) {
 	if _, err := vclock.Parse(tooWide.String()); !errors.Is(err, vclock.ErrTooWide) {
 		t.Errorf("Parse of MaxWidth+1 origins: %v, want ErrTooWide", err)
 	}
+	if got, err := vclock.ParseRecord(tooWide.String()); err != nil || got.Compare(tooWide) != vclock.Equal {
+		t.Errorf("ParseRecord of MaxWidth+1 origins: %d origins, %v", got.Len(), err)
+	}
 	long := vclock.Of(dot(vclock.Origin(strings.Repeat("o", vclock.MaxOriginBytes)), 1))
 	if v, err := vclock.Parse(long.String()); err != nil || v.Compare(long) != vclock.Equal {
 		t.Errorf("Parse of the longest origin = %v, %v", dump(v), err)

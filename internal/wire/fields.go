@@ -2,6 +2,7 @@ package wire
 
 import (
 	"math"
+	"slices"
 	"time"
 	"unicode/utf8"
 
@@ -127,8 +128,41 @@ func (c *Codec) Hash(num protowire.Number, h []byte) (read bool) {
 	return true
 }
 
+// Hashes is a list of at most so many hashes, one behind the other in one field. bytesOf gives all bytes of one.
+func Hashes[H any](c *Codec, num protowire.Number, list *[]H, most int, bytesOf func(*H) []byte) {
+	size := len(bytesOf(new(H)))
+	if c.writing {
+		var raw []byte
+		for i := range *list {
+			raw = append(raw, bytesOf(&(*list)[i])...)
+		}
+		c.putBytes(num, raw)
+		return
+	}
+	if c.num != num {
+		return
+	}
+	raw := c.bytes(most * size)
+	if len(raw)%size != 0 {
+		c.fail(num, ErrMalformed, "hashes of %d bytes together", len(raw))
+		return
+	}
+	*list = nil
+	for h := range slices.Chunk(raw, size) {
+		*list = append(*list, *new(H))
+		copy(bytesOf(&(*list)[len(*list)-1]), h)
+	}
+}
+
 // Vector is a version vector, which is written also if it is empty.
-func (c *Codec) Vector(num protowire.Number, v *vclock.Vector) {
+func (c *Codec) Vector(num protowire.Number, v *vclock.Vector) { c.vector(num, v, vclock.Decode) }
+
+// WideVector is [Codec.Vector] for that of a space, which may have more than [vclock.MaxWidth] origins.
+func (c *Codec) WideVector(num protowire.Number, v *vclock.Vector) {
+	c.vector(num, v, vclock.DecodeRecord)
+}
+
+func (c *Codec) vector(num protowire.Number, v *vclock.Vector, decode func([]byte) (vclock.Vector, []byte, error)) {
 	if c.writing {
 		at := c.begin(num)
 		c.b = v.AppendBinary(c.b)
@@ -142,7 +176,7 @@ func (c *Codec) Vector(num protowire.Number, v *vclock.Vector) {
 	if len(raw) == 0 {
 		return
 	}
-	read, rest, err := vclock.Decode(raw)
+	read, rest, err := decode(raw)
 	if err != nil || len(rest) > 0 {
 		c.fail(num, ErrMalformed, "vector with %d bytes behind it: %v", len(rest), err)
 	}

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -17,7 +18,10 @@ func Checkpoints(r session.Reader, node string, changed Changed, wide int, now u
 	known := session.CheckpointsOf(r, changed.Space)
 	look := func(id string, v vclock.Vector) error {
 		x, is, err := known.Due(id, v, wide, now)
-		if is {
+		if is && id == "" {
+			x.Chains, err = chainsOf(r, changed.Space, x.Held)
+		}
+		if is && err == nil {
 			due = append(due, session.Command{Space: changed.Space, Session: session.CheckpointSession, Actor: node, Do: x})
 		}
 		return err
@@ -35,4 +39,16 @@ func Checkpoints(r session.Reader, node string, changed Changed, wide int, now u
 		}
 	}
 	return due, nil
+}
+
+// chainsOf gives the chains at the heads of the feeds that a vector names.
+func chainsOf(r session.Reader, space string, v vclock.Vector) (chains [][32]byte, err error) {
+	for origin := range v.All() {
+		head, err := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
+		if err != nil {
+			return nil, err
+		}
+		chains = append(chains, head.Chain)
+	}
+	return chains, nil
 }
