@@ -6,6 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -113,15 +114,24 @@ func checkAttach(m Attach) error {
 	}
 	feeds, last := 0, ""
 	for _, s := range m.Spaces {
-		feeds += len(s.Feeds)
-		err := first(name(s.Space, "space"), need(s.Space > last, "order of spaces"), checkOriginHeads(s.Feeds),
-			most(feeds, MaxFeedsPerAttach, "feeds"))
+		feeds += bounded(s.Checkpoint, len(s.Feeds))
+		err := first(name(s.Space, "space"), need(s.Space > last, "order of spaces"), most(feeds, MaxFeedsPerAttach, "feeds"),
+			checkOriginHeads(s.Feeds), most(len(s.Known), MaxKnownCheckpoints, "checkpoints"))
 		if err != nil {
 			return err
 		}
 		last = s.Space
 	}
 	return nil
+}
+
+// bounded is how many feeds of a list count towards the bound of a message. A list that names a checkpoint is expanded
+// before a machine gets it, and may have any length then; on the wire its field has a bound.
+func bounded(checkpoint session.CheckpointID, feeds int) int {
+	if checkpoint != (session.CheckpointID{}) {
+		return 0
+	}
+	return feeds
 }
 
 func checkAttached(m Attached) error {
@@ -135,7 +145,7 @@ func checkAttached(m Attached) error {
 	}
 	feeds, last := 0, ""
 	for _, s := range m.Spaces {
-		feeds += len(s.Feeds)
+		feeds += bounded(s.Checkpoint, len(s.Feeds))
 		err := first(name(s.Space, "space"), need(s.Space > last, "order of spaces"),
 			most(feeds, 2*MaxFeedsPerAttach, "feeds"))
 		if err != nil {
@@ -185,9 +195,6 @@ func checkChains(m Chains) error {
 }
 
 func checkOriginHeads(feeds []OriginHead) error {
-	if err := most(len(feeds), MaxFeedsPerSpace, "feeds"); err != nil {
-		return err
-	}
 	last := vclock.Origin("")
 	for _, f := range feeds {
 		err := first(need(validOrigin(f.Origin), "origin"), need(f.Origin > last, "order of origins"), checkHead(f.Head))

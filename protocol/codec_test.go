@@ -48,11 +48,11 @@ func samples() []Message {
 	return []Message{
 		Upload{Frame: hollow, Compression: Zstd},
 		Receipts{[]Receipt{{feedA, Head{7, c}, "core-1", "i1"}, {Feed{"s2", "edge-1~a"}, Head{}, "core-1", "i1"}}},
-		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{"s1", []OriginHead{head}, false}, {"s2", nil, false},
-			{"s3", []OriginHead{head}, true}}, 30 * time.Second, 0},
+		Attach{9, "edge-1", "p1", "main", "edge-1~a", true, []SpaceHeads{{Space: "s1", Feeds: []OriginHead{head}, Left: false}, {Space: "s2", Feeds: nil, Left: false},
+			{Space: "s3", Feeds: []OriginHead{head}, Left: true}}, 30 * time.Second, 0},
 		Attached{9, math.MaxUint64, "core-1", "i1", 3, 2, 4, []SpaceState{
-			{"s1", []FeedState{{head, Head{5, Chain{9}}, true},
-				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {"s2", nil}}, 0, 30 * time.Second, false},
+			{Space: "s1", Feeds: []FeedState{{head, Head{5, Chain{9}}, true},
+				{OriginHead{"edge-2~b", Head{1, c}}, Head{1, c}, false}}}, {Space: "s2", Feeds: nil}}, 0, 30 * time.Second, false},
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},

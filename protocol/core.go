@@ -97,12 +97,17 @@ type (
 	}
 	// AttachAsked is an Attach off the wire with what the store holds of the
 	// spaces that it names; of all spaces, when it asks for everything. Common
-	// heads are taken at the smaller of both numbers.
+	// heads are taken at the smaller of both numbers. The lists of the Attach are
+	// expanded: see [Checkpoint].
 	AttachAsked struct {
 		Attach Attach
 		Held   []SpaceState // ascending by space, feeds by origin
 		Ready  bool         // the store can be read and is not being refilled
 		Fenced bool         // the store holds evidence that the node's origin forked
+		// Short is what the answer says of spaces in place of Held. In Partial of them it leaves out feeds that the
+		// node lacks.
+		Short   map[string]SpaceState
+		Partial int
 	}
 	// Read answers a ReadMissing: the driver holds frames that reach Reached
 	// (which includes After), and More says that the budget ended the read.

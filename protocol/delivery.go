@@ -139,7 +139,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 		Stores: c.cfg.Stores, StoresRequired: c.cfg.StoresRequired, Partitions: c.cfg.Partitions,
 		Quiet: a.quiet, Packs: c.cfg.Packs,
 	}
-	room := MaxMessageBytes - 4<<10
+	room, feeds := MaxMessageBytes-4<<10, 2*MaxFeedsPerAttach
 	for _, s := range m.Spaces {
 		for _, f := range s.Feeds {
 			if feed := (Feed{s.Space, f.Origin}); f.Origin.Node() != m.Node {
@@ -153,12 +153,15 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	}
 	slices.SortStableFunc(states, func(s, t SpaceState) int { return m.urgency(s) - m.urgency(t) })
 	for _, s := range states {
-		if size := stateBytes(s); size <= room && len(answer.Spaces) < MaxSpacesPerNode {
-			room -= size
+		if short, ok := in.Short[s.Space]; ok {
+			s = short
+		}
+		if size := stateBytes(s); size <= room && len(s.Feeds) <= feeds && len(answer.Spaces) < MaxSpacesPerNode {
+			room, feeds = room-size, feeds-len(s.Feeds)
 			answer.Spaces = append(answer.Spaces, s)
 		}
 	}
-	answer.Unlisted = len(states) - len(answer.Spaces)
+	answer.Unlisted = min(len(states)-len(answer.Spaces)+in.Partial, MaxCount)
 	slices.SortStableFunc(answer.Spaces, func(s, t SpaceState) int { return strings.Compare(s.Space, t.Space) })
 	out.send(ToNode, a.node, answer)
 	out.fact(NodeAttached{Node: a.node, Attachment: a.id})
@@ -469,7 +472,7 @@ func (c *Core) stranger(from string, attachment uint64, out *CoreOutput) {
 
 // stateBytes is at least the encoded size of s.
 func stateBytes(s SpaceState) int {
-	size := len(s.Space) + 16
+	size := len(s.Space) + 16 + 10
 	for _, f := range s.Feeds {
 		size += len(f.Origin) + 2*(2+11+34) + 11 + 8
 	}

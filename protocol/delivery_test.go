@@ -22,7 +22,7 @@ func TestForeignUpload(t *testing.T) {
 		t.Fatalf("before the core said what it lacks: %+v", out)
 	}
 	req := sent[Attach](t, out.Send).Request
-	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{"s1", nil}}, 0, 0, false}})
+	out = stepE(t, e, 3, Received{Message: Attached{req, 9, "core-1", "i", 1, 1, 4, []SpaceState{{Space: "s1", Feeds: nil}}, 0, 0, false}})
 	if len(out.Ask)+len(out.Publish) != 0 {
 		t.Fatalf("without a pause: %+v", out)
 	}
@@ -239,7 +239,7 @@ func TestManySpacesShowLostOps(t *testing.T) {
 		name := fmt.Sprintf("s%04d", i)
 		shown, held = append(shown, SpaceHeads{Space: name}), append(held, SpaceState{Space: name})
 	}
-	held = append(held, SpaceState{"t", nil}, SpaceState{"u", []FeedState{lost}})
+	held = append(held, SpaceState{Space: "t", Feeds: nil}, SpaceState{Space: "u", Feeds: []FeedState{lost}})
 	out := stepC(t, testCore(t), 1, AttachAsked{Attach: attachOf("edge-1", true, shown...), Held: held, Ready: true})
 	answer := sent[Attached](t, out.Send)
 	if last := answer.Spaces[len(answer.Spaces)-1]; last.Space != "u" || len(last.Feeds) != 1 || answer.Unlisted != 2 {

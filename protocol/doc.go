@@ -79,7 +79,8 @@
 // An origin is a node's name and an epoch of eight random characters, so that two nodes of one name, a restored or
 // a cloned directory never share one. A node takes a new epoch when its directory is empty or was copied, when the
 // store lost acknowledged commits, or when a core store knows more of its feed or other content in it.
-// An edge with neighbours takes one at each start, too, unless the core stores grant its [ResumeAsk].
+// An edge with neighbours takes one at each start, too, unless the core stores grant its [ResumeAsk]. Feeds that have
+// ended are left out of attaches: see [Checkpoint].
 //
 // A fork is found feed by feed: a node that took a new origin because of a fork in one space may have another
 // fork in the next space, not found yet. What it writes there meanwhile depends on ops that will move. So a feed

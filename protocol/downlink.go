@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -189,14 +190,18 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 	room := MaxFeedsPerAttach
 	var left []string
 	for _, name := range slices.Concat(e.cfg.Spaces, sortedNames(others)) { // those carried come first if room is short
-		s := SpaceHeads{Space: name, Left: !e.carries(name)}
-		s.Feeds = e.headsOf(name, s.Left)
-		if len(s.Feeds) > room || len(a.Spaces) == MaxSpacesPerNode {
+		if len(a.Spaces) == MaxSpacesPerNode {
 			left = append(left, name)
 			continue
 		}
-		room -= len(s.Feeds)
-		a.Spaces = append(a.Spaces, s)
+		s, whole := e.show(name, room)
+		if !whole {
+			left = append(left, name)
+		}
+		if whole || !s.Left {
+			room -= len(s.Feeds)
+			a.Spaces = append(a.Spaces, s)
+		}
 	}
 	a.Spaces = e.withUnconfirmed(a.Spaces, others)
 	slices.SortStableFunc(a.Spaces, func(s, t SpaceHeads) int { return strings.Compare(s.Space, t.Space) })
@@ -204,6 +209,32 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 		out.fact(SpacesLeftOut{Spaces: left})
 	}
 	return a
+}
+
+// show gives what an attach says of a space, in at most so many feeds. If they are not all, the core delivers the
+// others again: our own are listed first, then the longest.
+func (e *Edge) show(space string, room int) (s SpaceHeads, whole bool) {
+	s = SpaceHeads{Space: space, Left: !e.carries(space)}
+	s.Feeds = e.headsOf(space, s.Left)
+	if !s.Left && e.cfg.Checkpoint != nil {
+		c := e.cfg.Checkpoint(space, OpsOf(s.Feeds))
+		if short := c.Shorten(s.Feeds); len(short) < len(s.Feeds) && len(short) <= room {
+			s.Feeds, s.Checkpoint, s.Known = short, c.ID, c.Known()
+		}
+	}
+	if len(s.Feeds) <= room {
+		return s, true
+	}
+	weight := func(h OriginHead) vclock.Seq {
+		if h.Origin.Node() == e.cfg.Node {
+			return MaxSeq + h.Seq
+		}
+		return h.Seq
+	}
+	slices.SortStableFunc(s.Feeds, func(a, b OriginHead) int { return cmp.Compare(weight(b), weight(a)) })
+	s.Feeds = s.Feeds[:room]
+	slices.SortStableFunc(s.Feeds, func(a, b OriginHead) int { return cmp.Compare(a.Origin, b.Origin) })
+	return s, false
 }
 
 // carries reports whether deliveries of a space are taken.
@@ -464,6 +495,24 @@ func (e *Edge) ingested(at Instant, in Ingested, out *EdgeOutput) error {
 	default:
 		d.credited, d.failures, d.said, d.repeated = in.N, 0, at, false
 		out.send(ToCredit, d.peer, Credit{Attachment: d.attachment, N: in.N})
+		e.askReturned(in.Of, out)
 	}
 	return nil
+}
+
+// askReturned asks the stores for receipts for the feeds of our earlier origins that a delivery has brought back. Without
+// these the feeds would go up one after the other, and what we write now would wait for them all.
+func (e *Edge) askReturned(in *Ingest, out *EdgeOutput) {
+	if in == nil {
+		return
+	}
+	var feeds []Feed
+	for i := range in.Frames {
+		if f := e.feeds[in.Frames[i].Feed]; f != nil && f.own && f.released < f.head.Seq && !slices.Contains(feeds, f.Feed) {
+			feeds = append(feeds, f.Feed)
+		}
+	}
+	if len(feeds) > 0 {
+		out.send(ToAllCores, "", HeadsAsk{Node: e.cfg.Node, Feeds: feeds})
+	}
 }

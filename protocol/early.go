@@ -72,9 +72,13 @@ func (e *Edge) isEarly(f *upFeed) bool {
 	return g != nil && !g.passed && f.behind.Seq <= g.head.Seq && g.settledThrough() < f.behind.Seq
 }
 
-// isAwaited reports whether another feed of ours waits for an op of this one. Then only what
-// its own ops depend on holds it up, or both could wait for each other.
-func (e *Edge) isAwaited(f *upFeed) bool {
-	waits := func(g *upFeed) bool { return g != nil && g.behind.Feed == f.Feed && g.pending() && e.isEarly(g) }
-	return waits(e.feeds[Feed{Space: f.Space, Origin: e.cfg.Origin}]) || slices.ContainsFunc(e.formers, waits)
+// awaited lists the feeds of ours of which another feed of ours waits for an op. Only what the
+// ops of such a feed depend on holds it up, or both could wait for each other.
+func (e *Edge) awaited() (feeds []Feed) {
+	for _, g := range e.busy {
+		if g.own && g.pending() && g.behind.Seq > 0 && e.isEarly(g) && (g.Origin == e.cfg.Origin || slices.Contains(e.formers, g)) {
+			feeds = append(feeds, g.behind.Feed)
+		}
+	}
+	return feeds
 }

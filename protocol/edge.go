@@ -32,6 +32,9 @@ type EdgeConfig struct {
 	Packs bool
 	// History is that of the node's [Attach].
 	History time.Duration
+	// Checkpoint gives the latest checkpoint of a space that the store has, of those with at most so many ops; nil: there
+	// are none. The driver expands an [Attached] that names one before the machine gets it.
+	Checkpoint func(space string, ops uint64) Checkpoint
 
 	AttachTimeout  time.Duration // no answer to Attach: try again; doubles with each failure in a row
 	HeartbeatLost  time.Duration // no message of the attachment: make it anew

@@ -91,6 +91,8 @@ func (s *SpaceHeads) fields(c *wire.Codec) {
 	nameField(c, 1, &s.Space)
 	wire.List(c, 2, &s.Feeds, MaxFeedsPerSpace, (*OriginHead).fields)
 	c.Bool(3, &s.Left)
+	c.Hash(4, s.Checkpoint[:])
+	wire.Hashes(c, 5, &s.Known, MaxKnownCheckpoints, func(id *session.CheckpointID) []byte { return id[:] })
 }
 
 func (m *Attached) fields(c *wire.Codec) {
@@ -110,6 +112,7 @@ func (m *Attached) fields(c *wire.Codec) {
 func (s *SpaceState) fields(c *wire.Codec) {
 	nameField(c, 1, &s.Space)
 	wire.List(c, 2, &s.Feeds, 2*MaxFeedsPerAttach, (*FeedState).fields)
+	c.Hash(3, s.Checkpoint[:])
 }
 
 // fields leaves out Common where it is the head.
@@ -366,7 +369,7 @@ func (m *DigestAsk) fields(c *wire.Codec) {
 func (m *Digest) fields(c *wire.Codec) {
 	nameField(c, 1, &m.Node)
 	nameField(c, 2, &m.Space)
-	c.Vector(3, &m.Vector)
+	c.WideVector(3, &m.Vector)
 	c.Hash(4, m.Sum[:])
 	wire.Uint(c, 5, &m.Sessions, MaxCount)
 	nameField(c, 6, &m.Next)

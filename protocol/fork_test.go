@@ -250,13 +250,13 @@ func TestLeftSpace(t *testing.T) {
 	stepE(t, e, 1, Persisted{Feed: own.Feed, Head: own.Head(), Released: 3})
 	stepE(t, e, 1, Persisted{Feed: other.Feed, Head: other.Head()})
 	ask := sent[Attach](t, stepE(t, e, 1, LinkUp{Core: "core-1"}).Send)
-	want := []SpaceHeads{{feedA.Space, []OriginHead{{feedA.Origin, own.Head()}}, true}, {Space: "zz"}}
+	want := []SpaceHeads{{Space: feedA.Space, Feeds: []OriginHead{{feedA.Origin, own.Head()}}, Left: true}, {Space: "zz"}}
 	if !reflect.DeepEqual(ask.Spaces, want) {
 		t.Fatalf("Attach.Spaces = %+v, want %+v", ask.Spaces, want)
 	}
 
 	c, theirs := testCore(t), Head{5, Chain{5}}
-	held := SpaceState{feedA.Space, []FeedState{{OriginHead{feedA.Origin, theirs}, Head{3, Chain{3}}, false}}}
+	held := SpaceState{Space: feedA.Space, Feeds: []FeedState{{OriginHead{feedA.Origin, theirs}, Head{3, Chain{3}}, false}}}
 	stepC(t, c, 1, Advanced{Feeds: []FeedHead{{feedA, theirs}}, Quiet: true})
 	given := stepC(t, c, 2, AttachAsked{Attach: ask, Held: []SpaceState{held}, Ready: true})
 	more := stepC(t, c, 3, Advanced{Feeds: []FeedHead{{feedA, Head{6, Chain{6}}}}})

@@ -28,7 +28,7 @@ const (
 	MaxDeliverOps     = 512                  // ops to put into one delivery
 	MaxReceipts       = 512                  // receipts in one message
 	MaxSpacesPerNode  = 1024                 // spaces in one attach
-	MaxFeedsPerSpace  = vclock.MaxWidth      // origins in one space
+	MaxFeedsPerSpace  = vclock.MaxWidth      // origins that an attach lists of one space
 	MaxFeedsPerAttach = vclock.MaxWidth      // feeds of all spaces in one attach
 	MaxFeedsPerAsk    = 256                  // feeds in one HeadsAsk
 	MaxOpsPerAsk      = 32                   // ops that one OpAsk is for

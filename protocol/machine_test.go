@@ -158,8 +158,8 @@ func TestFairness(t *testing.T) {
 	t.Parallel()
 	c := testCore(t)
 	for i := range MaxReadsInFlight + 4 {
-		held := []SpaceState{{"s1", []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}},
-			{"s2", []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
+		held := []SpaceState{{Space: "s1", Feeds: []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}},
+			{Space: "s2", Feeds: []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
 		stepC(t, c, 1, AttachAsked{Attach: attachOf(fmt.Sprintf("e%02d", i), true), Held: held, Ready: true})
 	}
 	if c.reading != MaxReadsInFlight {
@@ -195,7 +195,7 @@ func TestWindowOfSmallDeliveries(t *testing.T) {
 	t.Parallel()
 	for bytes, want := range map[int]int{100: CreditWindow, FirstFrameBytes / 8: 8, FirstFrameBytes: FirstWindow} {
 		c := testCore(t)
-		held := []SpaceState{{"s1", []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
+		held := []SpaceState{{Space: "s1", Feeds: []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
 		out := stepC(t, c, 1, AttachAsked{Attach: attachOf("edge-1", true), Held: held, Ready: true})
 		id, n := sent[Attached](t, out.Send).Attachment, 0
 		for ; len(out.Missing) > 0; n++ {
@@ -210,7 +210,7 @@ func TestWindowOfSmallDeliveries(t *testing.T) {
 func TestWindow(t *testing.T) {
 	t.Parallel()
 	c := testCore(t)
-	held := []SpaceState{{"s1", []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
+	held := []SpaceState{{Space: "s1", Feeds: []FeedState{{OriginHead{"x~a", Head{99, Chain{1}}}, Head{}, false}}}}
 	out := stepC(t, c, 1, AttachAsked{Attach: attachOf("edge-1", true), Held: held, Ready: true})
 	id := sent[Attached](t, out.Send).Attachment
 	n := 0

@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -56,6 +57,10 @@ type SpaceHeads struct {
 	// Left says that the node does not carry the space, but wrote in it: those
 	// feeds are compared, and nothing is delivered.
 	Left bool
+	// Checkpoint names the one by which Feeds is shortened; zero: none. See [Checkpoint].
+	Checkpoint session.CheckpointID
+	// Known are checkpoints that the node has: its latest one, and the bases of that.
+	Known []session.CheckpointID
 }
 
 // OriginHead is a feed's head, named within its space.
@@ -74,7 +79,7 @@ type Attached struct {
 	StoresRequired int    // receipts of distinct stores that release the outbox
 	Partitions     int    // op streams of the cluster
 	Spaces         []SpaceState
-	Unlisted       int           // spaces that are delivered too, for which there was no room; earlier versions do not count them
+	Unlisted       int           // spaces that are delivered too, for which or for all feeds of which there was no room; earlier versions do not count them
 	Quiet          time.Duration // that of the Attach, if the core node knows what that is
 	Packs          bool          // the core node packs the frames of edges: see [Pack]
 }
@@ -83,6 +88,8 @@ type Attached struct {
 type SpaceState struct {
 	Space string
 	Feeds []FeedState // ascending by origin
+	// Checkpoint names the one by which Feeds is shortened, of those that the Attach has named; zero: none.
+	Checkpoint session.CheckpointID
 }
 
 // FeedState is what a core store holds of a feed, in view of what the other

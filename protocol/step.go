@@ -77,7 +77,7 @@ type (
 	// AttachGranted says that deliveries flow. Behind are the feeds of which the
 	// core node has shown more than we hold, up to where, by space and origin.
 	// Unshown are the spaces carried by name of which it did not say what it holds:
-	// there were too many. Unlisted are so many that come although it did not say so.
+	// there were too many. Unlisted are so many of which more comes than it has said.
 	AttachGranted struct {
 		Core                         string
 		Attachment                   uint64
@@ -143,7 +143,7 @@ type (
 	Fenced struct{ Origin vclock.Origin }
 	// StoreReplaced says that a core store came back with other storage.
 	StoreReplaced struct{ Store, Was, Is string }
-	// SpacesLeftOut says that spaces did not fit into an attach.
+	// SpacesLeftOut says that spaces, or feeds of them, did not fit into an attach.
 	SpacesLeftOut struct{ Spaces []string }
 )
 

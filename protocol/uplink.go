@@ -124,12 +124,13 @@ func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
 	// A link that has not shown that it is quick takes few at a time: an answer about
 	// the stream's last message is as big as a frame, so both ways would be full.
 	most := max(1, MaxInFlight*e.frame/FrameBytesBudget)
+	awaited := e.awaited()
 	for i := range e.busy {
 		if inFlight >= most {
 			break
 		}
 		f := e.busy[(e.turn+i)%len(e.busy)]
-		if f.phase == idle && f.pending() && at >= f.hold && !e.waitsForFormer(f) {
+		if f.phase == idle && f.pending() && at >= f.hold && !e.waitsForFormer(f, awaited) {
 			e.begin(at, f, out)
 			inFlight++
 		}
@@ -149,8 +150,8 @@ func (f *upFeed) settled() bool {
 // earlier origin of ours in its space. What we write depends on what we wrote
 // before; if that forks, both are made again, which is possible only as long as
 // neither has left the node.
-func (e *Edge) waitsForFormer(f *upFeed) bool {
-	return f.own && (e.isEarly(f) || e.hasFormer(f) && !e.isAwaited(f))
+func (e *Edge) waitsForFormer(f *upFeed, awaited []Feed) bool {
+	return f.own && (e.isEarly(f) || e.hasFormer(f) && !slices.Contains(awaited, f.Feed))
 }
 
 // hasFormer reports whether a feed of an earlier origin of ours in the space of f is not

@@ -100,6 +100,54 @@ func (n *node) checkDeps(r session.Reader, written []session.Op) {
 	}
 }
 
+// shortAttach is what a node held when it last sent an attach that names a checkpoint.
+type shortAttach struct {
+	request uint64
+	held    map[string]vclock.Vector // by space
+}
+
+// noteShort notes what the node holds, if it sends such an attach.
+func (n *node) noteShort(m protocol.Message) {
+	ask, _ := m.(protocol.Attach)
+	for _, s := range ask.Spaces {
+		if s.Checkpoint == (session.CheckpointID{}) {
+			continue
+		}
+		if n.short.request != ask.Request {
+			n.short = shortAttach{ask.Request, map[string]vclock.Vector{}}
+		}
+		_ = n.inspect(func(r session.Reader) error { // with a damaged head the space is not checked
+			held, err := replica.Vector(r, s.Space)
+			if err == nil {
+				n.short.held[s.Space] = held
+			}
+			return err
+		})
+	}
+}
+
+// checkShort is an oracle: a core node never reads more into a short attach than its sender held.
+func (n *node) checkShort(in protocol.CoreInput) {
+	asked, _ := in.(protocol.AttachAsked)
+	for _, sender := range n.w.byName[asked.Attach.Node] {
+		for _, s := range asked.Attach.Spaces {
+			held, short := sender.short.held[s.Space]
+			if !short || sender.short.request != asked.Attach.Request {
+				continue
+			}
+			if n.w.facts["attach_shortened"]++; asked.Short[s.Space].Checkpoint != s.Checkpoint {
+				n.w.facts["checkpoint_lacking"]++
+			}
+			for _, h := range s.Feeds {
+				if h.Seq > held.At(h.Origin) {
+					n.w.problem("a short attach stands for what is held", n.lane, "%s holds %s of %s up to %d, and is taken to hold %d",
+						sender.lane, h.Origin, s.Space, held.At(h.Origin), h.Seq)
+				}
+			}
+		}
+	}
+}
+
 // checkpoints has the core of some plans write checkpoints for a few origins. Plans of the first seeds stay as they
 // were: tests name them.
 func (d *drawing) checkpoints(seed uint64) {

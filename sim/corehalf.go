@@ -144,6 +144,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 		return
 	}
 	c.n.checkFence(in, *out)
+	c.n.checkShort(in)
 }
 
 func (c *coreHalf) Read(asked protocol.ReadMissing, got *drive.Missed) {

@@ -64,6 +64,7 @@ type node struct {
 	repairs loop.Repairs
 	sweep   loop.Sweep
 	sweeps  int          // since the beginning
+	short   shortAttach  // the last one
 	most    check.Sample // bytes of its records, if they are bounded
 	idle    drive.Idle
 	largest [len(queues)]check.Sample // of each queue, since the beginning

@@ -308,7 +308,10 @@ func (h *uplink) Publish(p protocol.Publish) { h.n.publish(p) }
 
 func (h *uplink) Ask(a protocol.AskSubject) { h.n.askSubject(a) }
 
-func (h *uplink) Send(m protocol.Send) { h.n.w.bus.emit(h.n, m) }
+func (h *uplink) Send(m protocol.Send) {
+	h.n.noteShort(m.Message)
+	h.n.w.bus.emit(h.n, m)
+}
 
 func (h *uplink) Released(r protocol.FeedSeq) {
 	n := h.n

@@ -133,7 +133,7 @@ type beyond struct {
 // compare asks a node what it has beyond the backup.
 func (l *looking) compare(ctx context.Context, s *side) error {
 	for _, space := range slices.Sorted(maps.Keys(l.Spaces)) {
-		held, err := vclock.Parse(l.Spaces[space])
+		held, err := vclock.ParseRecord(l.Spaces[space])
 		if err == nil {
 			err = s.look(ctx, space)
 		}

@@ -64,7 +64,7 @@ func (s *side) run(ctx context.Context, space, after, through string, each bool)
 func (s *side) look(ctx context.Context, space string) error {
 	d, err := s.digest(ctx, space, "", url.Values{"limit": {"1"}})
 	if err == nil {
-		s.held, err = vclock.Parse(d.Version)
+		s.held, err = vclock.ParseRecord(d.Version)
 	}
 	return err
 }
@@ -290,11 +290,11 @@ func (c *comparison) judge(a, b httpapi.Digest, lagging bool) (verdict, error) {
 	case lagging:
 		return behind, nil
 	}
-	va, err := vclock.Parse(a.Version)
+	va, err := vclock.ParseRecord(a.Version)
 	if err != nil {
 		return same, err
 	}
-	vb, err := vclock.Parse(b.Version)
+	vb, err := vclock.ParseRecord(b.Version)
 	if hides(va, vb, c.node.held) || hides(vb, va, c.with.held) {
 		return differs, err
 	}

@@ -26,7 +26,7 @@ func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
 
 type briefKey struct{}
 
-// Brief reports whether the answer to a write needs no [Answer.Document].
+// Brief reports whether the answer to a write needs no [Answer.Document], and changes need no versions.
 func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
 
 func withBrief(r *http.Request) *http.Request {
@@ -55,7 +55,7 @@ func takeVersions(messages []session.Message) (string, error) {
 	var all vclock.Vector
 	for i := range messages {
 		m := &messages[i]
-		at, err := vclock.Parse(m.Version)
+		at, err := vclock.ParseRecord(m.Version)
 		if err != nil {
 			return "", fmt.Errorf("version of message %s: %w", m.ID, err)
 		}

@@ -86,7 +86,7 @@ func readDigest(b []byte) (d Digest, err error) {
 	if err != nil {
 		return d, err
 	}
-	if _, err := vclock.Parse(d.Version); err != nil {
+	if _, err := vclock.ParseRecord(d.Version); err != nil {
 		return d, problem("bad_version", "version: %v", err).at("version")
 	}
 	return d, nil

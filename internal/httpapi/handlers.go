@@ -341,6 +341,9 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if brief {
+		r = withBrief(r)
+	}
 	changes, next, err := a.svc.Changes(r.Context(), space, id, since, limit, wait)
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"net/http"
 	"strings"
@@ -44,11 +43,7 @@ func (a *api) shorten(space, id string, tokens ...*string) {
 // ownVector reads a long version of the service. That may name more origins than one of a client.
 func ownVector(token string) (vclock.Vector, bool) {
 	token, _, _ = strings.Cut(token, ".")
-	b, err := base64.RawURLEncoding.DecodeString(token)
-	if err != nil {
-		return vclock.Vector{}, false
-	}
-	v, _, err := vclock.DecodeRecord(b)
+	v, err := vclock.ParseRecord(token)
 	return v, err == nil
 }
 

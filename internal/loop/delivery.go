@@ -181,6 +181,9 @@ func (d *Delivery) step(in protocol.CoreInput) {
 	if err != nil {
 		return
 	}
+	if grown, ok := in.(protocol.Advanced); ok {
+		d.reads.Moved(grown.Feeds)
+	}
 	d.reads.Forget()
 	d.carryOut(&out)
 }

@@ -61,6 +61,8 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 	switch in.(type) {
 	case protocol.LinkUp, protocol.LinkDown:
 		n.attached(at, false)
+	case protocol.Replaced:
+		n.words.Cut()
 	}
 	for _, f := range facts {
 		switch f := f.(type) {
@@ -147,7 +149,7 @@ func (u *Uplink) pull(name string) {
 	}
 	var ask protocol.Attach
 	err := u.host.ViewAround(func(r session.Reader) (damage, err error) {
-		ask, damage, err = n.words.Ask(r, u.host.Origin(), n.rng.Uint64()|1)
+		ask, damage, err = n.words.AskOf(r, name, u.host.Origin(), n.rng.Uint64()|1)
 		return damage, err
 	})
 	var data []byte
@@ -254,6 +256,7 @@ func (u *Uplink) tellNear(moved []protocol.FeedHead) {
 	if u.near == nil {
 		return
 	}
+	u.near.words.Moved(moved)
 	wrote := u.near.words.WroteIn(moved)
 	if len(wrote) == 0 {
 		return

@@ -22,7 +22,7 @@ func (u *Uplink) react() {
 		case protocol.SpacesLeftOut:
 			if u.refill == nil { // a core node lacks nothing: others send it all spaces
 				u.leftOut = true
-				u.host.Problem(leftOut(f.Spaces, u.cfg.Machine.Everything))
+				u.host.Problem(leftOut(f.Spaces))
 			}
 		case protocol.AttachGranted:
 			if !u.leftOut {
@@ -46,14 +46,10 @@ func (u *Uplink) react() {
 }
 
 // leftOut says what it means that there was no room for spaces in an attach.
-func leftOut(spaces []string, everything bool) drive.Problem {
-	what := "not synced"
-	if everything {
-		what = "fetched from their beginning each time that the node attaches"
-	}
+func leftOut(spaces []string) drive.Problem {
 	return drive.Problem{Name: "spaces_left_out", Detail: fmt.Sprintf(
-		"%d spaces are %s, the first is %s: there is room for %d spaces, and for %d origins in all of them",
-		len(spaces), what, spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
+		"%d spaces do not fit into an attach, the first is %s: there is room for %d spaces, and for %d origins beyond their checkpoints; "+
+			"the rest is fetched again each time", len(spaces), spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
 }
 
 // begin stops the machine for a [Rewrite], until goOn.

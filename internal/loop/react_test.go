@@ -39,8 +39,7 @@ func TestSpacesLeftOut(t *testing.T) {
 		cfg  Config
 		want string
 	}{
-		{Config{}, "2 spaces are not synced, the first is shop-1"},
-		{Config{Machine: protocol.EdgeConfig{Everything: true}}, "2 spaces are fetched from their beginning each time"},
+		{Config{}, "2 spaces do not fit into an attach, the first is shop-1"},
 		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(drive.Refill)}, ""},
 	} {
 		o := &operator{}

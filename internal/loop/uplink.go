@@ -83,11 +83,12 @@ type Uplink struct {
 
 // NewUplink makes a loop. Nothing is done before [Uplink.Start].
 func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
-	m, err := protocol.NewEdge(cfg.Machine, rng)
-	if err != nil {
+	u := &Uplink{host: host, cfg: cfg, refill: cfg.Refill, origin: cfg.Machine.Origin}
+	cfg.Machine.Checkpoint = u.latestCheckpoint
+	var err error
+	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
 		return nil, err
 	}
-	u := &Uplink{host: host, cfg: cfg, machine: m, refill: cfg.Refill, origin: cfg.Machine.Origin}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
 	}
@@ -245,6 +246,10 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 		u.voted(told)
 		return
 	}
+	in, ok := u.expanded(in)
+	if !ok {
+		return
+	}
 	u.host.Told(in)
 	if err := u.heldUp.Told(in, u.host.View); err != nil {
 		u.host.Fail("look at what is to be made again", err)
@@ -270,6 +275,29 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.tellResumer(in, out.Facts)
 	u.near.told(u.host.Now(), in, out.Facts)
 	u.carryOut(&out)
+}
+
+// latestCheckpoint is [protocol.EdgeConfig.Checkpoint].
+func (u *Uplink) latestCheckpoint(space string, ops uint64) (c protocol.Checkpoint) {
+	u.around("read a checkpoint", func(r session.Reader) (damage, err error) {
+		c, damage, err = new(drive.CheckpointCache).Latest(r, space, ops)
+		return damage, err
+	})
+	return c
+}
+
+// expanded gives an input as the machine takes it; false if it is to be dropped.
+func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool) {
+	answer, is := received[protocol.Attached](in)
+	if !is {
+		return in, true
+	}
+	got := in.(protocol.Received)
+	u.around("expand the answer to an attach", func(r session.Reader) (damage, err error) {
+		got.Message, ok, damage, err = drive.ExpandAttached(r, answer)
+		return damage, err
+	})
+	return got, ok
 }
 
 func (u *Uplink) carryOut(out *protocol.EdgeOutput) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -134,12 +135,12 @@ func (n *Node) Follow(space, id string, moved func()) (stop func()) {
 	}
 }
 
-// changes lists what since does not cover, each change with its version.
+// changes lists what since does not cover, each change with its version unless the client wants none.
 func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vector, b session.Bounds) (
 	changes []session.Change, next vclock.Vector, err error,
 ) {
 	changes, next, _, err = n.behind(ctx, space, id, since, b)
-	if id == "" && err == nil {
+	if id == "" && err == nil && !httpapi.Brief(ctx) {
 		err = drive.Number(changes, since)
 	}
 	return changes, next, err

@@ -184,7 +184,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other httpapi.Diges
 	}
 	theirs := protocol.Digest{Space: space}
 	var err error
-	if theirs.Vector, err = vclock.Parse(other.Version); err != nil {
+	if theirs.Vector, err = vclock.ParseRecord(other.Version); err != nil {
 		return httpapi.Digest{}, fmt.Errorf("version: %w: %w", session.ErrInvalid, err)
 	}
 	if _, err := hex.Decode(theirs.Sum[:], []byte(other.Digest)); err != nil || len(other.Digest) != 2*len(theirs.Sum) {

@@ -195,9 +195,11 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 	}
 	set := n.ahead.Load() // first, as in show
 	err = n.read(ctx, func(r session.Reader) error {
-		held, err := replica.Vector(r, space)
-		if err != nil {
-			return err
+		var held vclock.Vector
+		if !q.ByName { // that order does not change while somebody turns the pages
+			if held, err = replica.Vector(r, space); err != nil {
+				return err
+			}
 		}
 		docs, next, err = set.List(r, n.cfg.Name, space, session.ListQuery{
 			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName, Held: &held,

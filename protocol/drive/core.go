@@ -62,8 +62,15 @@ func AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (in protocol
 	}
 	in.Fenced = slices.Contains(fenced, ask.Origin)
 	asked := make(map[string][]protocol.OriginHead, len(ask.Spaces))
-	for _, s := range ask.Spaces {
-		asked[s.Space] = s.Feeds
+	named := make(map[string]protocol.Checkpoint)
+	in.Attach.Spaces = slices.Clone(ask.Spaces)
+	for i := range in.Attach.Spaces {
+		s := &in.Attach.Spaces[i]
+		c, bad, err := expandAsked(r, s)
+		if err != nil {
+			return in, nil, err
+		}
+		asked[s.Space], named[s.Space], damage = s.Feeds, c, cmp.Or(damage, bad)
 	}
 	spaces := slices.Sorted(maps.Keys(asked))
 	if ask.Everything {
@@ -81,9 +88,28 @@ func AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (in protocol
 			return in, nil, err
 		}
 		in.Held = append(in.Held, state)
-		damage = cmp.Or(damage, bad)
+		also, err := addShort(r, &in, state, named[space])
+		if err != nil {
+			return in, nil, err
+		}
+		damage = cmp.Or(damage, bad, also)
 	}
 	return in, damage, nil
+}
+
+// addShort adds the short form of a state to an attach, if it has one.
+func addShort(r session.Reader, in *protocol.AttachAsked, state protocol.SpaceState, c protocol.Checkpoint) (damage, err error) {
+	if len(c.Heads) == 0 && len(state.Feeds) <= protocol.MaxFeedsPerAttach {
+		return nil, nil
+	}
+	short, partial, damage, err := shortState(r, in.Attach.Node, state, c)
+	if in.Short == nil {
+		in.Short = make(map[string]protocol.SpaceState)
+	}
+	if in.Short[state.Space] = short; partial {
+		in.Partial++
+	}
+	return damage, err
 }
 
 // stateOf tells what this store holds of a space in view of what the other
@@ -156,6 +182,13 @@ func (k *Reads) Forget() {
 	clear(k.asked)
 	clear(k.got)
 	k.asked, k.got = k.asked[:0], k.got[:0]
+}
+
+// Moved says that feeds have grown.
+func (k *Reads) Moved(feeds []protocol.FeedHead) {
+	for _, h := range feeds {
+		k.arrivals.Moved(h.Feed)
+	}
 }
 
 // Missing is [ReadMissing]; what it gives may be shared with earlier answers.

@@ -19,6 +19,19 @@ func (p *peer) ask(ask protocol.DigestAsk) (d protocol.Digest) {
 	return d
 }
 
+// The digest of a space with more origins than a version may have goes over the wire.
+func TestDigestOfAWideSpace(t *testing.T) {
+	t.Parallel()
+	p := newPeer(t, "core")
+	p.mornings("till", protocol.MaxFeedsPerSpace+1)
+	d := p.digest()
+	d.Node = "core"
+	m, err := protocol.DecodeMessage(encode(t, d))
+	if got, _ := m.(protocol.Digest); err != nil || got.Vector.Len() != protocol.MaxFeedsPerSpace+1 {
+		t.Errorf("a digest of %d origins comes, %v", got.Vector.Len(), err)
+	}
+}
+
 // TestDigestRuns walks through a space in runs, one of which has a session that
 // cannot be read.
 func TestDigestRuns(t *testing.T) {

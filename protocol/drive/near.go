@@ -30,16 +30,22 @@ type Near struct {
 	Everything              bool
 	Spaces                  []string // that are carried, sorted
 
-	left map[protocol.Feed]bool
+	left        map[protocol.Feed]bool
+	held        replica.HeadCache
+	checkpoints CheckpointCache
+	known       map[string]map[string][]session.CheckpointID // by neighbour and space, as its last question named them
 }
 
-// MaxNearOrigins is how many origins the spaces of a store may have together for neighbours
-// to be synced with: a start that cannot [Resume] takes one in each space that is written, for
-// good, and the rest of what fits into an attach is for the others.
+// knownNeighbours bounds those whose checkpoints are remembered.
+const knownNeighbours = 256
+
+// MaxNearOrigins is how many origins the spaces of a store may have together beyond their checkpoints, for
+// neighbours to be synced with: a start that cannot [Resume] takes one in each space that is written, and
+// the rest of what fits into an attach is for the others.
 const MaxNearOrigins = protocol.MaxFeedsPerAttach * 3 / 4
 
 // Crowded gives the degraded mode of a node whose spaces have more than most origins
-// together, none if they have not. In force, the node keeps its origin and leaves its
+// beyond their checkpoints, none if they have not. In force, the node keeps its origin and leaves its
 // neighbours alone.
 func Crowded(r session.Reader, most int) (Problem, error) {
 	spaces, err := replica.Spaces(r)
@@ -48,18 +54,22 @@ func Crowded(r session.Reader, most int) (Problem, error) {
 	}
 	count := 0
 	for _, space := range spaces {
-		heads, err := replica.Heads(r, space)
+		heads, _, err := new(replica.HeadCache).Heads(r, space)
 		if _, bad := apart(err); bad != nil { // damage is repaired later
 			return Problem{}, bad
 		}
-		count += len(heads)
+		latest, _, err := new(CheckpointCache).Latest(r, space, protocol.OpsOf(heads))
+		if err != nil {
+			return Problem{}, err
+		}
+		count += min(len(heads), len(latest.Shorten(heads)))
 	}
 	if count <= most {
 		return Problem{}, nil
 	}
 	return Problem{"neighbours_off", fmt.Sprintf(
-		"the spaces here have %d origins together, of %d that an edge can sync; neighbours are not synced with, since that takes "+
-			"one at each crash unless keep_origin is set", count, protocol.MaxFeedsPerAttach)}, nil
+		"the spaces here have %d origins together beyond their checkpoints, of %d that an edge can sync; neighbours are not synced with, since that takes "+
+			"one at each crash", count, protocol.MaxFeedsPerAttach)}, nil
 }
 
 var sharesKey = []byte("n/near")
@@ -96,10 +106,25 @@ func (n *Near) Leave(f protocol.Feed) {
 // Excludes reports whether the feed of a frame was given to [Near.Leave].
 func (n *Near) Excludes(f *protocol.Frame) bool { return n.left[f.Feed] }
 
-// Ask makes a question of what the store holds. Feeds that are not to come are shown
+// Moved says that feeds have grown.
+func (n *Near) Moved(feeds []protocol.FeedHead) {
+	for _, h := range feeds {
+		n.held.Moved(h.Feed)
+	}
+}
+
+// Cut says that ops were taken out of a feed.
+func (n *Near) Cut() { n.held.Forget() }
+
+// Ask is [Near.AskOf] for a neighbour of which nothing is known.
+func (n *Near) Ask(r session.Reader, origin vclock.Origin, request uint64) (ask protocol.Attach, damage, err error) {
+	return n.AskOf(r, "", origin, request)
+}
+
+// AskOf makes a question to a neighbour of what the store holds. Feeds that are not to come are shown
 // as held to their ends; spaces for which there is no room, or of which a record is
 // damaged, as left. Origin is that under which the node writes: nobody sends that.
-func (n *Near) Ask(r session.Reader, origin vclock.Origin, request uint64) (ask protocol.Attach, damage, err error) {
+func (n *Near) AskOf(r session.Reader, neighbour string, origin vclock.Origin, request uint64) (ask protocol.Attach, damage, err error) {
 	spaces := n.Spaces
 	if n.Everything {
 		held, err := replica.Spaces(r)
@@ -112,44 +137,56 @@ func (n *Near) Ask(r session.Reader, origin vclock.Origin, request uint64) (ask 
 		Everything: n.Everything && len(spaces) <= protocol.MaxSpacesPerNode}
 	room := protocol.MaxFeedsPerAttach
 	for _, space := range spaces[:min(len(spaces), protocol.MaxSpacesPerNode)] {
-		feeds, err := n.heads(r, space)
-		bad, err := apart(err)
+		s, bad, err := n.show(r, space, n.known[neighbour][space], room)
 		if err != nil {
 			return ask, nil, fmt.Errorf("heads of %s: %w", space, err)
 		}
-		damage = cmp.Or(damage, bad)
-		if bad != nil || len(feeds) > room {
-			ask.Spaces = append(ask.Spaces, protocol.SpaceHeads{Space: space, Left: true})
-			continue
-		}
-		room -= len(feeds)
-		ask.Spaces = append(ask.Spaces, protocol.SpaceHeads{Space: space, Feeds: feeds})
+		room, damage = room-len(s.Feeds), cmp.Or(damage, bad)
+		ask.Spaces = append(ask.Spaces, s)
 	}
 	return ask, damage, nil
 }
 
-// heads gives what a question shows of a space.
-func (n *Near) heads(r session.Reader, space string) ([]protocol.OriginHead, error) {
-	held, err := replica.Heads(r, space)
+// show gives what a question shows of a space, in at most so many feeds. It is shortened by the first checkpoint that
+// both have of those that the neighbour has named. If that is too long it is shortened by our latest one, and a
+// neighbour that lacks that one says nothing until it has got it.
+func (n *Near) show(r session.Reader, space string, theirs []session.CheckpointID, room int) (s protocol.SpaceHeads, damage, err error) {
+	s = protocol.SpaceHeads{Space: space, Left: true}
+	held, _, err := n.held.Heads(r, space)
+	if damage, err = apart(err); damage != nil || err != nil {
+		return s, damage, err
+	}
+	latest, damage, err := n.checkpoints.Latest(r, space, protocol.OpsOf(held))
 	if err != nil {
-		return nil, err
+		return s, nil, err
 	}
-	var feeds []protocol.OriginHead
-	for _, h := range held {
-		if h.Seq > 0 && !n.left[h.Feed] {
-			feeds = append(feeds, protocol.OriginHead{Origin: h.Origin, Head: h.Head})
+	shared, bad, err := n.checkpoints.First(r, space, theirs...)
+	for _, c := range []protocol.Checkpoint{shared, latest} {
+		if feeds := n.withLeft(space, c.Shorten(held)); len(feeds) <= room {
+			s = protocol.SpaceHeads{Space: space, Feeds: feeds, Checkpoint: c.ID}
+			break
 		}
 	}
-	for f := range n.left {
-		if f.Space == space {
-			feeds = append(feeds, protocol.OriginHead{Origin: f.Origin, Head: protocol.Head{Seq: protocol.MaxSeq}})
-		}
-	}
-	slices.SortStableFunc(feeds, func(a, b protocol.OriginHead) int { return cmp.Compare(a.Origin, b.Origin) })
-	return feeds, nil
+	s.Known = latest.Known()
+	return s, cmp.Or(damage, bad), err
 }
 
-// Heard reads a question.
+// withLeft shows the feeds that are not to come as held to their ends.
+func (n *Near) withLeft(space string, feeds []protocol.OriginHead) []protocol.OriginHead {
+	for f := range n.left { // in any order: each finds its place
+		if f.Space != space {
+			continue
+		}
+		at, found := protocol.FindHead(feeds, f.Origin)
+		if !found {
+			feeds = slices.Insert(feeds, at, protocol.OriginHead{Origin: f.Origin})
+		}
+		feeds[at].Head = protocol.Head{Seq: protocol.MaxSeq}
+	}
+	return feeds
+}
+
+// Heard reads a question, and notes which checkpoints the neighbour has.
 func (n *Near) Heard(data []byte) (protocol.Attach, error) {
 	m, err := protocol.DecodeMessage(data)
 	if err != nil {
@@ -162,6 +199,16 @@ func (n *Near) Heard(data []byte) (protocol.Attach, error) {
 	case ask.Cluster != n.Cluster || ask.Node == n.Node:
 		return ask, fmt.Errorf("%w: %.40q of %.40q", ErrStranger, ask.Node, ask.Cluster)
 	}
+	if n.known == nil || len(n.known) > knownNeighbours {
+		n.known = make(map[string]map[string][]session.CheckpointID)
+	}
+	known := make(map[string][]session.CheckpointID)
+	for _, s := range ask.Spaces {
+		if len(s.Known) > 0 {
+			known[s.Space] = s.Known
+		}
+	}
+	n.known[ask.Node] = known
 	return ask, nil
 }
 
@@ -208,48 +255,64 @@ func asksFor(ask *protocol.Attach, space string) (protocol.SpaceHeads, bool) {
 func (n *Near) lacks(r session.Reader, s protocol.SpaceHeads, writes vclock.Origin, own bool) (
 	frames []*protocol.Frame, damage, err error,
 ) {
-	held, err := replica.Heads(r, s.Space)
-	if damage, err = apart(err); damage != nil || err != nil {
-		return nil, damage, err
+	differing, damage, err := n.differing(r, s)
+	if err != nil {
+		return nil, nil, err
 	}
-	behind := false
-	after := make([]vclock.Dot, len(held))
-	for i, h := range held {
-		after[i] = vclock.Dot{Origin: h.Origin, Seq: h.Seq}
-		if h.Origin == writes || own && h.Origin.Node() != n.Node {
+	var heads []protocol.OriginHead
+	var after []vclock.Dot
+	for _, theirs := range differing {
+		if theirs.Origin == writes || own && theirs.Origin.Node() != n.Node {
 			continue
 		}
-		theirs, ok, err := common(r, h, s.Feeds)
+		ours, ok, err := goesOn(r, s.Space, theirs)
 		bad, err := apart(err)
 		if err != nil {
 			return nil, nil, err
 		}
-		if damage = cmp.Or(damage, bad); ok && bad == nil && theirs < h.Seq {
-			after[i].Seq, behind = theirs, true
+		if damage = cmp.Or(damage, bad); ok && bad == nil {
+			heads = append(heads, protocol.OriginHead{Origin: theirs.Origin, Head: ours})
+			after = append(after, vclock.Dot{Origin: theirs.Origin, Seq: theirs.Seq})
 		}
 	}
-	if !behind {
-		return nil, damage, nil
-	}
-	frames, _, _, err = replica.Missing(r, s.Space, vclock.Of(after...),
-		replica.Budget{Ops: protocol.MaxDeliverOps, Bytes: protocol.FrameBytesBudget})
+	frames, err = replica.MissingOf(r, s.Space, heads, vclock.Of(after...),
+		replica.Budget{Ops: protocol.MaxDeliverOps, Bytes: protocol.FrameBytesBudget, Frames: protocol.MaxDeliverFrames})
 	bad, err := apart(err)
-	return frames[:min(len(frames), protocol.MaxDeliverFrames)], cmp.Or(damage, bad), err
+	return frames, cmp.Or(damage, bad), err
 }
 
-// common is how far the asker holds a feed; false if what it holds is something else.
-func common(r session.Reader, ours protocol.FeedHead, theirs []protocol.OriginHead) (vclock.Seq, bool, error) {
-	i, shown := slices.BinarySearchFunc(theirs, ours.Origin, func(t protocol.OriginHead, o vclock.Origin) int {
-		return cmp.Compare(t.Origin, o)
-	})
-	if !shown || theirs[i].Seq == 0 {
-		return 0, true, nil
+// differing gives the asker's heads of the feeds of which the store has more, by origin. There are none if the
+// question names a checkpoint that is not here.
+func (n *Near) differing(r session.Reader, s protocol.SpaceHeads) (theirs []protocol.OriginHead, damage, err error) {
+	held, _, err := n.held.Heads(r, s.Space)
+	if damage, err = apart(err); damage != nil || err != nil {
+		return nil, damage, err
 	}
-	if theirs[i].Seq >= ours.Seq {
-		return ours.Seq, true, nil
+	var c protocol.Checkpoint
+	if s.Checkpoint != c.ID {
+		if c, damage, err = n.checkpoints.First(r, s.Space, s.Checkpoint); c.ID != s.Checkpoint {
+			return nil, damage, err
+		}
 	}
-	chain, ok, err := replica.ChainAt(r, ours.Feed, theirs[i].Seq)
-	return theirs[i].Seq, ok && !chain.Differs(theirs[i].Chain), err
+	theirs = slices.Clone(s.Feeds) // and those that it holds as in the checkpoint, but the store does not
+	for _, h := range c.Shorten(held) {
+		if _, listed := protocol.FindHead(s.Feeds, h.Origin); !listed {
+			theirs = append(theirs, protocol.OriginHead{Origin: h.Origin, Head: headIn(c.Heads, h.Origin)})
+		}
+	}
+	theirs = slices.DeleteFunc(theirs, func(t protocol.OriginHead) bool { return t.Seq >= headIn(held, t.Origin).Seq })
+	slices.SortFunc(theirs, func(a, b protocol.OriginHead) int { return cmp.Compare(a.Origin, b.Origin) })
+	return theirs, nil, nil
+}
+
+// goesOn gives our head of a feed, and reports whether that goes on from the asker's.
+func goesOn(r session.Reader, space string, theirs protocol.OriginHead) (ours protocol.Head, ok bool, err error) {
+	feed := protocol.Feed{Space: space, Origin: theirs.Origin}
+	if ours, err = replica.HeadOf(r, feed); err != nil || ours.Seq <= theirs.Seq {
+		return ours, false, err
+	}
+	chain, ok, err := replica.ChainAt(r, feed, theirs.Seq)
+	return ours, ok && !chain.Differs(theirs.Chain), err
 }
 
 // WroteIn gives the spaces among those of feeds that moved in which this node wrote.

@@ -87,7 +87,7 @@ func (a *Answer) Show(r session.Reader, space string) error {
 		return fmt.Errorf("the write is stored; view session %s: %w", a.Session, err)
 	}
 	a.Document = &doc
-	a.Version, err = vclock.Parse(doc.Version)
+	a.Version, err = vclock.ParseRecord(doc.Version)
 	return err
 }
 

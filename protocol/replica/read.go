@@ -1,13 +1,14 @@
 package replica
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -20,6 +21,14 @@ type Budget struct {
 	Ops    int
 	Bytes  int
 	Frames int // for [Missing]; zero: any number
+}
+
+// feeds is how many feeds a read has to know: those that it can give a frame of, and the one that comes next.
+func (b Budget) feeds() int {
+	if b.Frames > 0 {
+		return b.Frames + 1
+	}
+	return min(max(b.Ops, 0), math.MaxInt-1) + 1
 }
 
 // FrameAt returns the ops of a feed from a number on, as many as the budget
@@ -99,10 +108,11 @@ func Began(r session.Reader, f protocol.Feed) (uint64, error) {
 // op of each feed. What is remembered decides the order alone. The zero value is ready.
 type Arrivals struct {
 	next  map[protocol.Feed]arrival
-	space string // of which heads are remembered
-	at    []byte // the record of the space then: another one stands for other heads
-	heads []protocol.FeedHead
+	heads HeadCache
 }
+
+// Moved says that a feed has grown; see [HeadCache].
+func (k *Arrivals) Moved(f protocol.Feed) { k.heads.Moved(f) }
 
 type arrival struct {
 	seq    vclock.Seq
@@ -110,7 +120,7 @@ type arrival struct {
 }
 
 // arrivalsKept bounds what is remembered.
-const arrivalsKept = 1 << 14
+const arrivalsKept = 1 << 16
 
 // Missing is [Arrivals.Missing] for a single read.
 func Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
@@ -126,16 +136,22 @@ func Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 func (k *Arrivals) Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 	frames []*protocol.Frame, reached vclock.Vector, more bool, err error,
 ) {
-	remembered, err := k.look(r, space)
+	heads, remembered, err := k.heads.Heads(r, space)
 	if err != nil {
 		return nil, after, false, err
 	}
-	frames, reached, more, err = k.missing(r, after, b, remembered)
+	frames, reached, more, err = k.missing(r, space, heads, after, b, remembered)
 	if remembered && (errors.Is(err, session.ErrCorrupt) || errors.Is(err, errMoved)) { // a feed was cut, or a record repaired
-		k.at = nil
+		k.heads.Forget()
 		return k.Missing(r, space, after, b)
 	}
 	return frames, reached, more, err
+}
+
+// MissingOf is [Missing] for some feeds of a space. Their heads ascend by origin, and were read from r.
+func MissingOf(r session.Reader, space string, heads []protocol.OriginHead, after vclock.Vector, b Budget) ([]*protocol.Frame, error) {
+	frames, _, _, err := new(Arrivals).missing(r, space, heads, after, b, false)
+	return frames, err
 }
 
 // errMoved says that a feed does not end where it did when its head was read.
@@ -150,10 +166,10 @@ func (c *cursor) moved(r session.Reader) error {
 }
 
 // missing reads over the heads that are known, which remembered says may be old.
-func (k *Arrivals) missing(r session.Reader, after vclock.Vector, b Budget, remembered bool) (
+func (k *Arrivals) missing(r session.Reader, space string, heads []protocol.OriginHead, after vclock.Vector, b Budget, remembered bool) (
 	frames []*protocol.Frame, reached vclock.Vector, more bool, err error,
 ) {
-	cursors, err := k.behind(r, after)
+	cursors, err := k.behind(r, space, heads, after, b.feeds())
 	if err != nil {
 		return nil, after, false, err
 	}
@@ -193,36 +209,45 @@ func (k *Arrivals) missing(r session.Reader, after vclock.Vector, b Budget, reme
 	return frames, after.Merge(vclock.Of(got...)), len(cursors) > 0, err
 }
 
-// behind returns a cursor for each feed of which after lacks something, in the order of arrival.
-func (k *Arrivals) behind(r session.Reader, after vclock.Vector) (cursors []*cursor, err error) {
-	for _, h := range k.heads {
-		next := after.At(h.Origin) + 1
-		if next > h.Seq {
-			continue
-		}
-		c := &cursor{feed: h.Feed, head: h.Head, next: next}
-		if known, ok := k.next[c.feed]; ok && known.seq == next {
+// behind returns cursors for the feeds of which after lacks something, in the order of arrival: the first so many.
+func (k *Arrivals) behind(r session.Reader, space string, heads []protocol.OriginHead, after vclock.Vector, most int) (
+	cursors []*cursor, err error,
+) {
+	for h, held := range lacking(heads, after) {
+		c := cursor{feed: protocol.Feed{Space: space, Origin: h.Origin}, head: h.Head, next: held + 1}
+		if known, ok := k.next[c.feed]; ok && known.seq == c.next {
 			c.rec.Arrival = known.number
-		} else if err := k.peek(r, c); err != nil {
+		} else if err := k.peek(r, &c); err != nil {
 			return nil, err
 		}
-		cursors = append(cursors, c)
+		if len(cursors) < most || c.rec.Arrival < cursors[most-1].rec.Arrival {
+			at := sort.Search(len(cursors), func(i int) bool { return cursors[i].rec.Arrival > c.rec.Arrival })
+			cursors = slices.Insert(cursors[:min(len(cursors), most-1)], at, new(c))
+		}
 	}
-	slices.SortStableFunc(cursors, byArrival)
 	return cursors, nil
 }
 
-// look reads the heads of a space, unless they are remembered.
-func (k *Arrivals) look(r session.Reader, space string) (remembered bool, err error) {
-	at, err := r.Get(spaceKey(space))
-	if err == nil && at != nil && k.space == space && bytes.Equal(at, k.at) {
-		return true, nil
+// lacking yields the heads that a vector does not reach, each with how far it does.
+func lacking(heads []protocol.OriginHead, v vclock.Vector) iter.Seq2[*protocol.OriginHead, vclock.Seq] {
+	return func(yield func(*protocol.OriginHead, vclock.Seq) bool) {
+		for origin, seq := range v.All() { // both ascend
+			for ; len(heads) > 0 && heads[0].Origin <= origin; heads = heads[1:] {
+				held := vclock.Seq(0)
+				if heads[0].Origin == origin {
+					held = seq
+				}
+				if held < heads[0].Seq && !yield(&heads[0], held) {
+					return
+				}
+			}
+		}
+		for i := range heads {
+			if !yield(&heads[i], 0) {
+				return
+			}
+		}
 	}
-	k.space, k.at = space, nil
-	if k.heads, err = Heads(r, space); err == nil {
-		k.at = at
-	}
-	return false, err
 }
 
 // peek is [cursor.peek], and remembers the arrival.

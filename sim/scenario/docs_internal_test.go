@@ -91,6 +91,7 @@ var facts = [...]struct{ names, noticed string }{
 		"an edge with neighbours goes on under the origin of its last run; its disk failed at that, or at the stop before"},
 	{"frames_packed", "a core node put several frames into one message"},
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
+	{"attach_shortened checkpoint_lacking", "a core node read an attach that names a checkpoint; it lacked that one"},
 	{"history_fetched", "an edge got contents that it had left at the core"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},
