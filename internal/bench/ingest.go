@@ -134,8 +134,10 @@ type nodeStatus struct {
 		Ready    bool     `json:"ready"`
 		Attached []string `json:"attached"`
 	} `json:"core"`
-	Degraded []struct{} `json:"degraded"`
-	Spaces   []struct {
+	Degraded []struct {
+		Name string `json:"name"`
+	} `json:"degraded"`
+	Spaces []struct {
 		Space   string `json:"space"`
 		Version string `json:"version"`
 		Ops     uint64 `json:"ops"`

@@ -60,6 +60,7 @@ func lines() []line {
 		{"26", enlargeLine},
 		{"27", storageLine},
 		{"28", originsLine},
+		{"29", decadeLine},
 		{"overload", overloadLine},
 	}
 }

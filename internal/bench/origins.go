@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/url"
@@ -30,7 +29,7 @@ func (b *bench) originsOfSpace(ctx context.Context) error {
 	return b.withCores(ctx, dir, 1, func(cores []*process) error {
 		core := cores[0]
 		return b.tenfold(fmt.Sprintf("origins of a space, %d ops each", each), 100, func(from, to int) ([]sample, error) {
-			if err := writeAs(ctx, core, from, to, func(f protocol.Feed) ([][]byte, error) { return makeOps(f, each) }); err != nil {
+			if err := writeAs(ctx, core, from, to, writer, func(f protocol.Feed) ([][]byte, error) { return makeOps(f, each) }); err != nil {
 				return nil, err
 			}
 			held, err := core.status()
@@ -89,7 +88,7 @@ func (b *bench) originsOfSession(ctx context.Context) error {
 		}
 		return b.tenfold("origins of a session", vclock.MaxWidth/10+10, func(from, to int) ([]sample, error) {
 			began := time.Now()
-			if err := writeAs(ctx, core, from, to, answer); err != nil {
+			if err := writeAs(ctx, core, from, to, writer, answer); err != nil {
 				return nil, err
 			}
 			each := time.Since(began) / time.Duration(to-from)
@@ -105,7 +104,7 @@ func writer(i int) vclock.Origin { return vclock.Origin(fmt.Sprintf("till-%d~%08
 
 // writeAs sends one frame to the default space for each writer in [from, to), one after the other.
 // It waits until the core node has applied them.
-func writeAs(ctx context.Context, core *process, from, to int, opsOf func(protocol.Feed) ([][]byte, error)) error {
+func writeAs(ctx context.Context, core *process, from, to int, writer func(int) vclock.Origin, opsOf func(protocol.Feed) ([][]byte, error)) error {
 	nc, err := nats.Connect(core.nats)
 	if err != nil {
 		return err
@@ -134,11 +133,7 @@ func writeAs(ctx context.Context, core *process, from, to int, opsOf func(protoc
 		if err != nil {
 			return false, err
 		}
-		record, err := base64.RawURLEncoding.DecodeString(version)
-		if err != nil || version == "" {
-			return false, err
-		}
-		held, _, err := vclock.DecodeRecord(record) // it may be wider than vclock.Parse allows
-		return held.At(writer(to-1)) > 0, err       // a stream keeps its order
+		held, err := vclock.ParseRecord(version)
+		return held.At(writer(to-1)) > 0, err // a stream keeps its order
 	})
 }

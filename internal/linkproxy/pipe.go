@@ -49,7 +49,7 @@ func (p *pipe) read() {
 			p.conn.swallow(p.dir)
 		case n > 0:
 			due, stalls := p.delay.next(time.Now(), n, s.shape(p.dir))
-			p.proxy.count(p.dir, stalls)
+			p.proxy.count(p.dir, n, stalls)
 			ch := chunk{data: append([]byte(nil), buf[:n]...), due: due}
 			select {
 			case p.queue <- ch:

@@ -70,8 +70,8 @@ func (s *State) shape(dir Direction) Shape {
 	return Shape{s.Latency, s.Jitter, s.BytesPerSecond, s.Stall, s.StallFor}
 }
 
-// Stats counts pieces of data that went a way, and how often one was stalled.
-type Stats struct{ Pieces, Stalls uint64 }
+// Stats counts pieces of data that went a way, their bytes, and how often one was stalled.
+type Stats struct{ Pieces, Bytes, Stalls uint64 }
 
 // Proxy forwards connections to one address. Make it with New.
 type Proxy struct {
@@ -201,11 +201,11 @@ func (p *Proxy) Stats(dir Direction) Stats {
 	return p.counts[dir]
 }
 
-func (p *Proxy) count(dir Direction, stalls int) {
+func (p *Proxy) count(dir Direction, bytes, stalls int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := p.counts[dir]
-	p.counts[dir] = Stats{c.Pieces + 1, c.Stalls + uint64(stalls)}
+	p.counts[dir] = Stats{c.Pieces + 1, c.Bytes + uint64(bytes), c.Stalls + uint64(stalls)}
 }
 
 func (p *Proxy) watch() (State, <-chan struct{}) {
