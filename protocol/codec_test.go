@@ -21,6 +21,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/purity"
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -92,6 +93,16 @@ func samples() []Message {
 	}
 }
 
+// shortSamples are the messages that name checkpoints.
+func shortSamples() []Message {
+	known := []session.CheckpointID{{1, 7: 2}, {3}}
+	return []Message{
+		attachOf("edge-1", false, SpaceHeads{Space: "s1", Feeds: []OriginHead{{Origin: "edge-2~b"}}, Checkpoint: known[0], Known: known}),
+		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
+			Spaces: []SpaceState{{Space: "s1", Checkpoint: known[1]}}},
+	}
+}
+
 func TestRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, m := range samples() {
@@ -114,7 +125,7 @@ func TestRoundTrip(t *testing.T) {
 func TestGolden(t *testing.T) {
 	t.Parallel()
 	var lines strings.Builder
-	for _, m := range samples() {
+	for _, m := range append(samples(), shortSamples()...) {
 		if u, ok := m.(Upload); ok {
 			u.Compression = Plain // what the packer writes may change
 			m = u
@@ -155,7 +166,7 @@ func TestSpecification(t *testing.T) {
 	if got, want := envelope.Oneofs().Get(0).Fields().Len(), len(samples()); got != want {
 		t.Errorf("wire.proto has %d messages, the samples %d", got, want)
 	}
-	for _, m := range samples() {
+	for _, m := range append(samples(), shortSamples()...) {
 		b, err := AppendMessage(nil, m)
 		if err != nil {
 			t.Fatal(err)
