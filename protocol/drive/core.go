@@ -102,6 +102,9 @@ func addShort(r session.Reader, in *protocol.AttachAsked, state protocol.SpaceSt
 	if len(c.Heads) == 0 && len(state.Feeds) <= protocol.MaxFeedsPerAttach {
 		return nil, nil
 	}
+	if _, carried := asksFor(&in.Attach, state.Space); !carried { // the node has not shown what it has of others
+		return nil, nil
+	}
 	short, partial, damage, err := shortState(r, in.Attach.Node, state, c)
 	if in.Short == nil {
 		in.Short = make(map[string]protocol.SpaceState)

@@ -78,7 +78,9 @@ func joined(id session.CheckpointID, parts []session.Checkpoint) protocol.Checkp
 			if len(chains) > 0 {
 				h.Chain, chains = chains[0], chains[1:]
 			}
-			c.Heads = append(c.Heads, h)
+			if session.ValidName(string(origin)) && seq <= protocol.MaxSeq { // else no message could have it
+				c.Heads = append(c.Heads, h)
+			}
 		}
 	}
 	slices.SortFunc(c.Heads, func(a, b protocol.OriginHead) int {

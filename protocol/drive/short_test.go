@@ -233,3 +233,32 @@ func TestNeighboursFindACheckpoint(t *testing.T) {
 		t.Errorf("the question lists %d feeds and %d frames come, want at most 50 and 1", listed, came)
 	}
 }
+
+// The answer has all feeds of a space that the node has left: it would send up those that are missing there.
+func TestAnswerAboutALeftSpace(t *testing.T) {
+	t.Parallel()
+	core := newPeer(t, "core")
+	core.mornings("other", protocol.MaxFeedsPerAttach+10)
+	core.checkpoint()
+	core.view(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: space, Left: true}}}, true)
+		if len(in.Short) > 0 {
+			t.Errorf("%d of %d feeds are told", len(in.Short[space].Feeds), len(in.Held[0].Feeds))
+		}
+		return err
+	})
+}
+
+// A checkpoint may name what cannot be a feed. An attach that names it is one that the core half takes.
+func TestCheckpointOfImpossibleFeeds(t *testing.T) {
+	t.Parallel()
+	core := newPeer(t, "core")
+	x := session.Checkpoint{Held: vclock.Of(vclock.Dot{Origin: "no name", Seq: 1}, vclock.Dot{Origin: "till~1", Seq: protocol.MaxSeq + 1})}
+	core.must(session.CheckpointSession, x)
+	core.view(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Request: 1, Node: "till", Instance: "i", Cluster: "main",
+			Spaces: []protocol.SpaceHeads{{Space: space, Checkpoint: x.ID()}}}, true)
+		encode(t, in.Attach)
+		return err
+	})
+}
