@@ -15,6 +15,8 @@ type group struct {
 	full  bool
 	stale bool // it read what was not written
 
+	patience *time.Timer // for further requests; nil until it has waited
+
 	done chan struct{} // closed when it is committed and its requests are answered; guards what follows
 	err  error         // nothing of it was written, or the store has failed
 	took time.Duration // the commit
@@ -137,12 +139,13 @@ func (s *Store) await(g *group) *request {
 	if len(g.ran) >= min(s.pace.expected, s.opt.MaxGroupOps) {
 		return nil
 	}
-	timer := time.NewTimer(time.Until(s.pace.until))
-	defer timer.Stop()
+	if g.patience == nil {
+		g.patience = time.NewTimer(time.Until(s.pace.until))
+	}
 	select {
 	case r := <-s.queue:
 		return r
-	case <-timer.C:
+	case <-g.patience.C:
 		return nil
 	}
 }
@@ -186,6 +189,9 @@ func (s *Store) fits(size kv.Size) bool {
 
 // launch begins to commit g, once the commit before it has ended.
 func (s *Store) launch(g *group) {
+	if g.patience != nil {
+		g.patience.Stop()
+	}
 	if s.flight != nil {
 		<-s.flight.done
 		s.land(g)

@@ -88,6 +88,11 @@ func (s *Store) enqueue(ctx context.Context, r *request) error {
 	}
 	defer pass()
 	select {
+	case s.queue <- r: // a select of one channel does not lock those that all writers share
+		return nil
+	default:
+	}
+	select {
 	case s.queue <- r:
 		return nil
 	case <-s.stopped:
