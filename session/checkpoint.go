@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -133,18 +134,22 @@ type checkpoint struct {
 	id    CheckpointID
 	parts []Checkpoint  // itself, its base, the base of that, and so on
 	held  vclock.Vector // of all parts
-	made  uint64        // milliseconds since 1970
 }
 
-func checkpointAt(r Reader, space string, id CheckpointID) (c checkpoint, err error) {
-	if c.parts, err = CheckpointsOf(r, space).Parts(id); err != nil {
-		return c, err
+// at reads a checkpoint with its bases.
+func (c *Checkpoints) at(id CheckpointID) (found checkpoint, err error) {
+	if found, ok := c.whole[id]; ok {
+		return found, nil
 	}
-	for i := range c.parts {
-		c.held = c.held.Merge(c.parts[i].Held)
+	if found.parts, err = c.Parts(id); err != nil {
+		return found, err
 	}
-	c.id, c.made = id, c.parts[0].At
-	return c, nil
+	for i := range found.parts {
+		found.held = found.held.Merge(found.parts[i].Held)
+	}
+	found.id = id
+	c.whole[id] = found
+	return found, nil
 }
 
 // partAt reads a checkpoint without its base. Its At is set in any case.
@@ -178,20 +183,24 @@ func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 type Checkpoints struct {
 	r     Reader
 	space string
-	read  map[CheckpointID]checkpoint
+	parts map[CheckpointID]Checkpoint
+	whole map[CheckpointID]checkpoint
 }
 
 // CheckpointsOf reads nothing yet.
 func CheckpointsOf(r Reader, space string) *Checkpoints {
-	return &Checkpoints{r: r, space: space, read: map[CheckpointID]checkpoint{}}
+	return &Checkpoints{r: r, space: space, parts: map[CheckpointID]Checkpoint{}, whole: map[CheckpointID]checkpoint{}}
 }
 
 // Parts gives a checkpoint, its base, the base of that, and so on; [ErrNoCheckpoint] unless all are here.
 func (c *Checkpoints) Parts(id CheckpointID) (parts []Checkpoint, err error) {
 	for len(parts) < maxCheckpointParts {
-		x, err := partAt(c.r, c.space, id)
-		if err != nil {
-			return nil, err
+		x, read := c.parts[id]
+		if !read {
+			if x, err = partAt(c.r, c.space, id); err != nil {
+				return nil, err
+			}
+			c.parts[id] = x
 		}
 		if parts, id = append(parts, x), x.Base; id == (CheckpointID{}) {
 			return parts, nil
@@ -205,14 +214,14 @@ func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
 	if has, err := hasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
 		return nil, err
 	}
-	return c.listed(CheckpointOf(""), sum)
+	return c.listed(CheckpointOf(""), sum, checkpointTries)
 }
 
 // checkpointTries bounds the checkpoints that are tried for a version.
 const checkpointTries = 4
 
-// listed gives the checkpoints with the greatest sums up to most, the greatest first.
-func (c *Checkpoints) listed(of, most uint64) (ids []CheckpointID, err error) {
+// listed gives so many checkpoints with the greatest sums up to most, the greatest first.
+func (c *Checkpoints) listed(of, most uint64, count int) (ids []CheckpointID, err error) {
 	from := listedKey(c.space, of, most)
 	for e, err := range c.r.Scan(checkpointsPrefix(c.space, of), from, false) {
 		if err != nil {
@@ -221,47 +230,48 @@ func (c *Checkpoints) listed(of, most uint64) (ids []CheckpointID, err error) {
 		if len(e.Key) != len(from)+len(CheckpointID{}) {
 			return nil, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
 		}
-		if ids = append(ids, CheckpointID(e.Key[len(from):])); len(ids) == checkpointTries {
+		if ids = append(ids, CheckpointID(e.Key[len(from):])); len(ids) == count {
 			break
 		}
 	}
 	return ids, nil
 }
 
-// within gives the greatest checkpoint that v includes; the zero value if it finds none.
-func (c *Checkpoints) within(of uint64, v vclock.Vector) (checkpoint, error) {
-	return c.withinUntil(of, v, math.MaxUint64)
+// within gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
+// value if it finds none.
+func (c *Checkpoints) within(of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
+	ids, err := c.listed(of, sumOf(v), tries)
+	for i := 0; i < len(ids) && err == nil; i++ {
+		var parts []Checkpoint
+		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
+			err = nil
+		} else if err == nil && parts[0].At <= until && includesAll(v, parts) {
+			return c.at(ids[i])
+		}
+	}
+	return checkpoint{}, err
 }
 
-// withinUntil is within for the checkpoints that were made up to a time.
-func (c *Checkpoints) withinUntil(of uint64, v vclock.Vector, until uint64) (checkpoint, error) {
-	ids, err := c.listed(of, sumOf(v))
-	if err != nil {
-		return checkpoint{}, err
+func includesAll(v vclock.Vector, parts []Checkpoint) bool {
+	return !slices.ContainsFunc(parts, func(x Checkpoint) bool { return !v.Includes(x.Held) })
+}
+
+// last is within for all checkpoints. If the greatest ones have an op that this node lacks, it must still find those
+// that it has written since, or it would write them without end.
+func (c *Checkpoints) last(of uint64, v vclock.Vector, until uint64) (checkpoint, error) {
+	found, err := c.within(of, v, until, checkpointTries)
+	if err != nil || found.parts != nil {
+		return found, err
 	}
-	for _, id := range ids {
-		found, known := c.read[id]
-		if !known {
-			if found, err = checkpointAt(c.r, c.space, id); errors.Is(err, ErrNoCheckpoint) {
-				continue // its base was taken out with a fork
-			} else if err != nil {
-				return checkpoint{}, err
-			}
-			c.read[id] = found
-		}
-		if found.made <= until && v.Includes(found.held) {
-			return found, nil
-		}
-	}
-	return checkpoint{}, nil
+	return c.within(of, v, until, math.MaxInt)
 }
 
 // Shorten gives the shortest form of a version of a session, or of the space if id is empty. Nodes that have the same
 // checkpoints give the same form. After an error the form is the long one.
 func (c *Checkpoints) Shorten(id string, v vclock.Vector) (Version, error) {
-	found, err := c.within(CheckpointOf(id), v)
+	found, err := c.within(CheckpointOf(id), v, math.MaxUint64, checkpointTries)
 	if err == nil && found.held.IsEmpty() && id != "" { // a version of the space is good for its sessions too
-		found, err = c.within(CheckpointOf(""), v)
+		found, err = c.within(CheckpointOf(""), v, math.MaxUint64, checkpointTries)
 	}
 	return Version{Checkpoint: found.id, Beyond: v.Beyond(found.held)}, err
 }
@@ -282,15 +292,15 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 	if v.Len() < wide {
 		return x, false, nil
 	}
-	last, err := c.within(x.Of, v)
+	last, err := c.last(x.Of, v, math.MaxUint64)
 	if err != nil {
 		return x, false, err
 	}
-	dated, err := c.withinUntil(x.Of, v, now)
+	dated, err := c.last(x.Of, v, now)
 	if err != nil {
 		return x, false, err
 	}
-	old := dated.held.IsEmpty() || now-dated.made >= uint64(checkpointAge.Milliseconds())
+	old := dated.held.IsEmpty() || now-dated.parts[0].At >= uint64(checkpointAge.Milliseconds())
 	if x.Held = v.Beyond(last.held); v.Len() < last.held.Len()+wide && (!old || x.Held.Len() < wide) {
 		return x, false, nil
 	}

@@ -157,6 +157,31 @@ func TestCheckpointsBuildOnEachOther(t *testing.T) {
 	}
 }
 
+// A node that lacks an op of the latest checkpoints writes its own, until they cover what it holds. Then it stops.
+func TestCheckpointsOfANodeThatLacksAnOp(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t, "core")
+	lost := vclock.Dot{Origin: "gone~1", Seq: 1}
+	write := func(v vclock.Vector) {
+		for round := 0; ; round++ {
+			own := vclock.Dot{Origin: "a~1", Seq: vclock.Seq(r.wall)} // its feed grows with each checkpoint
+			x, due, err := CheckpointsOf(r.tx, space).Due("", v.With(own), 32, r.wall)
+			if err != nil || round == 5 {
+				t.Fatalf("%d origins: %d checkpoints, %v", v.Len(), round, err)
+			}
+			if !due {
+				return
+			}
+			r.wall++
+			r.do(CheckpointSession, x)
+		}
+	}
+	for i := range 6 {
+		write(origins(7000+32*i, 0).With(lost))
+	}
+	write(origins(7200, 0))
+}
+
 // busyCore is a core whose nodes have one store and several clocks. All origins write between two looks.
 type busyCore struct {
 	*replica

@@ -54,7 +54,7 @@ func (v Version) Vector(r Reader, space string) (vclock.Vector, error) {
 	if !v.Short() {
 		return v.Beyond, nil
 	}
-	c, err := checkpointAt(r, space, v.Checkpoint)
+	c, err := CheckpointsOf(r, space).at(v.Checkpoint)
 	if err != nil {
 		return vclock.Vector{}, err
 	}
