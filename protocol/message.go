@@ -59,7 +59,7 @@ type SpaceHeads struct {
 	Left bool
 	// Checkpoint names the one by which Feeds is shortened; zero: none. See [Checkpoint].
 	Checkpoint session.CheckpointID
-	// Known are checkpoints that the node has: its latest one, and the bases of that.
+	// Known are checkpoints that the node has, the latest one first. In an attach to the core the others are its bases.
 	Known []session.CheckpointID
 }
 

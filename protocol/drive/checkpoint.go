@@ -41,14 +41,14 @@ func Checkpoints(r session.Reader, node string, changed Changed, wide int, now u
 	return due, nil
 }
 
-// chainsOf gives the chains at the heads of the feeds that a vector names.
+// chainsOf gives the chains of feeds at the counters of a vector.
 func chainsOf(r session.Reader, space string, v vclock.Vector) (chains [][32]byte, err error) {
-	for origin := range v.All() {
-		head, err := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
+	for origin, seq := range v.All() {
+		chain, _, err := replica.ChainAt(r, protocol.Feed{Space: space, Origin: origin}, seq)
 		if err != nil {
 			return nil, err
 		}
-		chains = append(chains, head.Chain)
+		chains = append(chains, chain)
 	}
 	return chains, nil
 }

@@ -148,15 +148,19 @@ func (n *Near) AskOf(r session.Reader, neighbour string, origin vclock.Origin, r
 }
 
 // show gives what a question shows of a space, in at most so many feeds. It is shortened by the first checkpoint that
-// both have of those that the neighbour has named. If that is too long it is shortened by our latest one, and a
-// neighbour that lacks that one says nothing until it has got it.
+// both have of those that the neighbour has named. If that is too long it is shortened by our latest one: a
+// neighbour that lacks that one says nothing of the space. If that is too long as well, the space waits for the core.
 func (n *Near) show(r session.Reader, space string, theirs []session.CheckpointID, room int) (s protocol.SpaceHeads, damage, err error) {
 	s = protocol.SpaceHeads{Space: space, Left: true}
 	held, _, err := n.held.Heads(r, space)
 	if damage, err = apart(err); damage != nil || err != nil {
 		return s, damage, err
 	}
-	latest, damage, err := n.checkpoints.Latest(r, space, protocol.OpsOf(held))
+	last, err := session.CheckpointsOf(r, space).Latest(protocol.OpsOf(held))
+	if damage, err = apart(err); err != nil {
+		return s, nil, err
+	}
+	latest, unread, err := n.checkpoints.First(r, space, last...)
 	if err != nil {
 		return s, nil, err
 	}
@@ -167,8 +171,8 @@ func (n *Near) show(r session.Reader, space string, theirs []session.CheckpointI
 			break
 		}
 	}
-	s.Known = latest.Known()
-	return s, cmp.Or(damage, bad), err
+	s.Known = append(last, latest.Bases[:min(len(latest.Bases), protocol.MaxKnownCheckpoints-len(last))]...)
+	return s, cmp.Or(damage, unread, bad), err
 }
 
 // withLeft shows the feeds that are not to come as held to their ends.

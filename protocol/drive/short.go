@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -118,8 +119,28 @@ func expandAsked(r session.Reader, s *protocol.SpaceHeads) (c protocol.Checkpoin
 		ids = s.Known[at:]
 	}
 	c, damage, err = new(CheckpointCache).First(r, s.Space, ids...)
-	s.Feeds = c.Expand(s.Feeds)
+	assumed := c
+	if c.ID != s.Checkpoint && err == nil {
+		assumed.Heads, err = agreeing(r, s.Space, c.Heads)
+	}
+	s.Feeds = assumed.Expand(s.Feeds)
 	return c, damage, err
+}
+
+// agreeing leaves out the heads at which the store has another chain, or a damaged record. A node has not said that it
+// holds these. Taken for its own they would look like a fork, and it would get nothing of their feeds.
+func agreeing(r session.Reader, space string, heads []protocol.OriginHead) (same []protocol.OriginHead, err error) {
+	for _, h := range heads {
+		chain, held, err := replica.ChainAt(r, protocol.Feed{Space: space, Origin: h.Origin}, h.Seq)
+		damage, err := apart(err)
+		if err != nil {
+			return nil, err
+		}
+		if damage == nil && (!held || chain == h.Chain) {
+			same = append(same, h)
+		}
+	}
+	return same, nil
 }
 
 // shortState gives what a core store answers of a space: its state, shortened by the checkpoint c. Where that is too

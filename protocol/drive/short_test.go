@@ -159,6 +159,25 @@ func TestCoreWithoutTheCheckpoint(t *testing.T) {
 	}
 }
 
+// A core store that has to take a base does not take the chains of that for the node's: a wrong one would end the
+// deliveries of its feed.
+func TestBaseWithOtherChains(t *testing.T) {
+	t.Parallel()
+	core, author := newPeer(t, "core"), newPeer(t, "till-2")
+	author.talk("s", 3)
+	core.takeAll(author)
+	base := session.Checkpoint{Held: vclock.Of(author.dot(2)), Chains: [][32]byte{{1}}}
+	core.must(session.CheckpointSession, base)
+	known := []session.CheckpointID{{9}, base.ID()}
+	core.view(func(r session.Reader) error {
+		in, _, err := AttachAsked(r, protocol.Attach{Node: "till", Spaces: []protocol.SpaceHeads{{Space: space, Checkpoint: known[0], Known: known}}}, true)
+		if read := in.Attach.Spaces[0].Feeds; len(read) > 0 || in.Short[space].Checkpoint != base.ID() {
+			t.Errorf("the node is taken to hold %v, by checkpoint %x", read, in.Short[space].Checkpoint)
+		}
+		return err
+	})
+}
+
 // The answer to a new edge fits however many origins have ended. It has those of the edge's own name, and the feed with
 // the checkpoints, which comes last.
 func TestAnswerToANewEdge(t *testing.T) {
@@ -209,13 +228,22 @@ func (p *till) ask(from *till) (listed, came int) {
 // that the other lacks.
 func TestNeighboursFindACheckpoint(t *testing.T) {
 	t.Parallel()
+	t.Run("they have a base in common", func(t *testing.T) { findACheckpoint(t, protocol.MaxFeedsPerAttach+100) })
+	t.Run("each has taken in all bases", func(t *testing.T) { findACheckpoint(t, 2240, 1120, 560, 280, 140, 70, 35) })
+}
+
+// findACheckpoint has two neighbours sync. They share checkpoints that have added so many origins, and each has one more.
+func findACheckpoint(t *testing.T, common ...int) {
+	const more = 40
 	first, second := newPeer(t, "core-1"), newPeer(t, "core-2")
-	first.mornings("till-3", protocol.MaxFeedsPerAttach+100)
-	first.checkpoint()
+	for _, count := range common {
+		first.mornings("till-3", count)
+		first.checkpoint()
+	}
 	second.takeAll(first)
 	a, b := newTill(t, "till-1"), newTill(t, "till-2")
 	for core, edge := range map[*peer]*till{first: a, second: b} {
-		core.mornings(edge.id.Node, 40)
+		core.mornings(edge.id.Node, more)
 		core.checkpoint()
 		edge.takeAll(core)
 		edge.talk(edge.id.Node, 1)
@@ -229,8 +257,8 @@ func TestNeighboursFindACheckpoint(t *testing.T) {
 		t.Fatalf("the neighbours hold %d and %d feeds", len(a.heads()), len(b.heads()))
 	}
 	b.must(b.id.Node, say("more"))
-	if listed, came := a.ask(b); listed > 50 || came != 1 {
-		t.Errorf("the question lists %d feeds and %d frames come, want at most 50 and 1", listed, came)
+	if listed, came := a.ask(b); listed > more+10 || came != 1 {
+		t.Errorf("the question lists %d feeds and %d frames come, want at most %d and 1", listed, came, more+10)
 	}
 }
 
