@@ -177,6 +177,9 @@ func (c *cutting) firstDependent(h protocol.FeedHead) (vclock.Seq, error) {
 			return 0, nil
 		}
 		op, _, err := opAt(c.tx, h.Feed, seq) // one that was forgotten depends on nothing
+		if err == nil {
+			err = session.Widen(c.tx, &op)
+		}
 		if err != nil {
 			return 0, err
 		}

@@ -199,3 +199,32 @@ func TestReissueLeavesWhatOthersHold(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A message with short dependencies is made again if its base depends on what is taken out, as one with all of them is.
+func TestReissueSeesThroughShortDependencies(t *testing.T) {
+	t.Parallel()
+	p := newPeer(t, "other~1")
+	p.must("s", session.OpenSession{}, "")
+	p.must(session.CheckpointSession, session.Checkpoint{Of: session.CheckpointOf("s"), Held: vclock.Of(vclock.Dot{Origin: "other~1", Seq: 1})}, "")
+	p.r.Renew("e~1")
+	p.must("s", say("forked"), "")
+	p.r.Renew("e~2")
+	p.must("s", say("released"), "")
+	p.must("s", say("short"), "")
+	p.r.Renew("e~3")
+	if op, err := session.DecodeOp(p.frame(feed("e~2"), 2, 1).Entries[0].Bytes); err != nil || op.Deps.At("e~1") > 0 {
+		t.Fatalf("the last message follows %v, %v; want short dependencies", op.Deps, err)
+	}
+	if err := p.update(func(tx session.Tx) error {
+		if err := replica.KeepReleased(tx, feed("e~2"), 1); err != nil {
+			return err
+		}
+		heads, err := p.r.Reissue(tx, p.now(), feed("e~1"), 0, nowhere)
+		if len(heads) != 2 || heads[1].Seq != 1 {
+			t.Errorf("cut are %+v, want e~2 to 1 too", heads)
+		}
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+}
