@@ -6,7 +6,7 @@ LDFLAGS := -s -w -funcalign=4
 COLD := github.com/causeway-sync/causeway/cmd/... \
   $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/peers sim/...) \
   $(addprefix github.com/causeway-sync/causeway/internal/,ahead backup chatfile config console credentials fedavg feed files gossip link \
-    lifecycle linkproxy load mcpserver resurrected rollout secret telemetry token trust) \
+    lifecycle linkproxy load mcpserver node resurrected rollout secret telemetry token trust) \
   $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
     miekg/... modelcontextprotocol/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
   $(addprefix github.com/nats-io/,nats-server/v2/internal/ldap nats-server/v2/logger nats-server/v2/server/certidp nkeys) \
