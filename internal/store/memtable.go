@@ -109,19 +109,19 @@ type pending func() (w kv.Write, ok bool)
 // How many keys a scan looks up at once: at first, and at most. Many scans end at their first entry.
 const (
 	pageFirst = 4
-	pageMost  = 256
+	pageMost  = 64
 )
 
 // scan gives the last write up to a commit at each key that a scan comes to; see [session.Reader].
 func (m *memtable) scan(prefix, from []byte, reverse bool, number uint64) pending {
 	m.order()
 	within, next, bounded := string(prefix), string(from), from != nil
-	var page []kv.Write
+	var buffer, page []kv.Write
 	size, more := pageFirst, true
 	return func() (w kv.Write, ok bool) {
 		for len(page) == 0 && more {
-			page, next, more = m.page(m.keys.Scan(within, next, bounded, reverse), size, number)
-			size, bounded = min(4*size, pageMost), true
+			buffer, next, more = m.page(buffer[:0], m.keys.Scan(within, next, bounded, reverse), size, number)
+			page, size, bounded = buffer, min(4*size, pageMost), true
 		}
 		if len(page) == 0 {
 			return w, false
@@ -147,8 +147,8 @@ func (m *memtable) order() {
 	m.unordered = m.unordered[:0]
 }
 
-// page gives the writes up to a commit at the first so many keys, and the key after those if there is one.
-func (m *memtable) page(keys iter.Seq[string], size int, number uint64) (page []kv.Write, next string, more bool) {
+// page appends the writes up to a commit at the first so many keys, and gives the key after those if there is one.
+func (m *memtable) page(page []kv.Write, keys iter.Seq[string], size int, number uint64) (_ []kv.Write, next string, more bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for key := range keys {

@@ -129,6 +129,7 @@ func stateOf(r session.Reader, space string, theirs []protocol.OriginHead) (
 	for _, t := range theirs {
 		their[t.Origin] = t.Seq
 	}
+	state.Feeds = slices.Grow(state.Feeds, len(heads))
 	for _, h := range heads {
 		f := protocol.FeedState{OriginHead: protocol.OriginHead{Origin: h.Origin, Head: h.Head}}
 		common, folded, err := commonOf(r, h, min(h.Seq, their[h.Origin]))
