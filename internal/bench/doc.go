@@ -3,7 +3,7 @@
 // with it, by the same client: absolute figures wander with the machine, the
 // ratios do not.
 //
-//	go run ./internal/bench            all lines, in about ten minutes
+//	go run ./internal/bench            all lines, in about fifteen minutes
 //	go run ./internal/bench -only 1,3  some of them
 //
 // Nodes run as processes of their own, built stripped from this source; the
@@ -14,11 +14,15 @@
 //
 // The shares are those of processor profiles of the nodes.
 //
-// Append, 64 clients: net/http and its system calls take 28 %, the handler 28 %, making and applying the op 24 %, the
-// journal and Badger 13 %. No single function but the system calls has more than 4 %. An op is three records (op, log
+// Append, 64 clients: net/http and its system calls take 30 %, the handler 25 %, making and applying the op 20 %, the
+// journal and Badger 12 %. No single function but the system calls has more than 4 %. An op is three records (op, log
 // slot, session head) where the bare handler writes one, and its answer is the whole message.
 //
-// Edge to edge: four durable steps follow one another (edge, stream, core store, edge).
+// Committer: half of its time it runs at 1.5 times the rate of the raw log. In the other half Badger takes a memtable,
+// and the journal's syncs wait 1 to 3 ms for the disk or a processor.
+//
+// Edge to edge: four syncs follow one another (edge, stream, core store, edge) and take 1.1 ms. The other 1.2 ms are
+// spread over the steps between them, none above 0.2 ms.
 //
 // Core ingest and catch-up: three core stores apply every op, on the two processors that also run the client. Badger
 // takes 35 %, applying 28 %, the journal and its memtable 8 %.
@@ -32,9 +36,8 @@
 //
 // # What would be faster
 //
-// Append: an append allocates 200 objects and 20 KB, spread over all layers. With GOGC=400 it takes 7 % less processor
-// time; profile-guided optimization gains nothing. The rate of the bare handler needs an op that is one record, and a
-// server without net/http.
+// Append: allocating takes 13 %, spread over all layers. Profile-guided optimization gains nothing. The rate of the bare
+// handler needs an op that is one record, and a server without net/http.
 //
 // Committer: each value is written twice, to the journal and to Badger. The journal would have to be the value log.
 //
@@ -43,6 +46,9 @@
 // Core ingest: a machine for each core node.
 //
 // One op to many edges: one message for all edges of a space, without credit, and edges spread over more core nodes.
+//
+// A new edge in a space of 36,500 origins: each delivery looks at every feed that the edge lacks. An index by arrival
+// would spare that, and cost each op one more record.
 //
 // The list by activity: an index entry that moves with each write, which would cost each append two more records.
 //
