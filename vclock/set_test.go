@@ -198,6 +198,20 @@ func TestAgainstSets(t *testing.T) {
 	})
 }
 
+func TestMergeOfAWideVector(t *testing.T) {
+	t.Parallel()
+	numbered := rapid.Custom(func(t *rapid.T) vclock.Dot {
+		return dot(vclock.Origin(fmt.Sprint("e", rapid.IntRange(0, 400).Draw(t, "origin"))), vclock.Seq(rapid.IntRange(1, 3).Draw(t, "seq")))
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		many, few := rapid.SliceOfN(numbered, 200, 300).Draw(t, "many"), rapid.SliceOfN(numbered, 1, 6).Draw(t, "few")
+		got, want := vclock.Of(many...).Merge(vclock.Of(few...)), vclock.Of(append(many, few...)...)
+		if got.String() != want.String() {
+			t.Errorf("the merge is %v, want %v", dump(got), dump(want))
+		}
+	})
+}
+
 func TestMergeLaws(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {

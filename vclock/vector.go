@@ -132,6 +132,9 @@ func (v Vector) Merge(w Vector) Vector {
 	case Before:
 		return w
 	}
+	if len(w.entries) < len(v.entries)/fewer {
+		return v.withFew(w)
+	}
 	next := make([]Dot, 0, max(len(v.entries), len(w.entries)))
 	i, j := 0, 0
 	for i < len(v.entries) && j < len(w.entries) {
@@ -152,6 +155,23 @@ func (v Vector) Merge(w Vector) Vector {
 	}
 	next = append(next, v.entries[i:]...)
 	return Vector{append(next, w.entries[j:]...)}
+}
+
+// fewer is the factor from which it is cheaper to search for the origins of a vector than to walk both.
+const fewer = 16
+
+// withFew is Merge for a w that is much shorter than v.
+func (v Vector) withFew(w Vector) Vector {
+	next := make([]Dot, 0, len(v.entries)+len(w.entries))
+	for _, d := range w.entries {
+		at, found := v.find(d.Origin)
+		next, v.entries = append(next, v.entries[:at]...), v.entries[at:]
+		if found {
+			d.Seq, v.entries = max(d.Seq, v.entries[0].Seq), v.entries[1:]
+		}
+		next = append(next, d)
+	}
+	return Vector{append(next, v.entries...)}
 }
 
 func (v Vector) find(o Origin) (int, bool) {

@@ -107,7 +107,8 @@ func Began(r session.Reader, f protocol.Feed) (uint64, error) {
 // read which goes on where another one ended looks up what it gives, and not the head and the next
 // op of each feed. What is remembered decides the order alone. The zero value is ready.
 type Arrivals struct {
-	next  map[protocol.Feed]arrival
+	next  map[string][]arrival // by space; ascending by origin, as heads and vectors are
+	kept  int                  // in all spaces
 	heads HeadCache
 }
 
@@ -115,12 +116,9 @@ type Arrivals struct {
 func (k *Arrivals) Moved(f protocol.Feed) { k.heads.Moved(f) }
 
 type arrival struct {
-	seq    vclock.Seq
+	vclock.Dot
 	number uint64
 }
-
-// arrivalsKept bounds what is remembered.
-const arrivalsKept = 1 << 16
 
 // Missing is [Arrivals.Missing] for a single read.
 func Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
@@ -213,33 +211,53 @@ func (k *Arrivals) missing(r session.Reader, space string, heads []protocol.Orig
 func (k *Arrivals) behind(r session.Reader, space string, heads []protocol.OriginHead, after vclock.Vector, most int) (
 	cursors []*cursor, err error,
 ) {
+	known := k.next[space]
 	for h, held := range lacking(heads, after) {
-		c := cursor{feed: protocol.Feed{Space: space, Origin: h.Origin}, head: h.Head, next: held + 1}
-		if known, ok := k.next[c.feed]; ok && known.seq == c.next {
-			c.rec.Arrival = known.number
-		} else if err := k.peek(r, &c); err != nil {
-			return nil, err
+		for len(known) > 0 && known[0].Origin != h.Origin && known[0].Origin < h.Origin {
+			known = known[1:]
 		}
-		if len(cursors) < most || c.rec.Arrival < cursors[most-1].rec.Arrival {
-			at := sort.Search(len(cursors), func(i int) bool { return cursors[i].rec.Arrival > c.rec.Arrival })
-			cursors = slices.Insert(cursors[:min(len(cursors), most-1)], at, new(c))
+		var c *cursor
+		var number uint64
+		if len(known) > 0 && known[0].Dot == (vclock.Dot{Origin: h.Origin, Seq: held + 1}) {
+			number, known = known[0].number, known[1:]
+		} else {
+			c = cursorBehind(space, h, held)
+			if err := c.peek(r); err != nil {
+				return nil, err
+			}
+			number, known = c.rec.Arrival, k.note(c)
 		}
+		if len(cursors) == most && number >= cursors[most-1].rec.Arrival {
+			continue
+		}
+		if c == nil {
+			c = cursorBehind(space, h, held)
+			c.rec.Arrival = number
+		}
+		at := sort.Search(len(cursors), func(i int) bool { return cursors[i].rec.Arrival > number })
+		cursors = slices.Insert(cursors[:min(len(cursors), most-1)], at, c)
 	}
 	return cursors, nil
+}
+
+func cursorBehind(space string, h *protocol.OriginHead, held vclock.Seq) *cursor {
+	return &cursor{feed: protocol.Feed{Space: space, Origin: h.Origin}, head: h.Head, next: held + 1}
 }
 
 // lacking yields the heads that a vector does not reach, each with how far it does.
 func lacking(heads []protocol.OriginHead, v vclock.Vector) iter.Seq2[*protocol.OriginHead, vclock.Seq] {
 	return func(yield func(*protocol.OriginHead, vclock.Seq) bool) {
 		for origin, seq := range v.All() { // both ascend
-			for ; len(heads) > 0 && heads[0].Origin <= origin; heads = heads[1:] {
-				held := vclock.Seq(0)
-				if heads[0].Origin == origin {
-					held = seq
-				}
-				if held < heads[0].Seq && !yield(&heads[0], held) {
+			for ; len(heads) > 0 && heads[0].Origin != origin && heads[0].Origin < origin; heads = heads[1:] {
+				if heads[0].Seq > 0 && !yield(&heads[0], 0) {
 					return
 				}
+			}
+			if len(heads) > 0 && heads[0].Origin == origin {
+				if seq < heads[0].Seq && !yield(&heads[0], seq) {
+					return
+				}
+				heads = heads[1:]
 			}
 		}
 		for i := range heads {
@@ -259,11 +277,19 @@ func (k *Arrivals) peek(r session.Reader, c *cursor) error {
 	return nil
 }
 
-func (k *Arrivals) note(c *cursor) {
-	if k.next == nil || len(k.next) >= arrivalsKept {
-		k.next = make(map[protocol.Feed]arrival)
+// note remembers the arrival that a cursor is at, and gives what is remembered of the origins behind its own.
+func (k *Arrivals) note(c *cursor) []arrival {
+	if k.next == nil || k.kept >= cachedMost {
+		k.next, k.kept = make(map[string][]arrival), 0
 	}
-	k.next[c.feed] = arrival{c.next, c.rec.Arrival}
+	known := k.next[c.feed.Space]
+	at, found := slices.BinarySearchFunc(known, c.feed.Origin, func(a arrival, o vclock.Origin) int { return cmp.Compare(a.Origin, o) })
+	if !found {
+		known = slices.Insert(known, at, arrival{})
+		k.next[c.feed.Space], k.kept = known, k.kept+1
+	}
+	known[at] = arrival{vclock.Dot{Origin: c.feed.Origin, Seq: c.next}, c.rec.Arrival}
+	return known[at+1:]
 }
 
 // cursor walks one feed. It has the record of its next op.
