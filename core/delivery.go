@@ -31,6 +31,7 @@ type delivery struct {
 	onWant   func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt  func()                               // the streams hid frames, or were made again
 	doubt    chan struct{}                        // has a value when the stream hid frames; closed by nobody
+	encoder  protocol.Encoder
 	started  time.Time
 	timer    *time.Timer
 	ending   func() bool // the node is to stop
@@ -213,7 +214,7 @@ func (h deliveryHost) Wake(at protocol.Instant) {
 func (h deliveryHost) Admits(node string) bool { return h.d.ready(node) }
 
 func (h deliveryHost) Send(s protocol.Send) {
-	data, err := protocol.AppendMessage(nil, s.Message)
+	data, err := h.d.encoder.Append(nil, s.Message)
 	if err != nil {
 		h.d.log.Error("message cannot be encoded", slog.String("kind", fmt.Sprintf("%T", s.Message)), slog.Any("error", err))
 		return

@@ -68,16 +68,16 @@ type listed interface {
 
 func (h OriginHead) originHead() OriginHead { return h }
 
-// shorten takes out of a list each entry that usual gives for the checkpoint's head.
-func shorten[T listed](c Checkpoint, list []T, usual func(OriginHead) T) (short []T) {
+// shorten takes out of a list each entry that entryOf gives for the checkpoint's head.
+func shorten[T listed](c Checkpoint, list []T, entryOf func(OriginHead) T) (short []T) {
 	rest := c.Heads
 	for _, entry := range list {
 		origin := entry.originHead().Origin
 		for ; len(rest) > 0 && rest[0].Origin < origin; rest = rest[1:] {
-			short = append(short, usual(OriginHead{Origin: rest[0].Origin}))
+			short = append(short, entryOf(OriginHead{Origin: rest[0].Origin}))
 		}
 		known := len(rest) > 0 && rest[0].Origin == origin
-		if !known || entry != usual(rest[0]) {
+		if !known || entry != entryOf(rest[0]) {
 			short = append(short, entry)
 		}
 		if known {
@@ -85,17 +85,17 @@ func shorten[T listed](c Checkpoint, list []T, usual func(OriginHead) T) (short 
 		}
 	}
 	for _, h := range rest {
-		short = append(short, usual(OriginHead{Origin: h.Origin}))
+		short = append(short, entryOf(OriginHead{Origin: h.Origin}))
 	}
 	return short
 }
 
-func expand[T listed](c Checkpoint, short []T, usual func(OriginHead) T) []T {
+func expand[T listed](c Checkpoint, short []T, entryOf func(OriginHead) T) []T {
 	list, rest := make([]T, 0, len(c.Heads)+len(short)), c.Heads
 	for _, entry := range short {
 		h := entry.originHead()
 		for ; len(rest) > 0 && rest[0].Origin < h.Origin; rest = rest[1:] {
-			list = append(list, usual(rest[0]))
+			list = append(list, entryOf(rest[0]))
 		}
 		known := len(rest) > 0 && rest[0].Origin == h.Origin
 		if known {
@@ -106,7 +106,7 @@ func expand[T listed](c Checkpoint, short []T, usual func(OriginHead) T) []T {
 		}
 	}
 	for _, h := range rest {
-		list = append(list, usual(h))
+		list = append(list, entryOf(h))
 	}
 	return list
 }

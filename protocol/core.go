@@ -214,6 +214,7 @@ type Core struct {
 	queue       []*attachment          // those to read for, in turns
 	nextCheck   Instant                // when to look for silence
 	reading     int                    // reads under way
+	union       union
 	touched     *attachment
 }
 

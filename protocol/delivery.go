@@ -409,7 +409,7 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	}
 	l := a.reading
 	a.reading = nil
-	l.reached = l.reached.Merge(in.Reached)
+	l.reached = c.union.of(l.reached, in.Reached)
 	l.missing = in.More || l.grew
 	if in.Frames > 0 {
 		a.sizes = append(a.sizes, in.Bytes)
@@ -417,6 +417,17 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	}
 	c.offer(a)
 	return nil
+}
+
+// union merges vectors, and remembers the last result: nodes that share a space go from the same vector to the same
+// next one. Those are the same memory, so that comparing them costs nothing.
+type union struct{ v, w, both vclock.Vector }
+
+func (u *union) of(v, w vclock.Vector) vclock.Vector {
+	if v.Compare(u.v) != vclock.Equal || w.Compare(u.w) != vclock.Equal {
+		*u = union{v, w, v.Merge(w)}
+	}
+	return u.both
 }
 
 func (c *Core) deliver(at Instant, a *attachment, out *CoreOutput) {

@@ -137,8 +137,10 @@ func (m *Refused) fields(c *wire.Codec) {
 func (m *Deliver) fields(c *wire.Codec) {
 	c.Fixed64(1, &m.Attachment)
 	wire.Uint(c, 2, &m.N, math.MaxUint64)
-	frameFields(c, 3, &m.Frames, &m.Compression, MaxDeliverFrames)
+	frameFields(c, deliverFrames, &m.Frames, &m.Compression, MaxDeliverFrames)
 }
+
+const deliverFrames = 3 // the last field
 
 func (m *Pack) fields(c *wire.Codec) { frameFields(c, 1, &m.Frames, new(Plain), MaxPackFrames) }
 

@@ -304,14 +304,14 @@ func (c *Checkpoints) Due(id string, v vclock.Vector, wide int, now uint64) (Che
 	if x.Held = v.Beyond(last.held); v.Len() < last.held.Len()+wide && (!old || x.Held.Len() < wide) {
 		return x, false, nil
 	}
-	x, parts := x.upon(last)
+	x, parts := x.withBase(last)
 	return x, parts <= maxCheckpointParts, nil
 }
 
-// upon gives a base to a checkpoint that has what goes beyond the last one, and tells how many parts it has then. It
+// withBase gives a base to a checkpoint that has what goes beyond the last one, and tells how many parts it has then. It
 // takes in the parts of the last one that are no larger than itself. So checkpoints have few parts, and an origin is
 // written only a few times. What does not fit into one op is left to the next checkpoint.
-func (x Checkpoint) upon(last checkpoint) (_ Checkpoint, parts int) {
+func (x Checkpoint) withBase(last checkpoint) (_ Checkpoint, parts int) {
 	for !fitsCheckpoint(x.Held) {
 		x.Held = firstHalf(x.Held)
 	}

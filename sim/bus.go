@@ -12,6 +12,7 @@ import (
 type bus struct {
 	w       *world
 	streams []*stream // by partition
+	encoder protocol.Encoder
 }
 
 // emit has a node publish a message for whoever listens now.
@@ -19,7 +20,7 @@ func (b *bus) emit(n *node, s protocol.Send) {
 	if !n.link.up {
 		return
 	}
-	data, err := protocol.AppendMessage(nil, s.Message)
+	data, err := b.encoder.Append(nil, s.Message)
 	if err != nil {
 		b.w.problem("encoding", n.lane, "%T cannot be encoded: %v", s.Message, err)
 		return

@@ -181,8 +181,11 @@ func (d *Delivery) step(in protocol.CoreInput) {
 	if err != nil {
 		return
 	}
-	if grown, ok := in.(protocol.Advanced); ok {
-		d.reads.Moved(grown.Feeds)
+	switch in := in.(type) {
+	case protocol.Advanced:
+		d.reads.Moved(in.Feeds)
+	case protocol.Replaced:
+		d.reads.Cut()
 	}
 	d.reads.Forget()
 	d.carryOut(&out)
@@ -191,7 +194,7 @@ func (d *Delivery) step(in protocol.CoreInput) {
 // asked adds to an attach what this store holds.
 func (d *Delivery) asked(ask protocol.Attach) (in protocol.AttachAsked, err error) {
 	err = d.host.ViewAround(func(r session.Reader) (damage, err error) {
-		in, damage, err = drive.AttachAsked(r, ask, d.host.Admits(ask.Node))
+		in, damage, err = d.reads.AttachAsked(r, ask, d.host.Admits(ask.Node))
 		return damage, err
 	})
 	switch {

@@ -137,7 +137,7 @@ func (n *Near) AskOf(r session.Reader, neighbour string, origin vclock.Origin, r
 		Everything: n.Everything && len(spaces) <= protocol.MaxSpacesPerNode}
 	room := protocol.MaxFeedsPerAttach
 	for _, space := range spaces[:min(len(spaces), protocol.MaxSpacesPerNode)] {
-		s, bad, err := n.show(r, space, n.known[neighbour][space], room)
+		s, bad, err := n.shortHeads(r, space, n.known[neighbour][space], room)
 		if err != nil {
 			return ask, nil, fmt.Errorf("heads of %s: %w", space, err)
 		}
@@ -147,10 +147,10 @@ func (n *Near) AskOf(r session.Reader, neighbour string, origin vclock.Origin, r
 	return ask, damage, nil
 }
 
-// show gives what a question shows of a space, in at most so many feeds. It is shortened by the first checkpoint that
+// shortHeads gives what a question shows of a space, in at most so many feeds. It is shortened by the first checkpoint that
 // both have of those that the neighbour has named. If that is too long it is shortened by our latest one: a
 // neighbour that lacks that one says nothing of the space. If that is too long as well, the space waits for the core.
-func (n *Near) show(r session.Reader, space string, theirs []session.CheckpointID, room int) (s protocol.SpaceHeads, damage, err error) {
+func (n *Near) shortHeads(r session.Reader, space string, theirs []session.CheckpointID, room int) (s protocol.SpaceHeads, damage, err error) {
 	s = protocol.SpaceHeads{Space: space, Left: true}
 	held, _, err := n.held.Heads(r, space)
 	if damage, err = apart(err); damage != nil || err != nil {

@@ -110,7 +110,7 @@ func ExpandAttached(r session.Reader, m protocol.Attached) (_ protocol.Attached,
 
 // expandAsked gives the checkpoint by which a core store reads what an attach shows of a space. If it lacks the one that
 // is named, it takes a base of that, or none. The node then seems to hold less than it does, and gets some ops again.
-func expandAsked(r session.Reader, s *protocol.SpaceHeads) (c protocol.Checkpoint, damage, err error) {
+func (k *CheckpointCache) expandAsked(r session.Reader, s *protocol.SpaceHeads) (c protocol.Checkpoint, damage, err error) {
 	if s.Checkpoint == (session.CheckpointID{}) {
 		return c, nil, nil
 	}
@@ -118,18 +118,18 @@ func expandAsked(r session.Reader, s *protocol.SpaceHeads) (c protocol.Checkpoin
 	if at := slices.Index(s.Known, s.Checkpoint); at >= 0 {
 		ids = s.Known[at:]
 	}
-	c, damage, err = new(CheckpointCache).First(r, s.Space, ids...)
+	c, damage, err = k.First(r, s.Space, ids...)
 	assumed := c
 	if c.ID != s.Checkpoint && err == nil {
-		assumed.Heads, err = agreeing(r, s.Space, c.Heads)
+		assumed.Heads, err = sameChains(r, s.Space, c.Heads)
 	}
 	s.Feeds = assumed.Expand(s.Feeds)
 	return c, damage, err
 }
 
-// agreeing leaves out the heads at which the store has another chain, or a damaged record. A node has not said that it
+// sameChains leaves out the heads at which the store has another chain, or a damaged record. A node has not said that it
 // holds these. Taken for its own they would look like a fork, and it would get nothing of their feeds.
-func agreeing(r session.Reader, space string, heads []protocol.OriginHead) (same []protocol.OriginHead, err error) {
+func sameChains(r session.Reader, space string, heads []protocol.OriginHead) (same []protocol.OriginHead, err error) {
 	for _, h := range heads {
 		chain, held, err := replica.ChainAt(r, protocol.Feed{Space: space, Origin: h.Origin}, h.Seq)
 		damage, err := apart(err)
@@ -146,7 +146,7 @@ func agreeing(r session.Reader, space string, heads []protocol.OriginHead) (same
 // shortState gives what a core store answers of a space: its state, shortened by the checkpoint c. Where that is too
 // much for an answer, it leaves out feeds of other nodes that have ended and of which the node has nothing. The node
 // would only learn that these are to come, and they come before the checkpoint that says that they have ended.
-func shortState(r session.Reader, node string, state protocol.SpaceState, c protocol.Checkpoint) (
+func (k *CheckpointCache) shortState(r session.Reader, node string, state protocol.SpaceState, c protocol.Checkpoint) (
 	short protocol.SpaceState, partial bool, damage, err error,
 ) {
 	short = protocol.SpaceState{Space: state.Space, Feeds: c.ShortenStates(state.Feeds), Checkpoint: c.ID}
@@ -158,7 +158,7 @@ func shortState(r session.Reader, node string, state protocol.SpaceState, c prot
 	for i := range state.Feeds {
 		ops += uint64(state.Feeds[i].Seq)
 	}
-	latest, damage, err := new(CheckpointCache).Latest(r, state.Space, ops)
+	latest, damage, err := k.Latest(r, state.Space, ops)
 	short.Feeds = slices.DeleteFunc(short.Feeds, func(f protocol.FeedState) bool {
 		ended := f.Seq > 0 && f.Head == headIn(latest.Heads, f.Origin)
 		unknown := f.Common.Seq == 0 && !f.Folded && headIn(c.Heads, f.Origin).Seq == 0

@@ -107,13 +107,10 @@ func Began(r session.Reader, f protocol.Feed) (uint64, error) {
 // read which goes on where another one ended looks up what it gives, and not the head and the next
 // op of each feed. What is remembered decides the order alone. The zero value is ready.
 type Arrivals struct {
-	next  map[string][]arrival // by space; ascending by origin, as heads and vectors are
-	kept  int                  // in all spaces
-	heads HeadCache
+	HeadCache
+	next map[string][]arrival // by space; ascending by origin, as heads and vectors are
+	kept int                  // in all spaces
 }
-
-// Moved says that a feed has grown; see [HeadCache].
-func (k *Arrivals) Moved(f protocol.Feed) { k.heads.Moved(f) }
 
 type arrival struct {
 	vclock.Dot
@@ -134,13 +131,13 @@ func Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 func (k *Arrivals) Missing(r session.Reader, space string, after vclock.Vector, b Budget) (
 	frames []*protocol.Frame, reached vclock.Vector, more bool, err error,
 ) {
-	heads, remembered, err := k.heads.Heads(r, space)
+	heads, remembered, err := k.Heads(r, space)
 	if err != nil {
 		return nil, after, false, err
 	}
 	frames, reached, more, err = k.missing(r, space, heads, after, b, remembered)
 	if remembered && (errors.Is(err, session.ErrCorrupt) || errors.Is(err, errMoved)) { // a feed was cut, or a record repaired
-		k.heads.Forget()
+		k.Forget()
 		return k.Missing(r, space, after, b)
 	}
 	return frames, reached, more, err
