@@ -67,3 +67,30 @@ func TestEmptyFileIsNoDamage(t *testing.T) {
 		})
 	}
 }
+
+// A kill while the store tries whether files can be made leaves those files.
+func TestTrialFilesAreRemoved(t *testing.T) {
+	t.Parallel()
+	o := options(t)
+	db := filepath.Join(o.Dir, "db")
+	if err := os.MkdirAll(db, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, age := range []string{"new", "used"} {
+		for _, name := range []string{"probe-1", "probe-2760181409"} {
+			if err := os.WriteFile(filepath.Join(db, name), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s, err := store.Open(o)
+		if err != nil {
+			t.Fatalf("Open of a %s store: %v", age, err)
+		}
+		if err := s.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if left, err := filepath.Glob(filepath.Join(db, "probe-*")); len(left) > 0 || err != nil {
+			t.Errorf("a %s store keeps %v, %v", age, left, err)
+		}
+	}
+}

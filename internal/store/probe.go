@@ -97,11 +97,11 @@ func openable(dir string, names []string) (err error) {
 // dropEmpty removes write-ahead and value log files that are empty: nothing was
 // written to them yet, or Badger was about to delete them, for which it empties
 // them first. If one was cut off instead, a gap in the versions or the
-// high-water file tells.
+// high-water file tells. It also removes the files that a kill in canMake leaves.
 func dropEmpty(dir string, names []string, log *slog.Logger) ([]string, error) {
 	var kept []string
 	for _, name := range names {
-		if ext := filepath.Ext(name); ext != ".mem" && ext != ".vlog" {
+		if ext := filepath.Ext(name); ext != ".mem" && ext != ".vlog" && !strings.HasPrefix(name, trialPrefix) {
 			kept = append(kept, name)
 			continue
 		}

@@ -335,12 +335,15 @@ func canOpen(dir string) error {
 	return file.Close()
 }
 
+// trialPrefix begins the names of the empty files of canMake.
+const trialPrefix = "probe-"
+
 // canMake tells whether so many files can be made at once: a disk can run out of inodes.
 func canMake(dir string, files int) error {
 	if files == 0 {
 		return nil
 	}
-	file, err := os.CreateTemp(dir, "probe-")
+	file, err := os.CreateTemp(dir, trialPrefix)
 	if err != nil {
 		return err
 	}
