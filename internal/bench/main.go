@@ -61,6 +61,9 @@ func lines() []line {
 		{"27", storageLine},
 		{"28", originsLine},
 		{"29", decadeLine},
+		{"30", crowdLine},
+		{"31", headerLine},
+		{"32", startLine},
 		{"overload", overloadLine},
 	}
 }

@@ -76,19 +76,9 @@ func versionFigures(ctx context.Context, edge *process) ([]sample, error) {
 func (b *bench) originsOfSession(ctx context.Context) error {
 	return b.withCores(ctx, filepath.Join(b.dir, "answers"), 1, func(cores []*process) error {
 		core := cores[0]
-		opener := vclock.Dot{Origin: writer(0), Seq: 1}
-		answer := func(f protocol.Feed) ([][]byte, error) {
-			op := session.Op{Dot: vclock.Dot{Origin: f.Origin, Seq: 1}, Space: f.Space, Session: "news",
-				Stamp: clocksync.Stamp{Wall: uint64(time.Now().UnixMilli())}, Body: session.Open{}}
-			if op.Dot != opener {
-				op.Deps, op.Body = vclock.Of(opener), session.Put{Role: "user", Content: []byte(`"yes"`)}
-			}
-			data, err := op.Append(nil)
-			return [][]byte{data}, err
-		}
 		return b.tenfold("origins of a session", vclock.MaxWidth/10+10, func(from, to int) ([]sample, error) {
 			began := time.Now()
-			if err := writeAs(ctx, core, from, to, writer, answer); err != nil {
+			if err := writeAs(ctx, core, from, to, writer, answerNews); err != nil {
 				return nil, err
 			}
 			each := time.Since(began) / time.Duration(to-from)
@@ -98,6 +88,18 @@ func (b *bench) originsOfSession(ctx context.Context) error {
 				{"their size", kilobytes(page), "KB"}}, errors.Join(unshown, unread)
 		})
 	})
+}
+
+// answerNews gives the one op of a writer in the session news: the first opens it, the others answer.
+func answerNews(f protocol.Feed) ([][]byte, error) {
+	opener := vclock.Dot{Origin: writer(0), Seq: 1}
+	op := session.Op{Dot: vclock.Dot{Origin: f.Origin, Seq: 1}, Space: f.Space, Session: "news",
+		Stamp: clocksync.Stamp{Wall: uint64(time.Now().UnixMilli())}, Body: session.Open{}}
+	if op.Dot != opener {
+		op.Deps, op.Body = vclock.Of(opener), session.Put{Role: "user", Content: []byte(`"yes"`)}
+	}
+	data, err := op.Append(nil)
+	return [][]byte{data}, err
 }
 
 func writer(i int) vclock.Origin { return vclock.Origin(fmt.Sprintf("till-%d~%08d", i, i)) }
