@@ -200,6 +200,10 @@ func (w *world) excuseBetween(n *node, f protocol.Feed, cut vclock.Seq, again vc
 			if !newer || op.Deps.At(f.Origin) <= cut {
 				return
 			}
+			if again != "" && n.half.stayed[op.Dot] { // nothing is excused: what was made of it counts
+				w.noteBetween(f.Space, op.Dot)
+				return
+			}
 			if again != "" && n.half.loop.Known(protocol.Feed{Space: f.Space, Origin: op.Dot.Origin}) < op.Dot.Seq {
 				w.problem("what forked is made again as it was", n.lane, "%v follows op %d of %s, which was taken out behind %d",
 					op.Dot, op.Deps.At(f.Origin), f.Origin, cut)
@@ -221,11 +225,8 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 			w.problem(promise, n.lane, "%s of %s is taken out behind %d, and others have it up to %d", cut.Origin, cut.Space, cut.Seq, others)
 		}
 	}
-	left := slices.DeleteFunc(before, func(op session.Op) bool {
-		return !slices.ContainsFunc(done.Cut, func(cut protocol.FeedHead) bool {
-			return cut.Origin == op.Dot.Origin && cut.Seq < op.Dot.Seq
-		})
-	})
+	n.half.stayed = n.stayed(before, done.Cut)
+	left := slices.DeleteFunc(before, func(op session.Op) bool { return !isCut(done.Cut, op.Dot) && !n.half.stayed[op.Dot] })
 	if int(done.Grown.Seq) != len(left) {
 		w.problem(promise, n.lane, "%d ops of %s for %d", done.Grown.Seq, done.Grown.Origin, len(left))
 		return
@@ -261,6 +262,32 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 	}
 }
 
+// isCut reports whether an op is behind one of the cuts.
+func isCut(cuts []protocol.FeedHead, d vclock.Dot) bool {
+	return slices.ContainsFunc(cuts, func(cut protocol.FeedHead) bool { return cut.Origin == d.Origin && cut.Seq < d.Seq })
+}
+
+// stayed gives the ops that have to be made again although they keep their place: they depend on what moves,
+// no core is known to hold them, and a neighbour may hold more of their feed than the core.
+func (n *node) stayed(ops []session.Op, cuts []protocol.FeedHead) map[vclock.Dot]bool {
+	stayed := map[vclock.Dot]bool{}
+	for before := -1; before != len(stayed); {
+		before = len(stayed)
+		for _, op := range ops {
+			f := protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}
+			if known := n.half.loop.Known(f); op.Dot.Seq <= known || n.rep.Given[f] <= known || isCut(cuts, op.Dot) {
+				continue
+			}
+			for o, seq := range op.Deps.All() {
+				if d := (vclock.Dot{Origin: o, Seq: seq}); stayed[d] || isCut(cuts, d) {
+					stayed[op.Dot] = true
+				}
+			}
+		}
+	}
+	return stayed
+}
+
 // noteAgain notes which ops were made again, if the clock of their machine, or of one
 // that it is a copy of, was ever put back: they kept stamps from before.
 func (w *world) noteAgain(n *node, grown protocol.FeedHead) {
@@ -280,10 +307,13 @@ func (w *world) noteAgain(n *node, grown protocol.FeedHead) {
 // taken out but what was made of it.
 func (w *world) checkCauses(n *node, done drive.Reissued, moved map[vclock.Dot]vclock.Seq, was, is *session.Op) {
 	var want vclock.Seq
-	for _, cut := range done.Cut {
-		if seen := was.Deps.At(cut.Origin); seen > cut.Seq {
-			want = max(want, moved[vclock.Dot{Origin: cut.Origin, Seq: seen}])
+	for o, seen := range was.Deps.All() {
+		want = max(want, moved[vclock.Dot{Origin: o, Seq: seen}])
+		if d := (vclock.Dot{Origin: o, Seq: is.Deps.At(o)}); n.half.stayed[d] {
+			w.problem("what forked is made again as it was", n.lane, "%v, which was %v, follows %v, which may wait for ever", is.Dot, was.Dot, d)
 		}
+	}
+	for _, cut := range done.Cut {
 		if old := is.Deps.At(cut.Origin); old > cut.Seq {
 			w.problem("what forked is made again as it was", n.lane, "%v, which was %v, follows %d of %s, of which %d are left",
 				is.Dot, was.Dot, old, cut.Origin, cut.Seq)

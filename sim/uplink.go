@@ -31,6 +31,7 @@ type uplink struct {
 
 	again  map[protocol.Feed]resent
 	kept   map[protocol.Feed]bool // that forked and stay as they are
+	stayed map[vclock.Dot]bool    // that the last reissue made again and left in their place
 	behind *protocol.FeedSeq      // since the core knows more of what the node writes: where that ended then
 }
 

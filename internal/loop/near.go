@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ErrManyQuestions says that as many neighbours wait as may.
@@ -37,6 +38,9 @@ type near struct {
 	look    bool // there may be somebody to ask
 	due     protocol.Instant
 	waiting []*question
+
+	given map[protocol.Feed]vclock.Seq // see [replica.Replica.Given]
+	mute  bool                         // a transaction relies on given
 }
 
 // question is one of a neighbour that waits for what this node writes.
@@ -47,7 +51,7 @@ type question struct {
 }
 
 func newNear(host NearHost, cfg *protocol.EdgeConfig, who *peers.Neighbours, rng *rand.Rand) *near {
-	return &near{host: host, rng: rng, who: who, look: true, words: drive.Near{
+	return &near{host: host, rng: rng, who: who, look: true, given: make(map[protocol.Feed]vclock.Seq), words: drive.Near{
 		Node: cfg.Node, Instance: cfg.Instance, Cluster: cfg.Cluster, Everything: cfg.Everything,
 		Spaces: slices.Compact(slices.Sorted(slices.Values(cfg.Spaces))),
 	}}
@@ -81,6 +85,23 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 			}
 		}
 	}
+}
+
+// share notes that a neighbour may hold a feed up to a number: it was given those ops, it gave
+// them, or they were here before the start.
+func (n *near) share(f protocol.Feed, seq vclock.Seq) {
+	if n != nil && f.Origin.Node() == n.words.Node {
+		n.given[f] = max(n.given[f], seq)
+	}
+}
+
+// hold has no neighbour answered while on, and gives what they may hold.
+func (n *near) hold(on bool) map[protocol.Feed]vclock.Seq {
+	if n == nil {
+		return nil
+	}
+	n.mute = on
+	return n.given
 }
 
 func (n *near) attached(at protocol.Instant, yes bool) {
@@ -181,6 +202,9 @@ func (u *Uplink) takeNear(chunks []drive.Chunk, ops int, done func(ops int, err 
 		return
 	}
 	frames := slices.DeleteFunc(chunks[0].Frames, u.near.words.Excludes) // a fork may show between two commits
+	for _, f := range frames {
+		u.near.share(f.Feed, f.To())
+	}
 	u.ingest(frames, func(got []replica.Ingested, refused []error, err error) {
 		if err != nil { // a part may have been committed, which nobody gives us again
 			for _, f := range frames {
@@ -234,6 +258,9 @@ func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave
 // answer replies if there is something that the asker lacks. With wrote, spaces in which
 // this node wrote since, only that is looked at.
 func (u *Uplink) answer(q *question, wrote []string) (answered bool, err error) {
+	if u.near.mute {
+		return false, nil
+	}
 	var frames []*protocol.Frame
 	err = u.host.ViewAround(func(r session.Reader) (damage, err error) {
 		frames, damage, err = u.near.words.Lacks(r, q.ask, wrote)
@@ -245,6 +272,9 @@ func (u *Uplink) answer(q *question, wrote []string) (answered bool, err error) 
 	data, err := drive.AnswerNear(q.ask, frames)
 	if err != nil {
 		return false, err
+	}
+	for _, f := range frames {
+		u.near.share(f.Feed, f.To())
 	}
 	q.reply(data)
 	return true, nil

@@ -7,7 +7,11 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // site has one neighbour. The test answers its questions.
@@ -107,4 +111,52 @@ func TestNeighbourWaits(t *testing.T) {
 	if want := []int{0, 1}; !slices.Equal(answers, want) {
 		t.Errorf("got answers %v, want %v: nothing, and what was written", answers, want)
 	}
+}
+
+// rewriter is a store whose test carries out the last rewrite.
+type rewriter struct {
+	*stub
+	r    Rewrite
+	then func(drive.Reissued, error)
+}
+
+func (w *rewriter) Rewrite(r Rewrite, then func(drive.Reissued, error)) { w.r, w.then = r, then }
+
+// TestReissueKnowsOfNeighbours: who makes ops again is told what neighbours were given, and what they may
+// have from before the start. They get no more until that is done.
+func TestReissueKnowsOfNeighbours(t *testing.T) {
+	t.Parallel()
+	asker, h := newStub(t, "edge-3"), &site{}
+	asker.now = asker.now.Later(peers.PullWait)
+	asker.near(h)
+	s := newStub(t, "edge-1")
+	s.write(shop, "before")
+	u, w, answers := s.near(&site{}), &rewriter{stub: s}, 0
+	u.host = w
+	hear := func() {
+		t.Helper()
+		if _, err := u.Hear(h.asked[0], true, func([]byte) { answers++ }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	own := protocol.Feed{Space: shop, Origin: s.Origin()}
+	check := func(want vclock.Seq) {
+		t.Helper()
+		before := answers
+		u.reissue(drive.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: "other", Origin: "edge-1~former00"}}})
+		hear()
+		s.update(func(tx session.Tx) error {
+			_, err := w.r.Do(tx, s.rep, replica.Now{Wall: s.wall}, drive.Identity{})
+			return err
+		})
+		if got := s.rep.Given[own]; got != want || answers != before {
+			t.Errorf("given are %d ops, with %d answers meanwhile; want %d and none", got, answers-before, want)
+		}
+		u.near.waiting = nil
+		w.then(drive.Reissued{}, nil)
+	}
+	s.write(shop, "since")
+	check(1)
+	hear()
+	check(2)
 }

@@ -3,6 +3,7 @@ package loop
 import (
 	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -78,12 +79,14 @@ func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 // disk is in the way, it is tried again.
 func (u *Uplink) reissue(what drive.Reaction) {
 	u.begin(Reissue)
-	before, at := u.host.Origin(), *what.Reissue
+	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.near.hold(true))
 	u.host.Rewrite(Rewrite{Kind: Reissue, At: at, Why: what.Why, Do: func(
 		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
 	) (drive.Reissued, error) {
+		rep.Given = given
 		return drive.Reissue(tx, rep, now, id, at.Feed, at.Seq, u.Known)
 	}}, func(done drive.Reissued, err error) {
+		u.near.hold(false)
 		if err != nil {
 			u.notReissued(what, err)
 			return

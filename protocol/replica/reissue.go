@@ -31,6 +31,10 @@ const MaxReissue = 2000
 // heads of all feeds that were cut, f first; none if there was nothing to do.
 // More than MaxReissue ops are refused, with nothing changed.
 //
+// Such a feed is not cut if a neighbour may hold its first dependent op ([Replica.Given]):
+// what was taken out would come back beside what was made of it. It stays whole, and
+// only its ops that depend on what moves are made again, since these may wait for ever.
+//
 // The present origin must be one that has written nothing in the space yet: of
 // one origin a session takes no earlier op after a later one.
 //
@@ -67,7 +71,7 @@ func (r *Replica) Reissue(tx session.Tx, now Now, f protocol.Feed, after vclock.
 // cutting is which ops of feeds of our own are taken out of a space.
 //
 // Invariant: ops[o] are all ops of o's feed behind after[o], but for those that were
-// folded: these are not made again.
+// folded: these are not made again. Feeds in stay keep their records.
 type cutting struct {
 	r       *Replica
 	tx      session.Tx
@@ -77,6 +81,7 @@ type cutting struct {
 	after   map[vclock.Origin]vclock.Seq
 	ops     map[vclock.Origin][]session.Op
 	count   int
+	stay    []vclock.Origin
 }
 
 func newCutting(tx session.Tx, space string) *cutting {
@@ -159,6 +164,9 @@ func (c *cutting) cutDependents() error {
 			if err := c.cut(h.Origin, at-1); err != nil {
 				return err
 			}
+			if at <= c.r.Given[h.Feed] && h.Origin != c.origins[0] {
+				c.stay = append(c.stay, h.Origin)
+			}
 			found = true
 		}
 	}
@@ -198,6 +206,9 @@ func (c *cutting) firstDependent(h protocol.FeedHead) (vclock.Seq, error) {
 func (c *cutting) takeOut() ([]protocol.FeedHead, error) {
 	var heads []protocol.FeedHead
 	for _, o := range c.origins {
+		if slices.Contains(c.stay, o) {
+			continue
+		}
 		f := protocol.Feed{Space: c.space, Origin: o}
 		for _, op := range c.ops[o] {
 			if err := session.DropRecord(c.tx, c.space, op.Dot); err != nil {
@@ -320,11 +331,12 @@ func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
 		return fmt.Errorf("reissue %s: %s has written in %s already", c.origins[0], r.origin, c.space)
 	}
 	m := mapping{cutting: c, to: r.origin, seqs: make(map[vclock.Dot]vclock.Seq), ids: make(map[string]string),
-		base: make(map[origins]vclock.Seq)}
+		base: make(map[origins]vclock.Seq), left: make(map[vclock.Dot]bool)}
 	ops, err := c.inOrder()
 	if err != nil || len(ops) == 0 {
 		return err
 	}
+	ops = slices.DeleteFunc(ops, m.leaves)
 	for _, op := range ops {
 		moved, err := m.move(op, a.head.Seq+1)
 		if err != nil {
@@ -378,12 +390,31 @@ type mapping struct {
 	seqs map[vclock.Dot]vclock.Seq // new number by old dot
 	ids  map[string]string         // new id by old one, of messages that had only their dot
 	base map[origins]vclock.Seq    // the last op before the cut that a session depends on
+	left map[vclock.Dot]bool       // ops behind a cut that are not made again
 }
 
 // origins names what a session depends on in a feed.
 type origins struct {
 	session string
 	feed    vclock.Origin
+}
+
+// moves reports whether an op loses its place.
+func (m *mapping) moves(d vclock.Dot) bool { return m.takes(d) && !m.left[d] }
+
+// leaves reports whether an op is of a feed that stays and depends on nothing that moves,
+// and notes it. It is called for each op behind what that depends on.
+func (m *mapping) leaves(op session.Op) bool {
+	if !slices.Contains(m.stay, op.Dot.Origin) {
+		return false
+	}
+	for _, o := range m.origins {
+		if m.moves(vclock.Dot{Origin: o, Seq: op.Deps.At(o)}) {
+			return false
+		}
+	}
+	m.left[op.Dot], m.base[origins{op.Session, op.Dot.Origin}] = true, op.Dot.Seq
+	return true
 }
 
 func (m *mapping) move(op session.Op, seq vclock.Seq) (session.Op, error) {
@@ -395,7 +426,7 @@ func (m *mapping) move(op session.Op, seq vclock.Seq) (session.Op, error) {
 		if _, ok := m.base[at]; !ok {
 			m.base[at] = min(seen, after)
 		}
-		if seen > after {
+		if m.moves(vclock.Dot{Origin: o, Seq: seen}) {
 			deps = deps.Without(o).With(vclock.Dot{Origin: o, Seq: m.base[at]})
 			deps = deps.With(vclock.Dot{Origin: m.to, Seq: m.seqs[vclock.Dot{Origin: o, Seq: seen}]}) // 0 if it was folded
 		}

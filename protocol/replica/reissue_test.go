@@ -228,3 +228,56 @@ func TestReissueSeesThroughShortDependencies(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A feed that a neighbour may hold is not cut. Its ops that depend on the fork are made again, so that they
+// show although the core's feed is shorter. The others stay single.
+func TestReissueLeavesWhatNeighboursHold(t *testing.T) {
+	t.Parallel()
+	e, near := newPeer(t, "e~1"), newPeer(t, "near~1")
+	e.must("a", session.OpenSession{}, "")
+	e.must("b", session.OpenSession{}, "")
+	e.must("a", say("forked"), "")
+	e.r.Renew("e~2")
+	e.must("a", say("follows"), "")
+	e.must("b", say("apart"), "")
+	e.must("a", say("follows too"), "")
+	e.r.Renew("e~3")
+	given := e.frame(feed("e~2"), 1, 3)
+	for seq, cuts := range []int{2, 1} {
+		e.r.Given = map[protocol.Feed]vclock.Seq{feed("e~1"): 3, feed("e~2"): vclock.Seq(seq)}
+		if err := e.update(func(tx session.Tx) error {
+			heads, err := e.r.Reissue(tx, e.now(), feed("e~1"), 2, nowhere)
+			if err != nil || len(heads) != cuts || heads[0].Seq != 2 {
+				t.Fatalf("with %d ops given, cut are %+v (%v), want %d feeds", seq, heads, err, cuts)
+			}
+			if seq == 0 {
+				return errUndo
+			}
+			return nil
+		}); err != nil && !errors.Is(err, errUndo) {
+			t.Fatal(err)
+		}
+	}
+	if stays, again := e.head(feed("e~2")), e.head(feed("e~3")); stays != given.Head() || again.Seq != 3 {
+		t.Errorf("e~2 ends at %d and %d ops are made again, want it whole and 3", stays.Seq, again.Seq)
+	}
+	if _, err := near.ingest(given); err != nil {
+		t.Fatal(err)
+	}
+	near.pull(e, 100)
+	for _, p := range []*peer{e, near} {
+		for id, want := range map[string]string{"a": `"forked""follows""follows too"`, "b": `"apart"`} {
+			p.view(func(r session.Reader) error {
+				msgs, _, err := session.Messages(r, space, id, session.Query{})
+				var got []byte
+				for _, m := range msgs {
+					got = append(got, m.Content...)
+				}
+				if string(got) != want {
+					t.Errorf("%s shows %s in %s, want %s", p.r.Origin(), got, id, want)
+				}
+				return err
+			})
+		}
+	}
+}

@@ -15,6 +15,10 @@ import (
 
 // Replica writes for one origin. One goroutine owns it.
 type Replica struct {
+	// Given is how far neighbours may hold feeds of our own, which they would carry to the core.
+	// Only [Replica.Reissue] reads it.
+	Given map[protocol.Feed]vclock.Seq
+
 	origin vclock.Origin
 	clock  clocksync.Clock
 	texts  session.Texts
