@@ -50,10 +50,6 @@ site: ""
 # whoever reaches it carries the others' ops there. See docs/OPERATIONS.md, "Neighbours".
 neighbours: false
 
-# With neighbours: keep the origin at each start, also after a power cut. Only for a machine
-# that is never restored or cloned from a snapshot or an image of its disk.
-keep_origin: false
-
 # Spaces that this edge carries.
 spaces:
   - default

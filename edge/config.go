@@ -49,9 +49,6 @@ type Config struct {
 	// cannot be reached, and those that reach it carry the others' ops there. It takes
 	// Site, and each start of the edge takes a new origin: see docs/OPERATIONS.md.
 	Neighbours bool `yaml:"neighbours" help:"sync with the edges of the site directly while the core cannot be reached"`
-	// KeepOrigin has an edge with neighbours keep its origin at each start, also after a power cut or without the core.
-	// It is for machines that are never restored or cloned from a snapshot or an image of their disk.
-	KeepOrigin bool `yaml:"keep_origin" help:"with neighbours: keep the origin after a power cut too; only if the machine is never restored from a snapshot"`
 	// Spaces that this edge carries; "default" always, "*" for every space.
 	Spaces []string `yaml:"spaces" help:"spaces that the edge carries, with commas; * is every space"`
 	// GuestIdle is how long the edge carries a space that is not among Spaces after

@@ -77,7 +77,6 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Near: cfg.Neighbours, Alone: !cfg.hasCore(),
 		SessionTTL: time.Duration(cfg.SessionTTL), History: time.Duration(cfg.History), Rights: e.rights(), Versions: cfg.Versions,
-		KeepOrigin: cfg.KeepOrigin,
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())

@@ -30,7 +30,6 @@ func (n *node) startNear(cfg *loop.Config) {
 	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
 	who.Wait = n.w.plan.Timing.scale(who.Wait)
 	cfg.Near, cfg.Neighbours, cfg.Ticket = nearHalf{n}, who, n.ticket
-	cfg.KeepOrigin = n.w.plan.KeepOrigins
 }
 
 func (h nearHalf) Neighbours() (names []string) {

@@ -222,7 +222,7 @@ func (n *node) open() error {
 		n.w.facts["storage_moved"]++
 	}
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Near: n.hasSite(), KeepOrigin: n.w.plan.KeepOrigins, Update: n.disk.mem.Update,
+		Identity: n.identity(), Found: found, Near: n.hasSite(), Update: n.disk.mem.Update,
 		Mended: func(key []byte) {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
 			n.w.facts["record_repaired"]++
@@ -234,9 +234,6 @@ func (n *node) open() error {
 	n.rep, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
 	if (found.Lost || found.Moved) && n.w.origins[n.origin] {
 		n.w.problem("who knows that its storage fell back takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
-	}
-	if n.w.plan.KeepOrigins && n.near && n.w.origins[n.origin] {
-		n.resumed(n.origin)
 	}
 	n.checkClock()
 	n.w.origins[n.origin] = true

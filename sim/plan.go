@@ -45,8 +45,6 @@ type Plan struct {
 	History time.Duration
 	// PackFrames has core nodes pack the frames of edges.
 	PackFrames bool
-	// KeepOrigins has the edges of sites keep their origins at each start.
-	KeepOrigins bool
 	// Wide is the number of origins from which the core writes checkpoints for short versions; zero: it writes none.
 	Wide int
 	// WholeSpaces has edges fetch no session ahead of its space, as those of the first release.

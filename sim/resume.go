@@ -75,15 +75,14 @@ func (d *drawing) mornings() {
 	}
 }
 
-// keepOrigins has the edges of some sites keep their origins, and lose power now and then. Nobody restores or clones
-// them unnoticed then. Plans of the first seeds stay as they were: tests name them.
-func (d *drawing) keepOrigins(seed uint64) {
+// powerCuts has the edges of some plans with sites lose power now and then. Plans of the first seeds have none: tests
+// name them.
+func (d *drawing) powerCuts(seed uint64) {
 	p := &d.plan
 	if seed <= 1<<20 || !d.one(2) || !slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Site != "" }) ||
 		slices.ContainsFunc(p.Faults, func(f Fault) bool { return f.Silent }) {
 		return
 	}
-	p.KeepOrigins = true
 	for i := d.rng.IntN(6); i > 0 && len(p.Expect.Without) == 0; i-- {
 		p.Faults = append(p.Faults, Fault{Kind: Crash, At: d.upTo(p.Length), For: time.Second + d.upTo(2*time.Second), Nodes: []string{d.edge()}})
 	}

@@ -68,7 +68,7 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.rng = split(seed, "plan", "checkpoints")
 	d.checkpoints(seed)
 	d.rng = split(seed, "plan", "origins")
-	d.keepOrigins(seed)
+	d.powerCuts(seed)
 	d.rng = split(seed, "plan", "files")
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")

@@ -109,30 +109,3 @@ func TestRestoredEdgeDoesNotResume(t *testing.T) {
 	c.Converge("default", c.URLs()...)
 	b.Check(c.URLs()...)
 }
-
-// TestKeepOrigin: with keep_origin an edge with neighbours adds no origin at a start without the core. A copy of its
-// directory still does.
-func TestKeepOrigin(t *testing.T) {
-	t.Parallel()
-	c := e2etest.NewCluster(t, 0)
-	till := c.AddSiteWith("till-1", func(cfg *edge.Config) {
-		cfg.Site, cfg.Neighbours, cfg.KeepOrigin, cfg.Gossip = "shop", true, true, porttest.Address(t)
-	})
-	till.Cut(false)
-	b := e2etest.NewBook(t)
-	for range 3 {
-		b.Write(till.URL, "s", 1)
-		till.Run.End(t)
-		c.StartSite(till)
-	}
-	wantOrigins(t, till.URL, 1)
-	till.Run.End(t)
-	till.Config.Data = filepath.Join(t.TempDir(), "copy")
-	e2etest.CopyTo(t, till.Config.Data, till.Dir)
-	c.StartSite(till)
-	b.Write(till.URL, "s", 1)
-	wantOrigins(t, till.URL, 2)
-	till.Cut(true)
-	c.Converge("default", c.URLs()...)
-	b.Check(c.URLs()...)
-}

@@ -14,8 +14,6 @@ type Start struct {
 	Identity drive.Identity
 	Found    drive.Opening // by the store, when it was opened
 	Near     bool          // the node is to sync with its neighbours
-	// KeepOrigin has a node with neighbours keep its origin as any other does; see [Config.KeepOrigin].
-	KeepOrigin bool
 	// Update runs a transaction at once. Mended is told of each record that was made anew.
 	Update func(do func(session.Tx) error) error
 	Mended func(key []byte)
@@ -66,7 +64,7 @@ func (s Start) Do() (run Started, err error) {
 		if run.Ticket, err = drive.TakeTicket(tx); err != nil {
 			return err
 		}
-		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares && !s.KeepOrigin || overtakes)
+		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares || overtakes)
 		if err != nil {
 			return err
 		}

@@ -27,9 +27,6 @@ type Config struct {
 	Neighbours *peers.Neighbours
 	// Ticket is that of [Started]. It counts only with Near.
 	Ticket drive.Ticket
-	// KeepOrigin is the operator's word that the node's machine is never restored or copied in a way that the store
-	// does not notice. So no neighbour can have more of its origin than the store, and no ticket is needed.
-	KeepOrigin bool
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
 	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
@@ -91,8 +88,6 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
-	}
-	if cfg.Near != nil && !cfg.KeepOrigin {
 		u.resumer = newResumer(host.Now(), &cfg.Machine, cfg.Ticket)
 	}
 	if cfg.Ahead != nil {

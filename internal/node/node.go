@@ -71,8 +71,6 @@ type Config struct {
 	// Near says that ops go to neighbours and come from them, without the core: see
 	// [drive.Near].
 	Near bool
-	// KeepOrigin: see [loop.Config].
-	KeepOrigin bool
 }
 
 // Node holds the store and the replica. Open it, run it, then close it.
@@ -181,7 +179,7 @@ func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Near: n.cfg.Near, KeepOrigin: n.cfg.KeepOrigin, Update: n.store.Prepare, Mended: n.mended,
+		Identity: n.identity(), Found: found, Near: n.cfg.Near, Update: n.store.Prepare, Mended: n.mended,
 	}.Do()
 	if err != nil {
 		return err

@@ -85,7 +85,6 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours, lc.Ticket = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng()), n.ticket
-		lc.KeepOrigin = n.cfg.KeepOrigin
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s

@@ -142,9 +142,6 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 		}
 		if n.Site != "" {
 			args = append(args, "--site", n.Site, "--neighbours", "--gossip", a.gossip, "--join", strings.Join(r.beside(&n), ","))
-			if r.plan.KeepOrigins {
-				args = append(args, "--keep-origin")
-			}
 		}
 	}
 	m.command = args

@@ -113,7 +113,7 @@ type builder struct {
 
 var topKeys = []string{
 	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "messages", "window",
-	"budget", "commit_ops", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "keep_origins", "retention", "history", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
+	"budget", "commit_ops", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
 // documents sorts the documents of a file into ours and those of Chaos Mesh.
@@ -164,7 +164,6 @@ func (b *builder) scenario(o object, bare bool) {
 	b.boolean(o.at("pack_frames"), &p.PackFrames)
 	b.boolean(o.at("whole_spaces"), &p.WholeSpaces)
 	b.count(o.at("ahead_ops"), 0, &p.AheadOps)
-	b.boolean(o.at("keep_origins"), &p.KeepOrigins)
 	b.count(o.at("wide"), 0, &p.Wide)
 	b.duration(o.at("retention"), &p.Retention)
 	b.duration(o.at("history"), &p.History)

@@ -129,9 +129,6 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.AheadOps > 0 {
 		w.line("ahead_ops: %d", p.AheadOps)
 	}
-	if p.KeepOrigins {
-		w.line("keep_origins: true")
-	}
 	if p.Wide > 0 {
 		w.line("wide: %d", p.Wide)
 	}

@@ -92,7 +92,7 @@ func (d *draw) plan() *sim.Plan {
 	p := &sim.Plan{
 		Name: d.text("name"), Shows: d.text("shows"), Required: d.count("required"), Length: d.span("length"),
 		Settle: d.span("settle"), Messages: d.flag("messages"), Window: min(d.count("window"), 64), Budget: d.count("budget"),
-		CommitOps: d.count("commit ops"), SpreadLeaders: d.flag("spread leaders"), PackFrames: d.flag("pack frames"), WholeSpaces: d.flag("whole spaces"), AheadOps: d.count("ahead ops"), Wide: d.count("wide"), KeepOrigins: d.flag("keep origins"),
+		CommitOps: d.count("commit ops"), SpreadLeaders: d.flag("spread leaders"), PackFrames: d.flag("pack frames"), WholeSpaces: d.flag("whole spaces"), AheadOps: d.count("ahead ops"), Wide: d.count("wide"),
 		Identities: d.flag("identities"), Retention: d.span("retention"), History: d.span("history"), Clears: d.count("clears"), Files: d.count("files"), Rollouts: d.count("rollouts"), Net: d.quality(),
 		Timing: sim.Timing{Heartbeat: d.span("heartbeat"), Fsync: d.span("fsync"), Sweep: d.span("sweep")},
 		Expect: sim.Expect{
