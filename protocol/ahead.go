@@ -7,6 +7,7 @@ import "github.com/causeway-sync/causeway/vclock"
 type SessionAsk struct {
 	Space, Session string
 	Held           vclock.Vector // ops of the session that the asker has
+	Bytes          int           // of ops from which on the answer ends, up to FrameBytesBudget; zero: FirstFrameBytes
 }
 
 // SessionOps has ops of a session in an order in which they can be applied.

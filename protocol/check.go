@@ -59,7 +59,8 @@ func check(m Message) error {
 	case FileAsk:
 		return checkFileAsk(m)
 	case SessionAsk:
-		return first(name(m.Space, "space"), name(m.Session, "session"))
+		return first(name(m.Space, "space"), name(m.Session, "session"), need(m.Bytes >= 0, "bytes"),
+			most(m.Bytes, FrameBytesBudget, "bytes"))
 	case SessionOps:
 		return checkSessionOps(m)
 	case ResumeAsk:

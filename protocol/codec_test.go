@@ -82,7 +82,7 @@ func samples() []Message {
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello")},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart},
-		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3})},
+		SessionAsk{"default", "s", vclock.Of(vclock.Dot{Origin: "till-7~abcdefgh", Seq: 3}), 0},
 		SessionOps{"default", "s", []Entry{{Bytes: []byte("op")}, {Bytes: []byte("x"), Hash: [32]byte{1}, Hollow: true}},
 			[]Head{{1, Chain{2}}, {3, Chain{4}}}, []OriginHead{{"till-7~abcdefgh", Head{3, Chain{5}}}}, true, true},
 		ContentsAsk{"default", []vclock.Dot{{Origin: "till-7~abcdefgh", Seq: 3}}},
@@ -93,13 +93,14 @@ func samples() []Message {
 	}
 }
 
-// shortSamples are the messages that name checkpoints.
-func shortSamples() []Message {
+// moreSamples have the fields that those of samples lack.
+func moreSamples() []Message {
 	known := []session.CheckpointID{{1, 7: 2}, {3}}
 	return []Message{
 		attachOf("edge-1", false, SpaceHeads{Space: "s1", Feeds: []OriginHead{{Origin: "edge-2~b"}}, Checkpoint: known[0], Known: known}),
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 			Spaces: []SpaceState{{Space: "s1", Checkpoint: known[1]}}},
+		SessionAsk{Space: "s1", Session: "s", Bytes: FrameBytesBudget},
 	}
 }
 
@@ -125,7 +126,7 @@ func TestRoundTrip(t *testing.T) {
 func TestGolden(t *testing.T) {
 	t.Parallel()
 	var lines strings.Builder
-	for _, m := range append(samples(), shortSamples()...) {
+	for _, m := range append(samples(), moreSamples()...) {
 		if u, ok := m.(Upload); ok {
 			u.Compression = Plain // what the packer writes may change
 			m = u
@@ -166,7 +167,7 @@ func TestSpecification(t *testing.T) {
 	if got, want := envelope.Oneofs().Get(0).Fields().Len(), len(samples()); got != want {
 		t.Errorf("wire.proto has %d messages, the samples %d", got, want)
 	}
-	for _, m := range append(samples(), shortSamples()...) {
+	for _, m := range append(samples(), moreSamples()...) {
 		b, err := AppendMessage(nil, m)
 		if err != nil {
 			t.Fatal(err)

@@ -257,6 +257,7 @@ func (m *SessionAsk) fields(c *wire.Codec) {
 	nameField(c, 1, &m.Space)
 	nameField(c, 2, &m.Session)
 	c.Vector(3, &m.Held)
+	wire.Uint(c, 4, &m.Bytes, FrameBytesBudget)
 }
 
 func (m *SessionOps) fields(c *wire.Codec) {

@@ -30,6 +30,7 @@ const AheadOps = 2000
 // Times and bounds of sessions that come ahead of their spaces.
 const (
 	AheadTimeout = 10 * time.Second      // for one answer of the core node, also over a thin link
+	aheadTrip    = time.Second           // that an answer should take at most
 	aheadPause   = 30 * time.Second      // without questions after no answer came: an earlier version gives none
 	aheadNever   = 5 * time.Minute       // without questions for a session that cannot be had so
 	aheadEvery   = time.Second           // between questions for a session of which the core had nothing more
@@ -51,7 +52,8 @@ type topic struct{ space, id string }
 // query is a question for a session, from when it is wanted until the core has told all of it.
 type query struct {
 	topic
-	part *ahead.Session // what has come of one that is not shown yet
+	part  *ahead.Session // what has come of one that is not shown yet
+	bytes int            // of the next answer; zero: the core node's choice, which suits a thin link
 }
 
 // fetcher gets sessions ahead of their spaces, and drops them when the store has them.
@@ -104,7 +106,7 @@ func (f *fetcher) next() {
 }
 
 func (f *fetcher) ask(q *query) {
-	ask, core := protocol.SessionAsk{Space: q.space, Session: q.id}, f.u.lack.core
+	ask, core := protocol.SessionAsk{Space: q.space, Session: q.id, Bytes: q.bytes}, f.u.lack.core
 	if one := f.known(q); one != nil {
 		ask.Held = one.Vector()
 	} else if err := f.u.host.View(func(r session.Reader) (err error) {
@@ -114,12 +116,20 @@ func (f *fetcher) ask(q *query) {
 		f.end(q, aheadEvery)
 		return
 	}
+	sent := f.u.host.Now()
 	f.host.AskSession(core, ask, func(answer []byte, err error) {
 		if f.asking[q.topic] == q && !f.u.ended {
+			q.bytes = answerBytes(len(answer), time.Duration(f.u.host.Now()-sent))
 			f.answered(q, answer, err)
 			f.u.run()
 		}
 	})
+}
+
+// answerBytes is how much to ask for after an answer of that size took so long: what would come in aheadTrip.
+func answerBytes(size int, took time.Duration) int {
+	fits := int64(size) * int64(aheadTrip) / int64(max(took, time.Millisecond))
+	return int(min(max(fits, protocol.FirstFrameBytes), protocol.FrameBytesBudget))
 }
 
 // known gives what is in memory of the session of a question; nil if nothing is.

@@ -302,6 +302,30 @@ func TestOpsUponAnotherCopy(t *testing.T) {
 	}
 }
 
+// TestLongSessionComesInFewTrips: answers grow as far as the link allows.
+func TestLongSessionComesInFewTrips(t *testing.T) {
+	t.Parallel()
+	trips := func(each time.Duration) (n int) {
+		e := newNewcomer(t)
+		for range 500 {
+			e.core.do(shop, "s", saying(string(slices.Repeat([]byte("x"), 2<<10))))
+		}
+		for e.visit("s"); len(e.asked) > 0; n++ {
+			next := e.asked[0]
+			e.asked = e.asked[1:]
+			e.pass(each)
+			next(nil)
+		}
+		if e.set.Of(shop, "s") == nil {
+			t.Errorf("the session is not here after %d answers of %v each", n, each)
+		}
+		return n
+	}
+	if quick, slow := trips(50*time.Millisecond), trips(2*time.Second); quick > 4 || slow < 16 {
+		t.Errorf("1 MB takes %d answers over a quick link and %d over a slow one, want at most 4 and at least 16", quick, slow)
+	}
+}
+
 func TestLargeSessionComesWithItsSpace(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -9,9 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-// sessionBytes is how much of a session one answer has. A further op may go beyond it.
-const sessionBytes = 64 << 10
 
 // SessionOps answers a node that wants a session ahead of the rest of its space. A name
 // stands for the latest session that was opened under it.
@@ -30,7 +28,7 @@ func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.Sessio
 		if err != nil {
 			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
 		}
-		if size >= sessionBytes || len(told.Ops) == protocol.MaxSessionOps {
+		if size >= cmp.Or(ask.Bytes, protocol.FirstFrameBytes) || len(told.Ops) == protocol.MaxSessionOps {
 			told.More = true
 			break
 		}
