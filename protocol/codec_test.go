@@ -101,6 +101,7 @@ func moreSamples() []Message {
 		Attached{Request: 1, Attachment: 2, Store: "core-1", Incarnation: "i1", Stores: 1, StoresRequired: 1, Partitions: 4,
 			Spaces: []SpaceState{{Space: "s1", Checkpoint: known[1]}}},
 		SessionAsk{Space: "s1", Session: "s", Bytes: FrameBytesBudget},
+		DigestAsk{Node: "edge-1", Space: "s1", Brief: true},
 	}
 }
 

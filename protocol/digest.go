@@ -13,6 +13,7 @@ type DigestAsk struct {
 	After, Through string
 	Limit          int  // sessions; zero: [MaxDigests]
 	Each           bool // name each of them
+	Brief          bool // leave out the vector of the space
 }
 
 // Digest is what a node shows of sessions: equal sums mean equal state. A zero sum
@@ -20,7 +21,7 @@ type DigestAsk struct {
 type Digest struct {
 	Node     string // which holds this
 	Space    string
-	Vector   vclock.Vector // of the session asked for, else of the space
+	Vector   vclock.Vector // of the session asked for, else of the space; see DigestAsk.Brief
 	Sum      Sum
 	Sessions int
 	Next     string // of several: they end with this name; empty: with the space

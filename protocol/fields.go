@@ -367,6 +367,7 @@ func (m *DigestAsk) fields(c *wire.Codec) {
 	nameField(c, 5, &m.Through)
 	wire.Uint(c, 6, &m.Limit, MaxCount)
 	c.Bool(7, &m.Each)
+	c.Bool(8, &m.Brief)
 }
 
 func (m *Digest) fields(c *wire.Codec) {

@@ -57,7 +57,7 @@ func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d ht
 // run hashes the sessions behind one name up to another, or as many as fit.
 func (s *side) run(ctx context.Context, space, after, through string, each bool) (httpapi.Digest, error) {
 	return s.digest(ctx, space, "", url.Values{"after": {after}, "through": {through}, "each": {strconv.FormatBool(each)},
-		"limit": {strconv.Itoa(runSessions)}})
+		"limit": {strconv.Itoa(runSessions)}, "brief": {"true"}})
 }
 
 // look notes what the node holds of a space.

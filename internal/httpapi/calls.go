@@ -118,7 +118,7 @@ func (a *api) changeRoutes() []route {
 			query: []string{"at"}, answer: Digest{}, status: 200, scope: toRead, serve: a.digest},
 		{method: http.MethodGet, path: spacePath + "/digest", name: "digest-space",
 			summary: "Hash the state of a whole space, or of a run of its sessions by name",
-			query:   []string{"at", "after", "through", "limit", "each"}, answer: Digest{}, status: 200, scope: toRead, serve: a.digest},
+			query:   []string{"at", "after", "through", "limit", "each", "brief"}, answer: Digest{}, status: 200, scope: toRead, serve: a.digest},
 		{method: http.MethodPost, path: sessionPath + "/repair", name: "repair-session",
 			summary: "Build a session again from its ops if another node's digest gives reason to",
 			body:    repairSchema{}, answer: Digest{}, status: 200, scope: toWrite, serve: a.repair},

@@ -15,7 +15,7 @@ func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
 	dq := DigestQuery{Space: space, Session: id, At: q.session("at")}
 	if id == "" {
 		dq.After, dq.Through = q.session("after"), q.session("through")
-		dq.Each = q.oneOf("each", "false", "true") == "true"
+		dq.Each, dq.Brief = q.oneOf("each", "false", "true") == "true", q.brief()
 	}
 	if q.values.Has("limit") || dq.Each || dq.After != "" || dq.Through != "" {
 		dq.Limit = q.limit()

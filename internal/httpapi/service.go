@@ -184,6 +184,7 @@ type DigestQuery struct {
 	Limit          int
 	After, Through string
 	Each           bool
+	Brief          bool // a run has no version
 }
 
 // Digest is a hash of state at a version: equal at two replicas means equal state.

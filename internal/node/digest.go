@@ -30,7 +30,7 @@ func (n *Node) Digest(ctx context.Context, q httpapi.DigestQuery) (httpapi.Diges
 		return n.spaceDigest(ctx, q.Space)
 	}
 	ask := protocol.DigestAsk{Node: n.cfg.Name, Space: q.Space, Session: q.Session, After: q.After, Through: q.Through,
-		Limit: min(q.Limit, protocol.MaxDigests), Each: q.Each}
+		Limit: min(q.Limit, protocol.MaxDigests), Each: q.Each, Brief: q.Brief}
 	var d protocol.Digest
 	var err error
 	if here {
@@ -42,6 +42,9 @@ func (n *Node) Digest(ctx context.Context, q httpapi.DigestQuery) (httpapi.Diges
 		err = fmt.Errorf("session %s: %w", q.Session, session.ErrNoSession)
 	}
 	told := digestOf(d, q.Session)
+	if q.Brief {
+		told.Version = ""
+	}
 	if q.At == "" && q.Session != "" {
 		told.Node = "" // equal sessions have equal answers at all nodes
 	}

@@ -35,8 +35,10 @@ func Digest(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage
 
 func digests(r session.Reader, ask protocol.DigestAsk) (d protocol.Digest, damage, err error) {
 	d = protocol.Digest{Space: ask.Space, Next: ask.Through}
-	if d.Vector, err = replica.Vector(r, ask.Space); err != nil {
-		return d, nil, err
+	if !ask.Brief {
+		if d.Vector, err = replica.Vector(r, ask.Space); err != nil {
+			return d, nil, err
+		}
 	}
 	limit := cmp.Or(ask.Limit, protocol.MaxDigests)
 	h, bytes, messages, anyAway := sha256.New(), 0, uint64(0), false

@@ -32,6 +32,29 @@ func TestDigestOfAWideSpace(t *testing.T) {
 	}
 }
 
+func TestBriefDigestCostsItsSessions(t *testing.T) {
+	t.Parallel()
+	reads := func(origins int) (records int) {
+		p := newPeer(t, "core")
+		p.mornings("till", origins)
+		ask := protocol.DigestAsk{Space: space, Limit: 5}
+		want := p.ask(ask)
+		ask.Brief = true
+		p.update(func(tx session.Tx) error {
+			m := &metered{Tx: tx}
+			got, _, err := Digest(m, ask)
+			if records = m.records; got.Sum != want.Sum || got.Next != want.Next || !got.Vector.IsEmpty() {
+				t.Errorf("the brief digest is %+v, want %+v without its vector", got, want)
+			}
+			return err
+		})
+		return records
+	}
+	if few, many := reads(20), reads(200); many > few {
+		t.Errorf("a run reads %d records with 20 origins, %d with 200", few, many)
+	}
+}
+
 // TestDigestRuns walks through a space in runs, one of which has a session that
 // cannot be read.
 func TestDigestRuns(t *testing.T) {
