@@ -189,6 +189,8 @@ type ListQuery struct {
 	// Held is what the replica holds of the space. With it no session is missed that moves
 	// while somebody turns the pages. A pointer, as queries are comparable.
 	Held *vclock.Vector
+	// Recent makes the first pages by activity cheap, and changes no answer. It may be nil.
+	Recent *Recent
 }
 
 // List gives the sessions of a space that are neither erased nor expired, and the token
@@ -213,11 +215,11 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 			return nil, "", err
 		}
 	}
-	for bucket, err := range buckets(r, space, q.Label, after) {
+	for bucket, err := range buckets(r, space, q, after) {
 		if err != nil {
 			return nil, "", err
 		}
-		for _, p := range bucket {
+		for i, p := range bucket {
 			if q.After != "" && p.compare(after) <= 0 {
 				continue
 			}
@@ -225,6 +227,9 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 				continue
 			}
 			if q.Limit > 0 && len(docs) == q.Limit {
+				if q.Recent != nil && q.After == "" && len(bucket)-i > crowdedBucket {
+					q.Recent.Wanted = true
+				}
 				return docs, next, nil
 			}
 			doc, err := viewOf(r, space, p.session, p.m)

@@ -13,7 +13,8 @@ import (
 // The two indexes of a space are lazy, so that writing to a live session
 // rarely touches them: by activity a session moves only from one bucket of
 // time to the next, and the note when to look for its expiry stays where it is
-// until somebody looks and finds the session alive.
+// until somebody looks and finds the session alive. [Recent] has the order within
+// the newest buckets.
 
 // reindex puts the session where it belongs in both.
 func reindex(tx Tx, space, session string, m *meta) error {

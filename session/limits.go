@@ -21,3 +21,9 @@ const (
 	MaxSetElements   = 4096 // of one set
 	MaxAdditions     = 4096 // live additions of one counter
 )
+
+// Bounds of [Recent].
+const (
+	recentSessions = 1024 // that it keeps, more than the largest page of the API; it has up to twice as many entries
+	crowdedBucket  = 256  // heads that a first page reads in vain before it asks for one
+)

@@ -38,7 +38,7 @@ const (
 func (p place) token() string {
 	b := []byte{tokenName}
 	if !p.named {
-		b = binary.BigEndian.AppendUint64([]byte{tokenActivity}, p.updated.Wall<<16|uint64(p.updated.Logical))
+		b = binary.BigEndian.AppendUint64([]byte{tokenActivity}, p.mark().at)
 	}
 	b = packText(b, p.session)
 	if !p.held.IsEmpty() {
@@ -169,10 +169,11 @@ func byName(r Reader, space, label, after string) iter.Seq2[place, error] {
 // buckets yields the sessions of a space bucket by bucket, from the one that
 // after stands in (all, if that is zero), each sorted. No scan is open while
 // the caller has the bucket. With a label that few have, they are one bucket.
-func buckets(r Reader, space, label string, after place) iter.Seq2[[]place, error] {
+// Those that q.Recent knows come first, in smaller parts.
+func buckets(r Reader, space string, q ListQuery, after place) iter.Seq2[[]place, error] {
 	return func(yield func([]place, error) bool) {
-		if label != "" {
-			if list, ok, err := labelled(r, space, label); ok || err != nil {
+		if q.Label != "" {
+			if list, ok, err := labelled(r, space, q.Label); ok || err != nil {
 				yield(list, err)
 				return
 			}
@@ -181,11 +182,21 @@ func buckets(r Reader, space, label string, after place) iter.Seq2[[]place, erro
 		if after.session != "" {
 			from = activityKey(space, bucketOf(after.updated), "")
 		}
+		var floor *mark // what stands before it has been yielded
+		if t := q.Recent; t != nil && t.filled && (from == nil || after.mark().before(t.floor)) {
+			if !t.front(r, space, yield) {
+				return
+			}
+			floor, from = &t.floor, activityKey(space, t.floor.bucket(), "")
+		}
 		for {
 			bucket, next, err := bucketAt(r, space, from)
 			if err != nil {
 				yield(nil, err)
 				return
+			}
+			for floor != nil && len(bucket) > 0 && bucket[0].mark().before(*floor) {
+				bucket = bucket[1:]
 			}
 			if len(bucket) > 0 && !yield(bucket, nil) {
 				return

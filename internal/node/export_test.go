@@ -40,3 +40,12 @@ func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.
 
 // Files keeps the files of sessions.
 func (n *Node) Files() httpapi.FileStore { return n.files }
+
+// KeepsRecent reports whether the front of a space's list is in memory.
+func (n *Node) KeepsRecent(space string) bool { return n.store.recentOf(space) != nil }
+
+// FillRecent reads the front of a space's list into memory.
+func (n *Node) FillRecent(ctx context.Context, space string) { n.store.fill(ctx, space) }
+
+// RecentSpaces is of how many spaces that is kept.
+const RecentSpaces = recentSpaces

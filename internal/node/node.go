@@ -76,7 +76,7 @@ type Config struct {
 // Node holds the store and the replica. Open it, run it, then close it.
 type Node struct {
 	cfg      Config
-	store    *store.Store
+	store    *watchedStore
 	replica  *replica.Replica // touched by the committer only
 	hub      hub
 	started  time.Time
@@ -149,7 +149,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
 	n := &Node{
-		cfg: cfg, store: s, hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(), edgeClocks: make(map[string]edgeClock),
+		cfg: cfg, store: watched(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(), edgeClocks: make(map[string]edgeClock),
 		damage: make(chan func(*loop.Repairs), damageQueue),
 		acked:  drive.Acks{Near: cfg.Near}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
@@ -223,6 +223,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
+		lifecycle.Part{Name: "lists", Run: n.store.fillRecent},
 		lifecycle.Part{Name: "audit", Run: n.runAudit},
 		lifecycle.Part{Name: "traces", Run: n.traces.Run})
 }

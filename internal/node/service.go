@@ -194,7 +194,12 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 		return nil, "", err
 	}
 	set := n.ahead.Load() // first, as in show
+	front := n.store.recentOf(space)
+	if set.Of(space, "") != nil { // their heads do not go through the store
+		front = nil
+	}
 	err = n.read(ctx, func(r session.Reader) error {
+		known := n.store.copyOf(front)
 		var held vclock.Vector
 		if !q.ByName { // that order does not change while somebody turns the pages
 			if held, err = replica.Vector(r, space); err != nil {
@@ -202,10 +207,13 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 			}
 		}
 		docs, next, err = set.List(r, n.cfg.Name, space, session.ListQuery{
-			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName, Held: &held,
+			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName, Held: &held, Recent: &known,
 		})
 		if err != nil {
 			return err
+		}
+		if known.Wanted && set.Of(space, "") == nil && front == n.store.recentOf(space) { // else it was read meanwhile
+			n.store.want(space)
 		}
 		return nameDocuments(set.Over(r), docs)
 	})
