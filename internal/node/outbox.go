@@ -25,8 +25,11 @@ func (n *Node) releasedOf(f protocol.Feed) vclock.Seq {
 // and tells when the oldest was written, if its record can be read.
 func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead) (ops uint64, since *time.Time, err error) {
 	for _, h := range heads {
+		if !n.own(h.Origin) {
+			continue
+		}
 		held := n.releasedOf(h.Feed)
-		if !n.own(h.Origin) || held >= h.Seq {
+		if held >= h.Seq {
 			continue
 		}
 		ops += uint64(h.Seq - held)

@@ -355,11 +355,6 @@ func (n *Node) Status(ctx context.Context) (httpapi.Status, error) {
 func (n *Node) spaceStatus(space string) (httpapi.SpaceStatus, error) {
 	s := httpapi.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
 	err := n.View(func(r session.Reader) error {
-		at, err := replica.Vector(r, space)
-		if err != nil {
-			return err
-		}
-		s.Version = at.String()
 		totals, err := replica.Count(r, space)
 		if err != nil {
 			return err
@@ -369,6 +364,11 @@ func (n *Node) spaceStatus(space string) (httpapi.SpaceStatus, error) {
 		if err != nil {
 			return err
 		}
+		dots := make([]vclock.Dot, len(heads))
+		for i := range heads {
+			dots[i] = vclock.Dot{Origin: heads[i].Origin, Seq: heads[i].Seq}
+		}
+		s.Version = vclock.Of(dots...).String()
 		s.Backlog, s.BacklogSince, err = n.backlog(r, heads)
 		return err
 	})
