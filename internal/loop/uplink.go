@@ -106,7 +106,7 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 func (u *Uplink) Start() error {
 	var held []protocol.Persisted
 	err := u.host.View(func(r session.Reader) (err error) {
-		held, err = drive.EdgeStart(r)
+		held, err = drive.EdgeStartOf(r, u.cfg.Machine.Node)
 		return err
 	})
 	if err != nil {

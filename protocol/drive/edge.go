@@ -17,6 +17,16 @@ import (
 // it began. A feed that forked may end
 // before what was once released of it; then all of it is.
 func EdgeStart(r session.Reader) ([]protocol.Persisted, error) {
+	return edgeStart(r, func(vclock.Origin) bool { return true })
+}
+
+// EdgeStartOf is [EdgeStart] for one node. It reads no op of other nodes: the machine does not need to know when
+// their feeds began.
+func EdgeStartOf(r session.Reader, node string) ([]protocol.Persisted, error) {
+	return edgeStart(r, func(o vclock.Origin) bool { return o.Node() == node })
+}
+
+func edgeStart(r session.Reader, own func(vclock.Origin) bool) ([]protocol.Persisted, error) {
 	var ins []protocol.Persisted
 	err := eachHead(r, func(h protocol.FeedHead) error {
 		released, err := replica.ReleasedOf(r, h.Feed)
@@ -24,7 +34,7 @@ func EdgeStart(r session.Reader) ([]protocol.Persisted, error) {
 			return err
 		}
 		in := protocol.Persisted{Feed: h.Feed, Head: h.Head, Released: min(released, h.Seq)}
-		if in.Released < h.Seq {
+		if in.Released < h.Seq && own(h.Origin) {
 			in.Began, err = replica.Began(r, h.Feed)
 		}
 		ins = append(ins, in)

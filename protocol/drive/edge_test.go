@@ -34,6 +34,11 @@ func TestEdgeStart(t *testing.T) {
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("EdgeStart = %+v, %v, want %+v", got, err, want)
 		}
+		for node, began := range map[string]uint64{"edge-1": 1, "edge-2": 0} {
+			if got, err := EdgeStartOf(r, node); err != nil || got[0].Began != began || got[1] != want[1] {
+				t.Errorf("EdgeStartOf(%s) = %+v, %v, want the first feed begun at %d", node, got, err, began)
+			}
+		}
 		gone := protocol.Feed{Space: space, Origin: "edge-9~x"}
 		heads, _, _, err := EdgeHeads(r, []protocol.Feed{gone, p.feed()})
 		if want[0].Released, want[0].Began = 0, 0; err != nil || !reflect.DeepEqual(heads, want[:1]) {

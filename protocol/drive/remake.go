@@ -170,7 +170,7 @@ func FeedsOf(r session.Reader, space string) ([]protocol.FeedHead, error) {
 // again. An error that wraps [session.ErrCorrupt] is damage that cannot be
 // repaired without other nodes: the node cannot start.
 func MendStart(tx session.Tx) (key []byte, err error) {
-	_, err = EdgeStart(tx)
+	_, err = edgeStart(tx, func(vclock.Origin) bool { return false }) // a damaged op does not stop a start
 	if err == nil {
 		_, err = replica.Fenced(tx)
 	}
