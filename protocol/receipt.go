@@ -286,6 +286,18 @@ func (f *upFeed) counted(store string) bool {
 	return slices.ContainsFunc(f.counts, func(c storeCount) bool { return c.store == store })
 }
 
+// Unreleased lists the feeds of our own of which ops went up, or were tried, that too few core stores
+// hold, each with the number up to which it is released.
+func (e *Edge) Unreleased() (list []FeedSeq) {
+	for _, f := range e.busy {
+		tried := f.released+1 < f.next || f.phase != idle || f.failures > 0
+		if f.own && !f.halted && f.released < f.head.Seq && tried {
+			list = append(list, FeedSeq{f.Feed, f.released})
+		}
+	}
+	return list
+}
+
 func (e *Edge) needsReceipts() bool {
 	return slices.ContainsFunc(e.busy, func(f *upFeed) bool { return f.waiting() || f.resending() })
 }

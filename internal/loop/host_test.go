@@ -38,6 +38,10 @@ type stub struct {
 	renewed int
 	alarms  []alarm
 	gaveWay []protocol.FeedSeq
+	modes   map[string]string // in force, with their details
+	attach  protocol.Attach   // the last one that was sent
+	asked   protocol.AskSubject
+	sent    protocol.Publish
 	// notRenewed is the error of a new origin.
 	notRenewed error
 	// rewritten answers the last question to give way.
@@ -46,7 +50,7 @@ type stub struct {
 
 func newStub(t *testing.T, name string) *stub {
 	t.Helper()
-	s := &stub{t: t, disk: memstore.New(), wall: 1_000_000}
+	s := &stub{t: t, disk: memstore.New(), wall: 1_000_000, modes: map[string]string{}}
 	id := drive.Identity{Node: name, Cluster: "main", Epoch: func() (string, error) { return "epoch001", nil }}
 	s.update(func(tx session.Tx) error {
 		origin, err := drive.Adopt(tx, id, false)
@@ -116,17 +120,32 @@ func (s *stub) Passing(error) bool             { return s.passing }
 func (s *stub) Origin() vclock.Origin          { return cmp.Or(s.later, s.rep.Origin()) }
 func (s *stub) Told(in protocol.EdgeInput)     { s.inputs = append(s.inputs, in) }
 func (s *stub) Noticed(protocol.Fact)          {}
-func (s *stub) Problem(drive.Problem)          {}
-func (s *stub) Solved(string)                  {}
+func (s *stub) Problem(p drive.Problem)        { s.modes[p.Name] = p.Detail }
+func (s *stub) Solved(name string)             { delete(s.modes, name) }
 func (s *stub) Filling(string, int, int)       {}
-func (s *stub) Publish(protocol.Publish)       {}
-func (s *stub) Ask(protocol.AskSubject)        {}
-func (s *stub) Send(protocol.Send)             {}
+func (s *stub) Publish(p protocol.Publish)     { s.sent = p }
+func (s *stub) Ask(a protocol.AskSubject)      { s.asked = a }
 func (s *stub) Released(protocol.FeedSeq)      {}
 func (s *stub) Acked(protocol.FeedSeq)         {}
 func (s *stub) Fail(doing string, err error)   { s.t.Errorf("%s: %v", doing, err) }
 
 func (s *stub) Stepped(protocol.EdgeInput, *protocol.EdgeOutput, error) {}
+
+func (s *stub) Send(m protocol.Send) {
+	if a, ok := m.Message.(protocol.Attach); ok {
+		s.attach = a
+	}
+}
+
+// grant answers the last attach, as a single core node that holds these spaces.
+func (s *stub) grant(u *Uplink, spaces ...protocol.SpaceState) {
+	s.t.Helper()
+	u.Input(protocol.Received{Message: protocol.Attached{Request: s.attach.Request, Attachment: 1, Store: "core-1",
+		Incarnation: "a", Stores: 1, StoresRequired: 1, Partitions: 1, Quiet: time.Hour, Spaces: spaces}})
+	if u.AttachedTo() == "" {
+		s.t.Fatal("the edge is not attached")
+	}
+}
 
 // alarm is something that is to be called at a time.
 type alarm struct {

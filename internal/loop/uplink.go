@@ -57,6 +57,7 @@ type Uplink struct {
 	core    string        // see AttachedTo
 	stores  storeHeads
 	stuck   []protocol.Feed // see noteStuck
+	stall   stall
 
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
@@ -370,6 +371,7 @@ func (u *Uplink) Tick() {
 		u.fetcher.tick()
 		u.lack.keep(u.host)
 	}
+	u.watchStall()
 	if u.near != nil {
 		u.near.look = true // others may have come
 	}

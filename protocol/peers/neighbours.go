@@ -28,7 +28,7 @@ const (
 )
 
 // Neighbours decides which edges of the site an edge asks for ops, and when. One
-// that has no core node, or one that has no quorum, asks all of them. One that has a core node asks those that
+// that has no core node, or a core that takes nothing, asks all of them. One that has a core node asks those that
 // have none, which it learns from their questions: so it carries their ops to the
 // core. When all have a core node nobody asks anybody.
 //
@@ -43,6 +43,7 @@ type Neighbours struct {
 	since      protocol.Instant // that core is so
 	stuckFeeds map[protocol.Feed]stuckFeed
 	stuck      protocol.Instant // until then the core counts as away, since it takes nothing
+	stalled    bool             // likewise, while its stores take nothing
 	all        map[string]*neighbour
 }
 
@@ -102,8 +103,12 @@ func (n *Neighbours) Unsettled(at protocol.Instant, f protocol.Feed, from vclock
 	}
 }
 
+// Stalled says whether the core's stores fail to take what the edge writes. The stream may take it all
+// the same, but only a store passes it on.
+func (n *Neighbours) Stalled(yes bool) { n.stalled = yes }
+
 // Alone reports whether the edge has no core.
-func (n *Neighbours) Alone(at protocol.Instant) bool { return !n.core || at < n.stuck }
+func (n *Neighbours) Alone(at protocol.Instant) bool { return !n.core || n.stalled || at < n.stuck }
 
 // Heard says that a neighbour asked, and whether it is alone.
 func (n *Neighbours) Heard(at protocol.Instant, name string, alone bool) {

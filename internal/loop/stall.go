@@ -1,0 +1,54 @@
+package loop
+
+import (
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+)
+
+// stall is what an edge knows of writes that the core does not store.
+type stall struct {
+	feeds []waitingFeed // in the order of [protocol.Edge.Unreleased]
+	on    bool
+}
+
+// waitingFeed is a feed that has been released up to the same number since a moment.
+type waitingFeed struct {
+	protocol.FeedSeq
+	since protocol.Instant
+}
+
+// atEdge reports whether the node is no core node.
+func (u *Uplink) atEdge() bool { return u.refill == nil && !u.cfg.Machine.UploadOnly }
+
+// watchStall keeps the mode core_stalled in force, and has neighbours take over, while an attached edge gets
+// no receipts for a feed. Receipts count, whatever the stream says: nobody is delivered what no store holds.
+func (u *Uplink) watchStall() {
+	const mode = "core_stalled"
+	before, at, space := u.stall, u.host.Now(), ""
+	u.stall = stall{}
+	if u.core != "" && u.atEdge() {
+		for _, f := range u.machine.Unreleased() {
+			for len(before.feeds) > 0 && before.feeds[0].Compare(f.Feed) < 0 {
+				before.feeds = before.feeds[1:]
+			}
+			w := waitingFeed{f, at}
+			if len(before.feeds) > 0 && before.feeds[0].FeedSeq == f {
+				w = before.feeds[0]
+			}
+			u.stall.feeds = append(u.stall.feeds, w)
+			if at >= w.since.Later(u.cfg.Machine.StallAfter) {
+				u.stall.on, space = true, f.Space
+			}
+		}
+	}
+	switch {
+	case u.stall.on:
+		u.host.Problem(drive.Problem{Name: mode,
+			Detail: "the core is reachable, but does not store what is written here in space " + space + "; it is kept and sent again"})
+	case before.on:
+		u.host.Solved(mode)
+	}
+	if u.near != nil {
+		u.near.who.Stalled(u.stall.on)
+	}
+}
