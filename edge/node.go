@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/link"
+	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -465,7 +467,8 @@ func (e *Edge) report(st *httpapi.Status) {
 	if e.near != nil {
 		e.near.report(st)
 	}
-	if state.State != "attached" {
+	paused := slices.ContainsFunc(st.Degraded, func(d httpapi.Degradation) bool { return d.Name == loop.IngestPaused })
+	if state.State != "attached" && !paused {
 		detail := "the core is not reachable; writes are kept here and sent when it is"
 		if why := e.link.Failure(); why != "" {
 			detail += "; tried last " + why

@@ -99,7 +99,7 @@ func (c EdgeConfig) Validate() error {
 // EdgeInput is the closed set of what can happen to an [Edge]: [LinkUp],
 // [LinkDown], [NewOrigin], [Carry], [Persisted], [Brought], [Replaced], [NotRemade],
 // [Received], [Incoming], [Published], [PublishFailed], [Early], [SubjectHead],
-// [ChainAt], [ForkSeen], [Ingested], and [Wake].
+// [ChainAt], [ForkSeen], [Ingested], [Room], and [Wake].
 type EdgeInput interface{ isEdgeInput() }
 
 type (
@@ -169,6 +169,8 @@ type (
 		Err           error
 		Of            *Ingest
 	}
+	// Room says that the local store takes deliveries again: an attach need not wait for its pause to end.
+	Room struct{}
 )
 
 func (LinkUp) isEdgeInput()        {}
@@ -183,6 +185,7 @@ func (Published) isEdgeInput()     {}
 func (PublishFailed) isEdgeInput() {}
 func (SubjectHead) isEdgeInput()   {}
 func (Ingested) isEdgeInput()      {}
+func (Room) isEdgeInput()          {}
 
 // FailureKind is how a publish failed.
 type FailureKind uint8
@@ -370,6 +373,8 @@ func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
 		e.forkSeen(at, in, out)
 	case Ingested:
 		return e.ingested(at, in, out)
+	case Room:
+		e.down.retry, e.down.failures = at, 0
 	case Received:
 		return e.received(at, in, out)
 	default:

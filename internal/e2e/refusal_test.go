@@ -123,6 +123,21 @@ func TestEdgeWithoutItsCore(t *testing.T) {
 	}
 }
 
+// An edge whose disk has no room for deliveries names that, and does not blame the link.
+func TestFullEdgeNamesItsDisk(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 2)
+	one, two := c.Sites[0], c.Sites[1]
+	one.Run.End(t)
+	one.Config.Reserve = 1 << 60
+	c.StartSite(one)
+	e2etest.Call(t, "POST", two.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	e2etest.Await(t, "ingest_paused without link_down", func() bool {
+		st := e2etest.StatusOf(t, one.URL)
+		return st.InMode("ingest_paused") && !st.InMode("link_down") && st.Link.State != "attached"
+	})
+}
+
 // An edge whose disk is down to its reserve refuses writes with a clear code;
 // it still serves, and takes what others write (F7).
 func TestDiskReserve(t *testing.T) {

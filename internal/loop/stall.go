@@ -52,3 +52,32 @@ func (u *Uplink) watchStall() {
 		u.near.who.Stalled(u.stall.on)
 	}
 }
+
+// IngestPaused is the degraded mode of an edge that reaches the core, and cannot store what that delivers.
+const IngestPaused = "ingest_paused"
+
+// notePaused keeps [IngestPaused] in force from a delivery that was not taken until one is, none is to
+// come, or the core does not attach the edge.
+func (u *Uplink) notePaused(in protocol.EdgeInput, facts []protocol.Fact) {
+	taken, delivery := in.(protocol.Ingested)
+	_, over := in.(protocol.LinkDown)
+	over = over || delivery && taken.Err == nil && u.core != ""
+	for _, f := range facts {
+		switch f := f.(type) {
+		case protocol.AttachGranted:
+			over = len(f.Behind) == 0
+		case protocol.AttachFailed:
+			over = true
+		case protocol.AttachmentLost:
+			if f.Reason == "ingest" && taken.Err != nil && u.atEdge() {
+				u.paused = true
+				u.host.Problem(drive.Problem{Name: IngestPaused,
+					Detail: "the core is reachable, but what it delivers is not stored here: " + taken.Err.Error()})
+			}
+		}
+	}
+	if over && u.paused {
+		u.paused = false
+		u.host.Solved(IngestPaused)
+	}
+}

@@ -1,6 +1,8 @@
 package loop
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,5 +60,42 @@ func TestCoreStalled(t *testing.T) {
 		h.answer = nil
 		answer(nil, nil)
 		check("stored", 60, false)
+	}
+}
+
+// TestIngestPaused: an edge that cannot store a delivery names the cause for as long as it is the cause.
+func TestIngestPaused(t *testing.T) {
+	t.Parallel()
+	other := newStub(t, "edge-2")
+	other.write(shop, "a")
+	m, err := protocol.DecodeMessage(other.message(1, 1, 1).Data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1, Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
+	first := protocol.OriginHead{Origin: other.Origin(), Head: protocol.Head{Seq: 1}}
+	held := protocol.SpaceState{Space: shop, Feeds: []protocol.FeedState{{OriginHead: first}}}
+	for name, end := range map[string]func(*stub, *Uplink){
+		"it is taken":      func(s *stub, u *Uplink) { s.grant(u, held); u.Input(deliver) },
+		"nothing is to do": func(s *stub, u *Uplink) { s.grant(u) },
+		"the link is lost": func(_ *stub, u *Uplink) { u.Input(protocol.LinkDown{}) },
+		"nobody answers":   func(s *stub, u *Uplink) { s.pass(time.Minute); u.Wake() },
+	} {
+		s := newStub(t, "edge-1")
+		u := s.uplink(Config{})
+		u.Input(protocol.LinkUp{Core: "core-1"})
+		s.failing = errors.New("disk full")
+		for i := range 3 {
+			s.grant(u, held)
+			_, before := s.modes[IngestPaused]
+			if u.Input(deliver); before != (i > 0) || !strings.HasSuffix(s.modes[IngestPaused], "disk full") {
+				t.Fatalf("delivery %d: modes %v, paused before: %v", i, s.modes, before)
+			}
+			u.Input(protocol.Room{}) // it attaches without a pause
+		}
+		s.failing = nil
+		if end(s, u); len(s.modes) > 0 {
+			t.Errorf("%s: modes %v, want none", name, s.modes)
+		}
 	}
 }

@@ -58,6 +58,7 @@ type Uplink struct {
 	stores  storeHeads
 	stuck   []protocol.Feed // see noteStuck
 	stall   stall
+	paused  bool // see notePaused
 
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
@@ -266,6 +267,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.noteCore(out.Facts)
 	u.stores.note(in, out.Facts)
 	u.noteStuck(in, out.Facts)
+	u.notePaused(in, out.Facts)
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
 	u.tellFetcher(in, out.Facts)

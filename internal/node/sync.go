@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -68,6 +69,7 @@ type Sync struct {
 	loop   *loop.Uplink
 	ctx    context.Context // of Run, for the work that the loop asks for
 	failed error           // why the node cannot go on
+	full   bool            // the disk had no room for deliveries at the last tick
 }
 
 // NewSync makes the loop. Nothing runs before Run.
@@ -208,12 +210,21 @@ func (s *Sync) Run(ctx context.Context) error {
 		case <-s.progress.Changed():
 			s.call((*loop.Uplink).Wake)
 		case <-keep.C:
-			s.call((*loop.Uplink).Tick)
+			s.call(s.tick)
 		}
 		if err := s.failure(); err != nil {
 			return err
 		}
 	}
+}
+
+// tick calls [loop.Uplink.Tick], and tells the loop when the disk has room again.
+func (s *Sync) tick(u *loop.Uplink) {
+	was := s.full
+	if s.full = !s.node.store.Admits(store.Sync); was && !s.full {
+		u.Input(protocol.Room{})
+	}
+	u.Tick()
 }
 
 // suspend lets the next start resume the origin. It is called after Run, when no client writes any more.

@@ -59,6 +59,9 @@ func (g *gauge) admit(class Class) error {
 	return fmt.Errorf("%w: %d bytes free, want %d", ErrReserve, left, need)
 }
 
+// Admits reports whether enough of the disk is free for writes of a class.
+func (s *Store) Admits(class Class) bool { return s.space.admit(class) == nil }
+
 // Room is nil if so many bytes may be written to the disk beside the store.
 func (s *Store) Room(bytes int64) error {
 	left, err := s.space.bytes()
