@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -202,5 +203,16 @@ func TestLimitsAreChecked(t *testing.T) {
 	}
 	if _, err := ParsePolicy([]string{"*/tool=core", "nonsense"}); err == nil {
 		t.Error("a rule that is none passes")
+	}
+}
+
+// TestRefusalIsNamedOnce: however often an error of the store is passed on.
+func TestRefusalIsNamedOnce(t *testing.T) {
+	t.Parallel()
+	var n Node
+	for _, c := range classes {
+		if err := n.seen(n.seen(c.store)); !errors.Is(err, c.api) || strings.Count(err.Error(), c.api.Error()) != 1 {
+			t.Errorf("got %q, want %q once", err, c.api)
+		}
 	}
 }

@@ -28,7 +28,7 @@ func (n *Node) seen(err error) error {
 		}
 	}
 	for _, c := range classes {
-		if errors.Is(err, c.store) {
+		if errors.Is(err, c.store) && !errors.Is(err, c.api) { // it may have been seen before
 			return fmt.Errorf("%w: %w", c.api, err)
 		}
 	}

@@ -10,7 +10,7 @@ var (
 	// ErrInUse says that another process has the directory.
 	ErrInUse = errors.New("store: directory is in use by another process")
 	// ErrReserve says that the disk is nearly full: the write was not made.
-	ErrReserve = errors.New("store: disk reserve reached, writes are refused")
+	ErrReserve = errors.New("store: writes are refused for want of space")
 	// ErrShort says that the operating system refused a file, memory or the disk: the
 	// write was not made.
 	ErrShort = errors.New("store: no writes at present")
