@@ -43,8 +43,8 @@ func (u *Uplink) watchStall() {
 	}
 	switch {
 	case u.stall.on:
-		u.host.Problem(drive.Problem{Name: mode,
-			Detail: "the core is reachable, but does not store what is written here in space " + space + "; it is kept and sent again"})
+		u.host.Problem(drive.Problem{Name: mode, Detail: "the core is reachable, but does not store " +
+			"what is written here in space " + space + "; it is kept and sent again"})
 	case before.on:
 		u.host.Solved(mode)
 	}

@@ -72,7 +72,8 @@ func TestIngestPaused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1, Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
+	deliver := protocol.Received{Message: protocol.Deliver{Attachment: 1, N: 1,
+		Frames: []protocol.Frame{m.(protocol.Upload).Frame}}}
 	first := protocol.OriginHead{Origin: other.Origin(), Head: protocol.Head{Seq: 1}}
 	held := protocol.SpaceState{Space: shop, Feeds: []protocol.FeedState{{OriginHead: first}}}
 	for name, end := range map[string]func(*stub, *Uplink){

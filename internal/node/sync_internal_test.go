@@ -43,7 +43,8 @@ func TestRoomEndsThePause(t *testing.T) {
 			t.Fatal(err)
 		}
 		u.Input(protocol.LinkUp{Core: "core-1"})
-		u.Input(protocol.Received{Message: protocol.Refused{Request: conn.sent[0].Request, Code: protocol.CodeNotReady, RetryAfter: time.Hour}})
+		u.Input(protocol.Received{Message: protocol.Refused{Request: conn.sent[0].Request,
+			Code: protocol.CodeNotReady, RetryAfter: time.Hour}})
 	})
 	for _, step := range []struct {
 		free     uint64
