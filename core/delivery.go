@@ -86,11 +86,14 @@ func (d *delivery) listen(ctx context.Context) (stop func(), err error) {
 		d.input(ctx, protocol.Received{From: from, Message: m})
 	}
 	answer := func(_, reply string, data []byte) { d.node.AnswerOp(data, reply, d.bus.Publish) }
-	c, err := d.bus.Subscribe(protocol.OpAskSubject, answer)
-	if err != nil {
-		return nil, fmt.Errorf("listen on %s: %w", protocol.OpAskSubject, err)
+	var c func()
+	for _, subject := range []string{protocol.CoreOpAskSubject, protocol.OpAskSubject} {
+		if c, err = d.bus.Subscribe(subject, answer); err != nil {
+			stop()
+			return nil, fmt.Errorf("listen on %s: %w", subject, err)
+		}
+		cancels = append(cancels, c)
 	}
-	cancels = append(cancels, c)
 	tell := func(_, reply string, data []byte) { d.node.AnswerClock(data, reply, d.bus.Publish) }
 	if c, err = d.bus.Subscribe(protocol.ClockSubjects, tell); err != nil {
 		stop()

@@ -112,7 +112,8 @@ func (g *gate) admitPlain(c server.ClientAuthentication) *server.Permissions {
 		return nil
 	}
 	may := permissions(
-		[]string{"cw.op.>", "cw.pack.*", "cw.ask.*", "cw.have", "cw.claim.*", "cw.time.*", "cw.sum.*", "cw.session.*", "cw.sig.>", "cw.crd.*.*", "_INBOX.>"},
+		[]string{"cw.op.>", "cw.pack.*", "cw.ask.*", "cw.held", "cw.have", "cw.claim.*", "cw.time.*", "cw.sum.*",
+			"cw.session.*", "cw.sig.>", "cw.crd.*.*", "_INBOX.>"},
 		[]string{"cw.dlv.*", "cw.rcpt.*", "cw.have", "cw.sig.>", "_INBOX.>"})
 	for p := range g.parts {
 		may.Publish.Allow = append(may.Publish.Allow, "$JS.API.STREAM.MSG.GET."+StreamName(p))

@@ -116,7 +116,7 @@ func (c *Core) refuse(who trust.Identity, asked trust.Message, why error) error 
 func (c *Core) request(ctx context.Context, subject string, data []byte) (answer []byte, err error) {
 	m, err := protocol.DecodeMessage(data)
 	ask, ok := m.(protocol.OpAsk)
-	if c.own == nil || err != nil || !ok {
+	if c.own == nil || err != nil || !ok || subject != protocol.OpAskSubject {
 		return c.link.Request(ctx, subject, data)
 	}
 	inbox := trust.OpAnswers + nats.NewInbox()[len(nats.InboxPrefix):]

@@ -66,6 +66,9 @@ func AskSubjectOf(core string) string { return "cw.ask." + Token(core) }
 // OpAskSubject is where everybody who may hold an op hears an [OpAsk].
 const OpAskSubject = "cw.have"
 
+// CoreOpAskSubject is where the core nodes alone hear an [OpAsk]. Those of the first release do not.
+const CoreOpAskSubject = "cw.held"
+
 // ClockSubject is where a node asks the core nodes for the time, see [ClockAsk].
 func ClockSubject(node string) string { return "cw.time." + Token(node) }
 

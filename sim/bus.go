@@ -167,9 +167,13 @@ func (n *node) hear(from *node, place protocol.Place, data []byte, what string, 
 	})
 }
 
-// askOp has a node ask everybody for an op; then gets each answer.
-func (b *bus) askOp(n *node, ask protocol.OpAsk, then func(answer []byte)) {
-	b.request(n, protocol.OpAskSubject, ask, "op", b.w.nodes, (*node).answerOp, then)
+// askOp has a node ask the core nodes or everybody for an op; then gets each answer.
+func (b *bus) askOp(n *node, subject string, ask protocol.OpAsk, then func(answer []byte)) {
+	whom := b.w.nodes
+	if subject == protocol.CoreOpAskSubject {
+		whom = b.w.cores
+	}
+	b.request(n, subject, ask, "op", whom, (*node).answerOp, then)
 }
 
 // askTime has a node ask the core nodes what time it is; then gets each answer.

@@ -29,8 +29,8 @@ func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	}, func(err error) { then(space, err) })
 }
 
-func (h repairHost) Fetch(ask protocol.OpAsk, then func(answer []byte, err error)) {
-	h.n.firstAnswer(drive.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, ask, answered) }, then)
+func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
+	h.n.firstAnswer(drive.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
 }
 
 // firstAnswer asks, and calls then with the first answer, or with an error if none comes in time.

@@ -138,7 +138,7 @@ func (n *node) start() {
 	n.booted = n.clock.mono(n.w.now)
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = drive.Acks{}, drive.Mover{}
-	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name}
+	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name}
 	if n.core != nil {
 		n.sweep.After, n.sweep.Wide = n.w.plan.Retention, n.w.plan.Wide

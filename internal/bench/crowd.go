@@ -176,7 +176,7 @@ func (b *bench) repair(ctx context.Context, dir string, core *process) ([]sample
 		case errors.Is(err, nats.ErrTimeout):
 		case err != nil:
 			return nil, err
-		case m.Subject == protocol.OpAskSubject:
+		case m.Subject == protocol.CoreOpAskSubject || m.Subject == protocol.OpAskSubject:
 			inboxes = append(inboxes, m.Reply)
 		case slices.Contains(inboxes, m.Subject):
 			answers, last = answers+1, time.Now()

@@ -18,8 +18,8 @@ type RepairHost interface {
 	Update(do func(session.Tx) error, then func(error))
 	// Remake is [drive.Remake].
 	Remake(key []byte, then func(space string, err error))
-	// Fetch asks other nodes for an op.
-	Fetch(ask protocol.OpAsk, then func(answer []byte, err error))
+	// Fetch asks those who listen at a subject for an op.
+	Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error))
 	// FetchContents asks the core node that the edge is attached to; see [Uplink.AttachedTo].
 	FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error))
 	// Wall is the time in milliseconds since 1970.
@@ -40,6 +40,8 @@ type RepairHost interface {
 type Repairs struct {
 	Host RepairHost
 	Node string // our name
+	// OnlyCore says that this node is the cluster's one core node.
+	OnlyCore bool
 
 	open  map[string]*session.CorruptError // met and not repaired, by key
 	waits map[string][]func()              // for the end of a try, by key
@@ -249,7 +251,8 @@ func (r *Repairs) remake(key []byte, then func(error)) {
 	})
 }
 
-// repairOp puts an op back from the copy of whoever answers first.
+// repairOp puts an op back. It asks the core nodes first, since every holder answers and all answers cross
+// our link.
 func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 	var outdated bool
 	touched := protocol.FeedHead{Feed: ask.Feed}
@@ -269,10 +272,25 @@ func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 		then(err)
 		return
 	}
+	if r.OnlyCore {
+		r.askEverybody(ask, then)
+		return
+	}
+	r.fetch(protocol.CoreOpAskSubject, ask, func(err error) {
+		if err != nil {
+			r.askEverybody(ask, then)
+			return
+		}
+		then(nil)
+	})
+}
+
+// askEverybody puts an op back from the copy of whoever answers first. Only if that fails is the op unanswered.
+func (r *Repairs) askEverybody(ask protocol.OpAsk, then func(error)) {
 	tries := 0
 	var last error
 	repeat(func(more func(bool)) {
-		r.fetch(ask, func(err error) {
+		r.fetch(protocol.OpAskSubject, ask, func(err error) {
 			tries++
 			last = err
 			more(tries < drive.FetchTries && errors.Is(err, drive.ErrBadAnswer))
@@ -285,7 +303,7 @@ func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 	})
 }
 
-func (r *Repairs) fetch(ask protocol.OpAsk, then func(error)) {
+func (r *Repairs) fetch(subject string, ask protocol.OpAsk, then func(error)) {
 	err := r.Host.View(func(v session.Reader) (err error) {
 		ask, err = drive.Question(v, ask)
 		return err
@@ -294,7 +312,7 @@ func (r *Repairs) fetch(ask protocol.OpAsk, then func(error)) {
 		then(err)
 		return
 	}
-	r.Host.Fetch(ask, func(answer []byte, err error) {
+	r.Host.Fetch(subject, ask, func(answer []byte, err error) {
 		if err != nil {
 			then(err)
 			return

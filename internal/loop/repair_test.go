@@ -30,7 +30,7 @@ func (m *mender) Update(do func(session.Tx) error, then func(error)) {
 
 func (m *mender) Remake(_ []byte, then func(string, error)) { then(shop, nil) }
 
-func (m *mender) Fetch(ask protocol.OpAsk, then func([]byte, error)) {
+func (m *mender) Fetch(_ string, ask protocol.OpAsk, then func([]byte, error)) {
 	if m.other == nil {
 		then(nil, errors.New("no answer"))
 		return
@@ -137,6 +137,73 @@ func TestRepairsInTheWay(t *testing.T) {
 	}
 	if !done || !r.sound(head) || len(r.Open()) != 0 {
 		t.Errorf("done %v, session sound %v, damaged still %q", done, r.sound(head), r.Open())
+	}
+}
+
+// fleet has a core node and edges that answer, the core node last. It counts the answers.
+type fleet struct {
+	*mender
+	core, edge []byte // what each of them answers; nil: nothing
+	edges      int
+	released   bool // the core node does not listen at the subject of the core nodes
+	answers    int
+}
+
+func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)) {
+	var all [][]byte
+	if f.edge != nil && subject == protocol.OpAskSubject {
+		all = slices.Repeat([][]byte{f.edge}, f.edges)
+	}
+	if f.core != nil && (!f.released || subject == protocol.OpAskSubject) {
+		all = append(all, f.core)
+	}
+	if f.answers += len(all); len(all) == 0 {
+		then(nil, errors.New("no answer"))
+		return
+	}
+	then(all[0], nil)
+}
+
+// TestCoreIsAskedFirst: a damaged op costs one answer, however many edges hold it. They are asked when the core
+// brings no good copy, and before the op counts as unanswered.
+func TestCoreIsAskedFirst(t *testing.T) {
+	t.Parallel()
+	sound := newStub(t, "edge-1")
+	sound.write(shop, "a")
+	op := session.OpKey(shop, sound.Origin(), 1)
+	var good []byte
+	if err := sound.disk.View(func(r session.Reader) (err error) {
+		good, err = drive.AnswerOp(r, protocol.OpAsk{Feed: protocol.Feed{Space: shop, Origin: sound.Origin()}, Seq: 1})
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		fleet
+		onlyCore bool
+		want     int // answers
+	}{
+		"20 edges":               {fleet{core: good, edge: good, edges: 20}, false, 1},
+		"200 edges":              {fleet{core: good, edge: good, edges: 200}, false, 1},
+		"the core lacks it":      {fleet{edge: good, edges: 20}, false, 20},
+		"the core's copy is bad": {fleet{core: good[1:], edge: good, edges: 20}, false, 22},
+		"a released core":        {fleet{core: good, released: true}, false, 1},
+		"at the only core node":  {fleet{core: good[1:], edge: good, edges: 20}, true, 21},
+		"nobody has it":          {fleet{edges: 20}, false, 0},
+	} {
+		f := &c.fleet
+		f.mender = &mender{stub: &stub{disk: sound.disk.Clone()}, later: func() {}}
+		if !f.disk.Rot(op, rand.New(rand.NewPCG(1, 2))) {
+			t.Fatal("no record is damaged")
+		}
+		r := &Repairs{Host: f, Node: "edge-1", OnlyCore: c.onlyCore}
+		for r.Met(&session.CorruptError{Key: op}); r.busy; {
+			f.later()
+		}
+		lost := slices.Contains(f.events, "nobody has it")
+		if f.answers != c.want || lost != (c.want == 0) || r.sound(op) == lost {
+			t.Errorf("%s: %d answers, want %d; %q", name, f.answers, c.want, f.events)
+		}
 	}
 }
 

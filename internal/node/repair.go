@@ -72,7 +72,7 @@ var classes = []struct{ store, api error }{
 
 // repairLoop runs [loop.Repairs].
 func (n *Node) repairLoop(ctx context.Context) error {
-	repairs := loop.Repairs{Host: repairHost{n, ctx}, Node: n.cfg.Name}
+	repairs := loop.Repairs{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: n.cfg.Cores == 1}
 	again := time.NewTicker(drive.RepairEvery)
 	defer again.Stop()
 	for {
@@ -106,8 +106,8 @@ func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	then(space, err)
 }
 
-func (h repairHost) Fetch(ask protocol.OpAsk, then func(answer []byte, err error)) {
-	then(h.fetchOp(h.ctx, ask))
+func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
+	then(h.fetchOp(h.ctx, subject, ask))
 }
 
 func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error)) {
@@ -183,7 +183,7 @@ func (n *Node) mended(key []byte) {
 }
 
 // fetchOp asks other nodes for an op.
-func (n *Node) fetchOp(ctx context.Context, ask protocol.OpAsk) ([]byte, error) {
+func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) ([]byte, error) {
 	n.mu.Lock()
 	request := n.request
 	n.mu.Unlock()
@@ -196,7 +196,7 @@ func (n *Node) fetchOp(ctx context.Context, ask protocol.OpAsk) ([]byte, error) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, drive.FetchTimeout)
 	defer cancel()
-	answer, err := request(ctx, protocol.OpAskSubject, data)
+	answer, err := request(ctx, subject, data)
 	if err != nil {
 		return nil, fmt.Errorf("fetch op %d of %s of %s: %w", ask.Seq, ask.Origin, ask.Space, err)
 	}

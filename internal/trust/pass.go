@@ -167,7 +167,8 @@ func (i Identity) judge(subject string, body protocol.Message) error {
 	case protocol.DigestAsk:
 		return errors.Join(need(strings.HasPrefix(subject, "cw.sum.") && b.Node == i.Name), i.reads(b.Space))
 	case protocol.OpAsk:
-		return errors.Join(need(subject == protocol.OpAskSubject), i.reads(b.Space))
+		return errors.Join(need(subject == protocol.OpAskSubject || subject == protocol.CoreOpAskSubject),
+			i.reads(b.Space))
 	case protocol.Signal:
 		return errors.Join(need(subject == protocol.SignalSubject(i.Name, b.Space, b.Session)), i.writes(b.Space))
 	case protocol.SignalAsk:

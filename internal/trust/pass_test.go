@@ -114,6 +114,8 @@ func TestPass(t *testing.T) {
 		"signal where it reads":                {say("cw.sig.till-7.customers-eu.s", signal("customers-eu")), "", trust.ErrSpace},
 		"question for signals":                 {say("cw.sig.till-7.customers-eu.s", protocol.SignalAsk{Space: "customers-eu", Session: "s"}), "cw.sig.till-7.customers-eu.s", nil},
 		"question for an op":                   {say("cw.have", protocol.OpAsk{Feed: op("customers-eu"), Seq: 1}), "cw.have", nil},
+		"question to the core for an op":       {say("cw.held", protocol.OpAsk{Feed: op("customers-eu"), Seq: 1}), "cw.held", nil},
+		"question to it for another's op":      {say("cw.held", protocol.OpAsk{Feed: op("store-43"), Seq: 1}), "", trust.ErrSpace},
 		"question for another's op":            {say("cw.have", protocol.OpAsk{Feed: op("store-43"), Seq: 1}), "", trust.ErrSpace},
 		"receipts, which edges do not":         {say("cw.rcpt.till-8", protocol.Want{Feed: op("store-42"), From: 1}), "", trust.ErrForbidden},
 	} {
