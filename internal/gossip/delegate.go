@@ -34,10 +34,14 @@ func (delegate) NotifyMsg([]byte) {}
 // GetBroadcasts implements memberlist's Delegate.
 func (delegate) GetBroadcasts(int, int) [][]byte { return nil }
 
-// LocalState is what the other side of a call is told beside the ring's members.
+// LocalState is what the other side of a call is told beside the ring's members. memberlist does not say
+// who that is, nor who called: who calls during a call of this node hears the rest in its next call.
 func (e delegate) LocalState(bool) []byte {
 	e.r.mu.Lock()
 	defer e.r.mu.Unlock()
+	if e.r.calling {
+		return e.r.book.TellCalled(time.Now())
+	}
 	return e.r.book.Tell(time.Now())
 }
 

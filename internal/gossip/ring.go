@@ -61,6 +61,7 @@ type Ring struct {
 	since     time.Time  // of down
 	book      *peers.Book
 	trips     map[string]time.Duration // by node of the ring
+	calling   bool                     // calls of this node are under way
 	announce  bool                     // the own card changed
 	told      time.Time                // when the others were told last
 }
@@ -103,7 +104,8 @@ func (r *Ring) settings(c *transport, name string, quiet *log.Logger) *memberlis
 	mc := memberlist.DefaultLANConfig()
 	mc.Name, mc.Transport, mc.Logger = name, c, quiet
 	mc.AdvertiseAddr, mc.AdvertisePort = c.at.shown.String(), c.port
-	mc.Keyring, mc.EnableCompression = r.keys.ring, false
+	mc.Keyring = r.keys.ring
+	mc.EnableCompression = r.cfg.Card.Role == peers.Core // its answers carry the book over the links of edges
 	mc.TCPTimeout = callTimeout
 	mc.DeadNodeReclaimTime = time.Second // a node that comes back may have another address
 	e := delegate{r}
@@ -184,11 +186,19 @@ func (r *Ring) readKeys(ctx context.Context) {
 
 // callAll calls all at once: those that are away take their time.
 func (r *Ring) callAll(ctx context.Context, addrs []string) {
+	r.setCalling(len(addrs) > 0)
+	defer r.setCalling(false)
 	var calling sync.WaitGroup
 	for _, addr := range addrs {
 		calling.Go(func() { r.call(ctx, addr) })
 	}
 	calling.Wait()
+}
+
+func (r *Ring) setCalling(calling bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.calling = calling
 }
 
 // call asks others what they know, and tells them the same.

@@ -217,9 +217,14 @@ func (b *Book) Lost(now time.Time, node string) {
 // note counts news of a node. To an edge the edges of other sites are none: a
 // thousand of them may come at once.
 func (b *Book) note(c Card) {
-	if b.self.Role == Core || c.Role == Core || c.SameRing(b.self) {
+	if b.matters(c) {
 		b.news++
 	}
+}
+
+// matters reports whether this node may have to do with another.
+func (b *Book) matters(c Card) bool {
+	return b.self.Role == Core || c.Role == Core || c.SameRing(b.self)
 }
 
 // News counts nodes that came, went, or changed a name or an address, as far as

@@ -185,7 +185,7 @@ func (n *network) call(a string, addr string) {
 			continue
 		}
 		x, y := n.nodes[a], n.nodes[b]
-		fromX, fromY := x.book.Tell(n.now), y.book.Tell(n.now)
+		fromX, fromY := x.book.TellCalled(n.now), y.book.Tell(n.now)
 		_, _ = x.book.Told(n.now, fromY)
 		_, _ = y.book.Told(n.now, fromX)
 		if !x.book.Self().SameRing(y.book.Self()) {

@@ -128,9 +128,18 @@ func pick(rng *rand.Rand, list []string, n int) []string {
 }
 
 // Tell gives what others are told: who was seen, and how many seconds ago.
-func (b *Book) Tell(now time.Time) []byte {
+func (b *Book) Tell(now time.Time) []byte { return b.tell(now, true) }
+
+// TellCalled is [Book.Tell] for those whom this node calls. An edge that has a core node leaves out the edges of
+// other sites: they call the core themselves.
+func (b *Book) TellCalled(now time.Time) []byte { return b.tell(now, b.lonely(now)) }
+
+func (b *Book) tell(now time.Time, all bool) []byte {
 	var out []byte
 	for _, m := range b.Members(now) {
+		if !all && m.State != Self && !b.matters(m.Card) {
+			continue
+		}
 		age := min(max(now.Sub(m.Seen), 0), 2*ForgetAfter)
 		out = binary.BigEndian.AppendUint32(out, uint32(age/time.Second))
 		card := m.Card.Append(nil)
