@@ -4,7 +4,7 @@ BIN     := bin/causeway
 LDFLAGS := -s -w -funcalign=4
 # Code whose speed is of no matter is not inlined: with the line above that makes the binary 2 MB smaller.
 COLD := github.com/causeway-sync/causeway/cmd/... \
-  $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/peers sim/...) \
+  $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/drive protocol/peers sim/...) \
   $(addprefix github.com/causeway-sync/causeway/internal/,ahead backup chatfile config console credentials fedavg feed files gossip link \
     lifecycle linkproxy load mcpserver node resurrected rollout secret telemetry token trust) \
   $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
@@ -15,7 +15,8 @@ COLD := github.com/causeway-sync/causeway/cmd/... \
   encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
   internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
   crypto/ecdh crypto/elliptic crypto/hpke crypto/internal/fips140/bigmod encoding/pem html net/netip os os/user path/filepath text/tabwriter \
-  vendor/golang.org/x/net/dns/... vendor/golang.org/x/text/...
+  vendor/golang.org/x/net/dns/... vendor/golang.org/x/net/idna vendor/golang.org/x/net/http/httpproxy vendor/golang.org/x/text/... \
+  golang.org/x/crypto/... github.com/dgraph-io/ristretto/v2 crypto/internal/fips140/mlkem vendor/golang.org/x/crypto/cryptobyte
 # A node serves HTTP/1.1 only, and all that it calls speak that too: HTTP/2 would add 0.5 MB.
 RELEASE := -trimpath -tags nethttpomithttp2 -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
 FUZZTIME ?= 10s
