@@ -286,12 +286,11 @@ func (f *upFeed) counted(store string) bool {
 	return slices.ContainsFunc(f.counts, func(c storeCount) bool { return c.store == store })
 }
 
-// Unreleased lists the feeds of our own of which ops went up, or were tried, that too few core stores
-// hold, each with the number up to which it is released.
-func (e *Edge) Unreleased() (list []FeedSeq) {
+// Unstored lists the feeds of our own of which a core store has said that it lacks what the stream took, with no
+// progress since. Each has the number up to which it is released. Silence does not count: the link may be thin.
+func (e *Edge) Unstored() (list []FeedSeq) {
 	for _, f := range e.busy {
-		tried := f.released+1 < f.next || f.phase != idle || f.failures > 0
-		if f.own && !f.halted && f.released < f.head.Seq && tried {
+		if f.own && !f.halted && f.released < f.head.Seq && f.stall > 0 {
 			list = append(list, FeedSeq{f.Feed, f.released})
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 // stall is what an edge knows of writes that the core does not store.
 type stall struct {
-	feeds []waitingFeed // in the order of [protocol.Edge.Unreleased]
+	feeds []waitingFeed // in the order of [protocol.Edge.Unstored]
 	on    bool
 }
 
@@ -20,14 +20,14 @@ type waitingFeed struct {
 // atEdge reports whether the node is no core node.
 func (u *Uplink) atEdge() bool { return u.refill == nil && !u.cfg.Machine.UploadOnly }
 
-// watchStall keeps the mode core_stalled in force, and has neighbours take over, while an attached edge gets
-// no receipts for a feed. Receipts count, whatever the stream says: nobody is delivered what no store holds.
+// watchStall keeps the mode core_stalled in force, and has neighbours take over, while the core's stores lack
+// what an attached edge has put on the stream: nobody is delivered what no store holds.
 func (u *Uplink) watchStall() {
 	const mode = "core_stalled"
 	before, at, space := u.stall, u.host.Now(), ""
 	u.stall = stall{}
 	if u.core != "" && u.atEdge() {
-		for _, f := range u.machine.Unreleased() {
+		for _, f := range u.machine.Unstored() {
 			for len(before.feeds) > 0 && before.feeds[0].Compare(f.Feed) < 0 {
 				before.feeds = before.feeds[1:]
 			}
