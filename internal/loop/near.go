@@ -88,9 +88,9 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 }
 
 // share notes that a neighbour may hold a feed up to a number: it was given those ops, it gave
-// them, or they were here before the start.
+// them, or its question shows them. What was given before the start is known only from such a question.
 func (n *near) share(f protocol.Feed, seq vclock.Seq) {
-	if n != nil && f.Origin.Node() == n.words.Node {
+	if f.Origin.Node() == n.words.Node {
 		n.given[f] = max(n.given[f], seq)
 	}
 }
@@ -237,6 +237,13 @@ func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("question of a neighbour: %w: %w", protocol.ErrMalformed, err)
+	}
+	for _, s := range ask.Spaces {
+		for _, h := range s.Feeds {
+			if h.Seq < protocol.MaxSeq { // that one says that the feed is not wanted
+				n.share(protocol.Feed{Space: s.Space, Origin: h.Origin}, h.Seq)
+			}
+		}
 	}
 	at := u.host.Now()
 	n.who.Heard(at, ask.Node, alone)

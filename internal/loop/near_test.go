@@ -122,8 +122,8 @@ type rewriter struct {
 
 func (w *rewriter) Rewrite(r Rewrite, then func(drive.Reissued, error)) { w.r, w.then = r, then }
 
-// TestReissueKnowsOfNeighbours: who makes ops again is told what neighbours were given, and what they may
-// have from before the start. They get no more until that is done.
+// TestReissueKnowsOfNeighbours: who makes ops again is told what neighbours were given or have shown, and
+// nothing else. They get no more until that is done.
 func TestReissueKnowsOfNeighbours(t *testing.T) {
 	t.Parallel()
 	asker, h := newStub(t, "edge-3"), &site{}
@@ -156,7 +156,20 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 		w.then(drive.Reissued{}, nil)
 	}
 	s.write(shop, "since")
-	check(1)
+	check(0)
 	hear()
 	check(2)
+
+	u = s.near(&site{}) // a restart
+	u.host = w
+	check(0)
+	shows, err := protocol.DecodeMessage(h.asked[0])
+	ask, _ := shows.(protocol.Attach)
+	ask.Everything, ask.Spaces = false, []protocol.SpaceHeads{{Space: shop, Left: true,
+		Feeds: []protocol.OriginHead{{Origin: own.Origin, Head: protocol.Head{Seq: 1, Chain: protocol.Chain{1}}}}}}
+	if h.asked[0], _ = protocol.AppendMessage(nil, ask); err != nil || h.asked[0] == nil {
+		t.Fatalf("no question: %v", err)
+	}
+	hear()
+	check(1)
 }

@@ -120,7 +120,6 @@ func (u *Uplink) Start() error {
 		u.host.Released(r)
 		u.host.Acked(r)
 		u.inputs = append(u.inputs, p)
-		u.near.share(p.Feed, p.Seq)
 	}
 	if u.fetcher != nil {
 		u.fetcher.start(held)
