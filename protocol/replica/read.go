@@ -208,21 +208,21 @@ func (k *Arrivals) missing(r session.Reader, space string, heads []protocol.Orig
 func (k *Arrivals) behind(r session.Reader, space string, heads []protocol.OriginHead, after vclock.Vector, most int) (
 	cursors []*cursor, err error,
 ) {
-	known := k.next[space]
+	known, i := k.next[space], 0
 	for h, held := range lacking(heads, after) {
-		for len(known) > 0 && known[0].Origin != h.Origin && known[0].Origin < h.Origin {
-			known = known[1:]
+		for i < len(known) && known[i].Origin != h.Origin && known[i].Origin < h.Origin {
+			i++
 		}
 		var c *cursor
 		var number uint64
-		if len(known) > 0 && known[0].Dot == (vclock.Dot{Origin: h.Origin, Seq: held + 1}) {
-			number, known = known[0].number, known[1:]
+		if i < len(known) && known[i].Dot == (vclock.Dot{Origin: h.Origin, Seq: held + 1}) {
+			number, i = known[i].number, i+1
 		} else {
 			c = cursorBehind(space, h, held)
 			if err := c.peek(r); err != nil {
 				return nil, err
 			}
-			number, known = c.rec.Arrival, k.note(c)
+			number, known, i = c.rec.Arrival, k.note(c), 0
 		}
 		if len(cursors) == most && number >= cursors[most-1].rec.Arrival {
 			continue
@@ -244,20 +244,21 @@ func cursorBehind(space string, h *protocol.OriginHead, held vclock.Seq) *cursor
 // lacking yields the heads that a vector does not reach, each with how far it does.
 func lacking(heads []protocol.OriginHead, v vclock.Vector) iter.Seq2[*protocol.OriginHead, vclock.Seq] {
 	return func(yield func(*protocol.OriginHead, vclock.Seq) bool) {
+		i := 0
 		for origin, seq := range v.All() { // both ascend
-			for ; len(heads) > 0 && heads[0].Origin != origin && heads[0].Origin < origin; heads = heads[1:] {
-				if heads[0].Seq > 0 && !yield(&heads[0], 0) {
+			for ; i < len(heads) && heads[i].Origin != origin && heads[i].Origin < origin; i++ {
+				if heads[i].Seq > 0 && !yield(&heads[i], 0) {
 					return
 				}
 			}
-			if len(heads) > 0 && heads[0].Origin == origin {
-				if seq < heads[0].Seq && !yield(&heads[0], seq) {
+			if i < len(heads) && heads[i].Origin == origin {
+				if seq < heads[i].Seq && !yield(&heads[i], seq) {
 					return
 				}
-				heads = heads[1:]
+				i++
 			}
 		}
-		for i := range heads {
+		for ; i < len(heads); i++ {
 			if !yield(&heads[i], 0) {
 				return
 			}
