@@ -31,6 +31,8 @@
 // fsync for all its frames, but it is staged in files of its own: below 32 frames it is no faster. With pack_frames
 // the stream takes 5 %. Three core nodes share the two processors of the benchmark, and each applies every op.
 //
+// Append over WebSocket: the processor time is that of an append over HTTP, 100 µs. The goal allows 50 µs with the client.
+//
 // One op to 1,000 edges: half of the time is what the NATS server needs to write any message to 1,000 connections. The
 // rest is mostly each edge's own delivery and its credit.
 //
@@ -47,10 +49,12 @@
 //
 // One op to many edges: one message for all edges of a space, without credit, and edges spread over more core nodes.
 //
-// A new edge in a space of 36,500 origins: each delivery looks at every feed that the edge lacks. An index by arrival
-// would spare that, and cost each op one more record.
+// A new edge in a space of 36,500 origins: a quarter of the time grows with origins times deliveries. The core walks all
+// heads for each delivery, and the edge its own former feeds for each feed that grows. An index by arrival would spare
+// the first, and cost each op one more record.
 //
-// The list by activity: an index entry that moves with each write, which would cost each append two more records.
+// A replay of events by writers who all came between two checkpoints: each event id names all before it. Ids would have
+// to name only the ops that nothing follows.
 //
 // # What the references leave out
 //
