@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -140,16 +141,21 @@ func (s site) measure(ctx context.Context, id string) (figures []sample, err err
 // caughtUp waits until edges are attached and healthy, and hold what the core does.
 func (s site) caughtUp(ctx context.Context, edges ...*process) error {
 	var st nodeStatus
+	var want uint64 // ops that the core was last seen to hold
 	err := until(ctx, 2*catchUpLimit, func() (bool, error) {
 		time.Sleep(100 * time.Millisecond) // a status has the whole version
-		want, err := s.core.status()
-		for i := 0; i < len(edges) && err == nil; i++ {
-			st, err = edges[i].status()
-			if st.Link == nil || st.Link.State != "attached" || len(st.Degraded) > 0 || st.backlog() > 0 || st.ops() != want.ops() {
+		var held []uint64
+		for _, edge := range edges {
+			var err error
+			st, err = edge.status()
+			if st.Link == nil || st.Link.State != "attached" || len(st.Degraded) > 0 || st.backlog() > 0 || st.ops() < want {
 				return false, err
 			}
+			held = append(held, st.ops())
 		}
-		return true, err
+		core, err := s.core.status()
+		want = core.ops()
+		return slices.Min(held) == want && slices.Max(held) == want, err
 	})
 	if err != nil {
 		return fmt.Errorf("an edge with %d ops, a backlog of %d and the modes %v catches up: %w", st.ops(), st.backlog(), st.Degraded, err)
