@@ -2,7 +2,13 @@ package protocol
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // On a quick link the window bounds small deliveries, and CreditBytes large ones.
@@ -42,5 +48,75 @@ func TestAttachmentsAreBounded(t *testing.T) {
 			t.Errorf("edge %d got %+v, want a refusal as overloaded", want+1, got)
 		}
 		sent[Attached](t, attach(0)) // it replaces its own attachment
+	}
+}
+
+// Deliveries have many frames only if the node reads those, and only after its link has shown that it is quick.
+func TestManyFrames(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		reads bool
+		trip  time.Duration
+		want  int
+	}{{true, time.Millisecond, MaxDeliverOps}, {true, 3 * time.Second, 0}, {false, time.Millisecond, 0}} {
+		c, ask := testCore(t), attachOf("edge-1", true)
+		ask.ManyFrames = tt.reads
+		held := SpaceState{Space: "s", Feeds: []FeedState{{OriginHead: OriginHead{Origin: "w~a", Head: Head{Seq: 1 << 20}}}}}
+		out := stepC(t, c, 1, AttachAsked{Attach: ask, Held: []SpaceState{held}, Ready: true})
+		id := sent[Attached](t, out.Send).Attachment
+		for len(out.Missing) > 0 {
+			if most := out.Missing[0].MaxFrames; most != 0 {
+				t.Fatalf("%+v: MaxFrames %d before any credit", tt, most)
+			}
+			out = stepC(t, c, 1, Read{Attachment: id, Space: "s", Frames: 1, Bytes: FirstFrameBytes, More: true})
+		}
+		out = stepC(t, c, Instant(1).Later(tt.trip), Received{From: "edge-1", Message: Credit{Attachment: id, N: 1}})
+		if len(out.Missing) != 1 || out.Missing[0].MaxFrames != tt.want {
+			t.Errorf("%+v: reads %+v", tt, out.Missing)
+		}
+	}
+}
+
+// The largest delivery that a read can give fits a message: the most frames with the longest names, a full budget of
+// bytes that do not compress, and the largest op on top.
+func TestLargestDelivery(t *testing.T) {
+	t.Parallel()
+	noise := rand.NewChaCha8([32]byte{})
+	m := Deliver{Attachment: 1, N: 1, Compression: Zstd}
+	for i := range MaxDeliverOps {
+		op := make([]byte, FrameBytesBudget/(MaxDeliverOps-1))
+		if i == MaxDeliverOps-1 {
+			op = make([]byte, MaxOpBytes)
+		}
+		_, _ = noise.Read(op) // it never fails
+		feed := Feed{strings.Repeat("s", MaxNameBytes), vclock.Origin(fmt.Sprintf("e~%0*d", vclock.MaxOriginBytes-2, i))}
+		m.Frames = append(m.Frames, NewFrame(feed, Head{Seq: MaxSeq - 1, Chain: Chain{1}}, [][]byte{op}))
+	}
+	data, err := AppendMessage(nil, m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeMessage(data); err != nil || !reflect.DeepEqual(got.(Deliver).Frames, m.Frames) {
+		t.Errorf("a delivery of %d bytes is not read as it was written: %v", len(data), err)
+	}
+	m.Frames = append(m.Frames, m.Frames[0])
+	if _, err := AppendMessage(nil, m); err == nil {
+		t.Errorf("a delivery of %d frames is written", len(m.Frames))
+	}
+}
+
+// The heads that a delivery moves neither put a deadline off nor hide it.
+func TestForeignHeadsKeepDeadlines(t *testing.T) {
+	t.Parallel()
+	e := testEdge(t)
+	due := stepE(t, e, 1, LinkUp{Core: "core-1"}).WakeAt // of the attach
+	foreign := func(at Instant, seq vclock.Seq) EdgeOutput {
+		return stepE(t, e, at, Persisted{Feed: Feed{"s1", "edge-2~a"}, Head: Head{Seq: seq, Chain: Chain{1}}})
+	}
+	if out := foreign(due-1, 1); !reflect.DeepEqual(out, EdgeOutput{WakeAt: due}) {
+		t.Errorf("before the deadline at %d: %+v", due, out)
+	}
+	if out := foreign(due, 2); len(out.Facts) != 1 || out.WakeAt <= due {
+		t.Errorf("at the deadline: %+v, want that the attach has failed", out)
 	}
 }

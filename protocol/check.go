@@ -36,7 +36,7 @@ func check(m Message) error {
 			most(len(m.Detail), MaxDetailBytes, "detail"))
 	case Deliver:
 		return first(numbered(m.Attachment, m.N), need(len(m.Frames) > 0, "frames"),
-			most(len(m.Frames), MaxDeliverFrames, "frames"))
+			most(len(m.Frames), MaxDeliverOps, "frames"))
 	case Credit:
 		return need(m.Attachment != 0, "attachment")
 	case Heartbeat:

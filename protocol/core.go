@@ -183,6 +183,7 @@ type (
 		After      vclock.Vector
 		MaxOps     int
 		MaxBytes   int
+		MaxFrames  int           // zero: MaxDeliverFrames
 		History    time.Duration // that of the Attach
 	}
 	// LookupChains asks for the chain of a feed at numbers, for a node.

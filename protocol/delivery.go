@@ -25,6 +25,7 @@ type attachment struct {
 	everything bool
 	quiet      time.Duration // between its messages when nothing happens; zero: the usual time
 	history    time.Duration // see Attach
+	manyFrames bool          // see Attach
 	lines      []*line
 	turn       int // which line is next
 	sent       uint64
@@ -130,7 +131,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	}
 	a := &attachment{
 		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
-		everything: m.Everything, history: m.History, lastHeard: at, lastSent: at,
+		everything: m.Everything, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
 		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet),
 	}
 	c.enrol(a)
@@ -383,7 +384,16 @@ func (c *Core) pumpReads(out *CoreOutput) {
 func (o *CoreOutput) read(a *attachment, l *line) {
 	l.grew = false
 	o.Missing = append(o.Missing, ReadMissing{Attachment: a.id, Space: l.space, After: l.reached,
-		MaxOps: MaxDeliverOps, MaxBytes: a.budget, History: a.history})
+		MaxOps: MaxDeliverOps, MaxBytes: a.budget, MaxFrames: a.frames(), History: a.history})
+}
+
+// frames gives MaxFrames of the next read. Each read costs a pass over all feeds of its space, so deliveries are filled
+// with frames. Not on a link that may be thin: the budget of bytes does not count what a frame takes beside its ops.
+func (a *attachment) frames() int {
+	if a.manyFrames && a.budget > FirstFrameBytes {
+		return MaxDeliverOps
+	}
+	return 0
 }
 
 // answered ends the read that an input answers. It gives nil and no error for

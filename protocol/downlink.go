@@ -179,7 +179,7 @@ func (e *Edge) attachTimeout(failures int) time.Duration {
 func (e *Edge) attachment(out *EdgeOutput) Attach {
 	a := Attach{
 		Request: e.down.request, Node: e.cfg.Node, Instance: e.cfg.Instance, Cluster: e.cfg.Cluster,
-		Origin: e.cfg.Origin, Everything: e.cfg.Everything, Quiet: e.cfg.Quiet, History: e.cfg.History,
+		Origin: e.cfg.Origin, Everything: e.cfg.Everything, Quiet: e.cfg.Quiet, History: e.cfg.History, ManyFrames: true,
 	}
 	var others []string
 	for _, f := range e.order {

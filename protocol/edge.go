@@ -290,6 +290,7 @@ type Edge struct {
 	all      int // core stores that there are, zero until a core node has said it
 	stores   map[string]*storeSeen
 	nextAsk  Instant
+	wake     Instant       // the earliest deadline after the last step
 	trip     time.Duration // that the stream takes to answer, smoothed; zero: unknown
 	frame    int           // bytes of ops for the next frame
 	packs    bool          // a core node has said that it packs frames: see [Pack]
@@ -326,13 +327,23 @@ func (e *Edge) Step(at Instant, in EdgeInput) (EdgeOutput, error) {
 	if err := e.apply(at, in, &out); err != nil {
 		return EdgeOutput{}, err
 	}
-	e.pumpFeeds(at, &out)
-	e.pumpDown(at, &out)
-	e.handOver(&out)
-	e.settleBusy()
-	out.WakeAt = e.nextWake(at)
+	if !e.nothingDue(at, in) {
+		e.pumpFeeds(at, &out)
+		e.pumpDown(at, &out)
+		e.handOver(&out)
+		e.settleBusy()
+		e.wake = e.nextWake(at)
+	}
+	out.WakeAt = e.wake
 	e.mustHold()
 	return out, nil
+}
+
+// nothingDue reports whether an input only moved the head of another node's feed that has nothing to send, before the
+// next deadline. A node that catches up has such an input for each feed, and cannot afford a pass over the busy ones for each.
+func (e *Edge) nothingDue(at Instant, in EdgeInput) bool {
+	_, moved := in.(Persisted)
+	return moved && !e.touched.own && !e.touched.listed && at < e.wake
 }
 
 func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {

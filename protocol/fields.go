@@ -85,6 +85,7 @@ func (m *Attach) fields(c *wire.Codec) {
 	wire.List(c, 7, &m.Spaces, MaxSpacesPerNode, (*SpaceHeads).fields)
 	c.Millis(8, &m.Quiet, 24*time.Hour)
 	c.Millis(9, &m.History, MaxHistory)
+	c.Bool(10, &m.ManyFrames)
 }
 
 func (s *SpaceHeads) fields(c *wire.Codec) {
@@ -137,7 +138,7 @@ func (m *Refused) fields(c *wire.Codec) {
 func (m *Deliver) fields(c *wire.Codec) {
 	c.Fixed64(1, &m.Attachment)
 	wire.Uint(c, 2, &m.N, math.MaxUint64)
-	frameFields(c, deliverFrames, &m.Frames, &m.Compression, MaxDeliverFrames)
+	frameFields(c, deliverFrames, &m.Frames, &m.Compression, MaxDeliverOps)
 }
 
 const deliverFrames = 3 // the last field

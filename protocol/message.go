@@ -48,6 +48,7 @@ type Attach struct {
 	Spaces     []SpaceHeads  // ascending by name; what is held of the spaces wanted, and of left ones
 	Quiet      time.Duration // how rarely the node speaks when nothing happens; zero: as ever. Whole milliseconds
 	History    time.Duration // messages of sessions that are idle for longer may come as outlines; zero: none. Whole milliseconds
+	ManyFrames bool          // the node reads deliveries of up to MaxDeliverOps frames
 }
 
 // SpaceHeads is what a node holds of a space.
@@ -113,7 +114,7 @@ type Refused struct {
 type Deliver struct {
 	Attachment  uint64
 	N           uint64
-	Frames      []Frame     // 1 to MaxDeliverFrames
+	Frames      []Frame     // 1 to MaxDeliverFrames, or to MaxDeliverOps after an Attach with ManyFrames
 	Compression Compression // how to encode; a decoder reports how it was
 }
 

@@ -92,7 +92,8 @@ func (k *Reads) Cut() { k.arrivals.Forget() }
 // Missing is [ReadMissing]; what it gives may be shared with earlier answers.
 func (k *Reads) Missing(r session.Reader, m protocol.ReadMissing) (Missed, error) {
 	for i, a := range k.asked {
-		if a.Space == m.Space && a.MaxOps == m.MaxOps && a.MaxBytes == m.MaxBytes && a.After.Compare(m.After) == vclock.Equal {
+		if a.Space == m.Space && a.MaxOps == m.MaxOps && a.MaxBytes == m.MaxBytes && a.MaxFrames == m.MaxFrames &&
+			a.After.Compare(m.After) == vclock.Equal {
 			got := k.got[i]
 			got.Read.Attachment = m.Attachment
 			return got, nil
@@ -116,7 +117,7 @@ func ReadMissing(r session.Reader, m protocol.ReadMissing) (Missed, error) {
 func readMissing(r session.Reader, m protocol.ReadMissing, arrivals *replica.Arrivals) (Missed, error) {
 	got := Missed{Read: protocol.Read{Attachment: m.Attachment, Space: m.Space, Reached: m.After}}
 	frames, reached, more, err := arrivals.Missing(r, m.Space, m.After,
-		replica.Budget{Ops: m.MaxOps, Bytes: m.MaxBytes, Frames: protocol.MaxDeliverFrames})
+		replica.Budget{Ops: m.MaxOps, Bytes: m.MaxBytes, Frames: cmp.Or(m.MaxFrames, protocol.MaxDeliverFrames)})
 	if err != nil && !errors.Is(err, session.ErrCorrupt) {
 		return got, fmt.Errorf("read what a node lacks of %s: %w", m.Space, err)
 	}

@@ -227,3 +227,24 @@ func TestAttachedAgain(t *testing.T) {
 		t.Errorf("Again() = %v, want %v", got, want)
 	}
 }
+
+// Nodes that lack the same share a read, unless they take different numbers of frames.
+func TestReadsKeepToMaxFrames(t *testing.T) {
+	t.Parallel()
+	p, a, b := newPeer(t, "core-1"), newPeer(t, "edge-1"), newPeer(t, "edge-2")
+	a.talk("s", 49)
+	b.talk("t", 49)
+	for n := range vclock.Seq(50) {
+		p.ingest(a.frame(a.feed(), n+1, 1), b.frame(b.feed(), n+1, 1))
+	}
+	var reads Reads
+	p.view(func(r session.Reader) error {
+		for _, c := range []struct{ most, want int }{{protocol.MaxDeliverOps, 100}, {0, protocol.MaxDeliverFrames}} {
+			got, err := reads.Missing(r, protocol.ReadMissing{Space: space, MaxOps: 500, MaxBytes: 1 << 20, MaxFrames: c.most})
+			if err != nil || len(got.Frames) != c.want {
+				t.Errorf("MaxFrames %d: %d frames, %v; want %d", c.most, len(got.Frames), err, c.want)
+			}
+		}
+		return nil
+	})
+}
