@@ -142,8 +142,10 @@ func (s site) measure(ctx context.Context, id string) (figures []sample, err err
 func (s site) caughtUp(ctx context.Context, edges ...*process) error {
 	var st nodeStatus
 	var want uint64 // ops that the core was last seen to hold
+	var took time.Duration
 	err := until(ctx, 2*catchUpLimit, func() (bool, error) {
-		time.Sleep(100 * time.Millisecond) // a status has the whole version
+		time.Sleep(min(max(100*time.Millisecond, 5*took), 500*time.Millisecond)) // a status reads all heads: asking must not be the load
+		defer func(began time.Time) { took = time.Since(began) }(time.Now())
 		var held []uint64
 		for _, edge := range edges {
 			var err error

@@ -49,9 +49,9 @@
 //
 // One op to many edges: one message for all edges of a space, without credit, and edges spread over more core nodes.
 //
-// A new edge in a space of 36,500 origins: a tenth of it fits the memtables, and this size is read from Badger. A quarter
-// of the time grows faster than the ops: the benchmark asks the edges for their status, the core walks all heads for each
-// delivery, and an edge keeps its feeds in one sorted slice. An index by arrival would spare the core its walk, and
+// A new edge in a space of 36,500 origins: a tenth of it fits the memtables, and this size is read from Badger. A sixth
+// of the time grows faster than the ops: the core walks all heads for each delivery, an edge for each question to a
+// neighbour, and an edge keeps its feeds in one sorted slice. An index by arrival would spare the core its walk, and
 // cost each op one more record.
 //
 // A replay of events by writers who all came between two checkpoints: each event id names all before it. Ids would have
