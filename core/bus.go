@@ -51,7 +51,7 @@ type Bus struct {
 	closeErr  error
 
 	slowConsumers atomic.Uint64
-	hidden        atomic.Uint64 // messages that a replica did not show and the leader had
+	hidden        atomic.Uint64 // messages that a replica did not show and another had
 
 	// rewindPatience is how long a stream may look shorter than a position
 	// before it counts as recreated: a new leader may still be replaying its log.
@@ -363,7 +363,7 @@ func (b *Bus) Flush(ctx context.Context) error {
 // BusStats counts what went wrong without stopping anything.
 type BusStats struct {
 	SlowConsumers  uint64 // times that a subscription of this node lost messages
-	HiddenMessages uint64 // stored messages that one replica did not show and the leader did
+	HiddenMessages uint64 // stored messages that one replica did not show and another did
 	Clients        int    // connections, our own in-process ones included
 	Routes         int    // connections to other core nodes
 }

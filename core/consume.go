@@ -42,8 +42,8 @@ type Msg struct {
 	Stored  int64 // when, in nanoseconds since 1970; 0 if it is not known
 	// Pending is how many more were stored when this one was read.
 	Pending uint64
-	// Missing is how many numbers before Seq the stream could not show, neither
-	// to our consumer nor by asking the leader: expired by age, or damage.
+	// Missing is how many numbers before Seq the stream could not show at
+	// any replica that answers: expired by age, or damage.
 	Missing uint64
 }
 
@@ -66,7 +66,7 @@ const MaxBatch = 512
 // until ctx ends or handle fails. It hands over all that has arrived at a time,
 // so that handle can commit it in one transaction, and reads on meanwhile.
 // Leader loss, server restarts and lost requests are waited out; what one
-// replica hides is read from the leader. It returns [ErrStreamRecreated] when
+// replica hides is read from another. It returns [ErrStreamRecreated] when
 // from does not belong to the stream, and handle's error, wrapped.
 //
 // handle owns the slices of its batch.
@@ -149,7 +149,7 @@ func (r *reader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cons, err := r.create(ctx, stream)
+	cons, err := r.create(ctx, stream, r.pos.Seq+1)
 	if err != nil {
 		return err
 	}
@@ -183,18 +183,18 @@ func (r *reader) read(ctx context.Context) error {
 			return fmt.Errorf("delivery %d came, want %d", meta.Sequence.Consumer, delivery)
 		}
 		delivery++
-		if err := r.accept(ctx, stream, m, meta); err != nil {
+		if err := r.accept(ctx, m, meta); err != nil {
 			return err
 		}
 	}
 }
 
-func (r *reader) create(ctx context.Context, stream jetstream.Stream) (jetstream.Consumer, error) {
+func (r *reader) create(ctx context.Context, stream jetstream.Stream, from uint64) (jetstream.Consumer, error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	cons, err := stream.CreateConsumer(ctx, jetstream.ConsumerConfig{
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
-		OptStartSeq:       r.pos.Seq + 1,
+		OptStartSeq:       from,
 		AckPolicy:         jetstream.AckNonePolicy,
 		MaxDeliver:        1,
 		InactiveThreshold: consumerIdle,
@@ -302,64 +302,80 @@ func (r *reader) checkQuiet(ctx context.Context) error {
 
 // accept puts a message into the queue, and before it those that the consumer
 // left out: a damaged replica hides messages without a word.
-func (r *reader) accept(ctx context.Context, stream jetstream.Stream, m jetstream.Msg,
-	meta *jetstream.MsgMetadata) error {
+func (r *reader) accept(ctx context.Context, m jetstream.Msg, meta *jetstream.MsgMetadata) error {
 	seq := meta.Sequence.Stream
 	if seq <= r.pos.Seq {
 		return nil
 	}
 	var missing uint64
 	if seq > r.pos.Seq+1 {
-		if _, err := r.check(ctx); err != nil { // learns the first that is left
+		stream, err := r.check(ctx) // learns the first that is left, and who leads
+		if err != nil {
 			return err
 		}
-		var err error
 		if missing, err = r.hidden(ctx, stream, seq, meta.NumPending+1); err != nil {
 			return err
 		}
 	}
-	return r.put(ctx, Msg{
-		Seq: seq, Subject: m.Subject(), Header: m.Headers(), Data: m.Data(),
-		Stored: meta.Timestamp.UnixNano(), Pending: meta.NumPending, Missing: missing,
-	})
+	msg := msgOf(m, meta)
+	msg.Missing = missing
+	return r.put(ctx, msg)
 }
 
-// hidden reads from the leader what a consumer left out before message seq, from
-// which on there are so many. It returns how many the leader does not
-// show either, of those behind the last one that it does show.
+func msgOf(m jetstream.Msg, meta *jetstream.MsgMetadata) Msg {
+	return Msg{
+		Seq: meta.Sequence.Stream, Subject: m.Subject(), Header: m.Headers(), Data: m.Data(),
+		Stored: meta.Timestamp.UnixNano(), Pending: meta.NumPending,
+	}
+}
+
+// hidden reads from the leader, or else from a follower, what a consumer left out before message seq, from
+// which on there are so many. It returns how many no replica shows, of those behind the last one that is shown.
 func (r *reader) hidden(ctx context.Context, stream jetstream.Stream, seq, rest uint64) (missing uint64, err error) {
 	next := r.pos.Seq + 1
-	missing, ask := drive.MissingBefore(next, r.first, seq)
-	for s := ask; s < seq; s++ {
-		found, err := r.fetch(ctx, stream, Msg{Seq: s, Pending: rest + seq - 1 - s, Missing: missing})
+	_, ask := drive.MissingBefore(next, r.first, seq) // the leader has nothing before it
+	var others followers
+	defer r.closeFollowers(ctx, &others)
+	for s := next; s < seq; {
+		m, found := Msg{}, false
+		if s >= ask {
+			m, found, err = r.fromLeader(ctx, stream, s)
+		}
+		if err == nil && !found {
+			m, found, err = r.fromFollowers(ctx, stream, &others, s)
+		}
 		if err != nil {
 			return 0, err
 		}
-		if found {
-			missing = 0
-		} else {
-			missing++
+		leaders := max(ask, s+1) // the next one that the leader may have
+		if !found || m.Seq >= leaders {
+			s = leaders
+			continue
+		}
+		r.bus.hidden.Add(1)
+		m.Pending, m.Missing, s = rest+seq-1-m.Seq, m.Seq-r.pos.Seq-1, m.Seq+1
+		if err := r.put(ctx, m); err != nil {
+			return 0, err
 		}
 	}
+	missing = seq - r.pos.Seq - 1
 	r.bus.log.LogAttrs(ctx, slog.LevelWarn, "consumer left out messages", slog.Int("partition", r.partition),
 		slog.Uint64("from", next), slog.Uint64("to", seq), slog.Uint64("missing", missing))
 	return missing, nil
 }
 
-// fetch reads message m.Seq from the stream's leader into the queue.
-func (r *reader) fetch(ctx context.Context, stream jetstream.Stream, m Msg) (bool, error) {
-	get, cancel := context.WithTimeout(ctx, apiTimeout)
+// fromLeader gives a message that the stream's leader has.
+func (r *reader) fromLeader(ctx context.Context, stream jetstream.Stream, seq uint64) (m Msg, found bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	raw, err := stream.GetMsg(get, m.Seq)
+	raw, err := stream.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return false, nil
+		return m, false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("read message %d of %s: %w", m.Seq, r.name, err)
+		return m, false, fmt.Errorf("read message %d of %s: %w", seq, r.name, err)
 	}
-	r.bus.hidden.Add(1)
-	m.Subject, m.Header, m.Data, m.Stored = raw.Subject, raw.Header, raw.Data, raw.Time.UnixNano()
-	return true, r.put(ctx, m)
+	return Msg{Seq: seq, Subject: raw.Subject, Header: raw.Header, Data: raw.Data, Stored: raw.Time.UnixNano()}, true, nil
 }
 
 func (r *reader) put(ctx context.Context, m Msg) error {

@@ -38,7 +38,7 @@ func TestHiddenMessagesAreReadFromTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.accept(t.Context(), stream, m, meta); err != nil {
+	if err := r.accept(t.Context(), m, meta); err != nil {
 		t.Fatal(err)
 	}
 	batch, _ := r.queue.take(t.Context())

@@ -154,7 +154,7 @@ func (s *stream) storedAt(seq uint64) int64 {
 }
 
 // collect reads what is behind the position. What the copy hides is asked of
-// the leader; what that does not show either is missing. A consumer does not
+// the leader, then of the followers that can be reached; what none shows is missing. A consumer does not
 // notice what is missing at the end, until it was silent for long.
 func (r *reader) collect(toTheEnd bool) (msgs []message, missing uint64) {
 	copied, leader := r.s.copies[r.source].log, r.s.copies[r.s.leader].log
@@ -174,6 +174,9 @@ func (r *reader) collect(toTheEnd bool) (msgs []message, missing uint64) {
 			m = leader[seq-1]
 		}
 		if m == nil {
+			m = r.fromFollowers(seq)
+		}
+		if m == nil {
 			missing++
 			if seq < last {
 				continue
@@ -182,6 +185,16 @@ func (r *reader) collect(toTheEnd bool) (msgs []message, missing uint64) {
 		msgs = append(msgs, message{seq, m})
 	}
 	return msgs, missing
+}
+
+// fromFollowers gives a message that a copy within reach has, nil if none has it.
+func (r *reader) fromFollowers(seq uint64) *stored {
+	for _, c := range r.s.reached(r.n) {
+		if log := r.s.copies[c].log; seq <= uint64(len(log)) && log[seq-1] != nil {
+			return log[seq-1]
+		}
+	}
+	return nil
 }
 
 // message is a stored message with its number; without one it stands for those

@@ -285,8 +285,8 @@ func (r *reader) ids(msgs []message, missing uint64) (ids []string, _ uint64) {
 	return ids, missing
 }
 
-// What a follower lost in silence is read from the leader; what the leader lost
-// is missing to whoever reads its copy, and stays with the followers. What is
+// What a follower lost in silence is read from the leader; what the leader lost,
+// from a follower; what all lost is missing. What is
 // missing at the end is noticed after a silence.
 func TestSilentLoss(t *testing.T) {
 	t.Parallel()
@@ -313,19 +313,27 @@ func TestSilentLoss(t *testing.T) {
 		t.Errorf("with a loss at the end: %v, %d missing, want nothing noticed", got, missing)
 	}
 	r := &reader{s: s, n: follower, boot: follower.boots, pos: drive.Position{Stream: s.id, Seq: 3}, source: leader}
-	if got, missing := r.ids(r.collect(true)); !slices.Equal(got, []string{"4:4", "5:-"}) || missing != 1 {
-		t.Errorf("with a loss at the end, after a silence: %v, %d missing, want one", got, missing)
+	if got, missing := r.ids(r.collect(true)); !slices.Equal(got, []string{"4:4", "5:5"}) || missing != 0 {
+		t.Errorf("with a loss at the end, after a silence: %v, %d missing, want a follower's message", got, missing)
 	}
 	if last := s.lastOf(s.copies[leader], "a"); last != 4 {
 		t.Errorf("the leader takes %d for the last number, want 4", last)
 	}
 	s.mustStore(t, "a", "6", 4)
-	if got, missing := s.readBy(follower, leader, 3); !slices.Equal(got, []string{"4:4", "6:6"}) || missing != 1 {
-		t.Errorf("read off a leader with holes: %v, %d missing, want one", got, missing)
+	if got, missing := s.readBy(follower, leader, 3); !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
+		t.Errorf("read off a leader with holes: %v, %d missing", got, missing)
 	}
 	got, missing = s.readBy(follower, w.others(leader)[1], 3)
 	if !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
 		t.Errorf("read off a whole copy: %v, %d missing", got, missing)
+	}
+	w.strike(Fault{Kind: StreamLoss, Nodes: []string{leader.lane, follower.lane, w.others(leader)[1].lane}, Count: 1})
+	if got, missing := r.ids(r.collect(true)); !slices.Equal(got, []string{"4:4", "5:5", "6:-"}) || missing != 1 {
+		t.Errorf("with a loss at the end of all copies: %v, %d missing, want one", got, missing)
+	}
+	s.mustStore(t, "b", "7", 0)
+	if got, missing := s.readBy(follower, leader, 4); !slices.Equal(got, []string{"5:5", "7:7"}) || missing != 1 {
+		t.Errorf("with a hole in all copies: %v, %d missing, want one", got, missing)
 	}
 }
 

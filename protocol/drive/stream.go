@@ -118,8 +118,8 @@ func (g *Goal) Shown(now time.Duration, last uint64) {
 
 // MissingBefore looks at the numbers from next on that a consumer left out
 // before message seq, when the stream's first message is first. So many of them
-// are gone by age; those in [ask, seq) are asked of the leader one by one, and
-// those that it does not show either are gone too. If anything is gone,
+// are gone from the leader; those in [ask, seq) are asked of it one by one. What it
+// does not show is gone, unless a follower has it. If anything is gone,
 // everybody who is attached is greeted again: [Attached.Again].
 func MissingBefore(next, first, seq uint64) (gone, ask uint64) {
 	if first > next {
