@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,11 +55,11 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 		t.Fatalf("hidden = %d, %v, want nothing missing at the end", missing, err)
 	}
 	batch, _ := r.queue.take(t.Context())
-	var got string
+	var got []string
 	for _, m := range batch.Msgs {
-		got += fmt.Sprintf("%d:%s-%d ", m.Seq, m.Data, m.Missing)
+		got = append(got, fmt.Sprintf("%d:%s-%d", m.Seq, m.Data, m.Missing))
 	}
-	if want := "1:m1-0 2:m2-0 3:m3-0 4:m4-0 5:m5-0 6:m6-0 8:m8-1 9:m9-0 "; got != want {
+	if want := "1:m1-0 2:m2-0 3:m3-0 4:m4-0 5:m5-0 6:m6-0 8:m8-1 9:m9-0"; strings.Join(got, " ") != want {
 		t.Errorf("number:data-missing: %s, want %s", got, want)
 	}
 	if _, err := r.check(t.Context()); err != nil {
