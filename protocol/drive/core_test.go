@@ -139,15 +139,22 @@ func TestReadMissing(t *testing.T) {
 	}
 }
 
-// TestReadMissingBoundsFrames reads feeds that took turns, one frame an op.
-func TestReadMissingBoundsFrames(t *testing.T) {
-	t.Parallel()
-	p, a, b := newPeer(t, "core-1"), newPeer(t, "edge-1"), newPeer(t, "edge-2")
+// inTurns gives a core node that has 50 ops of each of two edges, which came in turns.
+func inTurns(t *testing.T) (p, a, b *peer) {
+	t.Helper()
+	p, a, b = newPeer(t, "core-1"), newPeer(t, "edge-1"), newPeer(t, "edge-2")
 	a.talk("s", 49)
 	b.talk("t", 49)
 	for n := range vclock.Seq(50) {
 		p.ingest(a.frame(a.feed(), n+1, 1), b.frame(b.feed(), n+1, 1))
 	}
+	return p, a, b
+}
+
+// TestReadMissingBoundsFrames reads feeds that took turns, one frame an op.
+func TestReadMissingBoundsFrames(t *testing.T) {
+	t.Parallel()
+	p, a, b := inTurns(t)
 	p.view(func(r session.Reader) error {
 		got, err := ReadMissing(r, protocol.ReadMissing{Space: space, MaxOps: 500, MaxBytes: 1 << 20})
 		n := vclock.Seq(protocol.MaxDeliverFrames / 2)
@@ -231,12 +238,7 @@ func TestAttachedAgain(t *testing.T) {
 // Nodes that lack the same share a read, unless they take different numbers of frames.
 func TestReadsKeepToMaxFrames(t *testing.T) {
 	t.Parallel()
-	p, a, b := newPeer(t, "core-1"), newPeer(t, "edge-1"), newPeer(t, "edge-2")
-	a.talk("s", 49)
-	b.talk("t", 49)
-	for n := range vclock.Seq(50) {
-		p.ingest(a.frame(a.feed(), n+1, 1), b.frame(b.feed(), n+1, 1))
-	}
+	p, _, _ := inTurns(t)
 	var reads Reads
 	p.view(func(r session.Reader) error {
 		for _, c := range []struct{ most, want int }{{protocol.MaxDeliverOps, 100}, {0, protocol.MaxDeliverFrames}} {
