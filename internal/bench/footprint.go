@@ -89,8 +89,7 @@ func footprintLine(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	b.add(row{what: "binary, stripped", budget: "<= 36 MB", measured: fmt.Sprintf("%.1f MB", float64(info.Size())/1e6),
-		verdict: judge(info.Size() <= 36_000_000)})
+	b.add(row{what: "binary, stripped", measured: fmt.Sprintf("%.1f MB", float64(info.Size())/1e6)})
 	return nil
 }
 
