@@ -23,20 +23,21 @@ FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
 
-.PHONY: help build dev test python integrations lint vuln check fuzz bench sim soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
 	@echo "make dev     build, then run a core and two edges on loopback"
 	@echo "make test    all tests, with the race detector where more than one goroutine runs"
-	@echo "make python  ruff, mypy and the tests of the Python client (needs Python 3.11)"
+	@echo "make python  ruff and mypy on the Python client and the judge; the tests of the client (needs Python 3.11)"
 	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   the numbers of docs/BENCHMARKS.md, each beside its raw reference"
 	@echo "make sim     2,000 clusters under drawn faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
-	@echo "make soak    the simulator, clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
+	@echo "make judge   six real nodes under faults for about a minute, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
+	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, and a darwin compile"
 	@echo "make release  binaries, packages, container image, contents and checksums, in dist/ (needs git and a clean tree)"
@@ -62,9 +63,10 @@ test:
 	cd integrations/telemetry && $(GO) test ./...
 
 python: client/python/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning judge
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning judge
 	cd client/python && .venv/bin/mypy --exclude '(_checkpoints|_items|_saver|_store|langgraph|openai_agents)\.py$$' src
+	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 	cd client/python && .venv/bin/pytest -q
 
 integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv \
@@ -138,12 +140,19 @@ FIRST_SEED = $$(date +%s)000
 sim: build
 	./$(BIN) sim explore --first-seed $(FIRST_SEED) --seeds 2000 $(ARGS)
 
-# Property tests with new cases, new seeds for ten minutes, the big scenarios, followers for ten minutes, a live run, then the kill test without end.
+# The short run leaves out wipes, which in turn can lose a file, and snapshots, whose excuse depends on the machine's speed.
+JUDGE := python3 -m judge $(BIN)
+SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edge,kill-core,kill-leader,kill-cores,stop-leader,pause-leader,cut-leader,split-cores,lossy
+judge: build
+	$(JUDGE) --seconds 35 --hold 6 --faults $(SHORT_FAULTS) --self-test $(ARGS)
+
+# Property tests with new cases, new seeds for ten minutes, the big scenarios, the judge for half an hour, followers for ten minutes, a live run, then the kill test without end.
 soak: build
 	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest/ {print $$1}')
 	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12
+	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options --known file-lost-after-wipes || exit 1; done
 	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 # Remakes sim/mistakes/testdata/caught.txt and caught.md beside it.

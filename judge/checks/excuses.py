@@ -1,0 +1,110 @@
+"""Every exception that the checks make, with the words of the manual that state it. The summary counts each use."""
+
+import re
+from dataclasses import dataclass
+from enum import Enum, unique
+from pathlib import Path
+
+ONLY_COPY = "Until the core has a write, the edge has the only copy. If its disk dies before, the write is lost."
+READ_ANEW = (
+    "After a node's disk was restored or copied, some changes may come again as new ones. "
+    "If you followed at that node, read the session anew."
+)
+MIXED = (
+    "Until all nodes are upgraded, a node of the earlier version may answer 200 without a body while it stops, "
+    "leave out Retry-After, tell followers of a space an answer before its question, and deny a session that it lacks. "
+    "A write that is made before the last node is upgraded may have a second effect if it is retried at another node."
+)
+
+
+@dataclass(frozen=True)
+class Ground:
+    reason: str
+    page: str  # in docs/
+    words: str  # as on that page, less its markup
+
+
+@unique
+class Excuse(Enum):
+    EDGE_LOST_IT = Ground("an edge lost its directory before the core had the write", "GUARANTEES.md", ONLY_COPY)
+    CORE_NODE_LOST_IT = Ground(
+        "a core node lost its directory before the others had a write of level local",
+        "CONCEPTS.md",
+        "only on the disk of the node that you asked",
+    )
+    RETRY_OUTLIVED_CAUSE = Ground(
+        "a retried message stands without a lost message that its first try had seen", "GUARANTEES.md", ONLY_COPY
+    )
+    NODE_WENT_BACK = Ground(
+        "a node that was put back no longer knew of a write or an erasure",
+        "OPERATIONS.md",
+        "A node notices that its directory was restored, copied or moved, and fetches what the others have.",
+    )
+    SNAPSHOT_VERSION = Ground(
+        "a version named a write that a snapshot took away",
+        "OPERATIONS.md",
+        "An edge put back from a snapshot of its whole machine learns that only from the core; "
+        "what it takes until then is stored anew later.",
+    )
+    EARLIER_PLACE = Ground(
+        "a message that was sent to two sites, or a reply to it, took the earlier place",
+        "GUARANTEES.md",
+        "a message sent to two sites under one id may take the earlier place, with its replies.",
+    )
+    EDIT_ELSEWHERE = Ground(
+        "an edit of a text landed at another place after a directory was lost",
+        "GUARANTEES.md",
+        "After lost disks or copied directories an edit may land at another place, the same at all nodes.",
+    )
+    CLAIM_DECIDED_ALONE = Ground(
+        "a tool call was granted twice, once by a node that said it decided alone",
+        "MODELS.md",
+        "While the core is away the node decides alone",
+    )
+    CLAIM_NEAR_FAULT = Ground(
+        "a tool call was granted twice by the core near a fault",
+        "GUARANTEES.md",
+        "Sites that are apart, or were a moment ago, may both run it; both are then shown.",
+    )
+    OPENED_A_MOMENT_AGO = Ground(
+        "a node denied a new session to a client that sent no version",
+        "GUARANTEES.md",
+        "To find one that was opened elsewhere a moment ago, send your last version.",
+    )
+    FILE_CAME_LATE = Ground(
+        "a node of the healed cluster served a file only when it was asked again",
+        "API.md",
+        "Other nodes fetch it when somebody reads it: 503 file_away if they cannot.",
+    )
+    TOLD_AGAIN = Ground("a change of a restored node came to a follower again", "LIVE.md", READ_ANEW)
+    NOT_TOLD = Ground("a follower at a restored node missed a change of that node", "LIVE.md", READ_ANEW)
+    TOLD_EARLY = Ground("a follower at a restored node got an effect before its cause", "LIVE.md", READ_ANEW)
+    AHEAD_OF_SPACE = Ground(
+        "a follower of a space got a write to a session that may have come ahead of the space",
+        "LIVE.md",
+        "a write to a session that came ahead of its space is told to followers of the whole space at once",
+    )
+    OLD_ANSWER = Ground("an old node gave an empty success, or 503 without Retry-After", "UPGRADE.md", MIXED)
+    OLD_RETRY = Ground("a write from before the last upgrade had a second effect", "UPGRADE.md", MIXED)
+    OLD_ORDER = Ground("an old node told a follower of a space an effect before its cause", "UPGRADE.md", MIXED)
+    OLD_DENIAL = Ground("an old node denied a session", "UPGRADE.md", MIXED)
+
+    @property
+    def reason(self) -> str:
+        return self.value.reason
+
+    @property
+    def page(self) -> str:
+        return self.value.page
+
+
+def unfounded(mixed: bool) -> list[Excuse]:
+    """The excuses whose words are not in the manual. Those for old nodes matter only in a `mixed` cluster."""
+    docs = Path(__file__).parents[2] / "docs"
+    usable = [excuse for excuse in Excuse if mixed or excuse.value.words != MIXED]
+    return [excuse for excuse in usable if excuse.value.words not in plain((docs / excuse.page).read_text())]
+
+
+def plain(markdown: str) -> str:
+    text = re.sub(r"\[([^]]*)\]\([^)]*\)", r"\1", markdown)
+    return " ".join(re.sub(r"[*`]", "", text).split())

@@ -1,0 +1,109 @@
+"""What a history proves about each write: who had it, and whether a fault may have taken it away."""
+
+from judge.history import READS, WRITES, Event, History, group
+
+# Seconds after which an edge that was put back from a snapshot has heard from the core, at the latest.
+UNAWARE_AT_MOST = 30
+
+
+class Facts:
+    def __init__(self, history: History) -> None:
+        ordered = sorted(history, key=lambda event: event.end)
+        self.of = group(ordered, lambda event: event.kind)
+        self.requests = [event for event in ordered if event.kind in WRITES or event.kind in READS]
+        writes = [event for event in ordered if event.kind in WRITES and event.value]
+        self.by_value = dict(group(writes, lambda event: event.value))
+        self.by_session = group(writes, lambda event: (event.kind, event.session))
+        self.statuses = group(self.of["status"], lambda event: event.node)
+        self.losses = group(self.of["loss"], lambda event: event.node)
+        self.batches = {word: event.value for event in self.of["append"] for word in event.info["words"]}
+        self.holders = self.find_holders()
+        self.unaware = [
+            (loss.node, loss.start, self.aware_again(loss)) for loss in self.of["loss"] if loss.value == "snapshot"
+        ]
+        upgrades = [fault.end for fault in self.of["fault"] if fault.value == "upgrade"]
+        self.mixed_until = max(upgrades, default=0.0)
+
+    def find_holders(self) -> dict[str, list[Event]]:
+        """For each write, the answers which show that a node had it."""
+        holders = {value: [event for event in tries if event.ok] for value, tries in self.by_value.items()}
+        for event in self.of["got"] + self.of["read"] + self.of["own"] + self.of["fetch"]:
+            if event.ok:
+                for word in event.info.get("words", [event.value]):
+                    if self.write_of(word) in holders:
+                        holders[self.write_of(word)].append(event)
+        return holders
+
+    def aware_again(self, loss: Event) -> float:
+        """When an edge showed by a new origin that it knows of its snapshot."""
+        statuses = self.statuses[loss.node]
+        former = {status.info["origin"] for status in statuses if status.end < loss.end}
+        renamed = [status.end for status in statuses if status.info["origin"] not in former]
+        return min([loss.end + UNAWARE_AT_MOST, *renamed])
+
+    def write_of(self, word: str) -> str:
+        """The value of the write that has this word. A batch has several words."""
+        return self.batches.get(word, word)
+
+    def tries(self, word: str) -> list[Event]:
+        return self.by_value.get(self.write_of(word), [])
+
+    def writes(self, kind: str, session: str) -> dict[str, Event]:
+        """The first try of each write of a kind in a session, by value and in order."""
+        first: dict[str, Event] = {}
+        for event in self.by_session[kind, session]:
+            first.setdefault(event.value, event)
+        return first
+
+    def story(self, word: str) -> str:
+        return ", ".join(f"{e.node} at {e.start:.2f}: {e.status} {e.level or e.code}" for e in self.tries(word))
+
+    def possible(self, word: str) -> bool:
+        return any(event.ok or event.unknown for event in self.tries(word))
+
+    def acknowledged(self, word: str) -> Event | None:
+        return next((event for event in self.tries(word) if event.ok), None)
+
+    def undone(self, event: Event, before: float = float("inf")) -> Event | None:
+        """The loss of a directory that took away what this request left or found at its node."""
+        for loss in self.losses[event.node]:
+            if loss.start < event.end and event.start < loss.end < before:
+                return loss
+        return None
+
+    def safe(self, word: str) -> bool:
+        """The core had the write, or a node that did not lose its directory afterwards."""
+        for event in self.holders.get(self.write_of(word), []):
+            loss = self.undone(event)
+            if event.level == "core" or loss is None or (event.kind in WRITES and self.sent(event, loss)):
+                return True
+        return False
+
+    def sent(self, write: Event, loss: Event) -> bool:
+        """The node said between a write and the loss of its directory that it had nothing left to send."""
+        waiting = "files" if write.kind == "file" else "ops"
+        return any(
+            write.end < status.start < loss.end and status.info[waiting] == 0 for status in self.statuses[write.node]
+        )
+
+    def near_snapshot(self, word: str) -> bool:
+        """An edge took the write after a snapshot of its machine, and before it learned that it was put back."""
+        return any(
+            event.node == node and since < event.end and event.start < until
+            for event in self.tries(word)
+            for node, since, until in self.unaware
+        )
+
+    def restored_at(self, word: str) -> set[str]:
+        """The nodes that took the write and then lost it, or had to store it anew."""
+        near = self.near_snapshot(word)
+        return {event.node for event in self.tries(word) if self.undone(event) or (near and self.losses[event.node])}
+
+    def sites(self, word: str) -> int:
+        """How many nodes, or lives of one node, may have taken the write as new."""
+        taken = [event for event in self.tries(word) if event.unknown or (event.ok and not event.replayed)]
+        return len({(e.node, sum(loss.end < e.end for loss in self.losses[e.node])) for e in taken})
+
+    def made_while_mixed(self, word: str) -> bool:
+        """A node still ran the old binary when the write was made."""
+        return any(event.start < self.mixed_until for event in self.tries(word))

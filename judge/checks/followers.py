@@ -1,0 +1,107 @@
+"""Checks that each follower got each change once, and causes before their effects."""
+
+from collections import Counter
+
+from judge.checks.excuses import Excuse
+from judge.checks.facts import Facts
+from judge.checks.verdict import Verdict
+from judge.history import Event, group
+from judge.world import LASTING
+
+# The kinds of writes, besides messages, that always make a change if they are acknowledged.
+CHANGING = ("add", "insert", "put", "type", "move")
+
+
+def check(facts: Facts, verdict: Verdict) -> None:
+    deliveries = group(facts.of["got"], lambda event: event.who)
+    finals = {final.session: final for final in facts.of["final"] if final.ok}
+    for name, stays in group(facts.of["follow"], lambda event: event.who).items():
+        follower = Followed(facts, verdict, stays, deliveries[name])
+        follower.check_once()
+        for session, final in finals.items():
+            if follower.topic in (session, session.split("/")[0]):
+                follower.check_complete(final)
+                follower.check_order(session)
+
+
+class Followed:
+    """What one follower got."""
+
+    def __init__(self, facts: Facts, verdict: Verdict, stays: list[Event], got: list[Event]) -> None:
+        self.facts = facts
+        self.verdict = verdict
+        self.name = stays[0].who
+        self.topic = stays[0].session
+        self.got = got
+        self.by_word = dict(group((event for event in got if event.value), lambda event: event.value))
+        self.by_session = group(got, lambda event: event.session)
+        # The restored nodes at which the follower was, after their copy was made.
+        self.restored = {stay.node for stay in stays for loss in facts.losses[stay.node] if stay.end > loss.start}
+
+    def check_once(self) -> None:
+        facts, verdict = self.facts, self.verdict
+        for op, times in Counter(event.info["op"] for event in self.got).items():
+            if times > 1:
+                text = f"{self.name} got change {op} {times} times"
+                verdict.fail_unless(op.partition("~")[0] in self.restored, Excuse.TOLD_AGAIN, "follower-twice", text)
+        for word, deliveries in self.by_word.items():
+            verdict.checked["changes at followers"] += 1
+            if not facts.possible(word):
+                verdict.fail("phantom", f"{self.name} got {word}")
+            elif len(deliveries) > 1:
+                text = f"{self.name} got {word} as {[(e.info['op'], e.node, e.end) for e in deliveries]}"
+                # Either the write was stored anew, or the follower got it from a node that then lost it.
+                lost = any(e.node in facts.restored_at(word) and facts.undone(e) for e in deliveries)
+                if facts.near_snapshot(word) or lost:
+                    verdict.excuse(Excuse.TOLD_AGAIN)
+                elif facts.sites(word) > 1:
+                    verdict.second_effect(word, "retry-delivered-twice", text)
+                else:
+                    verdict.fail("follower-twice", text)
+
+    def check_complete(self, final: Event) -> None:
+        facts = self.facts
+        due = [message["word"] for message in final.info["messages"]]
+        for kind in CHANGING:
+            # Only a write that carried its name as the actor can be recognised among the changes.
+            named = [write for write in facts.writes(kind, final.session).values() if write.info.get("named")]
+            due += [write.value for write in named if facts.safe(write.value)]
+        for word in due:
+            if word not in self.by_word:
+                text = f"{self.name} never got {word}: {facts.story(word)}"
+                excused = self.restored & facts.restored_at(word)
+                self.verdict.fail_unless(excused, Excuse.NOT_TOLD, "follower-missed", text)
+
+    def check_order(self, session: str) -> None:
+        got = self.by_session[session]
+        by_id: dict[str, int] = {}
+        by_word: dict[str, int] = {}
+        for number, event in enumerate(got):
+            if event.info["id"]:
+                by_id.setdefault(event.info["id"], number)
+            if event.value:
+                by_word.setdefault(event.value, number)
+        for number, event in enumerate(got):
+            causes = [by_id.get(event.info["parent"], -1), *(by_word.get(word, -1) for word in self.seen_by(event))]
+            if max(causes) > number:
+                self.too_early(event, got[max(causes)])
+
+    def seen_by(self, change: Event) -> list[str]:
+        """What the author of a change had seen. That is not known of a write that two nodes may have made."""
+        tries = self.facts.tries(change.value)
+        if not tries or not tries[0].fresh or self.facts.sites(change.value) > 1:
+            return []
+        return [*tries[0].info.get("after", []), *tries[0].info.get("over", [])]
+
+    def too_early(self, effect: Event, cause: Event) -> None:
+        facts, verdict = self.facts, self.verdict
+        text = f"{self.name} got {effect.value} at {effect.node}, {effect.end}, before its cause {cause.value}"
+        made_there = any(event.node == effect.node for event in facts.tries(effect.value))
+        if effect.node in self.restored and facts.near_snapshot(effect.value):
+            verdict.excuse(Excuse.TOLD_EARLY)
+        elif "/" in self.topic:
+            verdict.fail("follower-order", text)
+        elif made_there and effect.node.startswith("edge") and effect.session not in LASTING:
+            verdict.excuse(Excuse.AHEAD_OF_SPACE)  # every edge has the lasting sessions from the start
+        else:
+            verdict.fail_unless(effect.old, Excuse.OLD_ORDER, "space-follower-order", text)

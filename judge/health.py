@@ -1,0 +1,60 @@
+"""What nodes say of themselves: during the run, and when the judge waits for the cluster to be well."""
+
+from judge.api import Caller, path
+from judge.cluster import SPACES, Node
+from judge.history import Event, now
+from judge.world import PROBE, World
+
+
+def watch(world: World, node: Node) -> None:
+    """Restarts a node that ended by itself, and records what the node has not sent yet."""
+    caller = Caller(world.cluster, timeout=3)
+    while not world.settled.wait(0.5):
+        world.cluster.supervise(node)
+        start = now()
+        answer = caller.get(node, "/v1/status")
+        if answer.status != 200:
+            continue
+        status = answer.json
+        info = {
+            "ops": sum(space["backlog"] for space in status["spaces"] or []),
+            "files": status.get("files", {}).get("waiting"),
+            "origin": status["origin"],
+            "modes": [mode["name"] for mode in status["degraded"] or []],
+        }
+        world.history.append(Event("status", node=node.name, start=start, info=info))
+
+
+def unlinked(caller: Caller) -> str:
+    """Names an edge that has no link to the core."""
+    for edge in caller.cluster.edges:
+        if not caller.get(edge, "/v1/status").json.get("link", {}).get("core"):
+            return f"{edge.name} has no link to the core"
+    return ""
+
+
+def mute(caller: Caller) -> str:
+    """Names a node that takes no write at level core."""
+    for node in caller.cluster.nodes:
+        answer = caller.ask(
+            node, "PATCH", f"{path(PROBE)}/context", {node.name: now()}, {"Causeway-Durability": "core"}
+        )
+        if answer.json.get("durability") != "core":
+            modes = caller.get(node, "/v1/status").json.get("degraded")
+            return f"{node.name} answers {answer.status} {answer.json.get('code', '')} at level core, and says {modes}"
+    return ""
+
+
+def unsettled(caller: Caller) -> str:
+    """Names what is still on its way, or differs."""
+    nodes = caller.cluster.nodes
+    for node in nodes:
+        status = caller.get(node, "/v1/status").json
+        spaces, files = status.get("spaces"), status.get("files", {})
+        if not spaces or any(space["backlog"] or space["waiting"] for space in spaces) or files.get("waiting"):
+            return f"{node.name} has {spaces}, files {files}, and says {status.get('degraded')}"
+    for space in SPACES:
+        digests = {node.name: caller.get(node, f"{path(space)}/digest").json.get("digest") for node in nodes}
+        if None in digests.values() or len(set(digests.values())) > 1:
+            return f"digests of {space} differ: {digests}"
+    return ""

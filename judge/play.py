@@ -1,0 +1,132 @@
+"""The course of a run: found the cluster, load and faults, healing, final readings."""
+
+import threading
+import traceback
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from judge import health, load, workloads
+from judge.api import Caller
+from judge.client import Client
+from judge.cluster import Cluster, Node
+from judge.faults import AT_CORES, AT_EDGES
+from judge.follower import Follower
+from judge.history import Event, now
+from judge.nemesis import Nemesis
+from judge.readings import Reader
+from judge.system import PATIENCE, NoVerdictError, until
+from judge.world import PROBE, ROAMING, STEADY, TEXTS, VALUES, World
+
+
+@dataclass
+class Plan:
+    seed: int
+    seconds: float
+    faults: list[str]
+    serial: bool
+    hold: float
+    clients: int
+    rate: float
+
+
+class Play:
+    def __init__(self, cluster: Cluster, plan: Plan) -> None:
+        self.cluster = cluster
+        self.plan = plan
+        self.world = World(cluster)
+        self.caller = Caller(cluster)
+        self.errors: list[str] = []
+
+    def run(self) -> None:
+        try:
+            self.cluster.found()
+            watchers = [self.spawn(partial(health.watch, self.world, node)) for node in self.cluster.nodes]
+            self.prepare()
+            followers = self.start_followers()
+            actors = self.start_clients() + self.start_nemeses()
+            self.world.over.wait(self.plan.seconds)
+            self.world.over.set()
+            self.join(actors)
+            self.settle()
+            self.join([self.spawn(Reader(self.world, node).read_all) for node in self.cluster.nodes])
+        finally:
+            self.world.over.set()
+            self.world.settled.set()
+        if not until(lambda: not any(thread.is_alive() for thread in followers)):
+            self.world.history.append(Event("trouble", value="a follower cannot read to the end"))
+        self.join(watchers)
+
+    def spawn(self, work: Callable[[], None]) -> threading.Thread:
+        """Runs work in a thread. If the work fails, the run ends without a verdict."""
+
+        def guarded() -> None:
+            try:
+                work()
+            except Exception:
+                self.errors.append(traceback.format_exc())
+                self.world.over.set()
+
+        thread = threading.Thread(target=guarded, daemon=True)
+        thread.start()
+        return thread
+
+    def join(self, threads: list[threading.Thread]) -> None:
+        for thread in threads:
+            thread.join()
+        if self.errors:
+            raise NoVerdictError(self.errors[0])
+
+    def lasting(self, ailment: Callable[[Caller], str]) -> str:
+        """Waits until an ailment is over; else gives it."""
+        return "" if until(lambda: not ailment(self.caller)) else ailment(self.caller)
+
+    def prepare(self) -> None:
+        opener = Client(self.world, f"c{self.plan.clients}", self.plan.seed)
+        if ailment := self.lasting(health.unlinked):
+            raise NoVerdictError(f"the cluster did not come up: {ailment}")
+        load.open_sessions(opener)
+        if ailment := self.lasting(health.mute):
+            raise NoVerdictError(f"the cluster did not come up: {ailment}")
+        load.rehearse(opener)
+
+    def start_followers(self) -> list[threading.Thread]:
+        edges = self.cluster.edges
+        topics: list[tuple[str, Node | None]] = [
+            (topic, None) for topic in ("default", "shop", STEADY[0], ROAMING[0], VALUES[0], TEXTS)
+        ]
+        topics += [("shop", edges[0]), *((PROBE, edge) for edge in edges)]
+        return [
+            self.spawn(Follower(self.world, f"f{number}", self.plan.seed, topic, home).work)
+            for number, (topic, home) in enumerate(topics)
+        ]
+
+    def start_clients(self) -> list[threading.Thread]:
+        plan, threads = self.plan, []
+        for number in range(plan.clients):
+            client = Client(self.world, f"c{number}", plan.seed)
+            threads.append(self.spawn(partial(load.work, client, plan.clients / plan.rate)))
+        for number, edge in enumerate(self.cluster.edges):
+            client = Client(self.world, f"probe{number}", plan.seed)
+            client.node = edge
+            threads.append(self.spawn(partial(workloads.probe, client)))
+        return threads
+
+    def start_nemeses(self) -> list[threading.Thread]:
+        """One nemesis for the core and one for the edges; one for all with --serial or --old."""
+        plan, threads = self.plan, []
+        old = [node for node in self.cluster.nodes if node.old]
+        upgrades = [(now() + plan.seconds * number / 8, node) for number, node in enumerate(old, 1)]
+        for number, share in enumerate([AT_CORES + AT_EDGES] if plan.serial or old else [AT_CORES, AT_EDGES]):
+            nemesis = Nemesis(self.world, f"nemesis{number}", plan.seed)
+            names = [name for name in share if name in plan.faults]
+            threads.append(self.spawn(partial(nemesis.work, names, upgrades, plan.hold, plan.serial)))
+        return threads
+
+    def settle(self) -> None:
+        healed = now()
+        for check in (health.mute, health.unsettled):
+            if ailment := self.lasting(check):
+                text = f"not well {PATIENCE} s after the last fault: {ailment}"
+                self.world.history.append(Event("trouble", value=text))
+        self.world.history.append(Event("settled", start=healed))

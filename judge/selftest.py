@@ -1,0 +1,42 @@
+"""Shows that the checks can fail: spoils a history in many ways, and expects the right violation of each."""
+
+import pickle
+from dataclasses import replace
+
+from judge.checks import examine
+from judge.checks.excuses import unfounded
+from judge.checks.verdict import CHECKS
+from judge.history import History
+from judge.spoilers import SPOILERS, NothingToSpoilError
+
+
+def passes(history: History) -> bool:
+    """Prints what is wrong with the judge, and says whether nothing is."""
+    mixed = any(event.old for event in history)
+    problems = [f"{excuse.page} does not say: {excuse.value.words}" for excuse in unfounded(mixed)]
+    problems += [f"no spoiler for {check}" for check in CHECKS if all(check != s.check for s in SPOILERS)]
+    missed = unnoticed(history)
+    for problem in dict.fromkeys(problems + missed):
+        print(f"self-test: {problem}")
+    print(f"self-test: {len(SPOILERS) - len(missed)} of {len(SPOILERS)} spoiled histories noticed")
+    return not problems and not missed
+
+
+def unnoticed(history: History) -> list[str]:
+    # The spoilers change the first events, which in a mixed cluster are those of old nodes and would be excused.
+    history = [replace(event, old=False) for event in history if (event.kind, event.value) != ("fault", "upgrade")]
+    history.sort(key=lambda event: event.end)
+    before = examine(history).violations
+    original = pickle.dumps(history)
+    missed = []
+    for spoiler in SPOILERS:
+        spoiled: History = pickle.loads(original)
+        try:
+            spoiler.spoil(spoiled)
+        except NothingToSpoilError as error:
+            missed.append(f"CANNOT {spoiler.what}: the history has no fitting {error}")
+            continue
+        found = examine(spoiled).violations.get(spoiler.check, [])
+        if not set(found) - set(before.get(spoiler.check, [])):
+            missed.append(f"NOT NOTICED by {spoiler.check}: {spoiler.what}")
+    return missed

@@ -1,0 +1,365 @@
+"""Ways to spoil a history, each with the check that must notice it.
+
+A spoiler takes the first fitting event. That is one of the rehearsal before the faults, which no fault excuses.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from functools import partial
+
+from judge.api import Answer, Json, flaw
+from judge.history import Event, History
+from judge.world import ROAMING, STEADY, TEXTS, TOOLS
+
+ROOM = STEADY[0]
+SPACE = "default"
+JSON = {"content-type": "application/json"}
+
+Spoil = Callable[[History], None]
+
+
+class NothingToSpoilError(Exception):
+    """The history lacks an event of this kind."""
+
+
+@dataclass
+class Spoiler:
+    check: str
+    what: str
+    spoil: Spoil
+
+
+def first(history: History, kind: str, fits: Callable[[Event], object] = lambda event: event.ok) -> Event:
+    for event in history:
+        if event.kind == kind and fits(event):
+            return event
+    raise NothingToSpoilError(kind)
+
+
+def write(history: History, kind: str, session: str = "") -> Event:
+    return first(history, kind, lambda event: event.fresh and session in ("", event.session))
+
+
+def finals(history: History, session: str) -> list[Json]:
+    """What all nodes show in the end. A spoiler changes all, so that comparing the nodes does not find it."""
+    return [event.info for event in history if event.kind == "final" and event.session == session]
+
+
+def follower_of(history: History, topic: str) -> str:
+    return first(history, "follow", lambda stay: stay.session == topic).who
+
+
+def delivery(history: History, topic: str, value: str) -> Event:
+    follower = follower_of(history, topic)
+    return first(history, "got", lambda event: event.who == follower and event.value == value)
+
+
+def retry(history: History, value: str) -> None:
+    """Has another node take a write as new too."""
+    tried = next(event for event in history if event.value == value and event.ok)
+    history.append(replace(tried, node="edge-9", start=tried.end, end=tried.end + 0.001, replayed=False))
+
+
+def try_once(history: History, value: str) -> None:
+    """Takes away the retries of a write."""
+    tried = next(event for event in history if event.value == value and event.fresh)
+    history[:] = [event for event in history if event is tried or (event.kind, event.value) != (tried.kind, value)]
+
+
+def set_retried(history: History, value: str, retried: bool) -> None:
+    if retried:
+        retry(history, value)
+    else:
+        try_once(history, value)
+
+
+def drop_message(history: History, level: str = "", restored: bool = False) -> None:
+    event = write(history, "append", ROOM)
+    event.level = level or event.level
+    for final in finals(history, ROOM):
+        final["messages"] = [message for message in final["messages"] if message["word"] not in event.info["words"]]
+    if level == "core":  # nothing but the level shows that the write had left its node
+        history[:] = [other for other in history if other.kind not in ("got", "read", "own", "status")]
+    if restored:
+        history.append(Event("loss", node=event.node, value="restore", start=0, end=event.end + 0.001))
+
+
+def double_message(history: History, session: str, retried: bool) -> None:
+    event = write(history, "append", session)
+    set_retried(history, event.value, retried)
+    for final in finals(history, session):
+        final["messages"] += [message for message in final["messages"] if message["word"] == event.value]
+
+
+def double_retried_message(history: History) -> None:
+    event = first(history, "append", lambda event: event.fresh and event.session in ROAMING)
+    double_message(history, event.session, retried=True)
+
+
+def tear_batch(history: History) -> None:
+    write(history, "append", ROOM).info["words"].append("missing")
+
+
+def answering(history: History) -> Event:
+    return first(history, "append", lambda event: event.fresh and event.session == ROOM and event.info["after"])
+
+
+def reorder(history: History) -> None:
+    value = answering(history).value
+    for final in finals(history, ROOM):
+        final["messages"].sort(key=lambda message: message["word"] != value)
+
+
+def invent_message(history: History) -> None:
+    for final in finals(history, ROOM):
+        final["messages"].append({"word": "invented", "id": "invented", "parent": None})
+
+
+def reverse_at_one_node(history: History) -> None:
+    finals(history, ROOM)[0]["messages"].reverse()
+
+
+def add_again(history: History, times: int) -> None:
+    addition = write(history, "add", ROOM).info
+    for final in finals(history, ROOM):
+        final["context"][addition["counter"]] += times * addition["by"]
+
+
+def empty_set(history: History) -> None:
+    for final in finals(history, ROOM):
+        final["context"]["set"] = []
+
+
+def unremove(history: History, retried: bool) -> None:
+    removal = write(history, "remove")
+    element = removal.value.removeprefix("-")
+    try_once(history, removal.value)
+    set_retried(history, element, retried)
+    for final in finals(history, removal.session):
+        final["context"].setdefault("set", []).append(element)
+
+
+def drop_values(history: History) -> None:
+    put = first(history, "put", lambda event: event.fresh and event.info["over"])
+    for final in finals(history, put.session):
+        final["values"] = {}
+
+
+def unreplace(history: History, retried: bool) -> None:
+    put = first(history, "put", lambda event: event.fresh and event.info["over"])
+    replaced = put.info["over"][0]
+    set_retried(history, replaced, retried)
+    for final in finals(history, put.session):
+        final["values"][put.info["key"]].append(replaced)
+
+
+def retype(history: History, replacement: str, retried: bool = False) -> None:
+    """Puts a replacement in the place of a typed word; {} stands for the word."""
+    deleted = {event.value for event in history if event.kind == "delete"}
+    typed = first(history, "type", lambda event: event.fresh and "-" + event.value not in deleted)
+    name = typed.info["text"]
+    set_retried(history, typed.value, retried)
+    history[:] = [event for event in history if event.kind != "loss"]  # any loss may excuse pieces of words
+    for final in finals(history, TEXTS):
+        final["texts"][name] = final["texts"][name].replace(typed.value, replacement.replace("{}", typed.value))
+
+
+def undelete(history: History) -> None:
+    deletion = write(history, "delete")
+    word = deletion.value.removeprefix("-")
+    retry(history, word)
+    for final in finals(history, TEXTS):
+        final["texts"][deletion.info["text"]] += f"{word} "
+
+
+def undo_move(history: History, retried: bool) -> None:
+    """Shows a session as paused or ended that was made active again."""
+    away: dict[str, Event] = {}
+    for event in history:
+        if event.kind == "move" and event.fresh and event.info["state"] != "active":
+            away.setdefault(event.session, event)
+    back = first(
+        history,
+        "move",
+        lambda e: e.fresh and e.info["state"] == "active" and e.session in away and e.start > away[e.session].start,
+    )
+    set_retried(history, away[back.session].value, retried)
+    for final in finals(history, back.session):
+        final["state"] = away[back.session].info["state"]
+
+
+def match_twice(history: History) -> None:
+    put = first(history, "put", lambda event: event.fresh and "match" in event.info)
+    history.append(replace(put, value="twin"))
+
+
+def grant_twice(history: History, node: str = "") -> None:
+    claim = first(history, "claim", lambda event: event.info.get("granted"))
+    claim.info["decided"] = "core"
+    history[:] = [event for event in history if event.kind != "fault"]
+    history.append(replace(claim, value="twin", node=node or claim.node))
+
+
+def drop_claim(history: History) -> None:
+    claim = first(history, "claim", lambda event: event.info.get("granted"))
+    for final in finals(history, TOOLS):
+        final["tools"][claim.info["call"]] = {}
+
+
+def miss_own(history: History) -> None:
+    own = first(history, "own", lambda event: event.fresh)
+    own.status, own.code = 404, "message_not_found"
+
+
+def deliver_twice(history: History, kind: str, retried: bool, of_space: bool = True) -> None:
+    event = write(history, kind, "" if of_space else ROOM)
+    set_retried(history, event.value, retried)
+    got = delivery(history, event.session.split("/")[0] if of_space else ROOM, event.value)
+    history.append(replace(got, info=got.info | {"op": "edge-9~again.1"}))
+
+
+def withhold(history: History, kind: str) -> None:
+    history.remove(delivery(history, ROOM, write(history, kind, ROOM).value))
+
+
+def deliver_answer_first(history: History, topic: str) -> None:
+    delivery(history, topic, answering(history).value).end = 0
+
+
+def deliver_removal_first(history: History) -> None:
+    delivery(history, SPACE, write(history, "remove", ROOM).value).end = 0
+
+
+def deny(history: History, node: str, after: float, versioned: bool = False, wiped: bool = False) -> None:
+    """Has a node deny a session, some seconds after the core had the session."""
+    opened = write(history, "open")
+    opened.level = "core"
+    at = opened.end + after
+    if wiped:
+        history.append(Event("loss", node=node, value="wipe", start=0, end=at - 0.01))
+    denial = Event("read", "c0", node, opened.session, start=at, end=at, status=404, code="session_not_found")
+    denial.info["versioned"] = versioned
+    history.append(denial)
+
+
+def answer_with(history: History, method: str, url: str, answer: Answer) -> None:
+    history.append(Event(flaw(method, url, answer), node="edge-1", value=f"{method} {url}", status=answer.status))
+
+
+def fail_inside(history: History) -> None:
+    event = first(history, "read")
+    event.status, event.code = 500, "internal"
+
+
+def unerase(history: History) -> None:
+    session = first(history, "erase").session
+    first(history, "final", lambda final: final.session == session).status = 404
+
+
+def keep_in_backup(history: History) -> None:
+    first(history, "backup").info["sessions"].append(first(history, "erase").session)
+
+
+def change_file(history: History) -> None:
+    first(history, "final-file").info["sha"] = "0"
+
+
+def lose_file(history: History, wipes: int, everywhere: bool = True) -> None:
+    stored = write(history, "file", ROOM)
+    history[:] = [event for event in history if event.kind != "loss"]
+    for number in range(1, wipes + 1):
+        history.append(Event("loss", node=f"core-{number}", value="wipe", start=0, end=stored.end + number))
+    reads = [event for event in history if event.kind == "final-file" and event.value == stored.value]
+    for read in reads if everywhere else reads[:1]:
+        read.status = 503
+
+
+def raise_alarm(history: History) -> None:
+    first(history, "status").info["modes"].append("op_lost")
+
+
+def crash(history: History) -> None:
+    history.append(Event("trouble", node="edge-1", value="ended by itself with code 2"))
+
+
+def after_upgrade(history: History, spoil: Spoil) -> None:
+    """Spoils a history in which all nodes were upgraded before the first write: the upgrade must excuse nothing."""
+    history.append(Event("fault", value="upgrade", start=0, end=0.001, info={"nodes": []}))
+    spoil(history)
+
+
+def answered(method: str, url: str, answer: Answer) -> Spoil:
+    return partial(answer_with, method=method, url=url, answer=answer)
+
+
+SPOILERS = [
+    Spoiler("lost", "drop a message", drop_message),
+    Spoiler("lost", "drop a message of level core at a restored edge", lambda h: drop_message(h, "core", True)),
+    Spoiler("lost", "drop a message that others had seen at a restored edge", lambda h: drop_message(h, "local", True)),
+    Spoiler("doubled", "double a message", lambda h: double_message(h, ROOM, retried=False)),
+    Spoiler("retry-doubled", "double a retried message", double_retried_message),
+    Spoiler("torn", "keep a part of a batch", tear_batch),
+    Spoiler("order", "reorder two messages", reorder),
+    Spoiler("phantom", "invent a message", invent_message),
+    Spoiler("diverged", "reverse a session at one node", reverse_at_one_node),
+    Spoiler("lost", "drop an addition", lambda h: add_again(h, -1)),
+    Spoiler("lost", "double an addition", lambda h: add_again(h, 1)),
+    Spoiler("lost", "empty a set", empty_set),
+    Spoiler("undead", "bring a removed element back", lambda h: unremove(h, retried=False)),
+    Spoiler("retry-undoes-removal", "bring a retried element back", lambda h: unremove(h, retried=True)),
+    Spoiler("lost", "drop the values", drop_values),
+    Spoiler("undead", "bring a replaced value back", lambda h: unreplace(h, retried=False)),
+    Spoiler("retry-undead", "bring a retried value back", lambda h: unreplace(h, retried=True)),
+    Spoiler("retry-undead", "do so after an upgrade", lambda h: after_upgrade(h, partial(unreplace, retried=True))),
+    Spoiler("lost", "drop a word of a text", lambda h: retype(h, "")),
+    Spoiler("torn", "leave a piece of a word", lambda h: retype(h, "piece")),
+    Spoiler("doubled", "double a word", lambda h: retype(h, "{} {}")),
+    Spoiler("retry-doubled", "double a retried word", lambda h: retype(h, "{} {}", retried=True)),
+    Spoiler("retry-undoes-removal", "bring a retried word back", undelete),
+    Spoiler("lost", "drop a move of the state", lambda h: undo_move(h, retried=False)),
+    Spoiler("retry-undoes-state", "bring a retried state back", lambda h: undo_move(h, retried=True)),
+    Spoiler("if-match", "take two writes on one version", match_twice),
+    Spoiler("claims", "grant a tool call twice at one node", grant_twice),
+    Spoiler("claims", "grant a tool call twice by the core", lambda h: grant_twice(h, "edge-9")),
+    Spoiler("lost", "drop a claim", drop_claim),
+    Spoiler("read-your-writes", "miss an own message", miss_own),
+    Spoiler("follower-twice", "deliver a message twice", lambda h: deliver_twice(h, "append", False, of_space=False)),
+    Spoiler(
+        "retry-delivered-twice",
+        "deliver a retried message twice to a follower of its session",
+        lambda h: deliver_twice(h, "append", True, of_space=False),
+    ),
+    *(
+        Spoiler(
+            "retry-delivered-twice",
+            f"deliver a retried {kind} twice to a follower of its space",
+            partial(deliver_twice, kind=kind, retried=True),
+        )
+        for kind in ("append", "add", "insert", "put", "type", "move")
+    ),
+    Spoiler("follower-missed", "do not deliver a message", lambda h: withhold(h, "append")),
+    Spoiler("follower-missed", "do not deliver an addition", lambda h: withhold(h, "add")),
+    Spoiler("follower-order", "deliver an answer first", lambda h: deliver_answer_first(h, ROOM)),
+    Spoiler("space-follower-order", "deliver an answer first in a space", lambda h: deliver_answer_first(h, SPACE)),
+    Spoiler("space-follower-order", "deliver a removal before its insertion", deliver_removal_first),
+    Spoiler("denied", "deny a session at an edge against a version", lambda h: deny(h, "edge-1", 1, versioned=True)),
+    Spoiler("denied", "deny a session at a core node likewise", lambda h: deny(h, "core-1", 1, versioned=True)),
+    Spoiler("denied", "deny a session at a node that is being filled", lambda h: deny(h, "core-1", 1, wiped=True)),
+    Spoiler("denied-without-version", "deny a session that is not new", lambda h: deny(h, "edge-9", 3600)),
+    Spoiler("empty-200", "answer a read with nothing", answered("GET", "/v1/status", Answer(200))),
+    Spoiler("empty-200", "answer with half a body", answered("GET", "/v1/status", Answer(200, JSON, b'{"node":'))),
+    Spoiler(
+        "empty-200", "answer a write without a version", answered("POST", "/messages", Answer(201, JSON, b'{"a":1}'))
+    ),
+    Spoiler("empty-200", "answer a follower with no stream", answered("GET", "/events?since=", Answer(200))),
+    Spoiler("no-retry-after", "answer 503 without Retry-After", answered("POST", "/messages", Answer(503))),
+    Spoiler("answer", "answer 500", fail_inside),
+    Spoiler("erased", "bring an erased session back", unerase),
+    Spoiler("erased", "keep its words in a backup", keep_in_backup),
+    Spoiler("file", "change a file", change_file),
+    Spoiler("lost", "lose a file after one wipe", lambda h: lose_file(h, 1)),
+    Spoiler("lost", "lose a file at one node after two wipes", lambda h: lose_file(h, 2, everywhere=False)),
+    Spoiler("file-lost-after-wipes", "lose a file after two wipes", lambda h: lose_file(h, 2)),
+    Spoiler("alarm", "raise op_lost", raise_alarm),
+    Spoiler("recovery", "have a node end by itself", crash),
+]
