@@ -7,6 +7,10 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
 // agentsPath is where agents find the conversations as tools.
@@ -27,9 +31,24 @@ func (a *api) agents(serve Agents) http.Handler {
 			a.refuse(w, r, err)
 			return
 		}
-		tools.ServeHTTP(w, r)
+		// The tools' calls end with the request. The protocol's handler goes on for a moment,
+		// to deliver their results: a write may have been made.
+		ctx, end := lifecycle.Outlast(r.Context(), resultPatience, refusal.ErrStopping)
+		defer end()
+		defer context.AfterFunc(r.Context(), func() {
+			if !stopping(r.Context()) {
+				end()
+			}
+		})()
+		tools.ServeHTTP(w, r.WithContext(context.WithValue(ctx, requestKey{}, r.Context())))
 	})
 }
+
+// resultPatience is how long a node that stops waits for the results of tools that it has interrupted.
+const resultPatience = 2 * time.Second
+
+// requestKey is where the context of the protocol's handler has the context of the request.
+type requestKey struct{}
 
 // as makes calls in the name of the client of a request, whose connection is used for something else.
 func (a *api) as(client *http.Request) Caller {
@@ -39,6 +58,8 @@ func (a *api) as(client *http.Request) Caller {
 		if err != nil {
 			return 0, nil, fmt.Errorf("path %.80q: %w", path, err)
 		}
+		ctx, end := lifecycle.Both(ctx, client.Context().Value(requestKey{}).(context.Context))
+		defer end()
 		r := t.WithContext(ctx)
 		r.Method, r.URL, r.RequestURI = method, at, path
 		r.Header = t.Header.Clone()
@@ -47,7 +68,7 @@ func (a *api) as(client *http.Request) Caller {
 			r.Header.Set(headerKey, key)
 		}
 		w := newRecorder()
-		a.mux.ServeHTTP(w, r)
+		a.routed.ServeHTTP(w, r)
 		return w.status, w.body.Bytes(), nil
 	}
 }

@@ -36,7 +36,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 		default:
 		}
 	}
-	e := &eventStream{api: a, w: w, r: r, wake: wake, woken: woken, times: a.hub.Times()}
+	e := &eventStream{api: a, w: w, r: r, wake: wake, woken: woken, times: a.hub.Times(), resumes: last != ""}
 	var note func(*push.Note)
 	if q.oneOf("signals", "true", "false") == "true" {
 		note = func(n *push.Note) { e.box.Put(n); wake() }
@@ -50,14 +50,9 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer leave()
 	since, err := a.awaitSince(r, space, from)
-	if errors.Is(err, session.ErrNoCheckpoint) && last != "" { // an EventSource gives up at an error, but not at the end of a stream
-		defer e.end()
-		e.buffer = push.AppendProblemEvent(nil, encode(asProblem(err)))
-		_ = e.flush() // the client may have gone
-		return nil
-	}
 	if err != nil {
-		return err
+		defer e.end()
+		return e.fail(err)
 	}
 	e.sub, err = a.hub.Subscribe(space, id, since, wait > 0, wake, note)
 	if err != nil {
@@ -99,6 +94,8 @@ type eventStream struct {
 	times live.Times
 	box   push.Mailbox
 
+	resumes bool // the client is an EventSource that comes back
+
 	out    io.Writer    // nil before the headers are written
 	zip    *gzip.Writer // out, if it compresses
 	buffer []byte
@@ -116,13 +113,8 @@ func (e *eventStream) run() error {
 		if why := over.Load(); why != nil {
 			err = *why
 		}
-		switch {
-		case err != nil && e.out == nil:
-			return err
-		case err != nil:
-			e.buffer = push.AppendProblemEvent(e.buffer, encode(asProblem(visitOf(e.r).judge(err))))
-			_ = e.flush() // the client may have gone
-			return nil
+		if err != nil {
+			return e.fail(err)
 		}
 		for _, n := range e.box.Take(e.sub.Again) { // before the message that ends a stream
 			e.buffer = push.AppendSignalEvent(e.buffer, n)
@@ -143,9 +135,23 @@ func (e *eventStream) run() error {
 				return nil
 			}
 		case <-e.r.Context().Done():
-			return nil
+			return e.fail(e.r.Context().Err())
 		}
 	}
+}
+
+// fail ends the stream with a problem event, or returns err if the answer has not begun. An
+// EventSource gives up at an error status but not at the end of a stream, so one that resumes gets
+// the event for errors that pass.
+func (e *eventStream) fail(err error) error {
+	ctx := e.r.Context()
+	passes := errors.Is(err, session.ErrNoCheckpoint) || stopping(ctx)
+	if e.out == nil && !(e.resumes && passes) {
+		return err
+	}
+	e.buffer = push.AppendProblemEvent(e.buffer, encode(asProblem(cutShort(ctx, visitOf(e.r).judge(err)))))
+	_ = e.flush() // the client may have gone
+	return nil
 }
 
 // begin writes the headers.

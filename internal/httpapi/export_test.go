@@ -47,6 +47,9 @@ func ReadStreamMessage(b []byte) (kind string, body []byte, err error) {
 	return m.kind, m.body, err
 }
 
+// WriteProblem answers with an error.
+var WriteProblem = writeProblem
+
 // MeantParam gives the known parameter of which name is a misspelling.
 var MeantParam = meantParam
 

@@ -25,8 +25,9 @@ type api struct {
 	svc        Service
 	log        *slog.Logger
 	mux        *http.ServeMux
-	gate       Admitter // nil: every write is admitted
-	host       Host     // nil: all spaces are here
+	routed     http.Handler // mux within [Answering]; all requests go through it
+	gate       Admitter     // nil: every write is admitted
+	host       Host         // nil: all spaces are here
 	guard      http.CrossOriginProtection
 	origins    origins
 	hosts      []string   // see [Options]

@@ -83,7 +83,11 @@ func describe(routes []route) description {
 		}},
 	}
 	failure := &huma.Response{
-		Description: "a problem (RFC 9457)",
+		Description: "a problem (RFC 9457); a node that is stopping answers 503 unavailable",
+		Headers: map[string]*huma.Param{"Retry-After": {
+			Description: "with 429 and 503: seconds after which this node may take the request; after 503 another node may be asked at once",
+			Schema:      &huma.Schema{Type: "string"},
+		}},
 		Content: map[string]*huma.MediaType{
 			"application/problem+json": {Schema: registry.Schema(reflect.TypeFor[Problem](), true, "")},
 		},

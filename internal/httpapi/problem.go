@@ -160,6 +160,17 @@ func (p *Problem) limit(n int) *Problem {
 	return p
 }
 
+// retryAfter returns the seconds after which the request may work, or 0 if waiting does not help.
+func (p *Problem) retryAfter() int {
+	switch {
+	case p.wait > 0:
+		return wholeSeconds(p.wait)
+	case p.Status == http.StatusServiceUnavailable, p.Status == http.StatusTooManyRequests:
+		return 1
+	}
+	return 0
+}
+
 // asProblem turns any error of a handler or a Service into a Problem. What it
 // does not know becomes "internal" without details, which are for the log.
 func asProblem(err error) *Problem {
@@ -199,9 +210,7 @@ func asProblem(err error) *Problem {
 // the log; that it is short of something is told once, as a degraded mode, and
 // not by each of the thousands of requests that it turns away.
 func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err error) {
-	if r.Context().Err() != nil && errors.Is(err, context.Canceled) {
-		return // the client has gone; nobody reads an answer
-	}
+	err = cutShort(r.Context(), err)
 	p := asProblem(err)
 	if id := r.PathValue("session"); id != "" && errors.Is(err, session.ErrNoSession) {
 		p.Detail = fmt.Sprintf("%.140q in space %.140q", id, r.PathValue("space"))
@@ -212,6 +221,7 @@ func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err 
 			slog.String("method", r.Method), slog.String("path", r.URL.Path),
 			slog.String("code", p.Code), slog.String("err", err.Error()))
 	}
+	abortIfBegun(w)
 	h := w.Header()
 	h.Set("Content-Type", "application/problem+json")
 	h.Set("X-Content-Type-Options", "nosniff")
@@ -227,11 +237,8 @@ func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err 
 		h.Set("Upgrade", "websocket")
 		h.Set("Sec-WebSocket-Version", "13")
 	}
-	switch {
-	case p.wait > 0:
-		h.Set("Retry-After", strconv.Itoa(wholeSeconds(p.wait)))
-	case p.Status == http.StatusServiceUnavailable, p.Status == http.StatusTooManyRequests:
-		h.Set("Retry-After", "1")
+	if after := p.retryAfter(); after > 0 {
+		h.Set("Retry-After", strconv.Itoa(after))
 	}
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)

@@ -107,7 +107,7 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		if err == nil {
 			err = stay.judge(rt.serve(w, stay.staying(r)))
 		}
-		if err != nil {
+		if err = cutShort(r.Context(), err); err != nil {
 			status = asProblem(err).Status
 			writeProblem(w, r, a.log, err)
 		}

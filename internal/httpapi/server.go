@@ -121,6 +121,7 @@ func newAPI(svc Service, o Options) *api {
 	a.gate, _ = svc.(Admitter)
 	a.host, _ = svc.(Host)
 	a.upgrader = sync.OnceValue(a.sockets)
+	a.routed = Answering(a.log, a.mux)
 	a.mount()
 	a.mux.HandleFunc("GET "+consolePath, a.serveConsole)
 	if o.Agents != nil {
@@ -147,7 +148,7 @@ func (a *api) guarded() http.Handler {
 			a.refuse(w, r, err)
 			return
 		}
-		a.mux.ServeHTTP(w, r)
+		a.routed.ServeHTTP(w, r)
 	})
 }
 

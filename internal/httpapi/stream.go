@@ -19,6 +19,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/inorder"
+	"github.com/causeway-sync/causeway/internal/lifecycle"
 )
 
 // readBuffer is what each WebSocket holds for reading.
@@ -42,11 +43,10 @@ func (a *api) openStream(w http.ResponseWriter, r *http.Request) error {
 	if err := a.guard.Check(asWrite(r)); err != nil && !a.origins.has(r.Header.Get("Origin")) {
 		return problem("cross_origin", "the request comes from a page of %.80q", r.Header.Get("Origin"))
 	}
-	hijacker, ok := w.(http.Hijacker)
-	if !ok {
+	nc, rest, err := http.NewResponseController(w).Hijack()
+	if errors.Is(err, http.ErrNotSupported) {
 		return problem("upgrade_required", "this connection cannot become a WebSocket")
 	}
-	nc, rest, err := hijacker.Hijack()
 	if err != nil {
 		return fmt.Errorf("take over the connection: %w", err)
 	}
@@ -144,7 +144,7 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 		return nil
 	}
 	s.done = true
-	ctx, stop := context.WithCancel(context.WithoutCancel(r.Context()))
+	ctx, stop := lifecycle.Both(context.WithoutCancel(r.Context()), s.api.hub.Requests())
 	s.ctx = withConn(ctx, s.conn)
 	if !s.api.hub.Go(func() {
 		defer stop()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/rawjson"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -57,6 +58,9 @@ func (s *stream) take(m *gws.Message) {
 		return
 	}
 	msg, err := readStreamMessage(m.Bytes())
+	if err == nil && s.api.hub.Stopping() {
+		err = refusal.ErrStopping
+	}
 	if err == nil {
 		if msg.kind == "signal" {
 			s.signal(n, m, &msg)
@@ -66,7 +70,7 @@ func (s *stream) take(m *gws.Message) {
 			s.begin(n, m, &msg)
 			return
 		}
-		err = s.do(n, &msg)
+		err = cutShort(s.ctx, s.do(n, &msg))
 	}
 	_ = m.Close() // it goes back to a pool
 	if err != nil {
@@ -151,7 +155,7 @@ func (s *stream) begin(n uint64, m *gws.Message, msg *streamMessage) {
 		defer s.calls.Done()
 		defer place.Leave()
 		defer leave()
-		s.api.mux.ServeHTTP(w, r.WithContext(place))
+		s.api.routed.ServeHTTP(w, r.WithContext(place))
 		s.conn.Answer(n, acknowledge(msg, w))
 		_ = m.Close() // nothing refers to it any longer
 	})
@@ -173,7 +177,7 @@ func (s *stream) signal(n uint64, m *gws.Message, msg *streamMessage) {
 		return
 	}
 	w := newRecorder()
-	s.api.mux.ServeHTTP(w, r)
+	s.api.routed.ServeHTTP(w, r)
 	if msg.ref == "" && w.status < http.StatusBadRequest {
 		s.conn.Nothing(n)
 		return
@@ -357,6 +361,8 @@ type recorder struct {
 
 func newRecorder() *recorder { return &recorder{header: http.Header{}} }
 
+func (w *recorder) begun() bool { return w.status != 0 }
+
 // Header implements [http.ResponseWriter].
 func (w *recorder) Header() http.Header { return w.header }
 
@@ -398,6 +404,9 @@ func acknowledge(msg *streamMessage, w *recorder) []byte {
 func failure(ref, space, id string, err error) []byte {
 	p := asProblem(err)
 	b := appendMember(answerHead("error", ref, space, id), "status", strconv.Itoa(p.Status))
+	if after := p.retryAfter(); after > 0 {
+		b = appendMember(b, "retry_after", strconv.Itoa(after))
+	}
 	return append(append(append(b, `,"problem":`...), encode(p)...), '}')
 }
 

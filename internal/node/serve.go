@@ -11,12 +11,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
-const (
-	drainTimeout = 5 * time.Second        // for requests under way after a stop
-	writeGrace   = 500 * time.Millisecond // before waiting requests are told to return
-)
+const drainTimeout = 5 * time.Second // for requests under way after a stop
 
 // ListenError says that an address cannot be listened on.
 type ListenError struct {
@@ -53,11 +51,13 @@ func ServeAPI(ctx context.Context, srv *httpapi.Server, l net.Listener) error {
 }
 
 // Serve answers requests on l until ctx ends, then lets those under way finish.
-// The context of requests ends a moment after ctx, so that writes are answered
-// and long polls return.
+// The context of requests ends a moment after ctx, with [refusal.ErrStopping], so
+// that requests which wait are answered. A handler that returns without an answer
+// gives an error status; see [httpapi.Answering].
 func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
-	base, stop := context.WithCancel(context.WithoutCancel(ctx))
+	base, stop := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
 	defer stop()
+	srv.Handler = httpapi.Answering(nil, srv.Handler)
 	srv.BaseContext = func(net.Listener) context.Context { return base }
 	done := make(chan error, 1) // closed by nobody; takes the one result of Serve
 	go func() { done <- srv.Serve(l) }()
@@ -66,8 +66,6 @@ func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 		return fmt.Errorf("serve %s: %w", l.Addr(), err)
 	case <-ctx.Done():
 	}
-	grace := time.AfterFunc(writeGrace, stop)
-	defer grace.Stop()
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTimeout)
 	defer cancel()
 	err := srv.Shutdown(drain)

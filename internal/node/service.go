@@ -106,7 +106,10 @@ func (n *Node) writing(ctx context.Context, class store.Class, space, id string)
 	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now()}
 }
 
-func (h writeHost) View(read func(session.Reader) error) error { return h.show(h.ctx, read) }
+// View outlives the request's context: a write that is committed must not fail while its answer is read.
+func (h writeHost) View(read func(session.Reader) error) error {
+	return h.show(context.WithoutCancel(h.ctx), read)
+}
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set

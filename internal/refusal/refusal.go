@@ -20,6 +20,8 @@ import (
 var (
 	// ErrUnavailable says that something which passes keeps the node from answering.
 	ErrUnavailable = errors.New("unavailable")
+	// ErrStopping is the cause with which a node that stops ends the contexts of requests.
+	ErrStopping = errors.New("the node is stopping")
 	// ErrReadOnly says that the node takes no writes at present.
 	ErrReadOnly = errors.New("read only")
 	// ErrDiskReserve says that the disk is too full for new writes.
@@ -91,6 +93,7 @@ var codes = []struct {
 	{ErrReadOnly, "read_only"},
 	{ErrOverloaded, "overloaded"},
 	{ErrUnavailable, "unavailable"},
+	{ErrStopping, "unavailable"},
 	{replica.ErrOvertakes, "unavailable"},
 	{session.ErrCorrupt, "record_damaged"},
 	{session.ErrNoSession, "session_not_found"},

@@ -43,6 +43,9 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 
 // submit is Update without regard to the disk's reserve.
 func (s *Store) submit(ctx context.Context, fn func(tx session.Tx) error) error {
+	if ctx.Err() != nil { // else the committer could take the request before the select below sees that
+		return context.Cause(ctx)
+	}
 	r := &request{fn: fn, done: make(chan error, 1)}
 	if err := s.enqueue(ctx, r); err != nil {
 		return err

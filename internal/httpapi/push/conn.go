@@ -60,22 +60,23 @@ type Follower struct {
 }
 
 // Attach begins to serve a client. The caller reads from the connection, and
-// calls Detach when that has ended. deflate is how many bytes the client keeps for
+// calls Detach once when that has ended. deflate is how many bytes the client keeps for
 // messages that come compressed, up to [FullWindow]; 0: none does.
 func (h *Hub) Attach(nc net.Conn, deflate int) (*Conn, error) {
 	c := &Conn{
 		hub: h, net: nc, deflate: deflate, room: make(chan struct{}, 1),
 		pace: live.NewPace(h.now(), h.times), subs: map[name]*Follower{}, hungUp: make(chan struct{}),
 	}
-	if h.ended() {
-		return nil, ErrClosed
-	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.Stopping() {
+		return nil, ErrClosed
+	}
 	if err := h.hasRoom(); err != nil {
 		return nil, err
 	}
 	h.conns[c] = struct{}{}
+	h.attached.Add(1)
 	return c, nil
 }
 
@@ -107,6 +108,7 @@ func (c *Conn) Detach() {
 	c.hub.mu.Lock()
 	delete(c.hub.conns, c)
 	c.hub.mu.Unlock()
+	c.hub.attached.Done()
 }
 
 // linger waits until the last frame was written, and for a moment takes what
@@ -302,6 +304,11 @@ func (f *Follower) wake() {
 // note takes a signal.
 func (c *Conn) note(n *Note) {
 	c.box.Put(n)
+	c.wakeWriter()
+}
+
+// wakeWriter has the writer look for something to send.
+func (c *Conn) wakeWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.start()

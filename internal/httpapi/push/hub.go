@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -39,6 +41,11 @@ type Hub struct {
 	closed  bool
 	running sync.WaitGroup
 
+	requests  context.Context // see Requests
+	interrupt context.CancelCauseFunc
+	stopping  atomic.Bool    // is set under mu
+	attached  sync.WaitGroup // counts conns
+
 	mu     sync.Mutex // guards what follows; the source is never called under it
 	topics map[name]*topic
 	conns  map[*Conn]struct{}
@@ -62,6 +69,7 @@ func NewHub(source Source, o Options) *Hub {
 	if h.log == nil {
 		h.log = slog.New(slog.DiscardHandler)
 	}
+	h.requests, h.interrupt = context.WithCancelCause(context.Background())
 	h.signals = newSignals(h)
 	return h
 }
@@ -111,6 +119,13 @@ func (h *Hub) ended() bool {
 	return h.closed
 }
 
+// Stopping reports whether the node stops: new requests over connections are to be refused.
+func (h *Hub) Stopping() bool { return h.stopping.Load() }
+
+// Requests returns a context that ends, with [refusal.ErrStopping], when requests over
+// connections must wait no longer.
+func (h *Hub) Requests() context.Context { return h.requests }
+
 // Run looks after the connections until ctx ends. Then it ends them with the
 // code for a node that goes away, and waits until all is quiet.
 func (h *Hub) Run(ctx context.Context) error {
@@ -140,22 +155,30 @@ func (h *Hub) all() []*Conn {
 	return list
 }
 
-// close ends every connection. Those that do not take it in time are cut.
+// close ends every connection, after the answers to its requests. Those that do not take
+// them in time are cut.
 func (h *Hub) close() {
+	h.mu.Lock()
+	h.stopping.Store(true)
+	h.mu.Unlock()
 	for _, c := range h.all() {
-		c.End(CloseGoingAway, "the node is stopping")
+		c.wakeWriter()
 	}
-	patience := time.AfterFunc(closePatience, func() {
+	grace := time.AfterFunc(lifecycle.StopGrace, func() { h.interrupt(refusal.ErrStopping) })
+	defer grace.Stop()
+	patience := time.AfterFunc(lifecycle.StopGrace+closePatience, func() {
 		for _, c := range h.all() {
 			c.cut()
 		}
 	})
 	defer patience.Stop()
+	h.attached.Wait()
 	close(h.ending)
 	h.life.Lock()
 	h.closed = true
 	h.life.Unlock()
 	h.running.Wait()
+	h.interrupt(refusal.ErrStopping)
 }
 
 // closePatience is how long clients are given to take the end of a connection.

@@ -153,6 +153,9 @@ func (c *Conn) front(b *[]byte) *Follower {
 func (c *Conn) rest(b *[]byte) (last, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.last == nil && c.hub.Stopping() && c.answers.Waiting() == 0 { // each request that was taken has its answer
+		c.last = appendClose(nil, CloseGoingAway, "the node is stopping")
+	}
 	switch {
 	case c.ended:
 		c.running = false
