@@ -58,14 +58,19 @@ func newConn(s *Server, nc net.Conn, id int64) *conn {
 	}
 }
 
-// serve answers until the client leaves.
-func (c *conn) serve(ctx context.Context) {
-	for {
-		_ = c.nc.SetReadDeadline(time.Time{})
-		if _, err := c.r.Peek(1); err != nil {
+// readUntil sets the deadline for reading, and reports whether more commands are taken. The
+// check comes second, so that the deadline set at the end of reading is never overwritten unnoticed.
+func (c *conn) readUntil(reading context.Context, deadline time.Time) bool {
+	return c.nc.SetReadDeadline(deadline) == nil && reading.Err() == nil
+}
+
+// serve answers until the client leaves or reading ends. Commands are carried out with ctx.
+func (c *conn) serve(reading, ctx context.Context) {
+	defer context.AfterFunc(reading, func() { _ = c.nc.SetReadDeadline(time.Now()) })() // fails only if closed
+	for c.readUntil(reading, time.Time{}) {
+		if _, err := c.r.Peek(1); err != nil || !c.readUntil(reading, time.Now().Add(halfCommand)) {
 			return
 		}
-		_ = c.nc.SetReadDeadline(time.Now().Add(halfCommand))
 		var list []request
 		for {
 			args, err := c.r.command()

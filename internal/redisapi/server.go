@@ -9,7 +9,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -55,12 +57,20 @@ type Server struct {
 // MaxClients bounds the connections of a server.
 const MaxClients = 10_000
 
-// Serve takes connections off l until ctx ends.
+// lastReplies is how long a server that stops waits for clients to take their replies.
+const lastReplies = 2 * time.Second
+
+// Serve takes connections off l until ctx ends. Commands under way get their replies before
+// their connection ends: clients of Redis have no way to repeat a write without a second effect.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	s.clients = map[*conn]struct{}{}
+	ctx, stop := context.WithCancel(ctx)
+	work, endWork := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
+	defer endWork()
+	replying, endReplies := lifecycle.Outlast(work, lastReplies, refusal.ErrStopping)
+	defer endReplies()
 	var all sync.WaitGroup
 	defer all.Wait()
-	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer context.AfterFunc(ctx, func() { _ = l.Close() })() // its error comes from Accept
 	for {
@@ -85,8 +95,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		}
 		all.Go(func() {
 			defer s.leave(c)
-			defer context.AfterFunc(ctx, func() { _ = nc.Close() })() // what the client sees is the end
-			c.serve(ctx)
+			defer context.AfterFunc(replying, func() { _ = nc.Close() })() // what the client sees is the end
+			c.serve(ctx, work)
 		})
 	}
 }
