@@ -198,6 +198,9 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		ex.conversations++
 		ex.turns += int64(len(c.Turns))
 	}
+	if ctx.Err() != nil { // the list of sessions may have been cut off
+		return context.Cause(ctx)
+	}
 	return buffered.Flush()
 }
 
