@@ -80,6 +80,11 @@ func answerAs(w http.ResponseWriter, answer string) {
 		w.Header().Set("Content-Type", "text/html")
 		_, _ = io.WriteString(w, "<h1>Welcome! Please log in.</h1>")
 		return
+	case "hollow":
+		w.Header().Set("Content-Type", "application/json")
+		return
+	case "empty":
+		return
 	case "ok":
 		answer = "201"
 	}

@@ -118,7 +118,8 @@ func Path(space, id, rest string) string {
 // *[json.RawMessage] gets it as it came.
 //
 // A call that got no answer, or that the node does not take now (429, 502, 503,
-// 504), is made again, at the next node unless there was too much to do. A refusal
+// 504), is made again, at the next node unless there was too much to do. Retry-After
+// is waited out only before the same node is asked again. A refusal
 // that another node may not share, such as that there is no such session, stands
 // when all nodes say so, or after some seconds if some do not answer. Any other
 // is returned at once. Refusals are a [*Problem].
@@ -168,7 +169,7 @@ func (c *Client) do(ctx context.Context, call Call, tries int) (*reply, error) {
 		if try == tries {
 			return nil, err
 		}
-		if stop := c.wait(ctx, max(after, t.pause())); stop != nil {
+		if stop := c.wait(ctx, t.pauseAfter(err, after)); stop != nil {
 			return nil, fmt.Errorf("%w, after %w", stop, err)
 		}
 	}
@@ -181,6 +182,7 @@ type tour struct {
 	rounds  int // that have ended since something last went well
 	unheard error
 	away    error
+	after   time.Duration // the longest wait that a node of this round asked for
 }
 
 // failed notes an error of the present node and goes on to the next. It returns
@@ -221,6 +223,17 @@ func (t *tour) pause() time.Duration {
 		return backoff(0)
 	}
 	return backoff(t.rounds)
+}
+
+// pauseAfter is pause after an error with which the node asked to wait. The wait holds for that
+// node only: other nodes are asked first.
+func (t *tour) pauseAfter(err error, asked time.Duration) time.Duration {
+	t.after = max(t.after, asked)
+	if t.asked > 0 && judge(err) != tooMany {
+		return t.pause()
+	}
+	asked, t.after = t.after, 0
+	return max(asked, t.pause())
 }
 
 // leave has everybody who uses the node use the next one.
@@ -266,16 +279,26 @@ func (c *Client) once(ctx context.Context, node string, call *Call) (got *reply,
 	if resp.StatusCode >= 400 {
 		return nil, retryAfter(resp.Header, time.Now()), readProblem(resp)
 	}
-	if media := resp.Header.Get("Content-Type"); !strings.HasPrefix(media, "application/json") {
+	if !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
 		// The login page of a guest network must not pass for a node that took a write.
-		return nil, 0, fmt.Errorf("%w: %s with %q, which is none of causeway's", ErrUnreachable, resp.Status, media)
+		return nil, 0, noAnswer(resp)
 	}
-	call.seen.note(node, resp.Header)
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswerBytes))
 	if err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
+	if call.Method != http.MethodHead && !json.Valid(b) {
+		return nil, 0, noAnswer(resp)
+	}
+	call.seen.note(node, resp.Header)
 	return &reply{call, resp.Header.Get("Causeway-Replayed") == "true", b}, 0, nil
+}
+
+// noAnswer is the error for a success that lacks what a node answers. It comes from a guest
+// network, or from a node of an earlier version that is stopping.
+func noAnswer(resp *http.Response) error {
+	return fmt.Errorf("%w: %s with %q, which is none of causeway's", ErrUnreachable, resp.Status,
+		resp.Header.Get("Content-Type"))
 }
 
 // retryAfter gives how long a node, or a proxy, asks to wait: it says seconds or a date.

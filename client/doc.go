@@ -8,8 +8,9 @@
 //	}
 //
 // A [Client] knows several nodes and uses one. When that does not answer, or
-// takes no writes, the next one is asked, after a pause that grows and is never
-// quite the same. Whatever is tried again goes under the same idempotency key,
+// is stopping or takes no writes, the next one is asked. Before all are asked again
+// there is a pause that grows, is never quite the same, and is at least what they
+// asked for. Whatever is tried again goes under the same idempotency key,
 // so a write has one effect, at whatever nodes it was tried. [Session] has what
 // an agent needs; [Client.Do] makes every other call of the API.
 //

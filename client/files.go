@@ -13,6 +13,7 @@ import (
 	"io"
 	"net/http"
 	"strconv"
+	"strings"
 )
 
 // File is a file that a session keeps.
@@ -202,6 +203,10 @@ func (u *upload) do(ctx context.Context, node, method, path string, body []byte,
 	if resp.StatusCode >= 400 {
 		return nil, readProblem(resp)
 	}
+	if method == http.MethodPost && resp.Header.Get("Location") == "" ||
+		method != http.MethodPost && resp.Header.Get("Upload-Offset") == "" {
+		return nil, noAnswer(resp)
+	}
 	return resp.Header, nil
 }
 
@@ -214,6 +219,12 @@ func (s *Session) OpenFile(ctx context.Context, id string) (io.ReadCloser, error
 // Backup reads a copy of everything that the node holds, as of one commit, in the form that the
 // command causeway restore takes. It is for administrators.
 func (c *Client) Backup(ctx context.Context) (io.ReadCloser, error) { return c.open(ctx, "/v1/backup") }
+
+// isFile reports whether an answer can be a file from a node: that has a media type, and never HTML.
+func isFile(h http.Header) bool {
+	media := h.Get("Content-Type")
+	return media != "" && !strings.HasPrefix(media, "text/html")
+}
 
 // open reads an answer while it comes.
 func (c *Client) open(ctx context.Context, path string) (io.ReadCloser, error) {
@@ -230,8 +241,10 @@ func (c *Client) open(ctx context.Context, path string) (io.ReadCloser, error) {
 		switch {
 		case err != nil:
 			err = fmt.Errorf("%w: %w", ErrUnreachable, err)
-		case resp.StatusCode == http.StatusOK:
+		case resp.StatusCode == http.StatusOK && isFile(resp.Header):
 			return resp.Body, nil
+		case resp.StatusCode == http.StatusOK:
+			err = errors.Join(noAnswer(resp), resp.Body.Close())
 		default:
 			err = errors.Join(readProblem(resp), resp.Body.Close())
 		}

@@ -226,7 +226,9 @@ export class Client extends EventTarget {
   async #file(node, method, path, { body = undefined, headers = {}, signal = undefined } = {}) {
     const stop = AbortSignal.any([this.#closed.signal, signal].filter(Boolean));
     const response = await fetch(node + path, { method, body, signal: stop, headers: { ...headers, ...bearer(await this.#pass(node, stop)) } });
-    if (response.ok) return response;
+    // A node of an earlier version that is stopping answers 200 and nothing else; a guest network answers with a page.
+    const proof = response.headers.get({ GET: "Content-Type", POST: "Location" }[method] ?? "Upload-Offset");
+    if (response.ok && proof && !proof.startsWith("text/html")) return response;
     const said = await response.json().catch(() => ({ code: response.status === 404 && "upload_not_found", title: "no such upload" }));
     throw refusal(said, response.status, retryAfter(response));
   }
@@ -244,7 +246,8 @@ export class Client extends EventTarget {
         signal?.throwIfAborted();
         if (this.#final(error) && error.code !== "upload_not_found") throw error;
         if (error.code !== "file_away") this.#leave(node);
-        await this.#rest(Math.max(tries - this.#nodes.length, 0), error.after, signal);
+        const another = this.node !== node && !this.#failed.has(this.node) && error.status !== 429; // need not wait for this node
+        await this.#rest(Math.max(tries - this.#nodes.length, 0), another ? 0 : error.after, signal);
       }
     }
   }

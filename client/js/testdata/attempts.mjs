@@ -12,6 +12,8 @@ const message = { id: "m-1", role: "user", content: "hello" };
 function answerAs(response, answer) {
   if (answer === "lost") return response.destroy();
   if (answer === "login") return response.end("<h1>Welcome! Please log in.</h1>");
+  if (answer === "empty") return response.end();
+  if (answer === "hollow") return response.writeHead(200, { "Content-Type": "application/json" }).end();
   if (answer === "ok") return response.writeHead(201).end('{"id": "m-1", "role": "user", "version": "AA"}');
   const [status, code] = answer.split(" ");
   return response.writeHead(Number(status)).end(code && JSON.stringify({ status: Number(status), code, title: code }));

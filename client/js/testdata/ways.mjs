@@ -44,7 +44,38 @@ const nodeOf = (cluster, taken) => serve((response, { url, pass }) => {
   return response.end('{"code": "token_expired", "status": 401, "title": "token has expired"}');
 });
 
+/** Answers as a node that stops, and asks to wait for longer than any test runs. */
+const stops = (response) => response.writeHead(503, { "Retry-After": "86400" }).end('{"code": "unavailable", "title": "stops"}');
+
 const tests = {
+  async "the next node is asked without waiting for one that stops"() {
+    const [first, second] = [await serve(stops), await serve((response) => takes(response.setHeader("Content-Type", "text/plain")))];
+    for (const call of [(s) => s.append({ role: "user", content: "hi" }), (s) => s.file("sha256-00")]) {
+      const client = new Client({ nodes: [first.url, second.url] });
+      await call(client.session("s"));
+      client.close();
+    }
+    assert.deepEqual([first.asked.length, second.asked.length], [2, 2]);
+    first.close();
+    second.close();
+  },
+
+  async "an empty answer is no file, and no part of an upload"() {
+    const headers = { "Content-Type": "text/plain", Location: "/upload", "Upload-Offset": "0" };
+    const good = await serve((response) => response.writeHead(200, { ...headers, "Causeway-File": "sha256-00" }).end("parcel"));
+    for (const hit of ["GET", "POST", "PATCH"]) {
+      const old = await serve((response, { method }) => response.writeHead(200, method === hit ? {} : headers).end());
+      const client = new Client({ nodes: [old.url, good.url] });
+      const session = client.session("s");
+      if (hit === "GET") assert.equal(await (await session.file("sha256-00")).text(), "parcel");
+      else assert.equal((await session.putFile(new Blob(["parcel"]))).file.file_id, "sha256-00");
+      assert.equal(old.asked.filter(({ method }) => method === hit).length, 1);
+      client.close();
+      old.close();
+    }
+    good.close();
+  },
+
   async "nodes of another cluster get neither token nor writes"() {
     const token = tokenOf("acme"), [stranger, own] = [await nodeOf("other", token), await nodeOf("acme", token)];
     const client = new Client({ nodes: [stranger.url, own.url], token });

@@ -45,6 +45,12 @@ class Handler(BaseHTTPRequestHandler):
             self.close_connection = True
         elif answer == "login":
             self.reply(200, b"<h1>Welcome! Please log in.</h1>", "text/html")
+        elif answer == "empty":
+            self.send_response(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+        elif answer == "hollow":
+            self.reply(200, b"")
         elif answer == "ok":
             self.reply(201, b'{"id": "m-1", "role": "user", "version": "AA"}')
         else:

@@ -70,12 +70,13 @@ class Pause:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """An answer. ``after`` is how many seconds the node asks to wait."""
+    """An answer. ``after`` is how many seconds the node asks to wait; `Core.once` puts the JSON into ``value``."""
 
     status: int
     headers: Mapping[str, str]
     content: bytes
     after: float = 0.0
+    value: Any = None
 
     def problem(self) -> Problem:
         try:
@@ -192,9 +193,16 @@ class Core:
         if got.status >= 400:
             raise Refused(got)
         kind = got.headers.get("content-type", "")
-        if got.status >= 300 or (not call.file and not kind.startswith("application/json")):
-            # The login page of a guest network must not pass for a node that took a write.
+        # Neither the login page of a guest network nor the empty answer of an earlier version that is stopping must
+        # pass for a node that took a write, or for a file. A node gives each file a media type, and never HTML.
+        expected = kind and not kind.startswith("text/html") if call.file else kind.startswith("application/json")
+        if got.status >= 300 or not expected:
             raise Unreachable(f"{self.nodes[node]}: answer {got.status} of something that is no node")
+        if not call.file and call.method != "HEAD":
+            try:
+                got = replace(got, value=json.loads(got.content))
+            except ValueError as broken:
+                raise Unreachable(f"{self.nodes[node]}: answer {got.status} is not JSON") from broken
         if call.seen:
             call.seen.note(self.nodes[node], got.headers)
         return got
@@ -217,7 +225,7 @@ class Core:
             stands = tour.failed(error)
             if stands:
                 raise stands
-            pause = max(after, tour.pause())
+            pause = tour.pause_after(error, after)
             if end is not None and self.clock() + pause > end:
                 raise error
             yield Pause(pause)
@@ -241,6 +249,7 @@ class Tour:
         self.rounds = 0  # that have ended since something last went well
         self.unheard: Problem | None = None
         self.away: CausewayError | None = None
+        self.after = 0.0  # the longest wait that a node of this round asked for
 
     def failed(self, error: CausewayError) -> CausewayError | None:
         """Notes an error of the present node and goes on to the next. It returns the error that stands, if one does."""
@@ -271,3 +280,11 @@ class Tour:
     def pause(self) -> float:
         """Short before the next node, longer before all are asked again."""
         return backoff(0 if self.asked else self.rounds)
+
+    def pause_after(self, error: CausewayError, asked: float) -> float:
+        """`pause` after an error with which the node asked to wait. That holds for the node only: others come first."""
+        self.after = max(self.after, asked)
+        if self.asked and judge(error) is not Verdict.TOO_MANY:
+            return self.pause()
+        asked, self.after = self.after, 0.0
+        return max(asked, self.pause())

@@ -170,7 +170,7 @@ class Follower:
                 if self.older(call, refused.reply):
                     return
                 raise
-            for change in parse(got.content)["changes"]:
+            for change in got.value["changes"]:
                 yield from self.take(change)
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, TypeAlias, cast
@@ -30,7 +29,7 @@ def with_query(path: str, parts: Query) -> str:
 
 
 def decoded(reply: Reply) -> Any:
-    return json.loads(reply.content)
+    return reply.value
 
 
 def keyed(message: NewMessage) -> str:
