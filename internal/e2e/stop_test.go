@@ -15,8 +15,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/porttest"
 )
@@ -117,6 +119,39 @@ func TestStoppingNodeRefusesWaitingWrite(t *testing.T) {
 		}
 		return resp != nil
 	})
+}
+
+// TestStoppingNodeAcknowledgesStoredWrite: a write that is committed and waits for the core is told
+// that it is stored here, and no more than that.
+func TestStoppingNodeAcknowledgesStoredWrite(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	s := c.Sites[0]
+	s.Run.End(t)
+	s.Config.CoreTimeout = config.Duration(time.Minute)
+	c.StartSite(s)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	c.Converge("default", c.URLs()...)
+	s.Cut(false)
+	var (
+		writing sync.WaitGroup
+		status  int
+		got     leveled
+	)
+	writing.Go(func() {
+		status, _ = e2etest.Try(t, s.URL+e2etest.Sessions+"/s/messages", map[string]any{"role": "user", "content": "pay 100"},
+			&got, "Causeway-Durability", "core")
+	})
+	stored := func() bool { return len(e2etest.Messages(t, s.URL, "default", "s")) == 1 }
+	e2etest.Await(t, "the commit", stored)
+	s.Run.End(t)
+	writing.Wait()
+	if status != 202 || got.Durability != "local" || !got.Degraded {
+		t.Errorf("answer %d %+v, want 202, local and degraded", status, got)
+	}
+	if c.StartSite(s); !stored() {
+		t.Error("the write is gone after the restart")
+	}
 }
 
 // TestClientsLeaveAStoppingNode: each library makes the write at the next node, under the same key.
