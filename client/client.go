@@ -102,6 +102,8 @@ type Call struct {
 	Priority     string // "live" (for "" too), "import" or "backlog"
 
 	seen *seen // of the session; nil: nothing is noted
+	// opens says that the caller opens the session if no node has it, also if it was seen at a node that is away now.
+	opens bool
 }
 
 // Path is the path of a space, or of one of its sessions if id is not empty;
@@ -277,7 +279,7 @@ func (c *Client) once(ctx context.Context, node string, call *Call) (got *reply,
 	}
 	defer func() { _ = resp.Body.Close() }() // everything wanted is read by then
 	if resp.StatusCode >= 400 {
-		return nil, retryAfter(resp.Header, time.Now()), readProblem(resp)
+		return nil, retryAfter(resp.Header, time.Now()), call.problem(node, resp)
 	}
 	if !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
 		// The login page of a guest network must not pass for a node that took a write.

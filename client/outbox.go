@@ -163,7 +163,7 @@ func (o *Outbox) send(ctx context.Context, l *letter) error {
 	if err != nil {
 		return err
 	}
-	call.seen = o.seenOf(l)
+	call.seen, call.opens = o.seenOf(l), true
 	if _, err = o.client.do(ctx, call, 0); !IsCode(err, "session_not_found") {
 		return err
 	}
@@ -174,6 +174,7 @@ func (o *Outbox) send(ctx context.Context, l *letter) error {
 	if _, err := o.client.do(ctx, open, 0); err != nil && !IsCode(err, "session_exists") {
 		return err
 	}
+	call.opens = false
 	_, err = o.client.do(ctx, call, 0)
 	return err
 }

@@ -12,6 +12,20 @@ import (
 // has that one wait until it has as much.
 const headerVersion = "Causeway-Version"
 
+// headerBehind says that a node has waited for that version in vain.
+const headerBehind = "Causeway-Behind"
+
+// problem reads an error answer. For a call that opens its session, a node that has waited in vain for the session
+// counts like one that has not heard of it: the node that has it may be cut off for long, or gone for good.
+func (c *Call) problem(node string, resp *http.Response) error {
+	err := readProblem(resp)
+	if c.opens && resp.Header.Get(headerBehind) != "" && IsCode(err, "session_away") {
+		c.seen.note(node, resp.Header)
+		return &Problem{Status: http.StatusNotFound, Code: "session_not_found", Title: "the session has not come", Detail: err.Error()}
+	}
+	return err
+}
+
 // seen is what a program saw of a session, and at which node last.
 type seen struct {
 	mu            sync.Mutex // guards what follows
@@ -55,7 +69,7 @@ func (s *seen) note(node string, h http.Header) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.node != node {
-		s.behind = h.Get("Causeway-Behind") != ""
+		s.behind = h.Get(headerBehind) != ""
 	}
 	if v := h.Get(headerVersion); v != "" {
 		s.node, s.version = node, both(s.version, v, s.behind)

@@ -211,7 +211,7 @@ func (c *Core) openSync() error {
 	if err == nil && c.hasPeers() {
 		c.delivery.onDoubt = c.sync.Doubt
 	}
-	c.node.LacksWhile(func() bool { return !c.admits("") })
+	c.node.LacksWhile(func() bool { return !c.caughtUp() })
 	c.delivery.onWant = func(ctx context.Context, w protocol.Want) { c.sync.Input(ctx, protocol.Received{Message: w}) }
 	return err
 }

@@ -78,6 +78,9 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (Answe
 	}
 	ans, err := a.svc.Write(r.Context(), cmd, level)
 	a.shortenAnswer(&cmd, &ans)
+	if err != nil {
+		err = a.unmet(&cmd, err)
+	}
 	return ans, err
 }
 

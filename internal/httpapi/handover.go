@@ -15,6 +15,32 @@ const headerBehind = "Causeway-Behind"
 // handOver is how long a request waits for what its client saw at another node.
 const handOver = 5 * time.Second
 
+// fallShort notes and tells that the node lacks something that the client saw elsewhere.
+func (v *visit) fallShort(w http.ResponseWriter) {
+	v.gaps.Behind = true
+	w.Header().Set(headerBehind, "true")
+}
+
+// compare is [api.catchUp] for requests that do not wait. A header that is no version is ignored.
+func (a *api) compare(w http.ResponseWriter, r *http.Request, space, id string, stay *visit) {
+	token := r.Header.Get(headerVersion)
+	if token == "" {
+		return
+	}
+	last, err := session.ParseVersion(token)
+	if err != nil {
+		return
+	}
+	whole := false
+	seen, err := a.expand(space, last)
+	if err == nil {
+		whole, err = a.svc.Covers(space, id, seen)
+	}
+	if !whole && (err == nil || errors.Is(err, session.ErrNoCheckpoint)) { // whoever reads the session reports a fault
+		stay.fallShort(w)
+	}
+}
+
 // catchUp waits until the node has what the client of a session saw elsewhere: the
 // last [headerVersion] that it was given, sent back.
 func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay *visit) error {
@@ -33,7 +59,7 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 	deadline := stay.patience()
 	seen, err := a.await(r.Context(), space, last, deadline)
 	if errors.Is(err, session.ErrNoCheckpoint) {
-		w.Header().Set(headerBehind, "true")
+		stay.fallShort(w)
 	}
 	if err != nil {
 		return nil // whoever reads the session reports a fault
@@ -58,7 +84,7 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 			}
 			id = r.PathValue("session")
 		case <-patience.C:
-			w.Header().Set(headerBehind, "true")
+			stay.fallShort(w)
 			return nil
 		case <-r.Context().Done():
 			return r.Context().Err()

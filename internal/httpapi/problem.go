@@ -130,7 +130,7 @@ var kinds = []problemKind{
 	{503, "not_ready", "node is not ready"},
 	{503, "space_away", "the space was never here, and the core cannot be reached"},
 	{503, "history_away", "older messages are at the core, which cannot be reached"},
-	{503, "session_away", "not in the copy that is here, and the core cannot be reached"},
+	{503, "session_away", "not at this node, but it may exist at another one"},
 	{503, "version_away", "the checkpoint of the version has not come to this node"},
 	{503, "file_away", "the file has not come yet"},
 	{503, "no_arbiter", "the core cannot be asked to decide"},
@@ -199,6 +199,9 @@ func asProblem(err error) *Problem {
 	}
 	if errors.Is(err, session.ErrNoCheckpoint) {
 		p.Detail, p.Hint = "", "ask another node, or read anew here and go on from the version of that answer"
+	}
+	if errors.Is(err, refusal.ErrSessionAway) {
+		p.Hint = "ask another node, or this one again later"
 	}
 	if c, ok := errors.AsType[*session.CorruptError](err); ok {
 		p.Hint = c.Hint

@@ -91,6 +91,9 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		}
 		if err == nil && rt.visits {
 			err = a.catchUp(w, r, name, &stay)
+		} else if err == nil && name != "" && r.URL.Query().Get("at") == "" { // with at another node answers
+			stay = a.glance(r.PathValue("space"), name)
+			a.compare(w, r, r.PathValue("space"), r.PathValue("session"), &stay)
 		}
 		if err == nil && rt.write {
 			err = a.ifNoneMatch(r)

@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // maxTogether bounds the writes of one commit.
@@ -88,7 +90,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 			return err
 		}
 	}
-	all, err := a.svc.WriteAll(r.Context(), cmds, level)
+	all, err := a.writeAll(w, r, cmds, level)
 	if err != nil {
 		return err
 	}
@@ -105,6 +107,28 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	}
 	_, status := writeStatus(w, last, http.StatusOK)
 	return reply(w, status, &answer)
+}
+
+// writeAll has the service carry out the writes. A gap in any of their sessions counts for all.
+func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Command, level Durability) ([]Answer, error) {
+	stay := *visitOf(r)
+	var unmet *session.Command // a write whose condition names something that the node lacks
+	for i := range cmds {
+		cmd := &cmds[i]
+		name, _ := session.NameOf(cmd.Session)
+		stay.gaps.Filling = stay.gaps.Filling || a.glance(cmd.Space, name).gaps.Filling
+		a.compare(w, r, cmd.Space, cmd.Session, &stay)
+		if cmd.IfMatch != nil {
+			if whole, err := a.svc.Covers(cmd.Space, cmd.Session, *cmd.IfMatch); !whole && err == nil { // the write reports a fault
+				unmet = cmd
+			}
+		}
+	}
+	all, err := a.svc.WriteAll(r.Context(), cmds, level)
+	if unmet != nil {
+		err = loop.Unmet(unmet, err, func(vclock.Vector) bool { return true })
+	}
+	return all, stay.judge(err)
 }
 
 // readWrite reads what is to be written, and where.

@@ -173,7 +173,7 @@ func (a *api) await(ctx context.Context, space string, v session.Version, deadli
 
 // patience is until when a request waits for what its client saw at another node. Without a core nothing comes.
 func (v *visit) patience() time.Time {
-	if !v.seen.IsZero() {
+	if !v.gaps.Seen.IsZero() {
 		return time.Now()
 	}
 	return time.Now().Add(handOver)

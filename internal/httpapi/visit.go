@@ -2,12 +2,12 @@ package httpapi
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Host is a [Service] that also carries spaces for visiting clients: it fetches a
@@ -15,11 +15,11 @@ import (
 type Host interface {
 	// Visit has a space carried until leave is called, and waits, within bounds,
 	// until what the core shows of it is here. seen is when the copy was current
-	// last, zero if it is now. With [refusal.ErrSpaceAway] there is no copy. id is the session
+	// last, zero if it is now. With the code space_away there is no copy. id is the session
 	// that is asked for, if it is one.
 	Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error)
-	// Asks reports whether the answer of the core is still missing, which may have the session.
-	Asks(space, id string) bool
+	// MayLack reports whether a session may be among what the node still has to fetch.
+	MayLack(space, id string) bool
 	// Prefetch has a space fetched for somebody who is about to come, and reports
 	// whether the session is here already.
 	Prefetch(ctx context.Context, space, id string) (here bool, err error)
@@ -30,23 +30,40 @@ const headerSeen = "Causeway-Seen"
 
 // visit is a client's stay in a space.
 type visit struct {
-	seen  time.Time // zero: what is here is current, or the space is always carried
-	leave func()
-	asks  func() bool // see [Host.Asks]; may be nil
+	gaps      loop.Gaps // as they were before anything was read
+	leave     func()
+	host      Host   // nil: the request is about no session, or all spaces are here
+	space, id string // of that session
 }
 
 func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
 	if a.host == nil || !session.ValidName(space) { // whoever reads a bad name refuses it
 		return visit{leave: func() {}}, nil
 	}
-	if id != "" {
-		id = session.SessionOf(session.NameOf(id)) // before the space is here, nobody knows of a later session
-	}
-	seen, leave, err := a.host.Visit(ctx, space, id)
+	seen, leave, err := a.host.Visit(ctx, space, firstOf(id))
 	if err != nil {
 		return visit{leave: func() {}}, err
 	}
-	return visit{seen, leave, func() bool { return a.host.Asks(space, id) }}, nil
+	v := a.glance(space, id)
+	v.gaps.Seen, v.leave = seen, leave
+	return v, nil
+}
+
+// glance is a visit for which nothing is fetched.
+func (a *api) glance(space, name string) visit {
+	if a.host == nil || name == "" {
+		return visit{}
+	}
+	id := firstOf(name)
+	return visit{gaps: loop.Gaps{Filling: a.host.MayLack(space, id)}, host: a.host, space: space, id: id}
+}
+
+// firstOf gives the session that a name stands for before its space is here: nobody knows of a later one then.
+func firstOf(name string) string {
+	if name == "" {
+		return ""
+	}
+	return session.SessionOf(session.NameOf(name))
 }
 
 // meet has a session come ahead of its space that the address of a request does not name.
@@ -63,14 +80,14 @@ func (a *api) meet(ctx context.Context, space, id string) error {
 }
 
 func (v *visit) tell(h http.Header) {
-	if !v.seen.IsZero() {
-		h.Set(headerSeen, v.seen.Format(time.RFC3339))
+	if !v.gaps.Seen.IsZero() {
+		h.Set(headerSeen, v.gaps.Seen.Format(time.RFC3339))
 	}
 }
 
 // staying keeps the visit with the request, for handlers that answer errors by themselves.
 func (v *visit) staying(r *http.Request) *http.Request {
-	if v.seen.IsZero() {
+	if v.gaps == (loop.Gaps{}) {
 		return r
 	}
 	return r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
@@ -86,18 +103,22 @@ func visitOf(r *http.Request) *visit {
 	return &visit{}
 }
 
-// judge changes the answer that something does not exist: if the copy here is old, it may exist by now.
+// judge changes the answer that something does not exist, if it may exist at another node.
 func (v *visit) judge(err error) error {
-	if errors.Is(err, session.ErrNoSession) && v.asks != nil && v.asks() {
-		return problem("session_away", "the session is not here, and the core has not answered yet")
+	gaps := v.gaps
+	if err != nil && v.host != nil && !gaps.Filling { // the node may have learned of a gap while the request waited
+		gaps.Filling = v.host.MayLack(v.space, v.id)
 	}
-	if err == nil || v.seen.IsZero() {
-		return err
-	}
-	if p := asProblem(err); refusal.Absent(p.Code) {
-		return problem("session_away", "%s; the copy here is of %s", p.Error(), v.seen.Format(time.RFC3339))
-	}
-	return err
+	return gaps.Judge(err)
+}
+
+// unmet is [loop.Unmet] for a write that the service has refused.
+func (a *api) unmet(cmd *session.Command, err error) error {
+	return loop.Unmet(cmd, err, func(v vclock.Vector) bool {
+		whole, fault := a.svc.Covers(cmd.Space, cmd.Session, v)
+		held, damage := a.svc.Held(cmd.Space, cmd.Session) // the session may have come since the write
+		return !whole || !held.IsEmpty() || fault != nil || damage != nil
+	})
 }
 
 // prefetchAnswer answers a prefetch.

@@ -44,7 +44,7 @@ func (h *host) Visit(context.Context, string, string) (time.Time, func(), error)
 
 func (h *host) Prefetch(_ context.Context, _, id string) (bool, error) { return id == "here", h.err }
 
-func (h *host) Asks(string, string) bool { return h.asks }
+func (h *host) MayLack(string, string) bool { return h.asks }
 
 func (h *host) Covers(space, id string, since vclock.Vector) (bool, error) {
 	h.mu.Lock()

@@ -66,20 +66,24 @@ type fetcher struct {
 	asking map[topic]*query // under way, or in the queue
 	queue  []*query
 	later  map[topic]protocol.Instant // no question before
+	level  map[topic]bool             // the last answer was that the core has no more than the store, which may be nothing
 	fresh  map[topic]uint64           // of the set: when it was as the core has it, in milliseconds since 1970
 	pause  protocol.Instant           // no question at all before
 }
 
 func newFetcher(u *Uplink, host AheadHost) *fetcher {
 	return &fetcher{u: u, host: host, owed: map[string]bool{}, asking: map[topic]*query{},
-		later: map[topic]protocol.Instant{}, fresh: map[topic]uint64{}}
+		later: map[topic]protocol.Instant{}, level: map[topic]bool{}, fresh: map[topic]uint64{}}
 }
 
-// start finds the spaces in which ops of an earlier run wait.
+// start finds the spaces in which ops of an earlier run wait, and whether the store has ops of other nodes.
 func (f *fetcher) start(held []protocol.Persisted) {
+	f.u.lack.bare = true
 	for _, p := range held {
 		if p.Origin.Node() == f.u.cfg.Machine.Node {
 			f.owed[p.Space] = true
+		} else {
+			f.u.lack.bare = false
 		}
 	}
 	f.settle()
@@ -88,6 +92,9 @@ func (f *fetcher) start(held []protocol.Persisted) {
 // want has the core asked for a session, unless that was done lately.
 func (f *fetcher) want(t topic) {
 	at := f.u.host.Now()
+	if at >= f.later[t] {
+		delete(f.level, t)
+	}
 	if f.asking[t] != nil || f.u.lack.core == "" || at < f.pause || at < f.later[t] || len(f.queue) == maxTopics {
 		return
 	}
@@ -148,8 +155,10 @@ func (f *fetcher) answered(q *query, answer []byte, err error) {
 		f.forget()
 		return
 	}
-	if f.u.writing || f.known(q) == nil && len(told.Ops) == 0 {
-		f.end(q, aheadEvery)
+	if level := f.known(q) == nil && len(told.Ops) == 0; level || f.u.writing {
+		if f.end(q, aheadEvery); level {
+			f.level[q.topic] = true
+		}
 		return
 	}
 	shown := f.set.Of(q.space, q.id) != nil
@@ -200,6 +209,7 @@ func (f *fetcher) end(q *query, pause time.Duration) {
 	delete(f.asking, q.topic)
 	if len(f.later) == maxTopics {
 		clear(f.later)
+		clear(f.level)
 	}
 	f.later[q.topic] = f.u.host.Now().Later(pause)
 	f.u.stirred = true
@@ -209,6 +219,7 @@ func (f *fetcher) end(q *query, pause time.Duration) {
 // forget ends all questions. Answers that come later are ignored.
 func (f *fetcher) forget() {
 	clear(f.asking)
+	clear(f.level)
 	f.queue, f.u.stirred = nil, true
 }
 

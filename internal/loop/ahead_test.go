@@ -205,14 +205,14 @@ func TestNoAnswerForASession(t *testing.T) {
 	if e.answer(errors.New("no responders")); *e.visit("s") != nil || len(e.asked) > 0 {
 		t.Errorf("the core is asked again at once")
 	}
-	if !e.u.Asks(shop, "s") {
+	if !e.u.MayLack(shop, "s") {
 		t.Error("the session counts as one that does not exist")
 	}
 	e.pass(aheadPause)
 	e.fetch()
 	served = e.visit("none")
-	asked := e.u.Asks(shop, "none")
-	if e.answer(nil); *served != nil || !asked || e.u.Asks(shop, "none") {
+	asked := e.u.MayLack(shop, "none")
+	if e.answer(nil); *served != nil || !asked || e.u.MayLack(shop, "none") {
 		t.Errorf("the answer that there is no such session does not count: %v", *served)
 	}
 }

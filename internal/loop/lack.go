@@ -3,6 +3,7 @@ package loop
 import (
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -17,28 +18,40 @@ const firstAttach = 2 * time.Second
 // goes by it.
 var partKey = []byte("n/part")
 
+// Values of partKey.
+const (
+	partLacking  = 1
+	partRefilled = 2 // and the edge is being refilled
+)
+
 // lack is what an edge does not hold yet of what a core node showed at the last attach.
 type lack struct {
 	core   string                                  // that the edge is attached to; empty: none
 	heard  bool                                    // a core node has told what it has
 	first  protocol.Instant                        // until when that is waited for
-	part   bool                                    // the store has partKey
+	part   byte                                    // the value of partKey in the store; zero: there is none
 	spaces map[string]map[vclock.Origin]vclock.Seq // how far the core has the feeds
 	ops    map[string]int                          // of spaces that were lacking at the attach
 	since  protocol.Instant                        // of the attach
 	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
+
+	bare bool // the store had no op of another node at the start, and no core node was heard since
+	// refilled is set by an attach at which the edge is bare or lacks much of a space, until nothing is lacking.
+	refilled bool
 }
 
 func (l *lack) start(at protocol.Instant, r session.Reader) error {
 	b, err := r.Get(partKey)
-	l.first, l.part = at.Later(firstAttach), b != nil
+	if l.first = at.Later(firstAttach); len(b) > 0 {
+		l.part, l.refilled = b[0], b[0] == partRefilled
+	}
 	if errors.Is(err, session.ErrCorrupt) {
-		l.part, err = true, nil // until the core tells
+		l.part, err = partLacking, nil // until the core tells
 	}
 	return err
 }
 
-func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq) {
+func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq, much func(space string) bool) {
 	l.core, l.heard, l.since = g.Core, true, at
 	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
 	l.ops = map[string]int{}
@@ -49,6 +62,9 @@ func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(
 		}
 		l.spaces[b.Space][b.Origin] = b.Seq
 	}
+	l.refilled = len(g.Behind) > 0 &&
+		(l.refilled || l.bare || slices.ContainsFunc(g.Behind, func(b protocol.FeedSeq) bool { return much(b.Space) }))
+	l.bare = false
 }
 
 func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
@@ -59,6 +75,7 @@ func (l *lack) persisted(at protocol.Instant, p protocol.Persisted) {
 	if delete(feeds, p.Origin); len(feeds) == 0 {
 		delete(l.spaces, p.Space)
 		l.came[p.Space] = at
+		l.refilled = l.refilled && len(l.spaces) > 0
 	}
 }
 
@@ -74,14 +91,19 @@ func (l *lack) overdue(at protocol.Instant, space string) bool {
 
 // keep has the store say whether something is lacking.
 func (l *lack) keep(host Store) {
-	lacks := len(l.spaces) > 0
-	if !l.heard || lacks == l.part {
+	var part byte
+	if l.refilled {
+		part = partRefilled
+	} else if len(l.spaces) > 0 {
+		part = partLacking
+	}
+	if !l.heard || part == l.part {
 		return
 	}
-	l.part = lacks
+	l.part = part
 	host.Keep("that spaces are on their way", func(tx session.Tx) error {
-		if lacks {
-			return tx.Put(partKey, []byte{1})
+		if part != 0 {
+			return tx.Put(partKey, []byte{part})
 		}
 		return tx.Delete(partKey)
 	})
@@ -89,7 +111,7 @@ func (l *lack) keep(host Store) {
 
 // Behind reports whether a part of a space is still on its way from the core.
 func (u *Uplink) Behind(space string) bool {
-	return u.fetcher != nil && (u.lack.starts(u.host.Now()) || u.lack.of(space) || !u.lack.heard && u.lack.part)
+	return u.fetcher != nil && (u.lack.starts(u.host.Now()) || u.lack.of(space) || !u.lack.heard && u.lack.part != 0)
 }
 
 // MayHide reports whether a session of a space may be away; see [ahead.Set.Away].
@@ -143,7 +165,8 @@ func (u *Uplink) tellFetcher(in protocol.EdgeInput, facts []protocol.Fact) {
 				f.pause = 0
 			}
 			clear(f.later)
-			u.lack.granted(u.host.Now(), fact, u.told.Through)
+			clear(f.level)
+			u.lack.granted(u.host.Now(), fact, u.told.Through, u.lacksMuch)
 			u.stirred = true
 		case protocol.AttachFailed, protocol.AttachmentLost:
 			u.lack.core = ""

@@ -202,12 +202,6 @@ func (u *Uplink) outcome(v *visitor) (seen uint64, err error) {
 	}
 }
 
-// Asks reports whether the core, which has more of a space, has not yet said whether it has a session.
-func (u *Uplink) Asks(space, id string) bool {
-	f := u.fetcher
-	return f != nil && u.lack.core != "" && u.lack.of(space) && (f.asking[topic{space, id}] != nil || u.host.Now() < f.pause)
-}
-
 // Prefetch has a guest's session fetched, and reports whether what is here of it is current.
 func (u *Uplink) Prefetch(space, id string) (current bool, err error) {
 	if err := u.Enter(space); err != nil {

@@ -89,17 +89,20 @@ func (n *Node) mayHide(space string) (yes bool) {
 	return yes
 }
 
-// Asks implements [httpapi.Host].
-func (n *Node) Asks(space, id string) (yes bool) {
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.Asks(space, id) })
-	return yes
+// MayLack implements [httpapi.Host].
+func (n *Node) MayLack(space, id string) (yes bool) {
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayLack(space, id) })
+	return yes || n.coreFills()
 }
 
 // Behind implements [httpapi.Service].
 func (n *Node) Behind(space string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.Behind(space) })
-	return yes || n.incomplete != nil && n.incomplete()
+	return yes || n.coreFills()
 }
 
-// LacksWhile says when a core node lacks something that its peers have. Call it before the API is served.
+// coreFills reports whether a core node lacks what the streams or its peers have.
+func (n *Node) coreFills() bool { return n.refilling.Load() || n.incomplete != nil && n.incomplete() }
+
+// LacksWhile says when a core node has not read its streams yet. Call it before the API is served.
 func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }

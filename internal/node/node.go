@@ -132,6 +132,7 @@ type Node struct {
 	ahead  atomic.Pointer[ahead.Set]
 
 	incomplete func() bool // nil: see [Node.LacksWhile]
+	refilling  atomic.Bool // see [loop.Uplink.Refilling]
 }
 
 // Requester sends a request over NATS and returns the first answer.

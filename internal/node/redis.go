@@ -84,6 +84,17 @@ func (s redisStore) Origin() vclock.Origin { return s.node.Origin() }
 
 func (s redisStore) Ready(ctx context.Context) error { return s.node.Ready(ctx) }
 
+func (s redisStore) Behind(space string) bool { return s.node.Behind(space) }
+
+func (s redisStore) Meet(ctx context.Context, space, id string) (loop.Gaps, error) {
+	seen, leave, err := s.node.Visit(ctx, space, id)
+	if err != nil {
+		return loop.Gaps{}, err
+	}
+	defer leave()
+	return loop.Gaps{Filling: s.node.MayLack(space, id), Seen: seen}, nil
+}
+
 func (s redisStore) Look(ctx context.Context, space string, read func(session.Reader) error) error {
 	if err := s.node.carried(space); err != nil {
 		return err

@@ -95,6 +95,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	if s.loop, err = loop.NewUplink(uplinkHost{s}, lc, rng()); err != nil {
 		return nil, err
 	}
+	n.refilling.Store(s.loop.Refilling())
 	n.OnUnanswered(func(ask protocol.OpAsk) { s.call(func(u *loop.Uplink) { u.Unanswered(ask) }) })
 	if s.loop.TakesGuests() {
 		n.guests = s
@@ -111,6 +112,7 @@ func (s *Sync) call(do func(*loop.Uplink)) {
 	defer s.mu.Unlock()
 	do(s.loop)
 	s.complete.Store(s.loop.Complete())
+	s.node.refilling.Store(s.loop.Refilling())
 }
 
 // Input hands an input to the loop; it waits while the loop is behind, and

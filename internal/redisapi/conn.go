@@ -3,6 +3,7 @@ package redisapi
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -197,6 +198,22 @@ func (c *conn) identify() (err error) {
 // together carries out commands about keys in one transaction. Each has a reply, unless there is an
 // error: then none was carried out. before may refuse all.
 func (c *conn) together(ctx context.Context, list []request, before func(*txn) error) ([]any, error) {
+	space := c.server.Spaces[c.space]
+	if !c.server.Store.Behind(space) {
+		return c.attempt(ctx, list, before, nil)
+	}
+	absent := &absences{judged: map[string]error{}}
+	for {
+		replies, err := c.attempt(ctx, list, before, absent)
+		if !errors.Is(err, errUnjudged) {
+			return replies, err
+		}
+		absent.meet(ctx, c.server.Store, space)
+	}
+}
+
+// attempt is one try of together. It returns errUnjudged if a reply rests on a session that absent has yet to meet.
+func (c *conn) attempt(ctx context.Context, list []request, before func(*txn) error, absent *absences) ([]any, error) {
 	replies := make([]any, len(list))
 	writes := false
 	for _, r := range list {
@@ -217,13 +234,20 @@ func (c *conn) together(ctx context.Context, list []request, before func(*txn) e
 				replies[i] = failureOf(errArity(r.name))
 				continue
 			}
+			t.missed, t.wrote = t.missed[:0], false
 			reply, err := e.do(t, r.args)
 			if errors.Is(err, session.ErrCorrupt) { // it is repaired, and all done again
 				return err
 			}
+			if absent != nil && !t.wrote {
+				err = cmp.Or(absent.refusal(t.missed), err)
+			}
 			if replies[i] = reply; err != nil {
 				replies[i] = failureOf(err)
 			}
+		}
+		if absent != nil && len(absent.open) > 0 {
+			return errUnjudged
 		}
 		return nil
 	}

@@ -24,6 +24,10 @@ type Store interface {
 	// Together writes in one commit, all or nothing, if the client's quota allows it. do may run
 	// more than once.
 	Together(ctx context.Context, space, client string, do func(loop.Writing) error) error
+	// Behind reports whether a part of a space is still on its way to the node.
+	Behind(space string) bool
+	// Meet has a session of such a space fetched, within bounds, and tells what may still be lacking.
+	Meet(ctx context.Context, space, id string) (loop.Gaps, error)
 	// Origin is that of what is written here.
 	Origin() vclock.Origin
 	// Ready is nil when the node can take writes.

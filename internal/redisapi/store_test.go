@@ -19,6 +19,8 @@ import (
 
 // memory is a node without anything but a replica in memory.
 type memory struct {
+	meet func(id string) (loop.Gaps, error) // nil: the node is not behind
+
 	mu  sync.Mutex
 	mem *memstore.Mem
 	rep *replica.Replica

@@ -22,6 +22,8 @@ type txn struct {
 	now    time.Time
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
+	missed []string         // sessions that the present command asked for, and of which the store has nothing
+	wrote  bool             // the present command has written
 
 	access  Access
 	who     *token.Claims
@@ -34,6 +36,7 @@ type held struct {
 	id       string // under which it is stored
 	version  string
 	there    bool // and its deadline has not come
+	unknown  bool // the store has no such session, not even one that is over
 	expires  *time.Time
 	messages int              // those that were taken away included
 	count    int              // of the others; -1: not counted
@@ -72,6 +75,7 @@ const root = "redis"
 
 func (t *txn) hold(name string) (*held, error) {
 	if h := t.held[name]; h != nil {
+		t.noteMissed(h)
 		return h, nil
 	}
 	if t.access != nil {
@@ -98,7 +102,14 @@ func (t *txn) hold(name string) (*held, error) {
 	}
 	h.there = h.there && (h.expires == nil || h.expires.After(t.now))
 	t.keep(name, h)
+	t.noteMissed(h)
 	return h, nil
+}
+
+func (t *txn) noteMissed(h *held) {
+	if h.unknown {
+		t.missed = append(t.missed, h.id)
+	}
 }
 
 func (t *txn) keep(name string, h *held) {
@@ -114,6 +125,7 @@ func (t *txn) look(name, id, version string) (*held, error) {
 	doc, err := session.View(t, t.space, id)
 	switch {
 	case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
+		h.unknown = errors.Is(err, session.ErrNoSession)
 		return h, nil
 	case err != nil:
 		return nil, err
@@ -235,6 +247,7 @@ func (t *txn) say(id string, do session.Action) (drive.Answer, error) {
 			return drive.Answer{}, err
 		}
 	}
+	t.wrote = true
 	return t.w.Write(cmd)
 }
 

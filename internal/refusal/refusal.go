@@ -44,9 +44,9 @@ var (
 	ErrUnsafeRemoval = errors.New("core node is needed")
 	// ErrSpaceAway says that a space has to be fetched, and that this cannot be done now.
 	ErrSpaceAway = errors.New("the space is not here yet, and the core is away")
-	// ErrSessionAway says that an old copy has no such thing, which may exist all the
-	// same; see [Absent].
-	ErrSessionAway = errors.New("not in the copy that is here, and the core is away")
+	// ErrSessionAway says that a node which is behind has no such thing, which may exist all
+	// the same; see [Absent].
+	ErrSessionAway = errors.New("not at this node, but it may exist at another one")
 	// ErrNoFile says that a session has no such file.
 	ErrNoFile = errors.New("no such file")
 	// ErrNoUpload says that an upload is over, or never was.

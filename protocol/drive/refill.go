@@ -46,6 +46,7 @@ type Refill struct {
 	forks    map[protocol.Feed]bool       // feeds whose fork is not repaired
 	answered bool                         // a visit was made to its end
 	settled  bool
+	broken   bool // a visit that was filling the node came to nothing, and none was made to its end since
 }
 
 // host is another core node.
@@ -196,7 +197,7 @@ func (r *Refill) Turn(at protocol.Instant) (*protocol.LinkUp, protocol.Instant) 
 func (r *Refill) look(at protocol.Instant) {
 	switch {
 	case r.granted && len(r.lacks) == 0 && len(r.forks) == 0 && (r.unlisted == 0 || at >= r.patience):
-		r.answered = true
+		r.answered, r.broken = true, false
 		r.at.failures, r.at.asked, r.at.visited = 0, true, at
 		if r.at.again && r.at.due == 0 {
 			r.at.again, r.at.due = false, at.Later(r.about(RefillAgain))
@@ -222,11 +223,19 @@ func (r *Refill) Incomplete(at protocol.Instant) (from string, feeds, spaces int
 	return r.at.name, len(r.lacks), r.unlisted
 }
 
+// Filling reports whether the node may lack much of what its peers hold: they were not all asked since the start, it
+// is [Refill.Incomplete], or a visit broke off in one of these states before all had come.
+func (r *Refill) Filling(at protocol.Instant) bool {
+	from, _, _ := r.Incomplete(at)
+	return !r.settled || r.broken || from != ""
+}
+
 // fail ends a visit that came to nothing; the doubt remains.
 func (r *Refill) fail(at protocol.Instant) {
 	if r.at == nil {
 		return
 	}
+	r.broken = r.broken || r.granted && len(r.lacks)+r.unlisted > 0 && r.Filling(at)
 	h := r.at
 	h.asked = true
 	again := at.Later(r.about(min(RefillRetry<<min(h.failures, 16), RefillRetryMax)))

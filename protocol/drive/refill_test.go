@@ -326,3 +326,39 @@ func TestRefillIncomplete(t *testing.T) {
 		t.Errorf("%d feeds and %d spaces to come from %s when all are there", feeds, spaces, from)
 	}
 }
+
+// A node is being filled until its peers were asked, and goes on being so if their visits break off.
+func TestRefillFilling(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	lacking := protocol.FeedSeq{Feed: feedOf("edge-1~a"), Seq: 3}
+	for range 2 {
+		if v.grant(lacking); !v.r.Filling(v.at) {
+			t.Error("during a first visit it is not being filled")
+		}
+		v.pass(RefillPatience)
+	}
+	if !v.r.Settled() || !v.r.Filling(v.at) {
+		t.Errorf("after visits that broke off: settled %v, filling %v, want both", v.r.Settled(), v.r.Filling(v.at))
+	}
+	for v.where() == "" {
+		v.pass(RefillRetry)
+	}
+	if v.grant(); v.r.Filling(v.at) {
+		t.Error("after a visit that was made to its end it is still being filled")
+	}
+
+	v = started(t, 1)
+	v.r.Doubt(v.at)
+	for len(v.visits) == 0 {
+		v.pass(RefillSpread / 10)
+	}
+	if v.grant(lacking); v.r.Filling(v.at) {
+		t.Error("what was written in the last moments counts as being filled")
+	}
+	if v.pass(incompleteAfter); !v.r.Filling(v.at) {
+		t.Error("a node that is incomplete is not being filled")
+	}
+}

@@ -99,3 +99,29 @@ async def test_the_end_of_an_async_outbox() -> None:
         async with AsyncClient(url) as client, AsyncOutbox(client) as outbox:
             await outbox.append(client.session("new", actor="Ann"), letters("1")[0])
     assert [one["content"] for one in node.messages.values()] == ["1"]
+
+
+def test_a_session_whose_node_is_gone_is_opened_again(tmp_path: Path) -> None:
+    """The second node has waited in vain for what the first one took: the outbox does not wait for ever."""
+    asked: list[str] = []
+    sent = queue.Queue[Sent]()
+
+    def first(handler: Handler, request: Request) -> None:
+        if json.loads(request.body).get("content") != "1":
+            return handler.scripted("lost")
+        return handler.reply(201, b'{"id": "m-1", "role": "user"}', Causeway_Version="AA")
+
+    def second(handler: Handler, request: Request) -> None:
+        asked.append(request.path.rpartition("/")[2])
+        if "sessions" in asked:
+            return handler.scripted("ok")
+        assert request.headers["causeway-version"] == "AA"
+        return handler.reply(503, b'{"code": "session_away"}', "application/problem+json", Causeway_Behind="true")
+
+    with serve(first) as one, serve(second) as two:
+        client = Client(one, two)
+        with Outbox(client, tmp_path, sent.put) as outbox:
+            for message in letters("1", "2"):
+                outbox.append(client.session("old"), message)
+            assert [sent.get(timeout=60).error for _ in range(2)] == [None, None]
+    assert asked[-3:] == ["messages", "sessions", "messages"]

@@ -33,7 +33,7 @@ def append_opening(calls: SessionCalls, messages: Iterable[NewMessage], labels: 
     """Appends messages, all or none. Opens the session if there is none, or none any more, of its name."""
     given = list(messages)
     try:
-        return (yield from calls.append_all(given))
+        return (yield from calls.append_all(given, opens=True))
     except Problem as problem:
         if problem.code not in MISSING:
             raise

@@ -39,6 +39,20 @@ class Call:
     doubted: int = DOUBTED
     file: bool = False
     """The answer is a file."""
+    opens: bool = False
+    """The caller opens the session if no node has it, also if it was seen at a node that is away now."""
+
+    def problem(self, reply: Reply) -> Problem:
+        """Reads an error answer.
+
+        For a call that opens its session, a node that has waited in vain for the session counts like one that has not
+        heard of it: the node that has it may be cut off for long, or gone for good.
+        """
+        problem = reply.problem()
+        if self.opens and problem.code == "session_away" and reply.headers.get("causeway-behind"):
+            title = "the session has not come"
+            return Problem(404, {"code": "session_not_found", "title": title, "detail": str(problem)})
+        return problem
 
     def content(self) -> bytes | None:
         if isinstance(self.body, bytes):
@@ -218,7 +232,7 @@ class Core:
             try:
                 return (yield from self.once(tour.node, call))
             except Refused as refused:
-                error: CausewayError = refused.reply.problem()
+                error: CausewayError = call.problem(refused.reply)
                 after = refused.reply.after
             except CausewayError as failed:
                 error = failed

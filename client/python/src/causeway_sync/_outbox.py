@@ -8,7 +8,7 @@ import os
 import secrets
 import threading
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Self
 
 from ._async_client import AsyncClient, AsyncSession
@@ -75,7 +75,7 @@ class _Queue:
         calls.headers = {"Causeway-Actor": letter.actor, "Causeway-Durability": letter.durability}
         append = calls.call("POST", "messages", body=letter.message, key=keyed(letter.message))
         try:
-            yield from self.core.call(append, forever=True)
+            yield from self.core.call(replace(append, opens=True), forever=True)
             return
         except Problem as problem:
             if problem.code != "session_not_found":

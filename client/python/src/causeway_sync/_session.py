@@ -79,8 +79,9 @@ class SessionCalls:
     def append(self, message: NewMessage) -> Steps[Message]:
         return (yield from self.ask("POST", "messages", body=message, key=keyed(message)))
 
-    def append_all(self, messages: Sequence[NewMessage], key: str = "") -> Steps[list[Message]]:
-        answer: dict[str, Any] = yield from self.ask("POST", "messages", body={"messages": list(messages)}, key=key)
+    def append_all(self, messages: Sequence[NewMessage], key: str = "", opens: bool = False) -> Steps[list[Message]]:
+        call = replace(self.call("POST", "messages", body={"messages": list(messages)}, key=key), opens=opens)
+        answer: dict[str, Any] = decoded((yield from self.core.call(call)))
         return answer["messages"]  # type: ignore[no-any-return]
 
     def messages(self, query: Query) -> Steps[tuple[list[Message], str | None]]:
