@@ -75,6 +75,9 @@ func (w *world) begin(in *intent, n *node) int {
 	id := len(w.history.Calls)
 	c := in.Asked(n.lane)
 	c.ID, c.Begin = id, w.now
+	if c.Do != check.Open && c.Do != check.ReadAll {
+		c.Last = w.clients.versions[in.mine()]
+	}
 	if mixed := !in.Call.Kind.reads() && w.mixed(n); mixed {
 		c.IfMatch = "" // a version may stand for two states
 		w.history.Resets = append(w.history.Resets, check.Reset{Node: n.lane, At: w.now})
@@ -93,10 +96,10 @@ func (w *world) serve(in *intent, n *node, id int) {
 			w.refused(in, n, id, err)
 		case in.Call.Kind.reads():
 			loop.Mended(func(then func(error)) {
-				_, err := w.serveRead(in, n, id)
+				_, err := w.serveRead(in, n, id, stale)
 				then(err)
 			}, n.mend, func(error) {
-				if c := &w.history.Calls[id]; stale && refusal.Absent(c.Code) {
+				if c := &w.history.Calls[id]; stale && c.Away && c.Outcome == check.Refused {
 					c.Code = codeOf(refusal.ErrSessionAway)
 				}
 			})
@@ -116,8 +119,10 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		sum := sha256.Sum256([]byte(in.String() + in.Target + in.Call.To))
 		copy(cmd.Request[:], sum[:])
 	}
+	gaps := n.gaps(&w.history.Calls[id], stale)
 	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a drive.Answer, err error) {
-		if stale && refusal.Absent(codeOf(err)) {
+		n.judgeAbsence(id, gaps, err)
+		if stale && w.history.Calls[id].Away {
 			err = refusal.ErrSessionAway
 		}
 		if err != nil {
@@ -197,8 +202,9 @@ func (w *world) refused(in *intent, n *node, id int, err error) {
 
 // serveRead answers a read from what is durable now, and gives what was shown, or why nothing was.
 // What a node shows in a fork is not judged: see [world.mixed].
-func (w *world) serveRead(in *intent, n *node, id int) (*check.Seen, error) {
+func (w *world) serveRead(in *intent, n *node, id int, stale bool) (*check.Seen, error) {
 	c := &w.history.Calls[id]
+	gaps := n.gaps(c, stale)
 	var err error
 	c.Seen, err = n.show(in.Call.Space, in.Call.Session)
 	if in.Call.Kind == CallChanges {
@@ -206,7 +212,7 @@ func (w *world) serveRead(in *intent, n *node, id int) (*check.Seen, error) {
 		c.Seen.Ops, err = n.ops(in.Call.Space)
 	}
 	c.End = w.now
-	if err != nil {
+	if n.judgeAbsence(id, gaps, err); err != nil {
 		c.Outcome, c.Code, c.Seen = check.Refused, codeOf(err), nil
 		w.mustBeCoded(n, c.Code, err)
 		return nil, err
@@ -256,7 +262,7 @@ func (w *world) decide(in *intent, n *node) bool {
 		if err != nil {
 			return false
 		}
-		if seen, err = w.serveRead(look, n, id); err != nil {
+		if seen, err = w.serveRead(look, n, id, false); err != nil {
 			return false
 		}
 		if in.Call.Kind == CallText && !w.readText(in, n, w.history.Calls[id].Seen) {

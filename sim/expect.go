@@ -57,7 +57,7 @@ func Facts() []string {
 		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired",
 		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
-		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
+		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
 		"write_came_late", "written_ahead",
 	}

@@ -68,18 +68,7 @@ func (n *node) checkWhole(c *Call, begun time.Duration) {
 
 // shownByAll reports whether every core node shows a session.
 func (w *world) shownByAll(space, id string) bool {
-	for _, c := range w.cores {
-		shown := false
-		err := c.inspect(func(r session.Reader) error {
-			v, err := session.Vector(r, space, id)
-			shown = !v.IsEmpty()
-			return err
-		})
-		if err != nil || !shown {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(w.cores, func(c *node) bool { return !c.hasSession(space, id) })
 }
 
 // anyFell reports whether the storage of a core node, or its copy of a stream, has

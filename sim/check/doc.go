@@ -22,6 +22,7 @@
 //	erased       erased stays erased (F59)
 //	stamps       stamps rise (I10)
 //	conditional  If-Match finds what it expects
+//	denials      who sends a version of a session is not told that there is none (I6)
 //	bounds       sizes stay within bounds (I12)
 //	liveness     everything reaches the core after the faults (I13)
 //

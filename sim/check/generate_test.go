@@ -61,7 +61,23 @@ func generate(seed uint64, o options) *generator {
 		g.step(o)
 	}
 	g.finish()
+	g.sendVersions()
 	return g
+}
+
+// sendVersions has clients send the version that they were given last. A node without the session says that it is away.
+func (g *generator) sendVersions() {
+	given := map[[2]string]*Call{} // by client and session
+	for i := range g.h.Calls {
+		c := &g.h.Calls[i]
+		at := [2]string{c.Client, c.Session}
+		if last := given[at]; last != nil && last.End < c.Begin && c.Do != Open {
+			c.Last, c.Away = last.Version, c.missed()
+		}
+		if c.Outcome == OK && c.Version != "" {
+			given[at] = c
+		}
+	}
 }
 
 func (g *generator) one(in int) bool { return g.rng.IntN(in) == 0 }

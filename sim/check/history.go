@@ -113,6 +113,7 @@ type Call struct {
 	Do         Action
 	Key        string // idempotency key; empty for none
 	IfMatch    string // version; empty for none
+	Last       string // version of the session that the client was given last, and sent along; empty for none
 	Values     []Value
 	Target     string        // message, counter, set or text that the action is about
 	By         int64         // for Add: a power of two, each at most once for a counter
@@ -123,6 +124,8 @@ type Call struct {
 
 	Outcome  Outcome
 	Code     string   // of a refusal, as the API has it
+	Away     bool     // the client was told that it may exist elsewhere, in place of the absence in Code or Seen
+	Reused   bool     // the node covers Last, but one of its authors fell back or was cloned, and may have used numbers twice
 	Core     bool     // acknowledged at level "core"; else "local"
 	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named

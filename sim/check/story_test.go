@@ -23,7 +23,7 @@ import (
 //	e1 append m1=a       with an id; other messages have the id m-VALUE
 //	e1 edit m-a b        redact m-a, patch /p a (- removes), add n 4, insert t a, remove t a,
 //	                     move active, erase, text t abcd -dropped, open ttl=1m
-//	                     key=K s=SESSION if=V v=V core want as well
+//	                     key=K s=SESSION if=V v=V last=V away reused core want as well
 //	e1 read a m-b=c|d m-e! f^m-a /p=x|y /q=-|y #n=5 %t=a,b $t=abcd state=paused gone=erased
 //	e1 changes e1~0.1=a edit:e1~0.2=b@90.1 erase:e1~0.3/other@92
 //	final e1 e2 a b      what both show in the end, with s=SESSION of another one
@@ -171,6 +171,12 @@ func (s *story) options(c *Call, f []string) (rest []string) {
 			c.IfMatch = value
 		case "v":
 			c.Version = value
+		case "last":
+			c.Last = value
+		case "reused":
+			c.Reused = true
+		case "away":
+			c.Away = true
 		case "ttl":
 			c.TTL = time.Minute
 		case "core":
@@ -369,7 +375,7 @@ var checkers = map[string]func(*index) Verdict{
 	"judgeable": judgeable, "survive": survive, "invented": invented, "once": once, "feeds": feeds, "causality": causality,
 	"convergent": convergent, "convergence": convergence, "content": content, "lifecycle": lifecycle, "erased": erased,
 	"stamps": stamps, "sets": sets, "texts": texts, "conditional": conditional, "bounds": bounds, "liveness": liveness,
-	"refusals": refusals,
+	"refusals": refusals, "denials": denials,
 }
 
 // TestStories runs each story past its checker. UPDATE=1 writes down what it says.

@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/sim/observe"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// gaps gives what a node knows of writes that it lacks, for a call that is about to be served. Unlike the API, it does
+// not wait for what the client's version names. stale says that the space is a guest's old copy.
+func (n *node) gaps(c *check.Call, stale bool) loop.Gaps {
+	var g loop.Gaps
+	if stale {
+		g.Seen = time.UnixMilli(1)
+	}
+	if c.Do == check.ReadAll {
+		return g
+	}
+	g.Filling = n.half.loop.MayLack(c.Space, c.Session) || n.core != nil && !n.core.caughtUp()
+	if c.Last != "" {
+		last, _ := versionOf(c.Last)
+		whole := false
+		err := n.inspect(func(r session.Reader) (err error) {
+			whole, err = n.half.ahead.Covers(r, c.Space, c.Session, last)
+			return err
+		})
+		g.Behind = !whole || err != nil // what is damaged cannot be shown to be there
+		c.Reused = !g.Behind && n.w.mayReuse(last)
+	}
+	return g
+}
+
+// mayReuse reports whether a node that wrote a part of a version may have given the same numbers to other ops.
+func (w *world) mayReuse(v vclock.Vector) bool {
+	for origin := range v.All() {
+		if slices.ContainsFunc(w.byName[origin.Node()], func(n *node) bool { return n.fell > 0 || n.clone != nil }) {
+			return true
+		}
+	}
+	return false
+}
+
+// judgeAbsence notes what the client of a call is told if err says that something is not there. The history keeps
+// what the store said too, so that a node is still found out which forgets what it has shown.
+func (n *node) judgeAbsence(id int, g loop.Gaps, err error) {
+	c := &n.w.history.Calls[id]
+	if c.Seen != nil && c.Seen.Gone == observe.Gone(session.ErrNoSession) {
+		err = session.ErrNoSession
+	}
+	if _, c.Away = errors.AsType[*loop.AwayError](g.Judge(err)); c.Away {
+		n.w.facts["told_away"]++
+	} else if errors.Is(err, session.ErrNoSession) {
+		n.checkRefilled(c)
+	}
+}
+
+// checkRefilled is an oracle: a core node that alone lost its storage does not deny a session that was acknowledged at
+// level core before that, and that all other core nodes show.
+func (n *node) checkRefilled(c *check.Call) {
+	if n.core == nil || n.fell == 0 || len(n.w.cores) == 1 {
+		return
+	}
+	for _, other := range n.w.cores {
+		if other != n && (other.fell > 0 || other.lost > 0 || other.rotten || !other.hasSession(c.Space, c.Session)) {
+			return
+		}
+	}
+	for i := range n.w.history.Calls {
+		if o := &n.w.history.Calls[i]; o.Core && o.End < n.fell && o.Space == c.Space && o.Session == c.Session {
+			n.w.problem("a node that is refilled denies no session", n.lane, "%s of %s is denied; call %d had it at level core at %v",
+				c.Session, c.Space, i, o.End)
+			return
+		}
+	}
+}
+
+// hasSession reports whether a node's store has something of a session.
+func (n *node) hasSession(space, id string) (yes bool) {
+	err := n.inspect(func(r session.Reader) error {
+		v, err := session.Vector(r, space, id)
+		yes = !v.IsEmpty()
+		return err
+	})
+	return yes && err == nil
+}
