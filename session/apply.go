@@ -164,10 +164,14 @@ func (a *applier) apply() error {
 	}
 	if !a.m.erased {
 		a.age()
-		if err := a.op.Body.apply(a); err != nil {
+		known, err := a.commands()
+		if err != nil {
 			return err
 		}
-		if err := a.remember(); err != nil {
+		if err := a.merge(known); err != nil {
+			return err
+		}
+		if err := a.remember(known); err != nil {
 			return err
 		}
 	}
@@ -321,15 +325,19 @@ type command struct {
 	count   uint64
 }
 
-// remember notes the op under its idempotency key.
-func (a *applier) remember() error {
+// commands lists what was written before under the op's idempotency key.
+func (a *applier) commands() ([]command, error) {
+	if _, erases := a.op.Body.(Erase); erases || a.op.Key == "" { // a damaged key must not hold up an erasure
+		return nil, nil
+	}
+	return commandsAt(a.tx, a.op.Space, a.op.Session, a.op.Key)
+}
+
+// remember notes the op under its idempotency key, behind the commands that are known there.
+func (a *applier) remember(known []command) error {
 	op := a.op
 	if op.Key == "" || a.m.erased {
 		return nil
-	}
-	known, err := commandsAt(a.tx, op.Space, op.Session, op.Key)
-	if err != nil {
-		return err
 	}
 	if i := slices.IndexFunc(known, func(c command) bool { return c.continuedBy(op) }); i >= 0 {
 		known[i].count++

@@ -21,7 +21,8 @@ type Bounds struct {
 // depends on. next is the cursor to go on from: since with what is listed. It
 // is valid at every node and loses nothing there. Each change's Version is the
 // cursor behind that change. since may be the vector of the session or of the
-// whole space.
+// whole space. Of several ops that were made for one request, the first that a
+// follower meets is told; the others have the type [ChangeRepeat].
 func Changes(r Reader, space, session string, since vclock.Vector, limit int) ([]Change, vclock.Vector, error) {
 	list, next, _, err := ChangesWithin(r, space, session, since, Bounds{Count: limit})
 	return list, next, err
@@ -37,7 +38,8 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 		return nil, since, false, err
 	}
 	next, list = since, []Change{}
-	bytes := 0
+	bytes, repeats := 0, NewRepeats(r, nil)
+	repeats.heads[session] = m
 	for dot, err := range uncovered(r, space, session, m, since) {
 		if err != nil {
 			return nil, since, false, err
@@ -50,6 +52,9 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 			return nil, since, false, err
 		}
 		c, err := shownChange(r, m, &op)
+		if err == nil {
+			err = repeats.Mark(&c, &op, next.Covers)
+		}
 		if err != nil {
 			return nil, since, false, err
 		}

@@ -37,6 +37,11 @@
 // see [conflict.Timeline]. When one message is put twice (one key at two edges), the put with the smaller stamp
 // and dot decides parent, place and content.
 //
+// Retries: the ops that several nodes make for one request are one write, dated by the first of them. Whoever has
+// seen one of them has seen all. The ops stay as they are, since feeds never change; see repeat.go. Applying such an
+// op reads the ops that the first try had not seen, so n retries within one partition cost n² reads. An op that repeats
+// nothing reads no other op.
+//
 // Names: a message without id and key is named by its dot and a check of its content, because two copies of one
 // edge's storage use a dot twice; earlier releases gave the dot alone. The id of a keyed message is a hash of
 // session, key and index, so that one retry at two edges is one message.
@@ -47,7 +52,8 @@
 // to be expensive costs its readers. A read merges for 0.1 s or so and keeps the result, and the client asks again
 // for the rest. Opened texts stay in memory. One is valid as long as the stored list begins with its ops, which a
 // chain of hashes proves, so a transaction that was rolled back does no harm. Of two ops under one key that say
-// the same, the later by stamp is withdrawn, by events that follow from that op alone.
+// the same, the later by stamp is withdrawn, by events that follow from that op alone. What somebody deleted
+// of its words is hidden in the earlier one; see textrepeat.go.
 //
 // Checkpoints: a short version must mean the same at every node, so its base is an op, which reaches all of them.
 // The op lies in a session that never ends, since ops of other sessions are forgotten. A base by time or by

@@ -24,6 +24,7 @@ type meta struct {
 	sets      bool
 	edits     bool
 	putAgain  bool
+	repeats   bool // several ops of one request have written items, see repeatmerge.go
 	texts     bool
 	tools     bool
 	unnamed   bool // no message has a record of its own by its id; false where an earlier version wrote the head
@@ -182,6 +183,7 @@ const (
 	metaDeadline  = 1 << 16
 	metaSystems   = 1 << 17
 	metaOlder     = 1 << 18
+	metaRepeats   = 1 << 19
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -247,6 +249,7 @@ func (m *meta) flags() uint64 {
 	set(metaRegisters, m.registers)
 	set(metaEdits, m.edits)
 	set(metaPutAgain, m.putAgain)
+	set(metaRepeats, m.repeats)
 	set(metaTexts, m.texts)
 	set(metaTools, m.tools)
 	set(metaOver, m.over != 0 && !m.erased)
@@ -288,7 +291,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		sets: flags&metaSets != 0, edits: flags&metaEdits != 0, putAgain: flags&metaPutAgain != 0,
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
-		systems: flags&metaSystems != 0,
+		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0,
 	}
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)

@@ -216,6 +216,9 @@ func (e *edits) append(b []byte) []byte {
 	return e.metadata.AppendBinary(e.content.AppendBinary(append(b, 0)))
 }
 
+// AppendBinary appends the stored form of e to b.
+func (e edits) AppendBinary(b []byte) []byte { return e.append(b) }
+
 func editsAt(r Reader, space, session, id string) (edits, error) {
 	key := namedKey(space, session, recEdits, id)
 	b, err := r.Get(key)

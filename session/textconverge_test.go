@@ -78,8 +78,8 @@ func (w *writer) send(cmd Command, before string) error {
 		if err != nil {
 			return err
 		}
-		if got := o.doc.String(); got != w.text {
-			return fmt.Errorf("a retry brings the client to %q, the text was %q", w.text, got)
+		if got, err := o.shown(); got != w.text || err != nil {
+			return fmt.Errorf("a retry brings the client to %q, the text was %q, %v", w.text, got, err)
 		}
 	} else if got := w.at.text("s", do.Name); got != w.text {
 		return fmt.Errorf("the answer brings the client to %q, the text is %q", w.text, got)
@@ -154,7 +154,7 @@ func TestTextsConverge(t *testing.T) {
 		for i := range 5 {
 			writers = append(writers, &writer{at: rs[i%3], base: Vec(t, rs[0]), text: "start", undoes: undoes})
 		}
-		words := 0
+		words, deleted := 0, map[rune]bool{}
 		word := func() string { words++; return string(rune(0x4e00+words)) + "é😀" + string(rune(0xac00+words)) }
 		for step := range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			w := writers[rng.IntN(len(writers))]
@@ -167,6 +167,10 @@ func TestTextsConverge(t *testing.T) {
 			if err != nil {
 				rt.Fatal(err)
 			}
+			typed, _ := text.Patch(before.text, cmd.Do.(EditText).Edits...)
+			for _, c := range before.text {
+				deleted[c] = deleted[c] || c > 0x4e00 && c < 0x1f000 && !strings.ContainsRune(typed, c)
+			}
 			if key != "" && rng.IntN(2) == 0 { // the answer was lost
 				other := rs[rng.IntN(3)]
 				if Vec(t, other).Includes(before.base) {
@@ -174,6 +178,7 @@ func TestTextsConverge(t *testing.T) {
 					if err := retry.send(cmd, before.text); err != nil {
 						rt.Fatal(err)
 					}
+					*w = writer{at: other, base: retry.base, text: retry.text, undoes: undoes} // the client stays there
 				}
 			}
 			disturb(rt, rng, rs)
@@ -186,6 +191,9 @@ func TestTextsConverge(t *testing.T) {
 					rt.Fatalf("word %d stands %d times in %q", n+1, c, whole)
 				}
 			}
+		}
+		if i := strings.IndexFunc(whole, func(c rune) bool { return deleted[c] }); i >= 0 && !undoes {
+			rt.Fatalf("%q was deleted and is back in %q", whole[i:i+3], whole)
 		}
 		if strings.Contains(whole, "nowhere") {
 			rt.Fatalf("an op that fits nowhere changed the text: %q", whole)

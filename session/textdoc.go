@@ -395,8 +395,10 @@ func (o *openedText) withdraw(dot vclock.Dot, edits []text.Edit) error {
 // such a name.
 func withdrawer(dot vclock.Dot) vclock.Origin {
 	sum := sha256.Sum256([]byte(dot.String()))
-	return vclock.Origin("!" + hex.EncodeToString(sum[:12]))
+	return vclock.Origin(withdrawerPrefix + hex.EncodeToString(sum[:12]))
 }
+
+const withdrawerPrefix = "!"
 
 // editAt makes edits as origin that were written on the text of a version.
 func (o *openedText) editAt(origin vclock.Origin, base vclock.Vector, edits []text.Edit) (text.Merged, error) {
@@ -404,8 +406,12 @@ func (o *openedText) editAt(origin vclock.Origin, base vclock.Vector, edits []te
 	if err != nil {
 		return text.Merged{}, err
 	}
+	unseen, err := o.hiddenAt(version, base.Covers) // the client's text lacks these characters
+	if err != nil {
+		return text.Merged{}, err
+	}
 	o.doc.ReplayLimit = textRebaseSteps
-	merged, err := o.doc.EditAt(origin, version, edits...)
+	merged, err := o.doc.EditAtCopies(origin, version, o.copies(anyOp), withdraws, append(unseen, edits...)...)
 	return merged, refusedEdit(err)
 }
 

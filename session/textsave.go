@@ -132,9 +132,9 @@ func (p *packed) counts(o *openedText) {
 	o.counts[origin] = list
 }
 
-// savedText gives the text of the saved document, if that holds all ops.
+// savedText gives the text of the saved document, if that holds all ops and can have no hidden characters.
 func savedText(r Reader, k textKey, h textHead) (shown string, ok bool, err error) {
-	if h.saved == 0 || h.saved < h.ops {
+	if h.saved == 0 || h.saved < h.ops || h.repeated {
 		return "", false, nil
 	}
 	doc, err := shownDoc(r, k, h, nil)

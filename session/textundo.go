@@ -25,10 +25,15 @@ func (w *author) undo(o *openedText, base vclock.Vector) (text.Merged, vclock.Do
 	if err != nil {
 		return text.Merged{}, target, err
 	}
+	hidden, err := o.deleteHidden(w.origin)
+	if err != nil {
+		return text.Merged{}, target, err
+	}
 	merged, err := o.doc.Undo(w.origin, spans...)
 	if err != nil {
 		return merged, target, refusedEdit(err)
 	}
+	merged.Edits = append(hidden, merged.Edits...)
 	bytes := 0
 	for i := range merged.Edits {
 		bytes += len(merged.Edits[i].Ins)
@@ -94,13 +99,17 @@ func (o *openedText) made(dot vclock.Dot) (s text.Span, taken bool) {
 	return text.Span{Agent: dot.Origin, From: from + 1, To: to + 1}, taken
 }
 
-// since gives the edits that turn the text of a version into the present one.
+// since gives the edits that turn the text that readers got at a version into the document's present text.
 func (o *openedText) since(base vclock.Vector) ([]text.Edit, error) {
 	version, err := o.version(o.at(base))
 	if err != nil {
 		return nil, err
 	}
 	o.doc.ReplayLimit = textRebaseSteps
+	back, err := o.unhide(base, version)
+	if err != nil {
+		return nil, err
+	}
 	edits, err := o.doc.Changes(version)
-	return edits, refusedEdit(err)
+	return append(back, edits...), refusedEdit(err)
 }

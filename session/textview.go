@@ -55,7 +55,7 @@ func shownText(r Reader, texts *Texts, k textKey, h textHead) (string, error) {
 		return "", err
 	}
 	texts.put(o)
-	return o.doc.String(), nil
+	return o.shown()
 }
 
 // texts hashes the texts. One that is too big to be shown is so everywhere.

@@ -46,6 +46,7 @@ type ToolClaim struct {
 	Result  json.RawMessage `json:"result,omitempty"`
 	Failed  bool            `json:"failed,omitempty"`
 
+	op   *Op
 	dot  vclock.Dot
 	rank conflict.Rank
 	over bool // taken over by another
@@ -132,12 +133,28 @@ func toolIn(r Reader, space, key string, l ledger) (Tool, error) {
 			return t, err
 		}
 	}
-	slices.SortFunc(all, ToolClaim.compare)
+	all = withoutRepeats(all)
 	t.Claim, t.Others, t.Status = &all[0], all[1:], ToolClaimed
 	if t.Claim.DoneAt != nil {
 		t.Status, t.Result, t.Failed = ToolDone, t.Claim.Result, t.Claim.Failed
 	}
 	return t, nil
+}
+
+// withoutRepeats sorts claims, the one that holds first, and keeps one of the claims that were made for one request.
+// Taking one of these over takes over all of them.
+func withoutRepeats(all []ToolClaim) []ToolClaim {
+	for i := range all {
+		all[i].over = all[i].over || slices.ContainsFunc(all, func(c ToolClaim) bool { return c.over && c.op.repeats(all[i].op) })
+	}
+	slices.SortFunc(all, ToolClaim.compare)
+	var kept []ToolClaim
+	for _, c := range all {
+		if !slices.ContainsFunc(kept, func(k ToolClaim) bool { return k.op.repeats(c.op) }) {
+			kept = append(kept, c)
+		}
+	}
+	return kept
 }
 
 // show reads a claim and its first outcome.
@@ -149,7 +166,7 @@ func (l ledger) show(r Reader, space string, c claimed) (ToolClaim, error) {
 	x, _ := op.Body.(Claim)
 	t := ToolClaim{
 		ID: op.Dot.String(), By: x.By, Actor: op.Actor, Origin: string(op.Dot.Origin), At: op.Stamp.Time(),
-		Decided: DecidedLocal, dot: op.Dot, rank: rankOf(&op),
+		Decided: DecidedLocal, op: &op, dot: op.Dot, rank: rankOf(&op),
 		over: slices.ContainsFunc(l, func(o claimed) bool { return o.over == c.dot }),
 	}
 	if x.Arbitrated {

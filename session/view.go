@@ -81,7 +81,7 @@ type Message struct {
 
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
-	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown"; of spaces also "forgotten", "checkpoint"; of late writes also "damaged"
+	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "expiry", "expire", "erase", "erased", "repeat", "unknown"; of spaces also "forgotten", "checkpoint"; of late writes also "damaged"
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
 	Version string          `json:"version"` // cursor: everything up to and including this change
@@ -100,6 +100,10 @@ type Change struct {
 	// Traceparent is the change's place in a trace of OpenTelemetry (W3C Trace Context), where the node makes traces.
 	Traceparent string `json:"traceparent,omitempty"`
 	Ops         uint64 `json:"ops,omitempty"` // forgotten: how many ops went with their sessions, Dot last; nothing else is told
+	// Repeats is, for the type "repeat", the op under which the follower got this write.
+	Repeats string `json:"repeats,omitempty"`
+	// Early says, in the changes of a space, that the follower has not got all that the author had seen in the session.
+	Early bool `json:"early,omitempty"`
 }
 
 // ToolChange is a claim of a tool call or its outcome, in a list of changes.

@@ -1,0 +1,185 @@
+package session
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// A client that gets no answer sends its request again, perhaps to a node that does not have the first try yet.
+// Each node then makes an op. These ops repeat each other, and together they are one write. This file finds
+// them. repeatmerge.go merges them, textlog.go does that for texts and place.go for messages.
+
+// repeats reports whether two ops were made for the same request.
+func (op *Op) repeats(other *Op) bool {
+	if op.Key != other.Key || op.KeyIndex != other.KeyIndex || op.Request != other.Request ||
+		op.Session != other.Session || reflect.TypeOf(op.Body) != reflect.TypeOf(other.Body) {
+		return false
+	}
+	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
+		return x == other.Body.(Erase) && (op.Key != "" || x.Cleared)
+	}
+	return op.Key != "" && sameTarget(op.Body, other.Body)
+}
+
+// sameTarget reports whether two bodies of one kind are about the same thing. The ops of one request always are.
+// Ops that only share a key and a digest, such as those of two imported files, must not take each other's place.
+func sameTarget(a, b Body) bool {
+	switch x := a.(type) {
+	case Put:
+		return x.ID == b.(Put).ID
+	case Edit:
+		return x.Message == b.(Edit).Message
+	case Redact:
+		return x == b.(Redact)
+	case Transition:
+		return x.To == b.(Transition).To
+	case TextEdit:
+		return x.Name == b.(TextEdit).Name
+	case Adjust:
+		return slices.EqualFunc(x.Changes, b.(Adjust).Changes, func(c, d Adjustment) bool {
+			return c.Kind == d.Kind && c.Path == d.Path && c.By == d.By && bytes.Equal(c.Value, d.Value)
+		})
+	case Open, Set, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	}
+	return true
+}
+
+// repeatsAmong returns the ops that repeat op. known are the commands under its key. Messages may lack their content.
+func repeatsAmong(r Reader, op *Op, known []command) ([]Op, error) {
+	var found []Op
+	for _, c := range known {
+		dot := c.first
+		if uint64(op.KeyIndex) < c.count { // else an import wrote a message of a batch alone
+			dot.Seq += vclock.Seq(op.KeyIndex)
+		}
+		if c.request != op.Request || dot == op.Dot {
+			continue
+		}
+		other, _, err := outlineAt(r, op.Space, dot)
+		if err != nil {
+			return nil, fmt.Errorf("read an op under the key of %v: %w", op.Dot, err)
+		}
+		if op.repeats(&other) {
+			found = append(found, other)
+		}
+	}
+	return found, nil
+}
+
+// repeatsOf returns the applied ops that repeat op.
+func repeatsOf(r Reader, op *Op) ([]Op, error) {
+	if op.Key == "" {
+		return nil, nil
+	}
+	known, err := commandsAt(r, op.Space, op.Session, op.Key)
+	if err != nil {
+		return nil, err
+	}
+	return repeatsAmong(r, op, known)
+}
+
+// write is all ops that were made for one request, the earliest first. A write that was not repeated has one op.
+type write []Op
+
+// writeOf makes a write of an op and its repeats.
+func writeOf(op *Op, repeats []Op) write {
+	w := append(write{*op}, repeats...)
+	slices.SortFunc(w, func(a, b Op) int { return madeOrder(&a, &b) })
+	return w
+}
+
+func madeOrder(a, b *Op) int { return cmp.Or(a.Made().Compare(b.Made()), a.Dot.Compare(b.Dot)) }
+
+// has reports whether the named op is one of the write.
+func (w write) has(dot vclock.Dot) bool {
+	return slices.ContainsFunc(w, func(op Op) bool { return op.Dot == dot })
+}
+
+// within reports whether v covers an op of the write.
+func (w write) within(v vclock.Vector) bool {
+	return slices.ContainsFunc(w, func(op Op) bool { return v.Covers(op.Dot) })
+}
+
+// saw reports whether the author of any op of the write had seen the named op.
+func (w write) saw(dot vclock.Dot) bool {
+	return slices.ContainsFunc(w, func(op Op) bool { return op.Deps.Covers(dot) })
+}
+
+// follows reports whether w comes after the write v, and so replaces what v left at the same place.
+//
+// An author that had seen one op of v has seen v. What only a retry of w had seen counts if it is older than the
+// first try: a retry never replaces what was written in the meantime. So two writes cannot follow each other.
+func (w write) follows(v write) bool {
+	if v.within(w[0].Deps) {
+		return true
+	}
+	return madeOrder(&v[0], &w[0]) < 0 && slices.ContainsFunc(w[1:], func(op Op) bool { return v.within(op.Deps) })
+}
+
+// merged returns the op that stands for the write: the first one. A patch also removes the leaves that only
+// another node had below a path, and these come from the later ops.
+func (w write) merged() Op {
+	op := w[0]
+	first, patches := leavesOf(op.Body)
+	if !patches {
+		return op
+	}
+	all, taken := slices.Clip(first), map[string]bool{}
+	for i := range w {
+		written, _ := leavesOf(w[i].Body)
+		for _, l := range written {
+			if i > 0 && !taken[l.Path] {
+				all = append(all, l)
+			}
+			taken[l.Path] = true
+		}
+	}
+	op.Body = Set{Leaves: all}
+	return op
+}
+
+// leavesOf returns the leaves of the context that a body writes, and false for other kinds of body.
+func leavesOf(body Body) ([]Leaf, bool) {
+	if x, opens := body.(Open); opens {
+		return x.Context, true
+	}
+	x, sets := body.(Set)
+	return x.Leaves, sets
+}
+
+// HasRepeats reports whether a session has values, counters, sets, edits, states or deadlines that several ops of
+// one request wrote. Earlier versions merged such ops as separate writes, and [Rebuild] corrects that.
+func HasRepeats(r Reader, space, session string) (bool, error) {
+	m, err := metaAt(r, space, session)
+	if err != nil || m == nil || m.gone() || m.vector.Len() < 2 {
+		return false, err
+	}
+	if !m.registers && !m.counters && !m.sets && !m.edits && len(m.life.Moves)+len(m.deadlines) == 0 {
+		return false, nil
+	}
+	var firsts []vclock.Dot
+	for e, err := range r.Scan(namedKey(space, session, recKey, ""), nil, false) {
+		if err != nil {
+			return false, fmt.Errorf("read idempotency keys of session %s: %w", session, err)
+		}
+		known, err := decodeCommands(e.Key, e.Value)
+		if err != nil {
+			return false, err
+		}
+		for i := 1; i < len(known); i++ {
+			firsts = append(firsts, known[i].first)
+		}
+	}
+	for _, dot := range firsts {
+		op, _, err := outlineAt(r, space, dot)
+		if err != nil || mergesByOrder(op.Body) {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
