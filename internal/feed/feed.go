@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // API is the HTTP API of a node, such as a [client.Client].
@@ -139,7 +140,7 @@ func (f *Feed) note(ctx context.Context, since string) error {
 	return nil
 }
 
-// page waits for changes. Those of feeds themselves are left out.
+// page waits for changes. Repeats and the changes of feeds themselves are left out.
 func (f *Feed) page(ctx context.Context, since string) (list []Change, next string, err error) {
 	var page struct {
 		Changes []json.RawMessage `json:"changes"`
@@ -156,6 +157,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 	}
 	for _, raw := range page.Changes {
 		var c struct {
+			Type    string `json:"type"`
 			Session string `json:"session"`
 			Op      string `json:"op"`
 		}
@@ -166,7 +168,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		if err != nil {
 			return nil, "", err
 		}
-		if !of {
+		if !of && c.Type != session.ChangeRepeat {
 			list = append(list, Change{c.Session, c.Op, raw})
 		}
 	}

@@ -116,7 +116,7 @@ func (s Start) mend() (mended bool, err error) {
 	}
 }
 
-// apply builds each session again that has ops which the version before did not know.
+// apply builds each session again that has ops which the version before did not know, or merged otherwise.
 // Where something is damaged it is repaired first: the next start tries again.
 func (s Start) apply() error {
 	var due []drive.Repair

@@ -154,7 +154,12 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	set := n.ahead.Load() // first, as in show
 	err = n.read(ctx, func(r session.Reader) error {
 		if id == "" { // in the order in which ops came to the store
-			changes, next, more, err = drive.SpaceChanges(r, space, since, b, set.Changes(r, n.cfg.Name))
+			var p drive.Page
+			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.now())
+			changes, next, more = p.Changes, p.Next, p.More
+			if p.Again > 0 {
+				n.hub.notifyAfter(space, p.Again)
+			}
 		} else {
 			changes, next, more, err = drive.Changes(set.Over(r), space, id, since, b)
 		}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"sync"
+	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -13,6 +14,7 @@ import (
 type hub struct {
 	mu     sync.Mutex
 	topics map[topic][]*watcher // no list is empty
+	due    map[string]time.Time // by space: when [hub.notifyAfter] tells its watchers next
 }
 
 // watcher is one who watches.
@@ -64,6 +66,26 @@ func (h *hub) notify(space string, sessions ...string) {
 	for _, s := range sessions {
 		h.tell(topic{space, s})
 	}
+}
+
+// notifyAfter tells the watchers of a space after a while, unless they will be told sooner.
+func (h *hub) notifyAfter(space string, wait time.Duration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	at := time.Now().Add(wait)
+	if due, ok := h.due[space]; ok && due.Before(at.Add(time.Second)) {
+		return
+	}
+	if h.due == nil {
+		h.due = make(map[string]time.Time)
+	}
+	h.due[space] = at
+	time.AfterFunc(wait, func() {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		delete(h.due, space)
+		h.tell(topic{space: space})
+	})
 }
 
 // notifyAll tells the watchers of the space and of each of its sessions, when

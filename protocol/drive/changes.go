@@ -2,6 +2,7 @@ package drive
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -55,39 +56,81 @@ func Number(changes []session.Change, since vclock.Vector) error {
 	return nil
 }
 
-// SpaceChanges is [Changes] for a whole space; shown gives the change of an op. The order is that of arrival, but an op
-// that came before its causes stands behind them as soon as the store has them.
+// SpaceChanges is [SpacePage] for a caller without a clock: no op is held back for a cause that the store lacks.
 func SpaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds,
 	shown func(*session.Op) (session.Change, error),
 ) ([]session.Change, vclock.Vector, bool, error) {
-	l := lister{r: r, space: space, since: since, shown: shown, listed: map[vclock.Origin]vclock.Seq{}}
+	p, err := SpacePage(r, space, since, b, shown, replica.Now{})
+	return p.Changes, p.Next, p.More, err
+}
+
+// Page is some changes of a space.
+type Page struct {
+	Changes []session.Change // without versions, see [Number]
+	Next    vclock.Vector    // the cursor behind them
+	More    bool             // the next page may have more at once
+	// Again is when to read again although nothing was stored: an op is held back until then. Zero if none is.
+	Again time.Duration
+}
+
+// SpacePage is [Changes] for a whole space; shown gives the change of an op.
+//
+// The order is that of arrival, but an op stands behind its causes: the ops that its author had seen in the session.
+// If the store lacks a cause, the op is held back, and so is the rest of its feed, since a cursor has no gaps. The cause
+// may be lost, or lie behind a cut link, and the followers must not lose the feed's other sessions with it. So after
+// [CauseWait] the op is listed as [session.Change.Early]. An op that this node wrote ahead of its space is listed so at once.
+func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bounds,
+	shown func(*session.Op) (session.Change, error), now replica.Now,
+) (Page, error) {
+	l := lister{r: r, space: space, since: since, shown: shown, now: now, listed: map[vclock.Origin]vclock.Seq{}}
+	var err error
+	if l.repeats, err = repeatsIn(r, space); err != nil {
+		return Page{Next: since}, err
+	}
 	for {
 		before := l.skipped
 		frames, _, more, err := replica.Missing(r, space, since.Merge(before), replica.Budget{Ops: b.Count, Bytes: b.Bytes})
 		for i := 0; i < len(frames) && err == nil; i++ {
 			err = l.take(frames[i])
 		}
+		stuck := l.skipped.Len() == before.Len()
 		switch {
 		case err != nil:
-			return nil, since, false, err
+			return Page{Next: since}, err
 		case len(l.changes) > 0 || l.skipped.IsEmpty():
-			return l.changes, l.next(), more || !l.skipped.IsEmpty(), NameChanges(r, space, l.changes)
-		case l.skipped.Len() == before.Len(): // after a fork, ops can name each other as causes
+			return Page{l.changes, l.next(), more || !l.skipped.IsEmpty(), l.again}, NameChanges(r, space, l.changes)
+		case stuck && l.again > 0:
+			return Page{Next: since, Again: l.again}, nil
+		case stuck: // after a fork, ops can name each other as causes
 			l.skipped, l.anyOrder = vclock.Vector{}, true
 		}
 	}
 }
 
+// repeatsIn returns what marks the repeats in one page of a space. A follower may have been given ops that still wait.
+func repeatsIn(r session.Reader, space string) (*session.Repeats, error) {
+	waits, err := replica.Waiting(r, space, "", func(vclock.Origin) bool { return true })
+	if err != nil || !waits {
+		return session.NewRepeats(r, nil), err
+	}
+	return session.NewRepeats(r, func(id string) ([]vclock.Dot, error) {
+		return replica.WaitingDots(r, space, id, vclock.Vector{})
+	}), nil
+}
+
 // lister makes one page of the changes of a space.
 type lister struct {
-	r     session.Reader
-	space string
-	since vclock.Vector
-	shown func(*session.Op) (session.Change, error)
+	r       session.Reader
+	space   string
+	since   vclock.Vector
+	shown   func(*session.Op) (session.Change, error)
+	now     replica.Now
+	repeats *session.Repeats
 
 	changes  []session.Change
 	listed   map[vclock.Origin]vclock.Seq
 	skipped  vclock.Vector // covers the feeds that go on in a later page
+	again    time.Duration // see [Page]
 	anyOrder bool
 }
 
@@ -105,12 +148,9 @@ func (l *lister) take(f *protocol.Frame) error {
 		if err != nil {
 			return fmt.Errorf("op of %s of %s: %w", f.Origin, l.space, err)
 		}
-		if early, err := l.early(&op); early || err != nil {
+		c, due, err := l.change(&op)
+		if !due || err != nil {
 			l.skipped = l.skipped.With(vclock.Dot{Origin: f.Origin, Seq: protocol.MaxSeq})
-			return err
-		}
-		c, err := l.shown(&op)
-		if err != nil {
 			return err
 		}
 		l.changes, l.listed[f.Origin] = append(l.changes, c), op.Dot.Seq
@@ -118,19 +158,64 @@ func (l *lister) take(f *protocol.Frame) error {
 	return nil
 }
 
-// early reports whether the store has a cause of an op that is not listed yet.
-func (l *lister) early(op *session.Op) (bool, error) {
-	for origin, seq := range op.Deps.All() {
-		through := max(l.listed[origin], l.since.At(origin))
-		if seq <= through || l.anyOrder {
+// change returns the change of an op, or false if the op belongs in a later page.
+func (l *lister) change(op *session.Op) (c session.Change, due bool, err error) {
+	lacks, stored, err := l.causes(op)
+	if err != nil || stored && !l.anyOrder {
+		return c, false, err
+	}
+	if c, err = l.shown(op); err != nil {
+		return c, false, err
+	}
+	early := lacks && c.Type != "erase" && c.Type != "erased" // nothing of these causes will be shown
+	if early {
+		if held, err := l.hold(op); held || err != nil {
+			return c, false, err
+		}
+	}
+	c.Early = early
+	return c, true, l.repeats.Mark(&c, op, l.given)
+}
+
+// given reports whether the follower has the named op, with this page so far.
+func (l *lister) given(d vclock.Dot) bool { return d.Seq <= l.through(d.Origin) }
+
+func (l *lister) through(origin vclock.Origin) vclock.Seq {
+	return max(l.listed[origin], l.since.At(origin))
+}
+
+// causes reports whether the follower lacks a cause of an op, and whether the store has more of such a cause's feed.
+func (l *lister) causes(op *session.Op) (lacks, stored bool, err error) {
+	wide := *op
+	if err := session.Widen(l.r, &wide); err != nil {
+		return false, false, err
+	}
+	for origin, seq := range wide.Deps.All() {
+		if seq <= l.through(origin) {
 			continue
 		}
 		head, err := replica.HeadOf(l.r, protocol.Feed{Space: l.space, Origin: origin})
-		if err != nil || head.Seq > through {
-			return err == nil, err
+		if lacks = true; err != nil || head.Seq > l.through(origin) {
+			return true, err == nil, err
 		}
 	}
-	return false, nil
+	return lacks, false, nil
+}
+
+// hold reports whether an op whose cause the store lacks is still held back, and notes until when.
+func (l *lister) hold(op *session.Op) (bool, error) {
+	came, waits, err := replica.WaitsSince(l.r, protocol.Feed{Space: l.space, Origin: op.Dot.Origin}, op.Session)
+	if err != nil || !waits || came == 0 || l.now.Wall == 0 {
+		return false, err
+	}
+	left := CauseWait - time.Duration(int64(l.now.Wall)-int64(came))*time.Millisecond
+	if left <= 0 || left > 2*CauseWait { // the second: the clock was put back
+		return false, nil
+	}
+	if l.again == 0 || left < l.again {
+		l.again = left
+	}
+	return true, nil
 }
 
 func (l *lister) next() vclock.Vector {

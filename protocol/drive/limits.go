@@ -20,6 +20,9 @@ const (
 	// others wait to write. What is larger is shown after the commit: see [Answer.Show].
 	MaxAnswerRecords = 128
 
+	// CauseWait is how long the followers of a space are not given an op whose cause has not come; see [SpacePage].
+	CauseWait = time.Minute
+
 	SweepEvery     = time.Second      // between sweeps
 	CoreSweepGrace = time.Minute      // how much later than the opening node a core node writes an expiry
 	KeepEvery      = time.Second      // between commits of outbox cursors

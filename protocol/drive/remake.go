@@ -38,7 +38,7 @@ var remakes = []struct {
 	{"h/", 3, packAgain},
 	{"e/", 3, foldAgain},
 	{"p/", 1, spaceAgain},
-	{"w/", 3, emptyAgain}, // that an op waits
+	{"w/", 3, emptyAgain}, // that an op waits; without the time, followers get it at once
 	{"a/", 2, emptyAgain}, // that a session was active
 	{"b/", 2, emptyAgain}, // that a session has a label
 	{"x/", 2, emptyAgain}, // when to look at a session
@@ -58,6 +58,7 @@ var remakes = []struct {
 	{"n/ticket", 1, dropIt},   // the next start takes a new origin
 	{"n/names", 1, dropIt},    // the names are noted again
 	{"n/kinds", 1, dropIt},    // the sessions are looked through again
+	{"n/rules", 1, dropIt},    // likewise
 	{"n/labels", 1, dropIt},   // the labels are listed again
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},

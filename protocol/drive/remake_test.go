@@ -48,7 +48,7 @@ func everyKind(t *testing.T) *peer {
 		if err := Upgrade(tx); err != nil {
 			return err
 		}
-		if err := Applied(tx); err != nil {
+		if err := errors.Join(Applied(tx), tx.Put(kindsKey, []byte{1})); err != nil { // the second as the version before did
 			return err
 		}
 		if _, _, err := (Labelling{}).Go(tx); err != nil {
@@ -143,6 +143,8 @@ func TestRemake(t *testing.T) {
 		switch how {
 		case dropIt:
 			want = nil
+		case emptyAgain: // since when an op waits is lost
+			want = []byte{}
 		case cursorAgain:
 			want = make([]byte, 8)
 		case packAgain, foldAgain: // the rest is to be fetched: see session.TestLostPack, TestRemakeFold

@@ -47,7 +47,7 @@ func Upgraded(r session.Reader) (bool, error) {
 
 // LookAgain has the steps of an upgrade be taken again: an earlier version has written since.
 func LookAgain(tx session.Tx) error {
-	for _, key := range [][]byte{namesKey, kindsKey} {
+	for _, key := range [][]byte{namesKey, rulesKey} {
 		if err := tx.Delete(key); err != nil {
 			return err
 		}
@@ -106,17 +106,23 @@ func (l Labelling) Go(tx session.Tx) (next Labelling, done bool, err error) {
 	return l, true, session.LabelsNoted(tx)
 }
 
-// kindsKey holds the last kind of op that the version applied which built the sessions.
+// rulesKey holds what the version knew that built the sessions: the last kind of op, then mergeRules.
+var rulesKey = []byte("n/rules")
+
+// kindsKey is what the version before rulesKey wrote in its place. It writes the key again at a start that finds none,
+// so the key also shows that the node has gone back to that version in between.
 var kindsKey = []byte("n/kinds")
 
-// Unapplied lists the sessions that have ops which an earlier version kept and could not
-// apply, to be built again at the start, see [RebuildSession]; then [Applied] is called.
-// After an error that wraps [session.ErrCorrupt] the list lacks some of them. Looked: it was
+// mergeRules counts the changes of the merge rules. 1: the ops of one request are one write, see [session.HasRepeats].
+const mergeRules = 1
+
+// Unapplied lists the sessions that an earlier version built otherwise than this one would: they have ops which it kept
+// and could not apply, or which it merged by other rules. They are to be built again at the start, see [RebuildSession];
+// then [Applied] is called. After an error that wraps [session.ErrCorrupt] the list lacks some of them. Looked: it was
 // done before.
 func Unapplied(r session.Reader) (due []Repair, looked bool, err error) {
-	last, _, err := readOwn(r, kindsKey)
-	if kind, _ := binary.Uvarint(last); err != nil || kind >= session.LastKind {
-		return nil, err == nil, err
+	if looked, err = builtAlike(r); looked || err != nil {
+		return nil, looked, err
 	}
 	spaces, err := replica.Spaces(r)
 	if err != nil {
@@ -126,9 +132,10 @@ func Unapplied(r session.Reader) (due []Repair, looked bool, err error) {
 		ids, damage := session.SessionNames(r, space, "", 0)
 		err = errors.Join(err, damage)
 		for _, id := range ids {
-			has, damage := session.HasUnknown(r, space, id)
-			err = errors.Join(err, damage)
-			if has {
+			unknown, damage := session.HasUnknown(r, space, id)
+			repeats, more := session.HasRepeats(r, space, id)
+			err = errors.Join(err, damage, more)
+			if unknown || repeats {
 				due = append(due, Repair{Space: space, Session: id})
 			}
 		}
@@ -136,7 +143,22 @@ func Unapplied(r session.Reader) (due []Repair, looked bool, err error) {
 	return due, false, err
 }
 
-// Applied notes that no session lacks what this version can apply.
+// builtAlike reports whether only versions that know what this one knows have built the sessions.
+func builtAlike(r session.Reader) (bool, error) {
+	earlier, damaged, err := readOwn(r, kindsKey)
+	if err != nil || earlier != nil || damaged {
+		return false, err
+	}
+	known, _, err := readOwn(r, rulesKey)
+	kind, n := binary.Uvarint(known)
+	rules, _ := binary.Uvarint(known[max(n, 0):])
+	return err == nil && kind >= session.LastKind && rules >= mergeRules, err
+}
+
+// Applied notes that all sessions are as this version builds them.
 func Applied(tx session.Tx) error {
-	return tx.Put(kindsKey, binary.AppendUvarint(nil, session.LastKind))
+	if err := tx.Delete(kindsKey); err != nil {
+		return err
+	}
+	return tx.Put(rulesKey, binary.AppendUvarint(binary.AppendUvarint(nil, session.LastKind), mergeRules))
 }

@@ -58,7 +58,7 @@ func (t *Topic[E]) join(r *Reader) {
 	case r.since.Includes(t.cursor):
 		r.next = t.next()
 		r.same = t.cursor.Includes(r.since)
-	case r.since.Includes(t.base):
+	case r.since.Includes(t.base) && !t.skips(r.since):
 		r.next = t.first
 		r.same = t.base.Includes(r.since)
 		for i := range t.items {
@@ -69,6 +69,20 @@ func (t *Topic[E]) join(r *Reader) {
 	}
 	r.follows = true
 	t.followers++
+}
+
+// skips reports whether since covers an item of the tail but not one before it. Items are marked as repeats for those
+// who get them in the tail's order. A client that got them in another order, at another node, reads from the store.
+func (t *Topic[E]) skips(since vclock.Vector) bool {
+	lacks := false
+	for i := range t.items {
+		covered := since.Covers(t.items[i].Dot)
+		if covered && lacks {
+			return true
+		}
+		lacks = !covered
+	}
+	return false
 }
 
 // part ends following.

@@ -48,6 +48,9 @@ func (t *Topic[E]) Cursor() vclock.Vector { return t.cursor }
 // Readers counts those who take part.
 func (t *Topic[E]) Readers() int { return t.readers }
 
+// Loading reports whether some who take part read from the store.
+func (t *Topic[E]) Loading() bool { return t.followers < t.readers }
+
 // Held counts the changes that are kept, and their bytes.
 func (t *Topic[E]) Held() (items, bytes int) { return len(t.items), t.bytes }
 

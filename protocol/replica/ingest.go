@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -42,8 +43,12 @@ func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, e
 		return Ingested{}, err
 	}
 	done := Ingested{Added: len(ops)}
+	came := now.Wall
+	if f.Origin == r.origin { // written here, to a session that is shown ahead of its space
+		came = 0
+	}
 	for i, op := range ops {
-		if err := a.take(f.Entries[skip+i], op, &done); err != nil {
+		if err := a.take(f.Entries[skip+i], op, came, &done); err != nil {
 			return Ingested{}, err
 		}
 		// A stamp too far ahead is applied causally and does not move our clock.
@@ -136,12 +141,13 @@ func (a *appender) fold(f *protocol.Frame) (Ingested, error) {
 	return done, a.save()
 }
 
-// take stores one op and applies it, and whatever waited for it, if it can.
-func (a *appender) take(e protocol.Entry, op session.Op, done *Ingested) error {
+// take stores one op and applies it, and whatever waited for it, if it can. If the op has to wait, came is noted;
+// see [WaitsSince].
+func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Ingested) error {
 	applied, err := a.apply(op)
 	if errors.Is(err, session.ErrNotReady) {
 		a.space.waiting++
-		if err := a.tx.Put(session.WaitKey(&op), nil); err != nil {
+		if err := a.tx.Put(session.WaitKey(&op), binary.AppendUvarint(nil, came)); err != nil {
 			return err
 		}
 		if err := a.store(e, 0); err != nil {

@@ -91,7 +91,7 @@ func (t *topic) readPage() (more bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.tail.Grow(items)
-	if len(items) > 0 || err != nil || t.err != nil {
+	if len(items) > 0 || err != nil || t.err != nil || t.tail.Loading() { // the store may give them what it held back
 		for s := range t.subs { // in any order: each is woken for itself
 			s.wake()
 		}
@@ -176,15 +176,18 @@ func (s *Sub) next() (Batch, error) {
 		if err != nil || !b.Empty() {
 			return b, err
 		}
-		if !load {
-			if b, err = s.stand(); b.Tell {
-				s.listen()
+		if load {
+			var again bool
+			if b, again, err = s.load(); err != nil || !b.Empty() {
+				return b, err
+			} else if again {
+				continue
 			}
-			return b, err
 		}
-		if b, err = s.load(); err != nil || !b.Empty() {
-			return b, err
+		if b, err = s.stand(); b.Tell {
+			s.listen()
 		}
+		return b, err
 	}
 }
 
@@ -210,23 +213,24 @@ func (t *topic) has(s *Sub) bool {
 	return ok
 }
 
-// load reads one page from the store.
-func (s *Sub) load() (b Batch, err error) {
+// load reads one page from the store. If that is empty, again says whether there is more to take now. There is not
+// if the store holds changes back that the topic began behind: then the client waits until it is woken.
+func (s *Sub) load() (b Batch, again bool, err error) {
 	t := s.topic
 	t.hub.loads <- struct{}{}
 	items, more, err := t.page(s.since(), nil)
 	<-t.hub.loads
 	if err != nil {
-		return b, err
+		return b, false, err
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.has(s) {
-		return b, errEnded
+		return b, false, errEnded
 	}
 	b.Changes = t.tail.Loaded(s.reader, items, !more)
 	b.Version = s.reader.Since()
-	return b, nil
+	return b, more || !t.tail.MustLoad(s.reader), nil
 }
 
 func (s *Sub) since() vclock.Vector {
