@@ -37,7 +37,8 @@ const (
 // or of a document, "" the beginning. Where a node fails, the next one goes on
 // behind the last change that was yielded; so does another process that kept its
 // Version. A node that has not heard yet of all that you have neither repeats nor
-// loses anything. A session that does not exist yet is waited for.
+// loses anything. A session that does not exist yet is waited for. A write that was
+// retried at a second node comes once; its other op has the type [session.ChangeRepeat].
 //
 // It ends with an error: that of ctx, or why there will be no more changes, such
 // as session_erased. A refusal by something on the way to the node is waited out for a
@@ -78,6 +79,7 @@ type follower struct {
 	terse  bool // the present node takes no versions in bodies
 	barred int  // refusals by a proxy or the like, since a node, or a proxy that reaches none, was heard
 
+	repeats  repeats
 	patience time.Duration // with a node that says nothing
 }
 
@@ -146,7 +148,7 @@ func (f *follower) listen(ctx context.Context, node string) error {
 // take hands over one change.
 func (f *follower) take(c session.Change) error {
 	f.since = c.Version
-	if !f.yield(c, nil) {
+	if !f.yield(f.repeats.mark(c), nil) {
 		return errEnough
 	}
 	return nil

@@ -154,6 +154,10 @@ export interface Change {
   actor?: string;
   origin: string;
   message?: Message;
+  /** For the type "repeat": the op as which this write was told before. There is nothing to do but to keep the version. */
+  repeats?: string;
+  /** In the changes of a space: something that the author had seen in the session has not been told yet. */
+  early?: boolean;
   /** The change's place in a trace (W3C Trace Context), where nodes make traces. */
   traceparent?: string;
   [more: string]: unknown;

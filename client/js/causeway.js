@@ -283,6 +283,7 @@ export class Client extends EventTarget {
 
   async *follow({ space = this.space, session = undefined, since = "", signals = true, signal = undefined } = {}) {
     const stop = AbortSignal.any([this.#closed.signal, signal].filter(Boolean));
+    const repeats = new Repeats();
     for (let tries = 0, barred = 0; !stop.aborted;) {
       const [node, said] = [this.node, new Said()];
       let lost = true;
@@ -293,7 +294,7 @@ export class Client extends EventTarget {
           if (event.type === "open") this.#heard();
           barred = 0;
           if (event.type === "caught_up") tries = 0;
-          if (event.type === "change") since = event.change.version;
+          if (event.type === "change") [since, event.change] = [event.change.version, repeats.mark(event.change)];
           lost = said.take(event);
           if (!lost) break; // words are missing: the node tells them to those who come
           if (event.type !== "open") yield event;
@@ -503,6 +504,26 @@ class Queue {
   remove(write) {
     this.writes.splice(this.writes.indexOf(write), 1);
     this.#storage?.removeItem(this.#name(write));
+  }
+}
+
+/** Finds the retried writes that a follower gets again after it has moved to a node that lacks the first try. */
+class Repeats {
+  #told = new Map(); // the last 1,024 changes that had a key, oldest first
+
+  /** Returns the change, or one of the type "repeat" if its write was seen before as another op. */
+  mark(change) {
+    const { type, session, op, version, at, origin, key } = change;
+    const name = JSON.stringify([session, key, type, change.message?.id]);
+    const first = this.#told.get(name);
+    if (first && first.origin !== origin) return { type: "repeat", session, op, version, at, origin, repeats: first.op };
+    if (type === "erase" || type === "expire") { // the next session of this name has keys of its own
+      for (const [old, write] of this.#told) if (write.session === session) this.#told.delete(old);
+    } else if (key) {
+      this.#told.set(name, { session, op, origin });
+      if (this.#told.size > 1024) this.#told.delete(this.#told.keys().next().value);
+    }
+    return change;
   }
 }
 

@@ -18,6 +18,12 @@ func TestAttempts(t *testing.T) {
 	runNode(t, "testdata/attempts.mjs", "causeway.js", "../testdata/attempts.json")
 }
 
+// TestRepeats: a follower tells a retried write once, as those in other languages do.
+func TestRepeats(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/repeats.mjs", "causeway.js", "../testdata/repeats.json")
+}
+
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
 	node, err := exec.LookPath("node")

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from fake import Handler, Request, serve
@@ -32,6 +33,21 @@ def test_resumes_behind_the_last_change() -> None:
     with serve(take) as url, Client(url) as client:
         assert versions(client.session("s").follow("v0"), 3) == ["v1\u2028", "v2\u2028", "v3\u2028"]
     assert [path.partition("since=")[2] for path in asked] == ["v0", "v1%E2%80%A8", "v2%E2%80%A8"]
+
+
+def test_tells_a_retried_write_once() -> None:
+    """The clients in all languages are held to this file."""
+    changes = json.loads((Path(__file__).parents[2] / "testdata" / "repeats.json").read_text())["changes"]
+
+    def take(handler: Handler, request: Request) -> None:
+        events(handler, *(("change", {**one, "version": one["op"], "at": "2026-05-01T17:37:11Z"}) for one in changes))
+
+    with serve(take) as url, Client(url) as client:
+        followed = client.follow()
+        told = [next(followed) for _ in changes]
+    assert [(c["type"], c.get("repeats"), c["version"]) for c in told] == [
+        (c["told"], c.get("of"), c["op"]) for c in changes
+    ]
 
 
 async def test_ends_with_the_session() -> None:

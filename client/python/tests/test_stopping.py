@@ -55,7 +55,8 @@ def test_a_follower_leaves_a_node_with_an_empty_answer() -> None:
         handler.scripted("empty")
 
     def node(handler: Handler, request: Request) -> None:
-        handler.reply(200, b'event: change\ndata: {"version": "AA"}\n\n', "text/event-stream")
+        change = b'{"type": "open", "session": "s", "version": "AA"}'
+        handler.reply(200, b"event: change\ndata: " + change + b"\n\n", "text/event-stream")
 
     with serve(old) as first, serve(node) as second, Client(first, second) as client:
         assert next(client.session("s").follow())["version"] == "AA"

@@ -25,6 +25,7 @@ from ._core import (
     passes,
 )
 from ._errors import CausewayError, Problem, Unreachable
+from ._repeats import Repeats
 from ._types import Change
 
 SILENCE = 30.0  # seconds; a node sends something each 20 s
@@ -79,6 +80,7 @@ class Follower:
         self.polls = False  # events do not get through from the present node, so it is asked for changes
         self.terse = False  # the present node takes no versions in bodies
         self.barred = 0  # refusals by something before the nodes since one of these was heard
+        self.repeats = Repeats()
 
     def run(self) -> Following:
         while True:
@@ -158,7 +160,7 @@ class Follower:
 
     def take(self, change: Any) -> Following:
         self.since = change["version"]
-        yield Found(change)
+        yield Found(self.repeats.mark(change))
 
     def poll(self) -> Following:
         """Asks for changes, and waits for them, until something fails."""

@@ -64,6 +64,9 @@ class Change(TypedDict):
     actor: NotRequired[str]
     message: NotRequired[Message]
     text: NotRequired[dict[str, Any]]
+    key: NotRequired[str]
+    repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before
+    early: NotRequired[bool]  # in the changes of a space: a cause of this change has not been told yet
     traceparent: NotRequired[str]
 
 
