@@ -225,6 +225,7 @@ func (w *world) serveRead(in *intent, n *node, id int, stale bool) (*check.Seen,
 	w.say(Event{Kind: EvAnswer, Node: n.lane, Peer: in.Call.Client, What: "read", Session: c.Session, Space: c.Space,
 		Cause: in.asked})
 	n.checkOwnShown(c)
+	n.moveFollower(in.Call.Space)
 	switch {
 	case w.mixed(n):
 		w.facts["read_in_fork"]++

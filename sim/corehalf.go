@@ -186,7 +186,9 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 	var refused []error
 	n.update(forSync, func(tx session.Tx) error {
 		var err error
-		done, refused, err = drive.Ingest(tx, n.rep, n.now(), frames)
+		now := n.now()
+		done, refused, err = drive.Ingest(tx, n.rep, now, frames)
+		n.noteWaits(tx, frames, now)
 		for i := range frames {
 			if err == nil && refused[i] == nil {
 				n.checkTaken(tx, frames[i])

@@ -48,6 +48,7 @@ func Facts() []string {
 	names := []string{
 		"clock_alarm", "clock_alarm_over", "clock_behind", "clock_holdover", "clock_set", "clock_stepped", "clock_synced",
 		"books_unreadable", "clock_unsynced", "commit_divided", "commits_missing", "core_grew", "deps_shortened", "excuse_unreadable", "file_stored", "fork_refused",
+		"early_after_repair", "early_cause_overdue", "early_written_ahead", "repeat_told", "told_again_behind",
 		"frame_dropped", "frames_packed",
 		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away", "history_fetched",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",

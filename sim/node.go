@@ -79,6 +79,7 @@ type node struct {
 	stamped  stamped       // by this storage
 
 	wroteAhead map[topic]vclock.Vector // see checkOwnShown
+	waitsSince map[string]uint64       // see noteWaits
 }
 
 // waiter is a write at level core whose answer waits for the quorum.
@@ -94,6 +95,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
 	n.consumed, n.wroteAhead = map[drive.StreamID]uint64{}, map[topic]vclock.Vector{}
+	n.waitsSince = map[string]uint64{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
 	}
@@ -400,6 +402,7 @@ func (n *node) note(heads ...protocol.FeedHead) {
 			n.core.moved.Note(h.Feed, h.Head)
 		}
 	}
+	n.tellFollowers(heads)
 }
 
 // acked notes what the quorum has and answers those who waited for it.

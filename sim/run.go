@@ -107,7 +107,8 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
 		callOf: map[string]int{}, excused: map[string]bool{}, alsoOf: map[string][]int{},
 		said: map[string][]string{}, written: map[opName][]*session.Op{}, lost: map[opName]bool{}, erases: map[string]bool{},
-		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, wroteAt: map[string]time.Duration{},
+		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
+		wroteAt: map[string]time.Duration{},
 		between: map[string][]vclock.Dot{}, origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}
 	w.chance = chances{net: split(seed, "net"), disk: split(seed, "disk"), stream: split(seed, "stream"),
 		fault: split(seed, "fault"), work: split(seed, "work"), lie: split(seed, "lie"),

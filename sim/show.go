@@ -230,6 +230,7 @@ func (n *node) finalOf(space string, f *check.Final) error {
 			return fmt.Errorf("session %s: %w", id, err)
 		}
 		f.Sessions[space+"/"+id] = *seen
+		n.followSession(space, id)
 	}
 	f.Ops[space], err = n.ops(space)
 	return err

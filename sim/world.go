@@ -70,6 +70,7 @@ type world struct {
 	issued     []issued                 // see checkVersions
 	published  map[protocol.Hash][]byte // ops, where edges leave history out
 	origins    map[vclock.Origin]bool   // that any node began to write under
+	followers  map[followerName]*follower
 	upgrades   int
 	forgedLate int                          // answers, since the faults ended
 	authority  *authority                   // nil: nobody was ever revoked

@@ -131,12 +131,12 @@ func (s *session) registers(v *view) []register {
 }
 
 // judgeStale looks for a write of the register that had seen x and came before
-// the view. A write that several nodes may have made, or several copies of one made
-// again, may still be shown, as one of its ops may be concurrent to what replaced
-// another. A message must not be seen as it was before an edit, whoever put it.
+// the view. A write that several copies of one node made again may still be shown,
+// as one of its ops may be concurrent to what replaced another. A message must not be
+// seen as it was before an edit, whoever put it.
 func (s *session) judgeStale(j *judge, v *view, reg *register, x int32) {
 	r := s.writes[x].req
-	if r.do != Append && (!r.sole || s.ix.copies(r) > 0) {
+	if r.do != Append && (!r.single() || s.ix.copies(r) > 0) {
 		return
 	}
 	for _, y := range reg.writes {

@@ -163,8 +163,7 @@ func (l *look) coversPieces(w int32) (missing string, ok bool) {
 	return "", true
 }
 
-// mayBeRemoved reports whether somebody may have removed what w put into a set:
-// in the end, every op of it.
+// mayBeRemoved reports whether somebody may have removed what w put into a set.
 func (s *session) mayBeRemoved(v *view, w int32) bool {
 	removes := s.removes[element(s.writes[w].req.target, s.writes[w].values[0].Value)]
 	removed := func(origin string) bool {
@@ -174,7 +173,7 @@ func (s *session) mayBeRemoved(v *view, w int32) bool {
 	if !v.isFinal() || l == nil || len(l.ops[w]) == 0 {
 		return removed("")
 	}
-	return !slices.ContainsFunc(l.ops[w], func(op listedOp) bool { return !removed(op.origin) })
+	return s.opsGone(w, l.ops[w], removed)
 }
 
 // mayBeDropped reports whether some edit of the text may have taken a value away.
@@ -198,7 +197,7 @@ func (l *look) removed(w int32) bool {
 			continue
 		}
 		x, _ := l.s.find(v.Value)
-		if x >= 0 && l.s.writes[x].req.sole && l.s.precedes(x, w) {
+		if x >= 0 && l.s.writes[x].req.single() && l.s.precedes(x, w) {
 			return false
 		}
 	}

@@ -25,6 +25,7 @@ type listedOp struct {
 	origin string
 	at     int32
 	ahead  bool
+	wall   uint64
 }
 
 // by gives the op that an origin made of a write; not ok if there is none.
@@ -42,8 +43,8 @@ func (l *listed) by(origin string, w int32) (_ listedOp, ok bool) {
 //   - some read showed both beside each other as concurrent,
 //   - the node that wrote y lists it before x: it did not hold x then.
 //
-// If several ops may have come of one of them, one may have seen the other and
-// another not: a value can be replaced at first, and then come back beside.
+// If several ops may have come of y, a retry may have seen x and the first try not:
+// x can be replaced at first, and come back when the first try arrives.
 func (s *session) mayFollow(y, x int32) bool {
 	ry, rx := s.writes[y].req, s.writes[x].req
 	switch {
@@ -75,8 +76,9 @@ func (s *session) saw(y int32, by string, x int32, of string) bool {
 	return !ok || !held || mine.ahead || other.at < mine.at
 }
 
-// mayReplace reports whether y can have taken the place of the op of x that
-// comes of an origin; an empty one stands for any.
+// mayReplace reports whether y can have taken the place of x, by having seen the op
+// of x that comes of an origin; an empty one stands for any. A retry of y does not
+// replace what was written after the first try.
 func (s *session) mayReplace(v *view, y, x int32, of string) bool {
 	if !s.mayFollow(y, x) {
 		return false
@@ -85,7 +87,29 @@ func (s *session) mayReplace(v *view, y, x int32, of string) bool {
 	if of == "" || l == nil || len(l.ops[y]) == 0 {
 		return true
 	}
-	return slices.ContainsFunc(l.ops[y], func(op listedOp) bool { return s.saw(y, op.origin, x, of) })
+	first := earliest(l.ops[y])
+	return slices.ContainsFunc(l.ops[y], func(op listedOp) bool {
+		return s.saw(y, op.origin, x, of) && (op.wall == first || earliest(l.ops[x]) <= first)
+	})
+}
+
+// earliest gives the time of the first of the ops of a write; 0 if there are none.
+func earliest(ops []listedOp) (wall uint64) {
+	for i, op := range ops {
+		if i == 0 || op.wall < wall {
+			wall = op.wall
+		}
+	}
+	return wall
+}
+
+// opsGone reports whether a write is gone, given which of its ops are. Under a key one is enough. Without a key the
+// ops are separate writes, which copies of a node have made again, and each must be gone.
+func (s *session) opsGone(w int32, ops []listedOp, gone func(origin string) bool) bool {
+	if s.writes[w].req.key != "" {
+		return slices.ContainsFunc(ops, func(op listedOp) bool { return gone(op.origin) })
+	}
+	return !slices.ContainsFunc(ops, func(op listedOp) bool { return !gone(op.origin) })
 }
 
 func pair(x, y int32) [2]int32 { return [2]int32{min(x, y), max(x, y)} }
@@ -127,7 +151,7 @@ func (s *session) listOp(f *Final, op *Op, at int32) {
 				none: newBitset(len(s.writes))}
 			s.lists[f.Node] = l
 		}
-		l.ops[w] = append(l.ops[w], listedOp{op.Origin, at, op.Ahead})
+		l.ops[w] = append(l.ops[w], listedOp{op.Origin, at, op.Ahead, op.Wall})
 		l.keys = l.keys || op.Key != ""
 		s.ix.attribute(op.Origin, s.writes[w].req)
 	})
@@ -268,12 +292,7 @@ func (s *session) replaced(v *view, w int32, part int) bool {
 		return true
 	}
 	if l := s.lists[v.node]; v.isFinal() && l != nil && len(l.ops[w]) > 0 {
-		for _, op := range l.ops[w] { // all of them are here: each must have been replaced
-			if !s.replacedOp(v, w, part, op.origin) {
-				return false
-			}
-		}
-		return true
+		return s.opsGone(w, l.ops[w], func(origin string) bool { return s.replacedOp(v, w, part, origin) })
 	}
 	return s.replacedOp(v, w, part, "")
 }

@@ -99,6 +99,9 @@ type request struct {
 	acks        []position
 }
 
+// single reports whether all ops of the request count as one write: whoever has seen one of them has seen all.
+func (r *request) single() bool { return r.sole || r.key != "" }
+
 // write is the part of a request that becomes one op.
 type write struct {
 	req    *request

@@ -113,7 +113,7 @@ func (s *session) judgeLeft(j *judge, v *view, surely []int32) bool {
 		if !r.possible || r.begin > v.end || stateAfter(r.to) != v.seen.State {
 			continue
 		}
-		i := slices.IndexFunc(surely, func(y int32) bool { return r.sole && s.precedes(x, y) })
+		i := slices.IndexFunc(surely, func(y int32) bool { return r.single() && s.precedes(x, y) })
 		if i < 0 {
 			return true
 		}

@@ -39,7 +39,7 @@ func (s *session) judgePieces(j *judge, v *view, exists bitset) {
 		}
 		for _, dropped := range r.drops {
 			x, part := s.find(dropped)
-			if x >= 0 && shown[[2]int32{x, part}] && s.writes[x].req.sole && s.precedes(x, w) {
+			if x >= 0 && shown[[2]int32{x, part}] && s.writes[x].req.single() && s.precedes(x, w) {
 				j.violate(fmt.Sprint("back ", dropped, v.node, s.name), s.at(v, r.calls...),
 					"%s still has %s, which call %d deleted", v.where(), s.describe(x), r.calls[0])
 			}

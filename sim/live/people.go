@@ -264,10 +264,18 @@ func (r *run) showChanges(ctx context.Context, w *web, m *member, space string, 
 
 func opsOf(changes []session.Change) ([]check.Op, error) {
 	ops := make([]check.Op, 0, len(changes))
+	told := map[string]int{}
 	for i := range changes {
 		op, err := observe.Change(&changes[i])
 		if err != nil {
 			return nil, err
+		}
+		if told[changes[i].Dot] = i; changes[i].Type == session.ChangeRepeat { // the checkers count the ops of each write
+			at, ok := told[changes[i].Repeats]
+			if !ok {
+				return nil, fmt.Errorf("change %s repeats %s, which was not told", changes[i].Dot, changes[i].Repeats)
+			}
+			op.Kind, op.Key, op.Values, op.ID = ops[at].Kind, ops[at].Key, ops[at].Values, ops[at].ID
 		}
 		ops = append(ops, op)
 	}

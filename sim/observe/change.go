@@ -38,7 +38,8 @@ func Change(c *session.Change) (check.Op, error) {
 		}
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
-	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint":
+	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint",
+		session.ChangeRepeat:
 	default:
 		err = fmt.Errorf("type %q", c.Type)
 	}

@@ -117,6 +117,10 @@ var facts = [...]struct{ names, noticed string }{
 		"clocks"},
 	{"time_falseticker time_contested time_false time_refused",
 		"a source outvoted; no majority; wrong by more than it admits; senseless"},
+	{"repeat_told told_again_behind",
+		"a follower got a retried write as a repeat; got it again, at a node that lacked the op which it had got first"},
+	{"early_written_ahead early_cause_overdue early_after_repair",
+		"a follower of a space got a change marked `early`: the node's own; after a minute; after damage or a fork"},
 	{"read_in_fork read_of_remains op_in_between excuse_unreadable books_unreadable",
 		"what checkers are not shown"},
 }

@@ -1,0 +1,202 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/sim/check"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Followers read the changes of a space through the code that serves the API, and are oracles for what they get. They
+// only look: they draw nothing and have no damage repaired, so a run is the same with them and without.
+const (
+	followedOnce    = "followers get each write once (I4)"
+	followedInOrder = "followers get causes before effects (I6)"
+)
+
+// followedNodes is how many nodes of a cluster have followers, which read after each commit.
+const followedNodes = 12
+
+// follower is a client that follows a space, or one session.
+type follower struct {
+	space, session string
+	cursor         vclock.Vector
+	writes         map[keyedWrite]vclock.Dot // that it got, with the op
+	resets         int                       // of the history that it has looked at
+}
+
+// keyedWrite names what the ops of one request have in common.
+type keyedWrite struct {
+	session, key string
+	index        uint32
+	request      session.Digest
+}
+
+// followerName says who follows which space. The lane is empty for the follower that moves from node to node.
+type followerName struct{ lane, space string }
+
+// follower returns a follower of a space. After a reset of its node it begins anew, as docs/LIVE.md says.
+func (n *node) follower(lane, space string) *follower {
+	w, name := n.w, followerName{lane, space}
+	f := w.followers[name]
+	if f == nil || slices.ContainsFunc(w.history.Resets[f.resets:], func(r check.Reset) bool { return r.Node == lane }) {
+		f = &follower{space: space, writes: map[keyedWrite]vclock.Dot{}}
+		w.followers[name] = f
+	}
+	f.resets = len(w.history.Resets)
+	return f
+}
+
+// tellFollowers lets the node's followers read the spaces in which feeds have grown.
+func (n *node) tellFollowers(heads []protocol.FeedHead) {
+	if !slices.Contains(n.w.nodes[:min(len(n.w.nodes), followedNodes)], n) || n.w.mixed(n) {
+		return
+	}
+	for i, h := range heads {
+		if i == 0 || h.Space != heads[i-1].Space {
+			n.follower(n.lane, h.Space).read(n)
+		}
+	}
+}
+
+// moveFollower has the follower that changes nodes go on at a node where a client reads. It stops at the first
+// reset in the cluster, after which one number may name two ops.
+func (n *node) moveFollower(space string) {
+	if len(n.w.nodes) <= followedNodes && len(n.w.history.Resets) == 0 {
+		n.follower("", space).read(n)
+	}
+}
+
+// followSession follows a session from its beginning.
+func (n *node) followSession(space, id string) {
+	(&follower{space: space, session: id, writes: map[keyedWrite]vclock.Dot{}}).read(n)
+}
+
+// noteWaits is called in the transaction that has taken in frames. For each space it keeps since when ops have
+// waited there without a break, by the node's clock.
+func (n *node) noteWaits(r session.Reader, frames []*protocol.Frame, now replica.Now) {
+	for _, f := range frames {
+		totals, err := replica.Count(r, f.Space)
+		if _, noted := n.waitsSince[f.Space]; err == nil && totals.Waiting == 0 {
+			delete(n.waitsSince, f.Space)
+		} else if !noted {
+			n.waitsSince[f.Space] = now.Wall
+		}
+	}
+}
+
+// wall reads the node's clock for a follower, which the clock's oracles are not to notice.
+func (n *node) wall() uint64 { return n.time.estimate.At(n.time.reading()).Millis() }
+
+// read takes all changes that the node gives now. Damage ends it, and the next read goes on there.
+func (f *follower) read(n *node) {
+	now := replica.Now{Wall: n.wall()}
+	err := n.inspect(func(r session.Reader) error {
+		for more := true; more; {
+			p, err := f.page(r, n, now)
+			for i := 0; i < len(p.Changes) && err == nil; i++ {
+				err = f.judge(r, n, &p.Changes[i], now)
+			}
+			if more = p.More; err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	hidden := errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired)
+	if err != nil && !errors.Is(err, session.ErrCorrupt) && (f.session == "" || !hidden) {
+		n.w.problem("no step fails", n.lane, "follow %s/%s: %v", f.space, f.session, err)
+	}
+}
+
+func (f *follower) page(r session.Reader, n *node, now replica.Now) (p drive.Page, err error) {
+	bounds := session.Bounds{Count: 64, Bytes: 1 << 20}
+	if f.session == "" {
+		return drive.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), now)
+	}
+	p.Changes, _, p.More, err = drive.Changes(r, f.space, f.session, f.cursor, bounds)
+	return p, err
+}
+
+// judge takes one change.
+func (f *follower) judge(r session.Reader, n *node, c *session.Change, now replica.Now) error {
+	dot, err := vclock.ParseDot(c.Dot)
+	if err != nil {
+		return err
+	}
+	if c.Type != "forgotten" && c.Type != "erased" {
+		rec, _, err := session.RecordAt(r, f.space, dot)
+		if err != nil {
+			return err
+		}
+		l, err := n.w.listed(rec.Known())
+		if err != nil {
+			return fmt.Errorf("op %v: %w", dot, err)
+		}
+		if err := f.judgeOnce(r, n, c, l.op); err != nil {
+			return err
+		}
+		f.judgeOrder(n, c, l.op, rec.Slot != 0, now)
+	}
+	f.cursor = f.cursor.With(dot)
+	return nil
+}
+
+// judgeOnce looks for a write that comes twice, or never. A follower that has moved may get a write again from a node
+// that lacks the op which it got first: that node cannot know.
+func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *session.Op) error {
+	if op.Key == "" {
+		return nil
+	}
+	name := keyedWrite{op.Session, op.Key, op.KeyIndex, op.Request}
+	first, got := f.writes[name]
+	switch repeat := c.Type == session.ChangeRepeat; {
+	case repeat && !got:
+		n.w.problem(followedOnce, n.lane, "op %v of %s/%s is told as a repeat of %s, which was not told", op.Dot, f.space, op.Session, c.Repeats)
+	case repeat:
+		n.w.facts["repeat_told"]++
+	case !got:
+		f.writes[name] = op.Dot
+	default:
+		_, held, err := session.RecordAt(r, f.space, first)
+		if err != nil {
+			return err
+		}
+		if !held {
+			n.w.facts["told_again_behind"]++
+			return nil
+		}
+		n.w.problem(followedOnce, n.lane, "key %q of %s/%s is told as op %v and again as op %v", op.Key, f.space, op.Session, first, op.Dot)
+	}
+	return nil
+}
+
+// judgeOrder looks for a change that comes before one of its causes. Such a change must be marked, and have a reason.
+func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, applied bool, now replica.Now) {
+	if f.cursor.Includes(op.Deps) || c.Type == "erase" || c.Type == session.ChangeRepeat {
+		return
+	}
+	var reason string
+	came, noted := n.waitsSince[f.space]
+	switch waited := time.Duration(int64(now.Wall)-int64(came)) * time.Millisecond; {
+	case !c.Early:
+	case own(n.name, op.Dot.Origin):
+		reason = "early_written_ahead"
+	case noted && (waited >= drive.CauseWait || waited < -drive.CauseWait):
+		reason = "early_cause_overdue"
+	case n.rotten || n.fell > 0 || n.remade > 0 || len(n.w.history.Resets) > 0 && applied:
+		reason = "early_after_repair"
+	}
+	if reason == "" {
+		n.w.problem(followedInOrder, n.lane, "op %v of %s/%s is told before %v", op.Dot, f.space, op.Session, op.Deps.Beyond(f.cursor))
+		return
+	}
+	n.w.facts[reason]++
+}
