@@ -242,6 +242,14 @@ def deny(history: History, node: str, after: float, versioned: bool = False, wip
     history.append(denial)
 
 
+def deny_during_fault(history: History) -> None:
+    """Has a node deny a session that it has served. A fault excuses only a node that never had the session."""
+    opened = write(history, "open")
+    history[:] = [event for event in history if event.kind != "loss"]
+    history.append(Event("fault", value="cut-edge", start=opened.end, end=opened.end + 20, info={"nodes": []}))
+    deny(history, opened.node, 10)
+
+
 def answer_with(history: History, method: str, url: str, answer: Answer) -> None:
     history.append(Event(flaw(method, url, answer), node="edge-1", value=f"{method} {url}", status=answer.status))
 
@@ -345,7 +353,8 @@ SPOILERS = [
     Spoiler("denied", "deny a session at an edge against a version", lambda h: deny(h, "edge-1", 1, versioned=True)),
     Spoiler("denied", "deny a session at a core node likewise", lambda h: deny(h, "core-1", 1, versioned=True)),
     Spoiler("denied", "deny a session at a node that is being filled", lambda h: deny(h, "core-1", 1, wiped=True)),
-    Spoiler("denied-without-version", "deny a session that is not new", lambda h: deny(h, "edge-9", 3600)),
+    Spoiler("denied-without-version", "deny a session that is not new", lambda h: deny(h, "edge-9", 10**9)),
+    Spoiler("denied-without-version", "deny a session that the node has, during a fault", deny_during_fault),
     Spoiler("empty-200", "answer a read with nothing", answered("GET", "/v1/status", Answer(200))),
     Spoiler("empty-200", "answer with half a body", answered("GET", "/v1/status", Answer(200, JSON, b'{"node":'))),
     Spoiler(

@@ -83,8 +83,21 @@ def check_denial(facts: Facts, verdict: Verdict, event: Event) -> None:
         verdict.fail_unless(facts.near_snapshot(session), Excuse.SNAPSHOT_VERSION, "denied", text)
     elif refilled:
         verdict.fail("denied", f"{text}; the node was wiped after that")
+    elif event.start < at_core + MOMENT:
+        verdict.excuse(Excuse.OPENED_A_MOMENT_AGO)
     else:
-        verdict.fail_unless(event.start < at_core + MOMENT, Excuse.OPENED_A_MOMENT_AGO, "denied-without-version", text)
+        cut_off = facts.near_fault(event.start, event.end) and not has_shown(facts, event)
+        excuse = Excuse.EDGE_CUT_OFF if event.node.startswith("edge") else Excuse.CORE_NODE_CUT_OFF
+        verdict.fail_unless(cut_off, excuse, "denied-without-version", text)
+
+
+def has_shown(facts: Facts, denial: Event) -> bool:
+    """The node had served the session before it denied the session, and has not lost it since."""
+    return any(
+        event.ok and event.end < denial.start and not facts.undone(event, denial.end)
+        for event in facts.requests
+        if (event.node, event.session) == (denial.node, denial.session)
+    )
 
 
 def check_if_match(facts: Facts, verdict: Verdict) -> None:

@@ -71,6 +71,17 @@ class Excuse(Enum):
         "GUARANTEES.md",
         "To find one that was opened elsewhere a moment ago, send your last version.",
     )
+    EDGE_CUT_OFF = Ground(
+        "near a fault, an edge denied a session that it never had to a client that sent no version",
+        "API.md",
+        "An edge that is merely cut off, or has never reached the core, cannot know what was opened elsewhere. "
+        "Without a version it says 404.",
+    )
+    CORE_NODE_CUT_OFF = Ground(
+        "near a fault, a core node denied a session that it never had to a client that sent no version",
+        "API.md",
+        "| else | 404 session_not_found |",
+    )
     FILE_CAME_LATE = Ground(
         "a node of the healed cluster served a file only when it was asked again",
         "API.md",

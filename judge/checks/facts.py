@@ -4,6 +4,8 @@ from judge.history import READS, WRITES, Event, History, group
 
 # Seconds after which an edge that was put back from a snapshot has heard from the core, at the latest.
 UNAWARE_AT_MOST = 30
+# Seconds after a fault in which nodes may still be apart.
+AFTERMATH = 20
 
 
 class Facts:
@@ -85,6 +87,10 @@ class Facts:
         return any(
             write.end < status.start < loss.end and status.info[waiting] == 0 for status in self.statuses[write.node]
         )
+
+    def near_fault(self, start: float, end: float) -> bool:
+        """Nodes may have been apart in this time. A fault is recorded up to a second after it has begun."""
+        return any(fault.start - 1 < end and start < fault.end + AFTERMATH for fault in self.of["fault"])
 
     def near_snapshot(self, word: str) -> bool:
         """An edge took the write after a snapshot of its machine, and before it learned that it was put back."""

@@ -7,8 +7,6 @@ from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, group
 
-AFTERMATH = 20  # seconds after a fault in which sites count as apart "a moment ago"
-
 
 def check(facts: Facts, verdict: Verdict, final: Event) -> None:
     if not final.info["tools"]:
@@ -34,5 +32,5 @@ def check_pair(facts: Facts, verdict: Verdict, first: Event, second: Event) -> N
     elif "local" in (first.info["decided"], second.info["decided"]):
         verdict.excuse(Excuse.CLAIM_DECIDED_ALONE)
     else:
-        near = any(fault.start - 1 < second.end and first.start < fault.end + AFTERMATH for fault in facts.of["fault"])
+        near = facts.near_fault(first.start, second.end)
         verdict.fail_unless(near, Excuse.CLAIM_NEAR_FAULT, "claims", f"{text} from the core, far from any fault")
