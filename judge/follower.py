@@ -56,7 +56,7 @@ class Follower:
             return None
         changes = answer.json["changes"] or []
         for change in changes:
-            self.got(node, old, change)
+            self.got(node, old, change, streamed=False, behind=answer.json.get("behind", False))
         self.since = answer.json["next"]
         return len(changes)
 
@@ -91,7 +91,7 @@ class Follower:
                 fields[name] = text
                 continue
             if fields.get("event") == "change":
-                self.got(node, old, json.loads(fields["data"]))
+                self.got(node, old, json.loads(fields["data"]), streamed=True)
             self.since = fields.get("id", self.since)
             fields = {}
 
@@ -103,11 +103,12 @@ class Follower:
             self.world.history.append(event)
         time.sleep(0.2)
 
-    def got(self, node: Node, old: bool, change: Json) -> None:
+    def got(self, node: Node, old: bool, change: Json, streamed: bool, behind: bool = False) -> None:
         """Records a change. Its value is the word of a message, or else names the write that made the change."""
         session = f"{self.topic.split('/')[0]}/{change.get('session')}"
-        event = Event("got", self.name, node.name, session, old=old)
-        event.info = {"op": change.get("op"), "type": change["type"], "id": None, "parent": None}
+        event = Event("got", self.name, node.name, session, behind=behind, old=old)
+        event.info = {name: change.get(name) for name in ("op", "type", "key", "early")}
+        event.info |= {"streamed": streamed, "id": None, "parent": None}
         message = change.get("message", {})
         if change["type"] == "message" and "content" in message and message["role"] != "tool":
             event.value = word(message)

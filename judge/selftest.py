@@ -12,8 +12,7 @@ from judge.spoilers import SPOILERS, NothingToSpoilError
 
 def passes(history: History) -> bool:
     """Prints what is wrong with the judge, and says whether nothing is."""
-    mixed = any(event.old for event in history)
-    problems = [f"{excuse.page} does not say: {excuse.value.words}" for excuse in unfounded(mixed)]
+    problems = [f"{excuse.page} does not say: {excuse.value.words}" for excuse in unfounded()]
     problems += [f"no spoiler for {check}" for check in CHECKS if all(check != s.check for s in SPOILERS)]
     missed = unnoticed(history)
     for problem in dict.fromkeys(problems + missed):
@@ -24,7 +23,7 @@ def passes(history: History) -> bool:
 
 def unnoticed(history: History) -> list[str]:
     # The spoilers change the first events, which in a mixed cluster are those of old nodes and would be excused.
-    history = [replace(event, old=False) for event in history if (event.kind, event.value) != ("fault", "upgrade")]
+    history = [replace(event, old=False) for event in history]
     history.sort(key=lambda event: event.end)
     before = examine(history).violations
     original = pickle.dumps(history)

@@ -218,12 +218,26 @@ def deliver_twice(history: History, kind: str, retried: bool, of_space: bool = T
     history.append(replace(got, info=got.info | {"op": "edge-9~again.1"}))
 
 
+def deliver_twice_elsewhere(history: History, behind: bool, keyed: bool) -> None:
+    """Another node tells a retried message again. Only a node that is behind may, and only with the key."""
+    value = write(history, "append", ROOM).value
+    retry(history, value)
+    got = delivery(history, ROOM, value)
+    info = got.info | {"op": "edge-9~again.1", "streamed": False, "key": value if keyed else None}
+    history.append(replace(got, node="edge-9", behind=behind, info=info))
+
+
 def withhold(history: History, kind: str) -> None:
     history.remove(delivery(history, ROOM, write(history, kind, ROOM).value))
 
 
 def deliver_answer_first(history: History, topic: str) -> None:
     delivery(history, topic, answering(history).value).end = 0
+
+
+def mark_early_without_reason(history: History) -> None:
+    got = delivery(history, SPACE, answering(history).value)
+    got.end, got.node, got.info["early"] = 0, "edge-9", True
 
 
 def deliver_removal_first(history: History) -> None:
@@ -290,12 +304,6 @@ def crash(history: History) -> None:
     history.append(Event("trouble", node="edge-1", value="ended by itself with code 2"))
 
 
-def after_upgrade(history: History, spoil: Spoil) -> None:
-    """Spoils a history in which all nodes were upgraded before the first write: the upgrade must excuse nothing."""
-    history.append(Event("fault", value="upgrade", start=0, end=0.001, info={"nodes": []}))
-    spoil(history)
-
-
 def answered(method: str, url: str, answer: Answer) -> Spoil:
     return partial(answer_with, method=method, url=url, answer=answer)
 
@@ -318,7 +326,6 @@ SPOILERS = [
     Spoiler("lost", "drop the values", drop_values),
     Spoiler("undead", "bring a replaced value back", lambda h: unreplace(h, retried=False)),
     Spoiler("retry-undead", "bring a retried value back", lambda h: unreplace(h, retried=True)),
-    Spoiler("retry-undead", "do so after an upgrade", lambda h: after_upgrade(h, partial(unreplace, retried=True))),
     Spoiler("lost", "drop a word of a text", lambda h: retype(h, "")),
     Spoiler("torn", "leave a piece of a word", lambda h: retype(h, "piece")),
     Spoiler("doubled", "double a word", lambda h: retype(h, "{} {}")),
@@ -345,10 +352,21 @@ SPOILERS = [
         )
         for kind in ("append", "add", "insert", "put", "type", "move")
     ),
+    Spoiler(
+        "retry-delivered-twice",
+        "deliver a retried message again at a node that is not behind",
+        partial(deliver_twice_elsewhere, behind=False, keyed=True),
+    ),
+    Spoiler(
+        "retry-delivered-twice",
+        "deliver a retried message again without its key",
+        partial(deliver_twice_elsewhere, behind=True, keyed=False),
+    ),
     Spoiler("follower-missed", "do not deliver a message", lambda h: withhold(h, "append")),
     Spoiler("follower-missed", "do not deliver an addition", lambda h: withhold(h, "add")),
     Spoiler("follower-order", "deliver an answer first", lambda h: deliver_answer_first(h, ROOM)),
     Spoiler("space-follower-order", "deliver an answer first in a space", lambda h: deliver_answer_first(h, SPACE)),
+    Spoiler("space-follower-order", "mark a change early without a reason", mark_early_without_reason),
     Spoiler("space-follower-order", "deliver a removal before its insertion", deliver_removal_first),
     Spoiler("denied", "deny a session at an edge against a version", lambda h: deny(h, "edge-1", 1, versioned=True)),
     Spoiler("denied", "deny a session at a core node likewise", lambda h: deny(h, "core-1", 1, versioned=True)),

@@ -46,10 +46,10 @@ def check(facts: Facts, verdict: Verdict) -> None:
         verdict.fail("alarm", f"{node} says {mode}")
     for event in facts.of["empty"]:
         text = f"{event.node} answered {event.value} with {event.status}, without body or version, at {event.end:.2f}"
-        verdict.fail_unless(event.old, Excuse.OLD_ANSWER, "empty-200", text)
+        verdict.fail_unless(event.old, Excuse.OLD_EMPTY, "empty-200", text)
     for event in facts.of["no-retry-after"]:
         text = f"{event.node} answered {event.value} with 503, without Retry-After, at {event.end:.2f}"
-        verdict.fail_unless(event.old, Excuse.OLD_ANSWER, "no-retry-after", text)
+        verdict.fail("no-retry-after", text)
     for event in facts.requests:
         check_request(facts, verdict, event)
     check_if_match(facts, verdict)

@@ -10,11 +10,6 @@ READ_ANEW = (
     "After a node's disk was restored or copied, some changes may come again as new ones. "
     "If you followed at that node, read the session anew."
 )
-MIXED = (
-    "Until all nodes are upgraded, a node of the earlier version may answer 200 without a body while it stops, "
-    "leave out Retry-After, tell followers of a space an answer before its question, and deny a session that it lacks. "
-    "A write that is made before the last node is upgraded may have a second effect if it is retried at another node."
-)
 
 
 @dataclass(frozen=True)
@@ -90,15 +85,46 @@ class Excuse(Enum):
     TOLD_AGAIN = Ground("a change of a restored node came to a follower again", "LIVE.md", READ_ANEW)
     NOT_TOLD = Ground("a follower at a restored node missed a change of that node", "LIVE.md", READ_ANEW)
     TOLD_EARLY = Ground("a follower at a restored node got an effect before its cause", "LIVE.md", READ_ANEW)
-    AHEAD_OF_SPACE = Ground(
-        "a follower of a space got a write to a session that may have come ahead of the space",
+    MOVED_TO_NODE_BEHIND = Ground(
+        "a follower moved to a node that was behind, and got a retry with the key of the first try",
         "LIVE.md",
-        "a write to a session that came ahead of its space is told to followers of the whole space at once",
+        "you got the first try at one node, and go on at a node that does not have that op yet.",
     )
-    OLD_ANSWER = Ground("an old node gave an empty success, or 503 without Retry-After", "UPGRADE.md", MIXED)
-    OLD_RETRY = Ground("a write from before the last upgrade had a second effect", "UPGRADE.md", MIXED)
-    OLD_ORDER = Ground("an old node told a follower of a space an effect before its cause", "UPGRADE.md", MIXED)
-    OLD_DENIAL = Ground("an old node denied a session", "UPGRADE.md", MIXED)
+    AHEAD_OF_SPACE = Ground(
+        "a follower of a space got a change that was marked early from the edge that wrote it",
+        "LIVE.md",
+        "The node wrote the change itself, to a session that came ahead of its space.",
+    )
+    CAUSE_OVERDUE = Ground(
+        "a follower of a space got a change that was marked early after a minute",
+        "LIVE.md",
+        "The cause has not come for a minute, because a link is cut or the cause is lost.",
+    )
+    OLD_EMPTY = Ground(
+        "an old node gave an empty success",
+        "UPGRADE.md",
+        "While the node stops, a waiting write can get an empty 200, and is not stored.",
+    )
+    OLD_RETRY = Ground(
+        "an old node told a follower a retried write again",
+        "UPGRADE.md",
+        "A request that was retried at a second node has two effects. Followers get it twice",
+    )
+    OLD_TEXT = Ground(
+        "a retried word stayed in a text that was edited at an old node",
+        "UPGRADE.md",
+        "Words that had come back stay in a text if somebody edited that text at an old node afterwards.",
+    )
+    OLD_ORDER = Ground(
+        "an old node told a follower of a space an effect before its cause",
+        "UPGRADE.md",
+        "Followers of a space can get an answer before its question.",
+    )
+    OLD_DENIAL = Ground(
+        "an old node denied a session",
+        "UPGRADE.md",
+        "While the node is behind, it can say 404 for a session that exists.",
+    )
 
     @property
     def reason(self) -> str:
@@ -109,11 +135,10 @@ class Excuse(Enum):
         return self.value.page
 
 
-def unfounded(mixed: bool) -> list[Excuse]:
-    """The excuses whose words are not in the manual. Those for old nodes matter only in a `mixed` cluster."""
+def unfounded() -> list[Excuse]:
+    """The excuses whose words are not in the manual."""
     docs = Path(__file__).parents[2] / "docs"
-    usable = [excuse for excuse in Excuse if mixed or excuse.value.words != MIXED]
-    return [excuse for excuse in usable if excuse.value.words not in plain((docs / excuse.page).read_text())]
+    return [excuse for excuse in Excuse if excuse.value.words not in plain((docs / excuse.page).read_text())]
 
 
 def plain(markdown: str) -> str:

@@ -23,8 +23,6 @@ class Facts:
         self.unaware = [
             (loss.node, loss.start, self.aware_again(loss)) for loss in self.of["loss"] if loss.value == "snapshot"
         ]
-        upgrades = [fault.end for fault in self.of["fault"] if fault.value == "upgrade"]
-        self.mixed_until = max(upgrades, default=0.0)
 
     def find_holders(self) -> dict[str, list[Event]]:
         """For each write, the answers which show that a node had it."""
@@ -110,6 +108,10 @@ class Facts:
         taken = [event for event in self.tries(word) if event.unknown or (event.ok and not event.replayed)]
         return len({(e.node, sum(loss.end < e.end for loss in self.losses[e.node])) for e in taken})
 
-    def made_while_mixed(self, word: str) -> bool:
-        """A node still ran the old binary when the write was made."""
-        return any(event.start < self.mixed_until for event in self.tries(word))
+    def edited_at_old_node(self, word: str) -> bool:
+        """The word was typed into a text, and an old node may have taken an edit of that text since."""
+        first = self.tries(word)[0]
+        return first.kind == "type" and any(
+            edit.old and (edit.ok or edit.unknown) and edit.end > first.end and edit.info["text"] == first.info["text"]
+            for edit in self.of["type"] + self.of["delete"]
+        )

@@ -1,15 +1,16 @@
 """Checks that each follower got each change once, and causes before their effects."""
 
 from collections import Counter
+from itertools import pairwise
 
 from judge.checks.excuses import Excuse
 from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, group
-from judge.world import LASTING
 
 # The kinds of writes, besides messages, that always make a change if they are acknowledged.
 CHANGING = ("add", "insert", "put", "type", "move")
+HELD_BACK = 60  # seconds for which a node waits for a cause before it tells the effect
 
 
 def check(facts: Facts, verdict: Verdict) -> None:
@@ -48,16 +49,26 @@ class Followed:
             verdict.checked["changes at followers"] += 1
             if not facts.possible(word):
                 verdict.fail("phantom", f"{self.name} got {word}")
-            elif len(deliveries) > 1:
-                text = f"{self.name} got {word} as {[(e.info['op'], e.node, e.end) for e in deliveries]}"
-                # Either the write was stored anew, or the follower got it from a node that then lost it.
-                lost = any(e.node in facts.restored_at(word) and facts.undone(e) for e in deliveries)
-                if facts.near_snapshot(word) or lost:
-                    verdict.excuse(Excuse.TOLD_AGAIN)
-                elif facts.sites(word) > 1:
-                    verdict.second_effect(word, "retry-delivered-twice", text)
-                else:
-                    verdict.fail("follower-twice", text)
+            else:
+                for earlier, later in pairwise(deliveries):
+                    self.told_again(earlier, later)
+
+    def told_again(self, earlier: Event, later: Event) -> None:
+        facts, verdict, word = self.facts, self.verdict, later.value
+        text = f"{self.name} got {word} as {[(e.info['op'], e.node, e.end) for e in (earlier, later)]}"
+        # The write was stored anew, or the follower got it from a node that then lost it.
+        if facts.near_snapshot(word) or (earlier.node in facts.restored_at(word) and facts.undone(earlier)):
+            verdict.excuse(Excuse.TOLD_AGAIN)
+        elif facts.sites(word) < 2:
+            verdict.fail("follower-twice", text)
+        elif later.old:
+            verdict.excuse(Excuse.OLD_RETRY)
+        else:
+            # Server-Sent Events say only after the changes whether the node is behind, and only if it still is.
+            behind = later.behind or later.info.get("streamed")
+            moved = earlier.node != later.node and behind and later.info.get("key") == facts.write_of(word)
+            text += f". Tries: {facts.story(word)}"
+            verdict.fail_unless(moved, Excuse.MOVED_TO_NODE_BEHIND, "retry-delivered-twice", text)
 
     def check_complete(self, final: Event) -> None:
         facts = self.facts
@@ -101,7 +112,9 @@ class Followed:
             verdict.excuse(Excuse.TOLD_EARLY)
         elif "/" in self.topic:
             verdict.fail("follower-order", text)
-        elif made_there and effect.node.startswith("edge") and effect.session not in LASTING:
-            verdict.excuse(Excuse.AHEAD_OF_SPACE)  # every edge has the lasting sessions from the start
+        elif effect.info.get("early") and made_there and effect.node.startswith("edge"):
+            verdict.excuse(Excuse.AHEAD_OF_SPACE)
+        elif effect.info.get("early") and any(e.start + HELD_BACK < effect.end for e in facts.tries(effect.value)):
+            verdict.excuse(Excuse.CAUSE_OVERDUE)
         else:
             verdict.fail_unless(effect.old, Excuse.OLD_ORDER, "space-follower-order", text)

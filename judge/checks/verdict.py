@@ -72,7 +72,7 @@ class Verdict:
     def second_effect(self, word: str, check: str, text: str) -> None:
         """A write that went to two nodes under one key has had two effects."""
         text = f"{text}. Tries of {word}: {self.facts.story(word)}"
-        self.fail_unless(self.facts.made_while_mixed(word), Excuse.OLD_RETRY, check, text)
+        self.fail_unless(self.facts.edited_at_old_node(word), Excuse.OLD_TEXT, check, text)
 
     def survives(self, word: str, later: str, retry_check: str, check: str, text: str) -> None:
         """The effect of a write is there although the acknowledged write `later` had seen it and took it away."""
