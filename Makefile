@@ -140,7 +140,7 @@ FIRST_SEED = $$(date +%s)000
 sim: build
 	./$(BIN) sim explore --first-seed $(FIRST_SEED) --seeds 2000 $(ARGS)
 
-# The short run leaves out wipes, which in turn can lose a file, and snapshots, whose excuse depends on the machine's speed.
+# The short run leaves out wipes, which in turn can lose a file, and snapshots, after which the manual promises least.
 JUDGE := python3 -m judge $(BIN)
 SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edge,kill-core,kill-leader,kill-cores,stop-leader,pause-leader,cut-leader,split-cores,lossy
 judge: build

@@ -1,9 +1,11 @@
 """What a history proves about each write: who had it, and whether a fault may have taken it away."""
 
+from itertools import pairwise
+
 from judge.history import READS, WRITES, Event, History, group
 
-# Seconds after which an edge that was put back from a snapshot has heard from the core, at the latest.
-UNAWARE_AT_MOST = 30
+# Seconds in which an edge may not know that it was put back from a snapshot, if no new origin shows when it knew.
+UNAWARE = 30
 # Seconds after a fault in which nodes may still be apart.
 AFTERMATH = 20
 
@@ -35,11 +37,17 @@ class Facts:
         return holders
 
     def aware_again(self, loss: Event) -> float:
-        """When an edge showed by a new origin that it knows of its snapshot."""
-        statuses = self.statuses[loss.node]
-        former = {status.info["origin"] for status in statuses if status.end < loss.end}
-        renamed = [status.end for status in statuses if status.info["origin"] not in former]
-        return min([loss.end + UNAWARE_AT_MOST, *renamed])
+        """When an edge knew of its snapshot. It learns that for each space, and takes a new origin each time."""
+        later = [other.end for other in self.losses[loss.node] if other.end > loss.end]
+        following = min(later, default=float("inf"))
+        renamed = [
+            after.end
+            for before, after in pairwise(self.statuses[loss.node])
+            if loss.end < after.end < following and before.info["origin"] != after.info["origin"]
+        ]
+        known = max(renamed, default=loss.end + UNAWARE)
+        # If the edge was put back again soon, it may not have learned all before that.
+        return max(known, following) if following < loss.end + UNAWARE else known
 
     def write_of(self, word: str) -> str:
         """The value of the write that has this word. A batch has several words."""
