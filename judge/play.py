@@ -8,6 +8,7 @@ from functools import partial
 
 from judge import health, load, workloads
 from judge.api import Caller
+from judge.checks.facts import Facts
 from judge.client import Client
 from judge.cluster import Cluster, Node
 from judge.faults import AT_CORES, AT_EDGES
@@ -49,7 +50,7 @@ class Play:
             self.world.over.set()
             self.join(actors)
             self.settle()
-            self.join([self.spawn(Reader(self.world, node).read_all) for node in self.cluster.nodes])
+            self.read_nodes()
         finally:
             self.world.over.set()
             self.world.settled.set()
@@ -130,3 +131,8 @@ class Play:
                 text = f"not well {PATIENCE} s after the last fault: {ailment}"
                 self.world.history.append(Event("trouble", value=text))
         self.world.history.append(Event("settled", start=healed))
+
+    def read_nodes(self) -> None:
+        facts = Facts(self.world.history.copy())
+        due = {file for _, file in self.world.files if facts.safe(file)}
+        self.join([self.spawn(Reader(self.world, node, due).read_all) for node in self.cluster.nodes])

@@ -14,8 +14,10 @@ BRIEF_WORD = re.compile(rb"c\d+\.\d+\.(briefc\d+x\d+)")  # a word that was writt
 
 
 class Reader:
-    def __init__(self, world: World, node: Node) -> None:
+    def __init__(self, world: World, node: Node, due: set[str]) -> None:
+        """`due` has the files that must come. The others may have been lost with an edge, and are asked for once."""
         self.world = world
+        self.due = due
         self.node = node
         self.caller = Caller(world.cluster, timeout=30)
 
@@ -87,7 +89,8 @@ class Reader:
             away = []
             for session, file in files:
                 answer = self.caller.get(self.node, f"{path(session)}/files/{file}")
-                if (answer.status <= 0 or answer.status == 503) and (not waited or now() < deadline):
+                may_come = file in self.due and (answer.status <= 0 or answer.status == 503)
+                if may_come and (not waited or now() < deadline):
                     away.append((session, file))
                     continue
                 event = Event("final-file", node=self.node.name, session=session, value=file, status=answer.status)
