@@ -6,10 +6,8 @@ from enum import Enum, unique
 from pathlib import Path
 
 ONLY_COPY = "Until the core has a write, the edge has the only copy. If its disk dies before, the write is lost."
-READ_ANEW = (
-    "After a node's disk was restored or copied, some changes may come again as new ones. "
-    "If you followed at that node, read the session anew."
-)
+COMES_AGAIN = "After a node's disk was restored or copied, some changes may come again as new ones."
+AT_RESTORED = "A follower at that node may also miss a change that the node wrote, or get it before its cause."
 
 
 @dataclass(frozen=True)
@@ -32,14 +30,15 @@ class Excuse(Enum):
     )
     NODE_WENT_BACK = Ground(
         "a node that was put back no longer knew of a write or an erasure",
-        "OPERATIONS.md",
-        "A node notices that its directory was restored, copied or moved, and fetches what the others have.",
+        "GUARANTEES.md",
+        "Until it has fetched what the others have, such a node may take a second write on one version, "
+        "grant a tool call again, or show an erased session.",
     )
     SNAPSHOT_VERSION = Ground(
         "a version named a write that a snapshot took away",
-        "OPERATIONS.md",
-        "An edge put back from a snapshot of its whole machine learns that only from the core; "
-        "what it takes until then is stored anew later.",
+        "GUARANTEES.md",
+        "An edge that was put back from a snapshot of its whole machine uses numbers twice until it reaches the core, "
+        "so the version of a lost write can look covered.",
     )
     EARLIER_PLACE = Ground(
         "a message that was sent to two sites, or a reply to it, took the earlier place",
@@ -74,17 +73,17 @@ class Excuse(Enum):
     )
     CORE_NODE_CUT_OFF = Ground(
         "near a fault, a core node denied a session that it never had to a client that sent no version",
-        "API.md",
-        "| else | 404 session_not_found |",
+        "GUARANTEES.md",
+        "Without a version, a node that is cut off says 404 for a session that it has never heard of.",
     )
     FILE_CAME_LATE = Ground(
         "a node of the healed cluster served a file only when it was asked again",
         "API.md",
         "Other nodes fetch it when somebody reads it: 503 file_away if they cannot.",
     )
-    TOLD_AGAIN = Ground("a change of a restored node came to a follower again", "LIVE.md", READ_ANEW)
-    NOT_TOLD = Ground("a follower at a restored node missed a change of that node", "LIVE.md", READ_ANEW)
-    TOLD_EARLY = Ground("a follower at a restored node got an effect before its cause", "LIVE.md", READ_ANEW)
+    TOLD_AGAIN = Ground("a change of a restored node came to a follower again", "LIVE.md", COMES_AGAIN)
+    NOT_TOLD = Ground("a follower at a restored node missed a change of that node", "LIVE.md", AT_RESTORED)
+    TOLD_EARLY = Ground("a follower at a restored node got an effect before its cause", "LIVE.md", AT_RESTORED)
     MOVED_TO_NODE_BEHIND = Ground(
         "a follower moved to a node that was behind, and got a retry with the key of the first try",
         "LIVE.md",
