@@ -57,7 +57,7 @@ func samples() []Message {
 		Refused{9, CodeOverloaded, "come back", 1500 * time.Millisecond},
 		Deliver{3, 1, []Frame{sampleFrame("x"), hollow}, Plain},
 		Credit{3, 4},
-		Heartbeat{3, 1, 9},
+		Heartbeat{Attachment: 3, N: 1, Written: 9},
 		Want{feedA, 12},
 		HeadsAsk{"edge-1", []Feed{feedA, {"s2", "edge-1~a"}}},
 		ChainsAsk{"edge-1", feedA, []vclock.Seq{1, 300}},
@@ -102,6 +102,7 @@ func moreSamples() []Message {
 			Spaces: []SpaceState{{Space: "s1", Checkpoint: known[1]}}},
 		SessionAsk{Space: "s1", Session: "s", Bytes: FrameBytesBudget},
 		DigestAsk{Node: "edge-1", Space: "s1", Brief: true},
+		Heartbeat{Attachment: 3, N: 1, Elected: 4, CutOff: true},
 	}
 }
 

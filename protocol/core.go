@@ -74,7 +74,7 @@ func (c CoreConfig) Validate() error {
 
 // CoreInput is the closed set of what can happen to a [Core]: [Advanced],
 // [Replaced], [FrameSeen], [AttachAsked], [Read], [ChainsFound],
-// [Fence], [Received] and [Wake]. Attach never comes as
+// [Fence], [Elected], [CutOff], [Received] and [Wake]. Attach never comes as
 // Received: the driver looks the store up and gives AttachAsked.
 type CoreInput interface{ isCoreInput() }
 
@@ -215,6 +215,7 @@ type Core struct {
 	queue       []*attachment          // those to read for, in turns
 	nextCheck   Instant                // when to look for silence
 	reading     int                    // reads under way
+	cutOff      bool                   // see [CutOff]
 	union       union
 	touched     *attachment
 }
@@ -274,6 +275,10 @@ func (c *Core) apply(at Instant, in CoreInput, out *CoreOutput) error {
 			Heads: in.Heads, Folds: in.Folds})
 	case Fence:
 		c.fenced[in.Origin] = true
+	case Elected:
+		c.tellAll(at, in.Partition+1, out)
+	case CutOff:
+		c.setCutOff(at, in.Is, out)
 	case Received:
 		return c.received(at, in, out)
 	default:

@@ -165,6 +165,9 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	answer.Unlisted = min(len(states)-len(answer.Spaces)+in.Partial, MaxCount)
 	slices.SortStableFunc(answer.Spaces, func(s, t SpaceState) int { return strings.Compare(s.Space, t.Space) })
 	out.send(ToNode, a.node, answer)
+	if c.cutOff {
+		out.send(ToNode, a.node, c.heartbeat(a))
+	}
 	out.fact(NodeAttached{Node: a.node, Attachment: a.id})
 	c.checkBy(at.Later(c.cfg.HeartbeatEvery))
 	c.offer(a)
@@ -335,7 +338,7 @@ func (c *Core) expire(at Instant, out *CoreOutput) {
 		}
 		if at >= a.lastSent.Later(c.cfg.HeartbeatEvery) {
 			a.lastSent = at
-			out.send(ToNode, a.node, a.heartbeat())
+			out.send(ToNode, a.node, c.heartbeat(a))
 		}
 		w.add(a.lastSent.Later(c.cfg.HeartbeatEvery))
 	}

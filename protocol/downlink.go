@@ -45,6 +45,8 @@ type downlink struct {
 	untold     bool          // the attach had no room for all spaces: written says nothing
 	replaced   Instant       // by an attachment of another node of our name; zero: not
 	packs      bool          // the core node packs frames
+	partitions int           // op streams of the cluster
+	cutOff     bool          // the core node has said that it is, see [CutOff]
 }
 
 func (d *downlink) deadlines(w *earliest, e *Edge) {
@@ -271,7 +273,7 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 		return fmt.Errorf("attached: %w", err)
 	}
 	d.state, d.attachment, d.received, d.credited = joined, m.Attachment, 0, 0
-	d.heard, d.said, d.quiet = at, at, m.Quiet
+	d.heard, d.said, d.quiet, d.partitions = at, at, m.Quiet, m.Partitions
 	d.packs, e.packs = m.Packs, e.packs || m.Packs && e.cfg.Packs
 	e.doubles.note(m.Attachment)
 	e.required, e.all = m.StoresRequired, m.Stores
@@ -456,6 +458,9 @@ func (e *Edge) handOver(out *EdgeOutput) {
 
 func (e *Edge) heartbeat(at Instant, m Heartbeat, out *EdgeOutput) {
 	d := &e.down
+	if d.state == joined && m.Attachment == d.attachment {
+		e.hearOfStreams(at, m, out)
+	}
 	switch {
 	case d.state != joined || m.Attachment != d.attachment:
 		out.fact(Ignored{"heartbeat", "old attachment"})

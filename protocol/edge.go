@@ -99,7 +99,7 @@ func (c EdgeConfig) Validate() error {
 // EdgeInput is the closed set of what can happen to an [Edge]: [LinkUp],
 // [LinkDown], [NewOrigin], [Carry], [Persisted], [Brought], [Replaced], [NotRemade],
 // [Received], [Incoming], [Published], [PublishFailed], [Early], [SubjectHead],
-// [ChainAt], [ForkSeen], [Ingested], [Room], and [Wake].
+// [ChainAt], [ForkSeen], [Ingested], [Room], [Elected], and [Wake].
 type EdgeInput interface{ isEdgeInput() }
 
 type (
@@ -386,6 +386,8 @@ func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
 		return e.ingested(at, in, out)
 	case Room:
 		e.down.retry, e.down.failures = at, 0
+	case Elected:
+		e.elected(at, in)
 	case Received:
 		return e.received(at, in, out)
 	default:

@@ -170,6 +170,8 @@ func (m *Heartbeat) fields(c *wire.Codec) {
 	c.Fixed64(1, &m.Attachment)
 	wire.Uint(c, 2, &m.N, math.MaxUint64)
 	wire.Uint(c, 3, &m.Written, math.MaxUint64)
+	wire.Uint(c, 4, &m.Elected, MaxCount)
+	c.Bool(5, &m.CutOff)
 }
 
 func (m *Detach) fields(c *wire.Codec) { c.Fixed64(1, &m.Attachment) }

@@ -128,6 +128,10 @@ type Heartbeat struct {
 	// Written is how many ops have come since the attach, from wherever, that the edge
 	// should have written: under its present origin, in spaces that it carries.
 	Written uint64
+	// Elected is one more than the partition whose stream has a new leader, see [Elected]; zero: none.
+	Elected int
+	// CutOff says that the core node reaches too few of the others, see [CutOff].
+	CutOff bool
 }
 
 // Want asks whoever holds the feed to send it up again from a number.

@@ -23,12 +23,12 @@ func (a *attachment) greets() bool { return a.quiet == 0 || a.credited < a.sent 
 func (c *Core) greet(at Instant, id uint64, out *CoreOutput) {
 	if a := c.attachments[id]; a != nil && a.quiet > 0 {
 		a.lastSent = at
-		out.send(ToNode, a.node, a.heartbeat())
+		out.send(ToNode, a.node, c.heartbeat(a))
 	}
 }
 
-func (a *attachment) heartbeat() Heartbeat {
-	return Heartbeat{Attachment: a.id, N: a.sent, Written: a.written}
+func (c *Core) heartbeat(a *attachment) Heartbeat {
+	return Heartbeat{Attachment: a.id, N: a.sent, Written: a.written, CutOff: c.cutOff}
 }
 
 // checkBy has attachments be looked at no later than at t.

@@ -94,6 +94,9 @@ type (
 		Detail   string
 		Failures int // in a row
 	}
+	// CoreCutOff says that the attached core node reaches no majority of the core nodes, so
+	// nothing gets to the streams through it. The driver may try another one with LinkUp.
+	CoreCutOff struct{ Core string }
 	// AttachmentLost says that deliveries stopped, and why.
 	AttachmentLost struct {
 		Core   string
@@ -186,6 +189,7 @@ type (
 
 func (AttachGranted) isFact()    {}
 func (AttachFailed) isFact()     {}
+func (CoreCutOff) isFact()       {}
 func (AttachmentLost) isFact()   {}
 func (Ignored) isFact()          {}
 func (Resending) isFact()        {}

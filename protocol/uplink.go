@@ -313,7 +313,7 @@ func (e *Edge) publishFailed(at Instant, in PublishFailed, out *EdgeOutput) {
 const maxRaces = 5
 
 // An election of the stream's leader takes 4 to 9 s, in which nobody answers: the
-// first pauses are at most 1.6 s long, so that it is noticed when it is over.
+// first pauses are at most 1.6 s long, so that its end is noticed even without [Elected].
 const (
 	electionPause = 4
 	electionTries = 8
@@ -323,6 +323,7 @@ const (
 // before anything else is sent.
 func (e *Edge) unsettled(at Instant, f *upFeed, kind FailureKind, out *EdgeOutput) {
 	out.fact(PublishUnsettled{Feed: f.Feed, From: f.next, Kind: kind})
+	e.noteCutOff(out)
 	f.phase, f.expected = idle, false
 	f.failures++
 	switch kind {

@@ -387,7 +387,7 @@ func (a *Acks) Holds(node, space string, d vclock.Dot) bool {
 	return !a.Near && d.Origin.Node() != node || a.held[protocol.Feed{Space: space, Origin: d.Origin}] >= d.Seq
 }
 
-// Mover decides when an edge whose attaches fail tries another core node.
+// Mover decides when an edge tries another core node, because its attaches fail or its core node is cut off.
 type Mover struct {
 	last protocol.Instant // of the last move
 	did  bool             // there was one
@@ -395,7 +395,12 @@ type Mover struct {
 
 // Move reports whether to move now, and counts it as done.
 func (m *Mover) Move(at protocol.Instant, f protocol.AttachFailed) bool {
-	if f.Failures < MoveAfter || m.did && at < m.last.Later(MoveEvery) {
+	return f.Failures >= MoveAfter && m.Leave(at)
+}
+
+// Leave is [Mover.Move] for a [protocol.CoreCutOff].
+func (m *Mover) Leave(at protocol.Instant) bool {
+	if m.did && at < m.last.Later(MoveEvery) {
 		return false
 	}
 	m.last, m.did = at, true

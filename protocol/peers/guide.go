@@ -113,6 +113,13 @@ func (g *Guide) Trips() map[string]time.Duration {
 	return trips
 }
 
+// HasOther reports whether another core node than the named one answered when it was last asked.
+func (g *Guide) HasOther(node string) bool {
+	trips := g.Trips()
+	delete(trips, node)
+	return len(trips) > 0
+}
+
 // Order lists the addresses in the order in which they are best tried.
 func (g *Guide) Order() []string {
 	near, mean := g.near()
