@@ -381,6 +381,10 @@ func (e *Edge) onFact(f protocol.Fact) {
 		if e.mover.Move(protocol.Instant(time.Since(e.started)), f) {
 			e.link.MoveOn()
 		}
+	case protocol.CoreCutOff:
+		if e.pilot != nil && e.mover.Leave(protocol.Instant(time.Since(e.started))) {
+			e.pilot.Leave(f.Core)
+		}
 	default:
 		e.log.Debug("sync", slog.String("fact", fmt.Sprintf("%T %+v", f, f)))
 	}

@@ -32,6 +32,7 @@ type Pilot struct {
 	// listens at addr; nil: that address.
 	Through func(addr string) string
 	lost    chan struct{} // holds a token when the link has gone down
+	useless chan string   // holds the name of a core node that is to be left
 
 	mu    sync.Mutex // guards what follows
 	guide *peers.Guide
@@ -39,7 +40,8 @@ type Pilot struct {
 
 func NewPilot(link *Link, ring *gossip.Ring, fixed []string, at func() string, log *slog.Logger) *Pilot {
 	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
-	return &Pilot{link: link, ring: ring, at: at, log: log, lost: make(chan struct{}, 1), guide: peers.NewGuide(fixed, rng)}
+	return &Pilot{link: link, ring: ring, at: at, log: log, lost: make(chan struct{}, 1), useless: make(chan string, 1),
+		guide: peers.NewGuide(fixed, rng)}
 }
 
 // Limits of a measurement. The first round is short: the link waits for it.
@@ -55,6 +57,15 @@ const (
 func (p *Pilot) LinkLost() {
 	select {
 	case p.lost <- struct{}{}:
+	default:
+	}
+}
+
+// Leave has the link leave a core node if another one answers. Otherwise the link stays: that
+// node can still deliver what its store holds. Leave does not wait.
+func (p *Pilot) Leave(core string) {
+	select {
+	case p.useless <- core:
 	default:
 	}
 }
@@ -75,6 +86,10 @@ func (p *Pilot) Run(ctx context.Context) error {
 		case <-p.lost: // not at once: others have lost the same core node
 			t.Reset(lostEvery/4 + rand.N(lostEvery))
 			continue
+		case core := <-p.useless:
+			if p.look(ctx, longestTrip); p.leave(core) {
+				calm = 0
+			}
 		case <-changed:
 			p.look(ctx, patience)
 			calm = 0
@@ -140,6 +155,20 @@ func (p *Pilot) move() bool {
 		p.link.MoveOn()
 	}
 	return leave
+}
+
+// leave moves on if the edge is still attached to core, and another core node has answered. It
+// reports whether it did.
+func (p *Pilot) leave(core string) bool {
+	p.mu.Lock()
+	other := p.guide.HasOther(core)
+	p.mu.Unlock()
+	if !other || p.at() != core {
+		return false
+	}
+	p.log.Warn("the core node is cut off from the others; trying another one", slog.String("left", core))
+	p.link.MoveOn()
+	return true
 }
 
 // measure asks at all addresses at once, and reports whether anybody answered. While

@@ -39,6 +39,33 @@ func TestPilotTakesTheNearest(t *testing.T) {
 	}
 }
 
+// TestPilotLeaves: a core node that is cut off is left for another one, but not while it is the only one that answers.
+func TestPilotLeaves(t *testing.T) {
+	t.Parallel()
+	cutOff, other := startNATSAs(t, "cut-off"), runProxy(t, startNATSAs(t, "other").Addr().String())
+	other.Set(linkproxy.State{})
+	l := newTestLink(t, func(*Config) {})
+	p := NewPilot(l.Link, nil, []string{cutOff.ClientURL(), "nats://" + other.Addr()}, func() string { return "cut-off" },
+		slog.New(slog.DiscardHandler))
+	p.look(t.Context(), longestTrip)
+	l.run(t)
+	if at := await(t, l.up, "link up"); at != "cut-off" {
+		t.Fatalf("link is at %s, want cut-off", at)
+	}
+	if p.leave("cut-off") {
+		t.Fatal("the only core node that answers is left")
+	}
+	other.Set(linkproxy.State{Up: true})
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan error, 1)
+	p.Leave("cut-off")
+	go func() { done <- p.Run(ctx) }()
+	defer func() { cancel(); <-done }()
+	if at := await(t, l.up, "link up again"); at != "other" {
+		t.Errorf("link is at %s, want other", at)
+	}
+}
+
 // TestPilotHurries: a core node that answers again is called at once, however long the
 // link would have waited for its next try.
 func TestPilotHurries(t *testing.T) {
