@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // bus is core NATS: subjects, servers at the core nodes, routes between them.
@@ -131,6 +132,20 @@ func (b *bus) route(from, to *node, data []byte, what string, then func([]byte))
 func (b *bus) watch() {
 	for _, s := range b.streams {
 		s.watch()
+	}
+	if len(b.w.cores) > 1 {
+		b.w.after(noticeCutOff, b.tellCutOff)
+	}
+}
+
+// noticeCutOff is how long after a change a core node knows whether it reaches a majority; see [drive.Reach].
+const noticeCutOff = 4 * drive.ReachEvery
+
+func (b *bus) tellCutOff() {
+	for _, c := range b.w.cores {
+		if reached := len(b.streams[0].reached(c)); reached > 0 {
+			c.later(0, func() { c.stepCore(protocol.CutOff{Is: reached <= len(b.w.cores)/2}) })
+		}
 	}
 }
 

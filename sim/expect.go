@@ -63,7 +63,8 @@ func Facts() []string {
 		"write_came_late", "written_ahead",
 	}
 	for _, f := range [...]protocol.Fact{
-		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.Ignored{}, protocol.Resending{},
+		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.CoreCutOff{},
+		protocol.Ignored{}, protocol.Resending{},
 		protocol.PublishUnsettled{}, protocol.Forked{}, protocol.Upheld{}, protocol.Regressed{}, protocol.Fenced{}, protocol.StoreReplaced{},
 		protocol.SpacesLeftOut{}, protocol.NodeAttached{}, protocol.NodeGone{}, protocol.AttachDenied{},
 		protocol.CloneSuspected{}, protocol.GapFound{}, protocol.Equivocation{},

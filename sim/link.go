@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
@@ -105,6 +106,13 @@ func (l *link) moveOn(to *node) {
 		l.n.plan.Attach, l.server = to.lane, nil
 	}
 	l.dial(0)
+}
+
+// leave moves on if another core node answers.
+func (l *link) leave() {
+	if l.up && slices.ContainsFunc(l.n.w.cores, func(c *node) bool { return c != l.server && c.listens() && l.n.w.net.open(l.n, c) }) {
+		l.moveOn(nil)
+	}
 }
 
 // cut ends the connection; what was under way has an unknown outcome.

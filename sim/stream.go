@@ -210,6 +210,21 @@ func (s *stream) elect() {
 	s.committed = uint64(len(s.copies[best].log))
 	s.w.say(Event{Kind: EvFact, Node: best.lane, What: "leads", Detail: string(s.id)})
 	s.watch()
+	s.tellElected()
+}
+
+// tellElected has the core nodes that the leader reaches hear of it. A single server holds no election.
+func (s *stream) tellElected() {
+	if len(s.w.cores) == 1 {
+		return
+	}
+	in := protocol.Elected{Partition: s.partition, Partitions: len(s.w.bus.streams)}
+	for _, c := range s.reached(s.leader) {
+		c.later(0, func() {
+			c.stepCore(in)
+			c.stepEdge(in)
+		})
+	}
 }
 
 // lostQuorum is how long a leader goes on that cannot reach a majority.

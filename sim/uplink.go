@@ -175,6 +175,9 @@ func (h *uplink) Noticed(f protocol.Fact) {
 	if failed, ok := f.(protocol.AttachFailed); ok && n.core == nil && n.mover.Move(n.instant(), failed) {
 		n.later(0, func() { n.link.moveOn(nil) })
 	}
+	if _, ok := f.(protocol.CoreCutOff); ok && n.core == nil && n.mover.Leave(n.instant()) {
+		n.later(0, n.link.leave)
+	}
 }
 
 func (h *uplink) Fail(doing string, err error) { h.n.broken(doing, err) }
