@@ -45,6 +45,8 @@ type Bus struct {
 	nc     *nats.Conn // in-process
 	js     jetstream.JetStream
 
+	changes changes // among the core nodes
+
 	ready     chan struct{} // closed by Run when all streams are there and checked
 	readyOnce sync.Once
 	closeOnce sync.Once
@@ -56,6 +58,7 @@ type Bus struct {
 	// rewindPatience is how long a stream may look shorter than a position
 	// before it counts as recreated: a new leader may still be replaying its log.
 	rewindPatience time.Duration
+	yieldPatience  time.Duration          // see [Bus.yield]
 	reported       map[StreamProblem]bool // logged already; touched by Run only
 
 	routing sync.Mutex // guards what follows
@@ -107,6 +110,7 @@ func newBus(cfg BusConfig) *Bus {
 		gate:           newGate(sys, cfg),
 		ready:          make(chan struct{}),
 		rewindPatience: drive.RewindPatience,
+		yieldPatience:  yieldPatience,
 		ids:            make([]StreamID, cfg.Partitions),
 		reported:       make(map[StreamProblem]bool),
 	}

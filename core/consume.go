@@ -122,6 +122,7 @@ func (r *reader) run(ctx context.Context) error {
 	wait := minRetryWait
 	for {
 		before := r.pos
+		changed := r.bus.changes.ofStream(r.partition)
 		err := r.read(ctx)
 		switch {
 		case ctx.Err() != nil:
@@ -136,6 +137,8 @@ func (r *reader) run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
+		case <-changed.Done():
+			wait = minRetryWait
 		case <-time.After(wait):
 			wait = min(2*wait, maxRetryWait)
 		}
@@ -153,7 +156,12 @@ func (r *reader) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer r.remove(ctx, cons.CachedInfo().Name)
+	hostGone := r.bus.changes.ofNode(hostOf(cons.CachedInfo()))
+	defer func() {
+		if hostGone.Err() == nil {
+			r.remove(ctx, cons.CachedInfo().Name)
+		}
+	}()
 	it, err := cons.Messages(
 		jetstream.PullMaxMessagesWithBytesLimit(pullMessages, pullBytes),
 		jetstream.PullHeartbeat(pullHeartbeat),
@@ -164,6 +172,7 @@ func (r *reader) read(ctx context.Context) error {
 	}
 	defer it.Stop()
 	defer context.AfterFunc(ctx, it.Stop)()
+	defer context.AfterFunc(hostGone, it.Stop)()
 	for delivery := uint64(1); ; {
 		m, err := it.Next(jetstream.NextMaxWait(consumeQuiet))
 		if errors.Is(err, nats.ErrTimeout) {
@@ -189,8 +198,27 @@ func (r *reader) read(ctx context.Context) error {
 	}
 }
 
-func (r *reader) create(ctx context.Context, stream jetstream.Stream, from uint64) (jetstream.Consumer, error) {
+// hostOf names the core node at which a consumer runs: the server chooses any. It is empty for a single node.
+func hostOf(info *jetstream.ConsumerInfo) string {
+	if info.Cluster == nil {
+		return ""
+	}
+	return info.Cluster.Leader
+}
+
+// request bounds a request to JetStream. It ends early when a leader changes or a core node goes:
+// the request may have gone to a node that will never answer.
+func (r *reader) request(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	stop := context.AfterFunc(r.bus.changes.ofStream(r.partition), cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+func (r *reader) create(ctx context.Context, stream jetstream.Stream, from uint64) (jetstream.Consumer, error) {
+	ctx, cancel := r.request(ctx)
 	defer cancel()
 	cons, err := stream.CreateConsumer(ctx, jetstream.ConsumerConfig{
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
@@ -219,11 +247,17 @@ func (r *reader) remove(ctx context.Context, consumer string) {
 	}
 }
 
+// errLeaderSilent says that the leader of a stream did not answer in time, as during an election.
+var errLeaderSilent = errors.New("its leader does not answer")
+
 // check asks the stream's leader whether our position belongs to the stream.
 func (r *reader) check(ctx context.Context) (jetstream.Stream, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := r.request(ctx)
 	defer cancel()
 	stream, err := r.bus.js.Stream(ctx, r.name)
+	if err != nil && ctx.Err() != nil {
+		return nil, fmt.Errorf("stream %s: %w: %w", r.name, errLeaderSilent, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("stream %s: %w", r.name, err)
 	}
@@ -276,6 +310,9 @@ func (r *reader) stored(ctx context.Context, stream jetstream.Stream) (int64, er
 // from the leader.
 func (r *reader) checkQuiet(ctx context.Context) error {
 	stream, err := r.check(ctx)
+	if errors.Is(err, errLeaderSilent) { // the consumer lives, and a new one could not be made now
+		return nil
+	}
 	if err != nil {
 		return err
 	}

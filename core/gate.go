@@ -160,15 +160,30 @@ func (g *gate) forget() {
 // open lists the present connections of the server.
 func (g *gate) open() map[uint64]bool {
 	open := make(map[uint64]bool)
-	const page = 1 << 20
-	list, err := g.system.srv.Connz(&server.ConnzOptions{Limit: page})
-	if err != nil { // only for options that make no sense
-		return open
-	}
-	for _, c := range list.Conns {
+	for _, c := range g.connections() {
 		open[c.Cid] = true
 	}
 	return open
+}
+
+func (g *gate) connections() []*server.ConnInfo {
+	const page = 1 << 20
+	list, err := g.system.srv.Connz(&server.ConnzOptions{Limit: page})
+	if err != nil { // only for options that make no sense
+		return nil
+	}
+	return list.Conns
+}
+
+// sendAway ends all connections from other processes, and says how many. An edge then dials
+// its other core nodes first.
+func (g *gate) sendAway() (ended int) {
+	for _, c := range g.connections() {
+		if c.Port != 0 && g.system.srv.DisconnectClientByID(c.Cid) == nil { // an error says that it has ended
+			ended++
+		}
+	}
+	return ended
 }
 
 // node gives an edge that has connected here, with the rights that it has now.

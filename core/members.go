@@ -93,6 +93,16 @@ func (s *system) check(c server.ClientAuthentication) bool {
 	return true
 }
 
+// connectSystem connects to the system account; does tells people what for.
+func (b *Bus) connectSystem(does string, more ...nats.Option) (*nats.Conn, error) {
+	nc, err := nats.Connect("", append(more, nats.Name("core "+b.cfg.Name+" "+does), nats.InProcessServer(b.srv),
+		nats.UserInfo(systemUser, b.system.password), nats.Timeout(startTimeout))...)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the system account: %w", err)
+	}
+	return nc, nil
+}
+
 // Remove takes a core node out of the cluster that is gone for good; another
 // node takes over its copies of the streams. Refusals are [refusal.ErrNoNode] and
 // [refusal.ErrUnsafeRemoval].
@@ -100,10 +110,9 @@ func (b *Bus) Remove(ctx context.Context, name string) error {
 	if b.cfg.Replicas <= 1 {
 		return fmt.Errorf("this is the only core node: %w", refusal.ErrUnsafeRemoval)
 	}
-	nc, err := nats.Connect("", nats.Name("core "+b.cfg.Name+" removes "+name), nats.InProcessServer(b.srv),
-		nats.UserInfo(systemUser, b.system.password), nats.Timeout(startTimeout), nats.NoReconnect())
+	nc, err := b.connectSystem("removes "+name, nats.NoReconnect())
 	if err != nil {
-		return fmt.Errorf("connect to the system account: %w", err)
+		return err
 	}
 	defer nc.Close()
 	if err := b.judgeTwice(ctx, nc, name); err != nil {

@@ -246,10 +246,27 @@ func (c *Core) Listening() bool { return node.Listens(c.listener) }
 // NATS is the URL at which edges connect.
 func (c *Core) NATS() string { return c.bus.ClientURL() }
 
-// Run serves the API, ingests and delivers until ctx ends; then it lets
-// requests finish, commits what they wrote, and closes bus and store.
+// Run serves the API, ingests and delivers until ctx ends. Then it hands its
+// streams and edges over to the other core nodes, lets requests finish, commits
+// what they wrote, and closes bus and store.
 func (c *Core) Run(ctx context.Context) error {
+	running, stop := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer stop(nil)
+	return c.run(running, func(inner context.Context) error {
+		select {
+		case <-ctx.Done():
+			c.bus.handOver(inner)
+			stop(context.Cause(ctx))
+		case <-inner.Done():
+		}
+		return inner.Err()
+	})
+}
+
+// run runs all parts of the node until ctx ends, which the part handOver sees to.
+func (c *Core) run(ctx context.Context, handOver func(context.Context) error) error {
 	parts := []lifecycle.Part{
+		{Name: "hand-over", Run: handOver},
 		{Name: "api", Run: func(ctx context.Context) error { return c.access.Serve(ctx, nil) }},
 		{Name: "bus", Run: c.bus.Run},
 		{Name: "delivery", Run: c.delivery.Run},
@@ -275,7 +292,7 @@ func (c *Core) Run(ctx context.Context) error {
 		parts = append(parts, lifecycle.Part{Name: "vault", Run: c.secrets.Vault.Run})
 	}
 	if c.hasPeers() {
-		parts = append(parts, lifecycle.Part{Name: "peers", Run: c.meetPeers})
+		parts = append(parts, lifecycle.Part{Name: "peers", Run: c.meetPeers}, lifecycle.Part{Name: "watch", Run: c.watchCores})
 	}
 	if c.ring != nil {
 		parts = append(parts, lifecycle.Part{Name: "gossip", Run: c.ring.Run})
