@@ -40,6 +40,8 @@ spec:
     metadata:
       labels: {app: causeway}
     spec:
+      # At SIGTERM a core node hands its streams and edges to the others, and
+      # ends within 10 s. It needs no preStop hook.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsUser: 10001
