@@ -55,6 +55,7 @@ type linkConn struct {
 	stop          func() bool
 	in, out       *rate.Limiter // nil: no limit
 	read, written atomic.Int64
+	unanswered    atomic.Bool // nothing was read since the last write began
 	silent        atomic.Bool // it was ended because nothing came
 }
 
@@ -79,6 +80,7 @@ func (c *linkConn) Read(b []byte) (int, error) {
 		err = c.in.WaitN(c.ctx, n)
 	}
 	c.read.Add(int64(n))
+	c.unanswered.Store(false)
 	if err != nil && c.silent.Load() {
 		err = nats.ErrStaleConnection
 	}
@@ -101,6 +103,7 @@ func (c *linkConn) Write(b []byte) (total int, err error) {
 		if err = c.SetWriteDeadline(time.Now().Add(c.timeout)); err != nil {
 			break
 		}
+		c.unanswered.Store(true)
 		n, err = c.Conn.Write(piece)
 		c.written.Add(int64(n))
 		total += n

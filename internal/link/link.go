@@ -221,6 +221,9 @@ func (l *Link) Run(ctx context.Context) error {
 			if c != watched {
 				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle()}, c
 			}
+			if c.unanswered.Load() {
+				keepalive.Unanswered()
+			}
 			due, silent := keepalive.Beat(c.read.Load(), c.written.Load(), c.taken(), l.answers.Load())
 			if due {
 				ask()

@@ -41,7 +41,17 @@ type Keepalive struct {
 	waits   bool // for an answer, whatever else is taken
 	deaf    int  // intervals that it does
 	answers int64
+	open    bool // nothing has come since the last write, see Unanswered
+	owed    bool // the last interval ended so, after a small write
 }
+
+// smallWrite is how much even a thin link passes on within an interval. Behind more than that
+// a question may wait for long, in a buffer on the way, so none is put early.
+const smallWrite = 4 << 10
+
+// Unanswered is called before [Keepalive.Beat] if nothing has come since the last write. Without
+// it, a write that is lost in an interval with signs of life leads to no question.
+func (k *Keepalive) Unanswered() { k.open = true }
 
 // deafFactor is how much longer a connection is kept over which all goes out and
 // nothing comes in, compared with one that shows no life at all.
@@ -73,7 +83,8 @@ func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent 
 	}
 	k.answers = answers
 	lively := k.pulse.Beat(read, taken) == 0
-	said, busy := written > k.written, lively && k.alive
+	said, busy := written > k.written || k.owed, lively && k.alive
+	k.owed, k.open = k.open && written > k.written && written-k.written <= smallWrite, false
 	k.alive, k.written = lively, written
 	k.since++
 	if k.quiet++; lively {

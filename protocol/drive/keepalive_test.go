@@ -112,3 +112,28 @@ func TestIncoming(t *testing.T) {
 		}
 	}
 }
+
+// TestKeepaliveAsksAfterALostWrite: a connection that dies in the middle of an interval is asked in the next one. One
+// whose write was answered, or is large, is left alone.
+func TestKeepaliveAsksAfterALostWrite(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		written         int64
+		unanswered, ask bool
+	}{
+		"lost":     {smallWrite, true, true},
+		"answered": {smallWrite, false, false},
+		"large":    {smallWrite + 1, true, false},
+	} {
+		k := Keepalive{Idle: 10}
+		if c.unanswered {
+			k.Unanswered()
+		}
+		if ask, _ := k.Beat(100, c.written, 0, 0); ask {
+			t.Errorf("%s: asks in an interval with signs of life", name)
+		}
+		if ask, _ := k.Beat(100, c.written, 0, 0); ask != c.ask {
+			t.Errorf("%s: asks in the silent interval: %v, want %v", name, ask, c.ask)
+		}
+	}
+}
