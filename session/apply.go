@@ -178,6 +178,11 @@ func (a *applier) apply() error {
 	if err := putEntry(a.tx, a.op.Space, a.op.Session, a.slot, a.at); err != nil {
 		return err
 	}
+	return a.saveHead()
+}
+
+// saveHead stores the session's head record, and its entries in the indexes of the space.
+func (a *applier) saveHead() error {
 	if err := reindex(a.tx, a.op.Space, a.op.Session, a.m); err != nil {
 		return err
 	}

@@ -151,35 +151,3 @@ func leavesOf(body Body) ([]Leaf, bool) {
 	x, sets := body.(Set)
 	return x.Leaves, sets
 }
-
-// HasRepeats reports whether a session has values, counters, sets, edits, states or deadlines that several ops of
-// one request wrote. Earlier versions merged such ops as separate writes, and [Rebuild] corrects that.
-func HasRepeats(r Reader, space, session string) (bool, error) {
-	m, err := metaAt(r, space, session)
-	if err != nil || m == nil || m.gone() || m.vector.Len() < 2 {
-		return false, err
-	}
-	if !m.registers && !m.counters && !m.sets && !m.edits && len(m.life.Moves)+len(m.deadlines) == 0 {
-		return false, nil
-	}
-	var firsts []vclock.Dot
-	for e, err := range r.Scan(namedKey(space, session, recKey, ""), nil, false) {
-		if err != nil {
-			return false, fmt.Errorf("read idempotency keys of session %s: %w", session, err)
-		}
-		known, err := decodeCommands(e.Key, e.Value)
-		if err != nil {
-			return false, err
-		}
-		for i := 1; i < len(known); i++ {
-			firsts = append(firsts, known[i].first)
-		}
-	}
-	for _, dot := range firsts {
-		op, _, err := outlineAt(r, space, dot)
-		if err != nil || mergesByOrder(op.Body) {
-			return err == nil, err
-		}
-	}
-	return false, nil
-}

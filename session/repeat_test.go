@@ -2,6 +2,7 @@ package session
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -284,8 +285,42 @@ func TestRepeatsFollowTheRule(t *testing.T) {
 				rt.Fatalf("%s has the items\n%s\nwant\n%s", r.origin, strings.Join(got, "\n"), strings.Join(want, "\n"))
 			}
 		}
+		h.upgraded()
 		h.rebuilt()
 	})
+}
+
+// upgraded applies all ops as an earlier version did, and checks that the upgrade makes the same session of that.
+func (h *history) upgraded() {
+	from, old := h.rs[0], newReplica(h.rs[0].tb, "old")
+	for dot, err := range Uncovered(from.tx, space, "s", vclock.Vector{}) {
+		if err != nil {
+			h.t.Fatal(err)
+		}
+		// With its key hidden, an op repeats none. The key is noted afterwards.
+		op := h.op(from, dot)
+		key := string(namedKey(space, "s", recKey, op.Key))
+		known, err := commandsAt(old.tx, space, "s", op.Key)
+		if err == nil && len(known) > 0 {
+			err = old.tx.Delete([]byte(key))
+		}
+		if err == nil {
+			err = old.apply(op, from.feeds[dot.Origin][dot.Seq-1])
+		}
+		if err == nil {
+			err = (&applier{tx: old.tx, m: &meta{}, op: &op}).remember(known)
+		}
+		if err != nil {
+			h.t.Fatal(err)
+		}
+	}
+	due, err := Retried(old.tx, space, "s")
+	for _, dot := range slices.Concat(due, due) { // a start may be interrupted
+		err = errors.Join(err, MergeRetried(old.tx, space, dot))
+	}
+	if got, want := old.dump("s"), from.dump("s"); err != nil || got != want || old.digest("s") != from.digest("s") {
+		h.t.Fatalf("after the upgrade: %v\n%s\nwant\n%s", err, got, want)
+	}
 }
 
 func (h *history) itemAction() Action {

@@ -94,6 +94,10 @@ func (a *applier) merge(known []command) error {
 		return err
 	}
 	if len(repeats) > 0 {
+		if err := a.op.Body.apply(a); err != nil {
+			return err
+		}
+		a.conflicts = 0 // the first op to arrive has counted them
 		return a.mergeRepeat(writeOf(a.op, repeats))
 	}
 	if a.m.repeats && !a.op.Deps.Includes(a.before) { // its author may have seen an item by another op than the first
@@ -104,16 +108,12 @@ func (a *applier) merge(known []command) error {
 	return a.op.Body.apply(a)
 }
 
-// mergeRepeat applies an op of the write w, of which other ops were applied before.
+// mergeRepeat corrects the items after an op of the write w was applied as if it were a write of its own.
 //
 // The op changes only how w stands to other writes. So the items that may change are those of w, and those of the writes
 // that an op of w had seen but that w does not follow. It reads the ops that the first try had not seen.
 func (a *applier) mergeRepeat(w write) error {
 	a.m.repeats = true
-	if err := a.op.Body.apply(a); err != nil {
-		return err
-	}
-	a.conflicts = 0 // the first op to arrive has counted them
 	r := repeatMerge{applier: a, repeated: w}
 	spared, err := r.spared()
 	if err != nil {

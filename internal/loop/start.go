@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Start begins a run of a node over what its store holds.
@@ -116,20 +118,35 @@ func (s Start) mend() (mended bool, err error) {
 	}
 }
 
-// apply builds each session again that has ops which the version before did not know, or merged otherwise.
+// apply builds each session again that has ops which the version before did not know, and merges the
+// retries that it took for separate writes.
 // Where something is damaged it is repaired first: the next start tries again.
 func (s Start) apply() error {
 	var due []drive.Repair
+	var retried []protocol.FeedSeq
 	var looked bool
 	damage := s.Update(func(tx session.Tx) (err error) {
-		due, looked, err = drive.Unapplied(tx)
-		return err
+		if due, looked, err = drive.Unapplied(tx); looked {
+			return err
+		}
+		var more error
+		retried, more = drive.Retried(tx)
+		return errors.Join(err, more)
 	})
 	if looked || damage != nil && !errors.Is(damage, session.ErrCorrupt) {
 		return damage
 	}
+	var steps []func(session.Tx) error
 	for _, d := range due {
-		err := s.Update(func(tx session.Tx) error { return drive.RebuildSession(tx, d.Space, d.Session) })
+		steps = append(steps, func(tx session.Tx) error { return drive.RebuildSession(tx, d.Space, d.Session) })
+	}
+	for _, op := range retried {
+		steps = append(steps, func(tx session.Tx) error {
+			return session.MergeRetried(tx, op.Space, vclock.Dot{Origin: op.Origin, Seq: op.Seq})
+		})
+	}
+	for _, step := range steps {
+		err := s.Update(step)
 		if err != nil && !errors.Is(err, session.ErrCorrupt) {
 			return err
 		}

@@ -97,7 +97,7 @@ func TestSpaceFollowerGetsARetryOnce(t *testing.T) {
 	}
 }
 
-// An upgrade builds the sessions again in which an earlier version merged a retry as a write of its own. So does
+// An upgrade finds the retries that an earlier version merged as writes of their own. So does
 // the next upgrade after the node has gone back to that version.
 func TestUpgradeFindsRepeats(t *testing.T) {
 	t.Parallel()
@@ -118,9 +118,11 @@ func TestUpgradeFindsRepeats(t *testing.T) {
 					return err
 				}
 			}
-			due, looked, err := Unapplied(tx)
-			if found := len(due) == 1 && due[0].Session == "context"; err != nil || found != earlierRan || looked == earlierRan {
-				t.Errorf("an earlier version ran: %v; Unapplied = %+v, %v, %v", earlierRan, due, looked, err)
+			if _, looked, err := Unapplied(tx); err != nil || looked == earlierRan {
+				t.Errorf("an earlier version ran: %v; Unapplied has looked: %v, %v", earlierRan, looked, err)
+			}
+			if due, err := Retried(tx); err != nil || len(due) != 1 || due[0].Feed != z.feed() {
+				t.Errorf("Retried = %+v, %v; want the second patch", due, err)
 			}
 			return Applied(tx)
 		})

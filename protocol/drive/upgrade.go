@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -113,34 +114,54 @@ var rulesKey = []byte("n/rules")
 // so the key also shows that the node has gone back to that version in between.
 var kindsKey = []byte("n/kinds")
 
-// mergeRules counts the changes of the merge rules. 1: the ops of one request are one write, see [session.HasRepeats].
+// mergeRules counts the changes of the merge rules. 1: the ops of one request are one write, see [Retried].
 const mergeRules = 1
 
-// Unapplied lists the sessions that an earlier version built otherwise than this one would: they have ops which it kept
-// and could not apply, or which it merged by other rules. They are to be built again at the start, see [RebuildSession];
-// then [Applied] is called. After an error that wraps [session.ErrCorrupt] the list lacks some of them. Looked: it was
+// Unapplied lists the sessions that have ops which an earlier version kept and could not
+// apply, to be built again at the start, see [RebuildSession]; then [Applied] is called.
+// After an error that wraps [session.ErrCorrupt] the list lacks some of them. Looked: it was
 // done before.
 func Unapplied(r session.Reader) (due []Repair, looked bool, err error) {
 	if looked, err = builtAlike(r); looked || err != nil {
 		return nil, looked, err
 	}
+	err = eachSession(r, func(space, id string) error {
+		has, err := session.HasUnknown(r, space, id)
+		if has {
+			due = append(due, Repair{Space: space, Session: id})
+		}
+		return err
+	})
+	return due, false, err
+}
+
+// Retried lists the ops that an earlier version may have merged apart from those that they repeat. Unless [Unapplied] has
+// looked before, [session.MergeRetried] is due for each of them before [Applied]. Errors are as for Unapplied.
+func Retried(r session.Reader) (due []protocol.FeedSeq, err error) {
+	err = eachSession(r, func(space, id string) error {
+		dots, err := session.Retried(r, space, id)
+		for _, dot := range dots {
+			due = append(due, protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq})
+		}
+		return err
+	})
+	return due, err
+}
+
+// eachSession calls look for every session of the store. It goes on after errors, and returns all of them.
+func eachSession(r session.Reader, look func(space, id string) error) error {
 	spaces, err := replica.Spaces(r)
 	if err != nil {
-		return nil, false, err
+		return err
 	}
 	for _, space := range spaces {
 		ids, damage := session.SessionNames(r, space, "", 0)
 		err = errors.Join(err, damage)
 		for _, id := range ids {
-			unknown, damage := session.HasUnknown(r, space, id)
-			repeats, more := session.HasRepeats(r, space, id)
-			err = errors.Join(err, damage, more)
-			if unknown || repeats {
-				due = append(due, Repair{Space: space, Session: id})
-			}
+			err = errors.Join(err, look(space, id))
 		}
 	}
-	return due, false, err
+	return err
 }
 
 // builtAlike reports whether only versions that know what this one knows have built the sessions.
