@@ -2,9 +2,11 @@ package session
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -172,6 +174,8 @@ func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([
 			ops = append(ops, rebuilt{op, rec})
 		}
 	}
+	// In their former order the ops get their former slots, so few records change. Slot 0, of an op that waits, sorts last.
+	slices.SortStableFunc(ops, func(a, b rebuilt) int { return cmp.Compare(a.rec.Slot-1, b.rec.Slot-1) })
 	if err := forget(tx, space, session); err != nil {
 		return nil, fmt.Errorf("rebuild session %s: %w", session, err)
 	}

@@ -159,17 +159,23 @@ func (s *Store) run(g *group, r *request) {
 		r.done <- err
 		return
 	}
-	mark := g.batch.Mark()
-	if r.err = r.fn(g.batch); r.err != nil {
+	mark, alone := g.batch.Mark(), g.batch.Size().Entries == 0
+	switch r.err = r.fn(g.batch); {
+	case r.err != nil:
 		g.batch.Rollback(mark)
-	} else if !s.fits(g.batch.Size()) {
+	case s.fits(g.batch.Size()):
+	case !alone:
 		g.batch.Rollback(mark)
-		if g.batch.Size().Entries > 0 {
-			s.waiting = append([]*request{r}, s.waiting...) // it runs again in the next group
-			g.full = true
-			return
+		s.waiting = append([]*request{r}, s.waiting...) // it runs again in the next group
+		g.full = true
+		return
+	default: // a long session that is built again writes most of its records as they were
+		if changed := g.batch.Changed(); s.fits(changed.Size()) {
+			g.batch = changed
+		} else {
+			g.batch.Rollback(mark)
+			r.err = ErrTooBig
 		}
-		r.err = ErrTooBig
 	}
 	g.batch.Keep()
 	g.ran = append(g.ran, r)

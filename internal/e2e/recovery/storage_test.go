@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -127,6 +128,39 @@ func TestSnapshotOfEdge(t *testing.T) {
 			t.Parallel()
 			testSnapshot(t, e2etest.NewCluster(t, 2), c.before, c.after, c.behind)
 		})
+	}
+}
+
+// The records of the session in which the edge forks are more than one transaction of its store can hold.
+func TestSnapshotOfEdgeWithALongSession(t *testing.T) {
+	t.Parallel()
+	const batches, batch = 16, 250
+	c := e2etest.NewCluster(t, 2)
+	s, other := c.Sites[0], c.Sites[1]
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "long"}, http.StatusCreated, nil)
+	messages := slices.Repeat([]any{map[string]any{"role": "user", "content": "earlier"}}, batch)
+	for i := range batches {
+		e2etest.Call(t, "POST", c.Sites[i%2].URL+e2etest.Sessions+"/long/messages", map[string]any{"messages": messages},
+			http.StatusCreated, nil, "Idempotency-Key", fmt.Sprint(i))
+		c.Converge("default", c.URLs()...)
+	}
+	s.Run.End(t)
+	snapshot := filepath.Join(c.Dir, "snapshot")
+	e2etest.CopyTo(t, snapshot, s.Dir)
+	c.StartSite(s)
+	e2etest.Say(t, s.URL, "long", "user", "before the edge was put back")
+	c.Converge("default", c.URLs()...)
+	s.Run.End(t)
+	e2etest.Remove(t, s.Dir)
+	e2etest.CopyTo(t, s.Dir, snapshot)
+	e2etest.LooksTheSame(t, s.Dir)
+	s.Cut(false)
+	c.StartSite(s)
+	e2etest.Say(t, s.URL, "long", "user", "after it was put back")
+	s.Cut(true)
+	c.Converge("default", c.URLs()...)
+	if got := len(e2etest.Messages(t, other.URL, "default", "long")); got != batches*batch+2 {
+		t.Errorf("the other edge has %d messages, want %d", got, batches*batch+2)
 	}
 }
 

@@ -1,6 +1,7 @@
 package kv
 
 import (
+	"bytes"
 	"errors"
 	"iter"
 	"slices"
@@ -187,6 +188,20 @@ func (b *Batch) Keep() {
 
 // Size gives what is pending.
 func (b *Batch) Size() Size { return b.size }
+
+// Changed returns a batch over the same base, without the writes that leave a key as the base has it. It reads every
+// pending key. A write to a key that cannot be read stays: it may be the repair.
+func (b *Batch) Changed() *Batch {
+	changed := NewBatch(b.base, b.inline)
+	for _, w := range b.pending {
+		key := []byte(w.Key)
+		if was, err := b.base.Get(key); err != nil || (was == nil) != w.Deleted || !bytes.Equal(was, w.Value) {
+			changed.set(key, w)
+		}
+	}
+	changed.Keep()
+	return changed
+}
 
 // Write is one pending write.
 type Write struct {
