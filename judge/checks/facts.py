@@ -46,8 +46,11 @@ class Facts:
             if loss.end < after.end < following and before.info["origin"] != after.info["origin"]
         ]
         known = max(renamed, default=loss.end + UNAWARE)
-        # If the edge was put back again soon, it may not have learned all before that.
-        return max(known, following) if following < loss.end + UNAWARE else known
+        if following >= loss.end + UNAWARE:
+            return known
+        # The edge was put back again soon, perhaps to a copy that had not learned all. Then it learns again.
+        again = next(other for other in self.losses[loss.node] if other.end == following)
+        return max(known, self.aware_again(again))
 
     def write_of(self, word: str) -> str:
         """The value of the write that has this word. A batch has several words."""
