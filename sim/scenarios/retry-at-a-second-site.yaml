@@ -32,4 +32,5 @@ faults:
   - {at: 10s, for: 100s, partition: branch}
 expect:
   converge: true
+  acked: 23
   facts: [repeat_told]
