@@ -119,6 +119,7 @@ var kinds = []problemKind{
 	{426, "upgrade_required", "this is a WebSocket"},
 	{429, "rate_limited", "too many requests in too little time"},
 	{429, "too_many_signals", "too much is being said"},
+	{429, "memory_share", "the client holds too much of the node's memory"},
 	{431, "headers_too_large", "request headers are too large"},
 	{500, "file_damaged", "file is damaged"},
 	{500, "record_damaged", "a stored record is damaged"},

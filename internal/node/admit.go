@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
@@ -18,6 +19,7 @@ import (
 type admission struct {
 	maxWait time.Duration
 	memory  uint64 // that the process may take; 0: not known
+	budget  *limits.Budget
 
 	mu       sync.Mutex // guards what follows
 	buckets  *intake.Buckets
@@ -38,6 +40,7 @@ func newAdmission(c LimitsConfig) *admission {
 	}
 	return &admission{
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
+		budget:  limits.NewBudget(memory),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
 		waiting: make(map[intake.Ticket]chan bool), limited: make(map[intake.Scope]uint64),
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/limits"
 )
 
 // clientBytes is what a client takes that stays connected.
@@ -20,6 +21,9 @@ const clientBytes = 40 << 10
 
 // Clients gives how many clients may stay connected.
 func (n *Node) Clients() int { return clientsIn(n.admission.memory, clientDescriptors()) }
+
+// Budget returns the memory from which all ways in reserve what they keep for clients.
+func (n *Node) Budget() *limits.Budget { return n.admission.budget }
 
 // clientsIn leaves those who stay connected a quarter of the memory, if that is known, and
 // half of the connections, so that others find one.

@@ -44,6 +44,7 @@ var layers = map[string]int{
 	"internal/refusal":             45, // follows protocol/live
 	"internal/token":               40,
 	"internal/intake":              50,
+	"internal/limits":              47, // follows refusal
 	"internal/credentials":         53, // follows trust
 	"internal/secret":              55, // follows credentials
 	"internal/telemetry":           50,

@@ -32,6 +32,8 @@ var (
 	ErrRate = errors.New("rate limited")
 	// ErrMemoryReserve says that too little memory is left for new writes.
 	ErrMemoryReserve = errors.New("memory reserve reached")
+	// ErrMemoryShare says that a client holds as much of the node's memory as one client may.
+	ErrMemoryShare = errors.New("the client's share of memory is used up")
 	// ErrNoArbiter says that only the core may decide a claim, and cannot be asked.
 	ErrNoArbiter = errors.New("the core cannot be asked")
 	// ErrNoSpace says that the node does not carry the space.
@@ -107,6 +109,7 @@ var codes = []struct {
 	{session.ErrMessageRedacted, "message_redacted"},
 	{ErrNoArbiter, "no_arbiter"},
 	{ErrMemoryReserve, "memory_reserve"},
+	{ErrMemoryShare, "memory_share"},
 	{ErrRate, "rate_limited"},
 	{session.ErrNoCall, "tool_call_unknown"},
 	{session.ErrToolClaimed, "tool_claimed"},

@@ -1,0 +1,116 @@
+package limits_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/limits"
+	"github.com/causeway-sync/causeway/internal/redisapi"
+	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// limit is one row of the table: the input, its limit, and what a client gets past the limit.
+type limit struct{ what, most, past string }
+
+type section struct {
+	title  string
+	limits []limit
+}
+
+// table lists all limits. Each value comes from the constant that enforces it.
+func table() []section {
+	return []section{
+		{"Requests", []limit{
+			{"a body", size(httpapi.MaxBodyBytes), "`body_too_large`"},
+			{"nesting of JSON", count(session.MaxJSONDepth) + " levels", "`too_deep`"},
+			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
+			{"a long poll", span(httpapi.MaxWait), "ends then"},
+		}},
+		{"Redis", []limit{
+			{"connections", count(redisapi.MaxClients), "`ERR max number of clients reached`"},
+		}},
+		{"Tokens and audit", []limit{
+			{"a token", size(token.MaxBytes), "`token_invalid`"},
+		}},
+	}
+}
+
+// size writes bytes in the largest unit that divides them.
+func size(n int) string {
+	for _, u := range []struct {
+		name  string
+		shift int
+	}{{"GiB", 30}, {"MiB", 20}, {"KiB", 10}} {
+		if n%(1<<u.shift) == 0 {
+			return count(n>>u.shift) + " " + u.name
+		}
+	}
+	return count(n) + " bytes"
+}
+
+// count writes a number with commas between thousands.
+func count(n int) string {
+	if n < 1000 {
+		return strconv.Itoa(n)
+	}
+	return fmt.Sprintf("%s,%03d", count(n/1000), n%1000)
+}
+
+// span writes a duration in the largest unit of which it is a multiple.
+func span(d time.Duration) string {
+	for _, u := range []struct {
+		name string
+		unit time.Duration
+	}{{"days", 24 * time.Hour}, {"h", time.Hour}, {"min", time.Minute}, {"s", time.Second}} {
+		if d > u.unit && d%u.unit == 0 {
+			return count(int(d/u.unit)) + " " + u.name
+		}
+	}
+	return d.String()
+}
+
+const page = "../../docs/LIMITS.md"
+
+// TestDocumentedLimits keeps the table of docs/LIMITS.md equal to the code. UPDATE=1 writes it.
+func TestDocumentedLimits(t *testing.T) {
+	var b strings.Builder
+	b.WriteString("| input | limit | past the limit |\n|---|---|---|\n")
+	for _, s := range table() {
+		fmt.Fprintf(&b, "| **%s** | | |\n", s.title)
+		for _, l := range s.limits {
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", l.what, l.most, l.past)
+		}
+	}
+	text, want := withTable(t, "limits", b.String())
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(page, want, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if !bytes.Equal(text, want) {
+		t.Errorf("%s differs from the code; run UPDATE=1 go test ./internal/limits -run Documented and read the change", page)
+	}
+}
+
+// withTable returns the page as it is, and with the named table replaced.
+func withTable(t *testing.T, name, table string) (text, replaced []byte) {
+	t.Helper()
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	begin, end := []byte("<!-- "+name+" -->\n"), []byte("<!-- end of "+name+" -->\n")
+	before, rest, ok1 := bytes.Cut(text, begin)
+	_, after, ok2 := bytes.Cut(rest, end)
+	if !ok1 || !ok2 {
+		t.Fatalf("%s has no place for the table of %s", page, name)
+	}
+	return text, slices.Concat(before, begin, []byte(table), end, after)
+}
