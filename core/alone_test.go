@@ -10,8 +10,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
@@ -57,7 +57,7 @@ func TestTellAway(t *testing.T) {
 	for _, away := range []bool{true, false} {
 		c.tellAway([]StreamStatus{{Peers: []PeerStatus{{Node: "core-2"}, {Node: "core-3", Offline: away}}}})
 		st, err := n.Status(t.Context())
-		told := slices.ContainsFunc(st.Degraded, func(d httpapi.Degradation) bool {
+		told := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool {
 			return d.Name == "core_node_away" && d.Detail == "core-3 cannot be reached"
 		})
 		if err != nil || told != away {

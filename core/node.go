@@ -17,12 +17,13 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/gossip"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -42,7 +43,7 @@ type Core struct {
 	ring     *gossip.Ring // nil without gossip
 	shared   node.SharedNames
 	listener net.Listener
-	access   *node.Access
+	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
 	ledger   *ledger          // nil likewise
 	quotas   *quotas          // of edges
@@ -81,15 +82,15 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		return err
 	}
 	cfg, log := c.cfg, c.log
-	if err := node.AwaitAddress(ctx, "nats", cfg.NATS, log); err != nil {
+	if err := front.AwaitAddress(ctx, "nats", cfg.NATS, log); err != nil {
 		return err
 	}
 	if c.hasPeers() {
-		if err := node.AwaitAddress(ctx, "cluster", cfg.Cluster, log); err != nil {
+		if err := front.AwaitAddress(ctx, "cluster", cfg.Cluster, log); err != nil {
 			return err
 		}
 	}
-	if c.listener, err = node.ListenLater(ctx, "api", cfg.API, log); err != nil {
+	if c.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return err
 	}
 	opts := store.CoreOptions(filepath.Join(cfg.Data, "store"))
@@ -108,7 +109,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err != nil {
 		return err
 	}
-	if c.access, err = c.node.OpenAccess(ctx, c.accessConfig()); err != nil {
+	if c.access, err = front.OpenAccess(ctx, c.node, c.accessConfig()); err != nil {
 		return err
 	}
 	if c.reports, err = openReports(c.node, log); err != nil {
@@ -136,9 +137,9 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	return c.openGossip(ctx)
 }
 
-func (c *Core) accessConfig() node.AccessConfig {
+func (c *Core) accessConfig() front.AccessConfig {
 	cfg := c.cfg
-	return node.AccessConfig{Administer: c.administer,
+	return front.AccessConfig{Administer: c.administer,
 		API: cfg.API, Listener: c.listener, Data: cfg.Data, Own: c.own, Insecure: cfg.Insecure,
 		TLS: cfg.TLS, Secrets: c.secrets, Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts}
 }
@@ -241,7 +242,7 @@ func (c *Core) URL() string { return c.access.URL() }
 func (c *Core) Addr() string { return c.listener.Addr().String() }
 
 // Listening reports whether this machine has the address already at which the API is to listen.
-func (c *Core) Listening() bool { return node.Listens(c.listener) }
+func (c *Core) Listening() bool { return front.Listens(c.listener) }
 
 // NATS is the URL at which edges connect.
 func (c *Core) NATS() string { return c.bus.ClientURL() }
@@ -508,8 +509,8 @@ func (c *Core) tellLoad() {
 }
 
 // report adds the core's part to the node's status.
-func (c *Core) report(st *httpapi.Status) {
-	cs := &httpapi.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
+func (c *Core) report(st *service.Status) {
+	cs := &service.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
 	c.mu.Lock()
 	attached := maps.Clone(c.attached)
 	c.mu.Unlock()
@@ -522,7 +523,7 @@ func (c *Core) report(st *httpapi.Status) {
 	since := c.noQuorumSince(streams, time.Now())
 	cs.Quorum = since.IsZero()
 	for _, s := range streams {
-		info := httpapi.StreamInfo{Name: s.Stream, Last: s.Last, Leader: s.Leader,
+		info := service.StreamInfo{Name: s.Stream, Last: s.Last, Leader: s.Leader,
 			Applied: c.ingests[s.Partition].applied.Load()}
 		cs.Streams = append(cs.Streams, info)
 	}
@@ -540,11 +541,11 @@ func (c *Core) report(st *httpapi.Status) {
 				st.Trust.Plain++
 			}
 		}
-		st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "plain_nodes", Since: c.started.UTC(),
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "plain_nodes", Since: c.started.UTC(),
 			Detail: "nodes without a certificate are let in; have them join, then run causeway cluster secure"})
 	}
 	c.reportVault(st)
 	if !cs.Quorum {
-		st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "no_quorum", Since: since.UTC(), Detail: noQuorum})
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "no_quorum", Since: since.UTC(), Detail: noQuorum})
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -30,12 +30,12 @@ type reports struct {
 
 	mu    sync.Mutex // guards what follows
 	heard map[string]drive.Heard
-	past  map[string]httpapi.EdgePast // of each edge; what was once written there stays
+	past  map[string]service.EdgePast // of each edge; what was once written there stays
 	news  map[string]bool             // edges whose report is not written down
 }
 
 func openReports(n *node.Node, log *slog.Logger) (*reports, error) {
-	r := &reports{node: n, log: log, heard: make(map[string]drive.Heard), past: make(map[string]httpapi.EdgePast),
+	r := &reports{node: n, log: log, heard: make(map[string]drive.Heard), past: make(map[string]service.EdgePast),
 		news: make(map[string]bool)}
 	return r, n.View(func(v session.Reader) error {
 		list, err := drive.ReportsKept(v)
@@ -80,7 +80,7 @@ func (r *reports) left(_, _ string, data []byte) {
 }
 
 // note adds to the past how the edges are.
-func (r *reports) note(edges []httpapi.EdgeStatus, now time.Time) {
+func (r *reports) note(edges []service.EdgeStatus, now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, e := range edges {
@@ -138,14 +138,14 @@ func (r *reports) keep(ctx context.Context, gone func(node string) bool) error {
 }
 
 // status lists the edges by name; those that are attached here are heard all the time.
-func (r *reports) status(self string, attached map[string]bool, now time.Time) []httpapi.EdgeStatus {
+func (r *reports) status(self string, attached map[string]bool, now time.Time) []service.EdgeStatus {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	list := make([]httpapi.EdgeStatus, 0, len(r.heard))
+	list := make([]service.EdgeStatus, 0, len(r.heard))
 	for _, name := range slices.Sorted(maps.Keys(r.heard)) { // sorting what is listed takes 20 KB of code
 		h := r.heard[name]
-		e := httpapi.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
-			Backlog: h.Backlog, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []httpapi.EdgeMode{}, Rollouts: h.Rollouts}
+		e := service.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
+			Backlog: h.Backlog, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
 		if e.Attached {
 			e.Heard, e.Core = now.UTC(), self
 		} else if h.Core != self && now.Sub(e.Heard) < drive.ReportAnyway+time.Minute {
@@ -158,7 +158,7 @@ func (r *reports) status(self string, attached map[string]bool, now time.Time) [
 			e.BacklogSince = new(moment(h.BacklogSince))
 		}
 		for _, d := range h.Degraded {
-			e.Degraded = append(e.Degraded, httpapi.EdgeMode{Name: d.Name, Since: moment(d.Since)})
+			e.Degraded = append(e.Degraded, service.EdgeMode{Name: d.Name, Since: moment(d.Since)})
 		}
 		list = append(list, e)
 	}

@@ -4,12 +4,12 @@ import (
 	"maps"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // edges gives all edges as they told last.
-func (c *Core) edges() []httpapi.EdgeStatus {
+func (c *Core) edges() []service.EdgeStatus {
 	c.mu.Lock()
 	attached := maps.Clone(c.attached)
 	c.mu.Unlock()

@@ -7,10 +7,10 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/gossip"
-	"github.com/causeway-sync/causeway/internal/httpapi"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
 
@@ -35,7 +35,7 @@ func (c *Core) openSecrets(ctx context.Context) (err error) {
 		c.log.Warn("the node starts without Vault, which is asked again", slog.Any("error", err))
 		return nil
 	}
-	return node.AwaitVault(ctx, c.accessConfig(), c.log, func(ctx context.Context) error {
+	return front.AwaitVault(ctx, c.accessConfig(), c.log, func(ctx context.Context) error {
 		for _, ref := range needed {
 			if _, err := c.secrets.Read(ctx, ref); err != nil {
 				return err
@@ -55,11 +55,11 @@ func (c *Core) rootKey(ctx context.Context) (trust.Signer, error) {
 }
 
 // reportVault names a login to Vault that fails.
-func (c *Core) reportVault(st *httpapi.Status) {
+func (c *Core) reportVault(st *service.Status) {
 	if c.secrets.Vault == nil {
 		return
 	}
 	if since, err := c.secrets.Vault.Down(); err != nil {
-		st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "vault", Since: since.UTC(), Detail: err.Error()})
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "vault", Since: since.UTC(), Detail: err.Error()})
 	}
 }

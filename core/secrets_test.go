@@ -15,8 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // sealable is as much of Vault as a start needs.
@@ -79,7 +79,7 @@ func TestWaitsForVault(t *testing.T) {
 		t.Fatalf("without need of Vault: %v", err)
 	}
 	running(t, c.Run)
-	if st, err := c.node.Status(t.Context()); err != nil || !slices.ContainsFunc(st.Degraded, func(d httpapi.Degradation) bool { return d.Name == "vault" }) {
+	if st, err := c.node.Status(t.Context()); err != nil || !slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == "vault" }) {
 		t.Errorf("the status does not name Vault: %+v, %v", st.Degraded, err)
 	}
 

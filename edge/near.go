@@ -13,10 +13,11 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/gossip"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -31,7 +32,7 @@ type near struct {
 	ring   *gossip.Ring // likewise
 	client *http.Client
 	secure bool // the cluster was founded: the transport of client does not tell, it sets itself up at the first request
-	access *node.Access
+	access *front.Access
 	log    *slog.Logger
 
 	mu    sync.Mutex        // guards what follows
@@ -54,7 +55,7 @@ const wireType = "application/x-causeway"
 // pullTimeout is how much longer than the neighbour waits an answer may take.
 const pullTimeout = 5 * time.Second
 
-func newNear(cfg Config, n *node.Node, access *node.Access, log *slog.Logger) *near {
+func newNear(cfg Config, n *node.Node, access *front.Access, log *slog.Logger) *near {
 	certificates := access.ToNeighbours()
 	return &near{
 		site: cfg.Site, node: n, access: access, log: log, addrs: make(map[string]string), met: make(map[string]directly),
@@ -202,7 +203,7 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 // report says with whom this node synced directly.
-func (n *near) report(st *httpapi.Status) {
+func (n *near) report(st *service.Status) {
 	if st.Gossip == nil {
 		return
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/front"
 )
 
 // TestNeighboursStayPlain: without certificates, neighbours beyond loopback are spoken to by HTTP, also after the
@@ -16,7 +16,7 @@ func TestNeighboursStayPlain(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	defer server.Close()
-	n := newNear(Config{}, nil, &node.Access{}, slog.New(slog.DiscardHandler))
+	n := newNear(Config{}, nil, &front.Access{}, slog.New(slog.DiscardHandler))
 	if _, err := n.post(t.Context(), strings.TrimPrefix(server.URL, "http://"), nil, false); err != nil {
 		t.Fatal(err)
 	}

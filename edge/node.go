@@ -12,13 +12,14 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/gossip"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
@@ -37,7 +38,7 @@ type Edge struct {
 	sync     *node.Sync       // nil likewise
 	near     *near            // nil unless neighbours are synced with
 	listener net.Listener
-	access   *node.Access
+	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
 	news     *news            // nil likewise
 	follows  bool             // the edge carries what its certificate names
@@ -49,7 +50,7 @@ type Edge struct {
 	instance string // of this run, for the core
 
 	mu    sync.Mutex // guards what follows
-	state httpapi.LinkStatus
+	state service.LinkStatus
 	lost  time.Time // see lostAt
 }
 
@@ -59,12 +60,12 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	e = &Edge{cfg: cfg, log: log, secrets: &secret.Reader{Log: log}, started: time.Now(), state: httpapi.LinkStatus{State: "down", Since: time.Now().UTC()}}
+	e = &Edge{cfg: cfg, log: log, secrets: &secret.Reader{Log: log}, started: time.Now(), state: service.LinkStatus{State: "down", Since: time.Now().UTC()}}
 	if err := e.identify(); err != nil {
 		return nil, err
 	}
 	cfg = e.cfg
-	if e.listener, err = node.ListenLater(ctx, "api", cfg.API, log); err != nil {
+	if e.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return nil, err
 	}
 	opts := store.DefaultOptions(cfg.Data)
@@ -83,7 +84,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
 	}
-	e.access, err = e.node.OpenAccess(ctx, node.AccessConfig{API: cfg.API, Listener: e.listener, Data: cfg.Data, Own: e.own,
+	e.access, err = front.OpenAccess(ctx, e.node, front.AccessConfig{API: cfg.API, Listener: e.listener, Data: cfg.Data, Own: e.own,
 		Insecure: cfg.Insecure, TLS: cfg.TLS, Secrets: e.secrets,
 		Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts})
 	if err != nil {
@@ -202,7 +203,7 @@ func (e *Edge) URL() string { return e.access.URL() }
 func (e *Edge) Addr() string { return e.listener.Addr().String() }
 
 // Listening reports whether this machine has the address already at which the API is to listen.
-func (e *Edge) Listening() bool { return node.Listens(e.listener) }
+func (e *Edge) Listening() bool { return front.Listens(e.listener) }
 
 // Run serves the API and syncs until ctx ends; then it lets requests finish,
 // commits what they wrote and closes the store.
@@ -295,12 +296,12 @@ func (e *Edge) linkUp(server string) {
 	if e.news != nil {
 		e.news.hear()
 	}
-	e.setState(httpapi.LinkStatus{State: "connecting", Core: server})
+	e.setState(service.LinkStatus{State: "connecting", Core: server})
 	e.sync.Input(context.Background(), protocol.LinkUp{Core: server})
 }
 
 func (e *Edge) linkDown(err error) {
-	st := httpapi.LinkStatus{State: "down"}
+	st := service.LinkStatus{State: "down"}
 	now := time.Now().UTC()
 	st.LastSeen = &now
 	e.setState(st)
@@ -361,13 +362,13 @@ func (e *Edge) onFact(f protocol.Fact) {
 		e.notReady = time.Time{}
 		e.node.CoreAnswers()
 		e.node.EnoughCores(f.Required)
-		e.setState(httpapi.LinkStatus{State: "attached", Core: f.Core})
+		e.setState(service.LinkStatus{State: "attached", Core: f.Core})
 	case protocol.AttachmentLost:
 		if f.Reason != "link" && !e.shared.Has(e.cfg.Node, time.Now()) { // that the link is lost was told
 			e.log.Warn("attachment lost", slog.String("core", f.Core), slog.String("reason", f.Reason))
 		}
 		if e.link.Up() {
-			e.setState(httpapi.LinkStatus{State: "connecting", Core: f.Core})
+			e.setState(service.LinkStatus{State: "connecting", Core: f.Core})
 		}
 	case protocol.StoreReplaced:
 		e.node.OfferFiles()
@@ -411,7 +412,7 @@ func (e *Edge) levelOf(f protocol.AttachFailed) slog.Level {
 // reason for a warning.
 const startsWithin = 30 * time.Second
 
-func (e *Edge) setState(st httpapi.LinkStatus) {
+func (e *Edge) setState(st service.LinkStatus) {
 	if e.ring != nil {
 		e.ring.SetCut(st.State != "attached")
 	}
@@ -452,7 +453,7 @@ const incomingEvery = time.Second
 const compressFrom = 5 * time.Millisecond
 
 // report adds the link to the node's status.
-func (e *Edge) report(st *httpapi.Status) {
+func (e *Edge) report(st *service.Status) {
 	e.access.Report(st)
 	if e.link == nil {
 		return
@@ -471,7 +472,7 @@ func (e *Edge) report(st *httpapi.Status) {
 	if e.near != nil {
 		e.near.report(st)
 	}
-	paused := slices.ContainsFunc(st.Degraded, func(d httpapi.Degradation) bool { return d.Name == loop.IngestPaused })
+	paused := slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == loop.IngestPaused })
 	if state.State != "attached" && !paused {
 		detail := "the core is not reachable; writes are kept here and sent when it is"
 		if why := e.link.Failure(); why != "" {
@@ -480,9 +481,9 @@ func (e *Edge) report(st *httpapi.Status) {
 		if state.Refused != "" {
 			detail = "the core refuses this node: " + state.Refused
 		}
-		st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "link_down", Since: state.Since, Detail: detail})
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "link_down", Since: state.Since, Detail: detail})
 		if e.own != nil && e.link.NotLetIn() {
-			st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "revoked", Since: state.Since,
+			st.Degraded = append(st.Degraded, service.Degradation{Name: "revoked", Since: state.Since,
 				Detail: "the core does not let this node in: it was revoked, or joined again elsewhere. What it has not sent stays here; export it"})
 		}
 	}

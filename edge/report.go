@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 )
@@ -60,7 +60,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *drive.Repor
 }
 
 // reportOf sums a status up.
-func reportOf(st *httpapi.Status, site string) protocol.NodeReport {
+func reportOf(st *service.Status, site string) protocol.NodeReport {
 	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree}
 	for i := range st.Spaces {
 		s := &st.Spaces[i]

@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // cli runs one command line.
@@ -116,11 +117,11 @@ func TestExitCodes(t *testing.T) {
 func TestStatusTellsTrouble(t *testing.T) {
 	t.Parallel()
 	then := time.Now().Add(-90 * time.Minute)
-	s := httpapi.Status{
-		Node: "core-1", Receipt: &then, Degraded: []httpapi.Degradation{{Name: "no_quorum", Since: then, Detail: "wait"}},
-		Core: &httpapi.CoreStatus{Stores: 3, StoresRequired: 2, Streams: []httpapi.StreamInfo{
+	s := service.Status{
+		Node: "core-1", Receipt: &then, Degraded: []service.Degradation{{Name: "no_quorum", Since: then, Detail: "wait"}},
+		Core: &service.CoreStatus{Stores: 3, StoresRequired: 2, Streams: []service.StreamInfo{
 			{Name: "A", Last: 7, Applied: 7, Leader: "core-1"}, {Name: "B", Last: 7, Applied: 5, Leader: "core-1"}, {Name: "C"}}},
-		Spaces: []httpapi.SpaceStatus{{Space: "shop", Backlog: 3, BacklogSince: &then}, {Space: "bar", Backlog: 1}},
+		Spaces: []service.SpaceStatus{{Space: "shop", Backlog: 3, BacklogSince: &then}, {Space: "bar", Backlog: 1}},
 	}
 	var out strings.Builder
 	if err := printStatus(&out, &s); err != nil {

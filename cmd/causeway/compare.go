@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -35,7 +35,7 @@ type side struct {
 }
 
 // digest asks for a session or, without one, for a run of the space's sessions.
-func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d httpapi.Digest, err error) {
+func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d service.Digest, err error) {
 	if q == nil {
 		q = url.Values{}
 	}
@@ -43,7 +43,7 @@ func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d ht
 	call := client.Call{Method: http.MethodGet, Path: client.Path(space, id, "/digest?"+q.Encode())}
 	err = s.c.Do(ctx, call, &d)
 	if client.IsCode(err, "session_not_found") {
-		return httpapi.Digest{Session: id, Digest: absentSession}, nil
+		return service.Digest{Session: id, Digest: absentSession}, nil
 	}
 	if err != nil {
 		return d, err
@@ -55,7 +55,7 @@ func (s *side) digest(ctx context.Context, space, id string, q url.Values) (d ht
 }
 
 // run hashes the sessions behind one name up to another, or as many as fit.
-func (s *side) run(ctx context.Context, space, after, through string, each bool) (httpapi.Digest, error) {
+func (s *side) run(ctx context.Context, space, after, through string, each bool) (service.Digest, error) {
 	return s.digest(ctx, space, "", url.Values{"after": {after}, "through": {through}, "each": {strconv.FormatBool(each)},
 		"limit": {strconv.Itoa(runSessions)}, "brief": {"true"}})
 }
@@ -70,7 +70,7 @@ func (s *side) look(ctx context.Context, space string) error {
 }
 
 // repair has the node look at a session, of which the other side says otherwise.
-func (s *side) repair(ctx context.Context, space, id string, other httpapi.Digest) error {
+func (s *side) repair(ctx context.Context, space, id string, other service.Digest) error {
 	body, err := encodeJSON(map[string]string{"version": other.Version, "digest": other.Digest})
 	if err != nil {
 		return err
@@ -193,7 +193,7 @@ func sleep(ctx context.Context, d time.Duration) error {
 }
 
 // runs hashes the next sessions at both nodes, up to the same name.
-func (c *comparison) runs(ctx context.Context, space, after string) (a, b httpapi.Digest, err error) {
+func (c *comparison) runs(ctx context.Context, space, after string) (a, b service.Digest, err error) {
 	for through := ""; ; through = b.Next {
 		if a, err = c.node.run(ctx, space, after, through, false); err != nil {
 			return a, b, err
@@ -206,7 +206,7 @@ func (c *comparison) runs(ctx context.Context, space, after string) (a, b httpap
 
 // each compares the sessions of a run one by one.
 func (c *comparison) each(ctx context.Context, out *compared, after, through string) error {
-	shown := make(map[string][2]httpapi.SessionDigest)
+	shown := make(map[string][2]service.SessionDigest)
 	for i, s := range []*side{c.node, c.with} {
 		for from := after; ; {
 			d, err := s.run(ctx, out.Space, from, through, true)
@@ -272,14 +272,14 @@ func (c *comparison) session(ctx context.Context, out *compared, id string) erro
 	}
 }
 
-func (c *comparison) both(ctx context.Context, space, id string) (a, b httpapi.Digest, err error) {
+func (c *comparison) both(ctx context.Context, space, id string) (a, b service.Digest, err error) {
 	if a, err = c.node.digest(ctx, space, id, nil); err == nil {
 		b, err = c.with.digest(ctx, space, id, nil)
 	}
 	return a, b, err
 }
 
-func (c *comparison) judge(a, b httpapi.Digest, lagging bool) (verdict, error) {
+func (c *comparison) judge(a, b service.Digest, lagging bool) (verdict, error) {
 	switch {
 	case a.Digest == "" || b.Digest == "":
 		return moving, nil
@@ -312,7 +312,7 @@ func hides(at, other, held vclock.Vector) bool {
 }
 
 // settle has a differing session built again, first at the node, then at the other.
-func (c *comparison) settle(ctx context.Context, out *compared, id string, a, b httpapi.Digest) error {
+func (c *comparison) settle(ctx context.Context, out *compared, id string, a, b service.Digest) error {
 	d, err := c.mend(ctx, out.Space, id, a, b)
 	if err != nil {
 		return err
@@ -329,7 +329,7 @@ func (c *comparison) settle(ctx context.Context, out *compared, id string, a, b 
 	return nil
 }
 
-func (c *comparison) mend(ctx context.Context, space, id string, a, b httpapi.Digest) (difference, error) {
+func (c *comparison) mend(ctx context.Context, space, id string, a, b service.Digest) (difference, error) {
 	d := difference{Session: id}
 	if c.dry {
 		d.Detail = "left as it is"
@@ -338,7 +338,7 @@ func (c *comparison) mend(ctx context.Context, space, id string, a, b httpapi.Di
 	var refused []string
 	for _, step := range []struct {
 		at          *side
-		ours, other *httpapi.Digest
+		ours, other *service.Digest
 	}{{c.node, &a, &b}, {c.with, &b, &a}} {
 		if step.at.at != "" || step.other.Digest == "" && step.ours.Digest != "" {
 			continue // it is only asked, or there is nothing to hold it against

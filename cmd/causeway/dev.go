@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/examples/chat"
 	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/linkproxy"
@@ -98,7 +99,7 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 			return err
 		}
 	}
-	control, err := node.Listen(ctx, "control", o.addr(0))
+	control, err := front.Listen(ctx, "control", o.addr(0))
 	if err != nil {
 		return err
 	}
@@ -112,7 +113,7 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	}
 	srv := &http.Server{Handler: d.control(), ReadHeaderTimeout: 5 * time.Second}
 	d.parts = append(d.parts, lifecycle.Part{Name: "control",
-		Run: func(ctx context.Context) error { return node.Serve(ctx, srv, control) }})
+		Run: func(ctx context.Context) error { return front.Serve(ctx, srv, control) }})
 	d.greet(stdout)
 	return lifecycle.Run(ctx, d.parts...)
 }

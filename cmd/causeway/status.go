@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 func runStatus(ctx context.Context, args []string, std streams) error {
@@ -38,7 +38,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	if *asJSON {
 		return printJSON(std.out, raw)
 	}
-	var s httpapi.Status
+	var s service.Status
 	if err := json.Unmarshal(raw, &s); err != nil {
 		return fmt.Errorf("status: %w", err)
 	}
@@ -46,8 +46,8 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	var cluster struct {
-		Members []httpapi.Member     `json:"members"`
-		Edges   []httpapi.EdgeStatus `json:"edges"`
+		Members []service.Member     `json:"members"`
+		Edges   []service.EdgeStatus `json:"edges"`
 	}
 	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/cluster"}, &cluster); err != nil {
 		return err
@@ -58,7 +58,7 @@ func runStatus(ctx context.Context, args []string, std streams) error {
 	return printMembers(std.out, cluster.Members)
 }
 
-func printEdges(out io.Writer, edges []httpapi.EdgeStatus) error {
+func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 	if len(edges) == 0 {
 		return nil
 	}
@@ -86,7 +86,7 @@ func checkReady(ctx context.Context, c *client.Client) error {
 	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/readyz"}, nil); err != nil {
 		return err
 	}
-	var s httpapi.Status
+	var s service.Status
 	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func checkReady(ctx context.Context, c *client.Client) error {
 	return nil
 }
 
-func printMembers(out io.Writer, members []httpapi.Member) error {
+func printMembers(out io.Writer, members []service.Member) error {
 	if len(members) == 0 {
 		return nil
 	}
@@ -113,7 +113,7 @@ func printMembers(out io.Writer, members []httpapi.Member) error {
 	return w.Flush()
 }
 
-func printStatus(out io.Writer, s *httpapi.Status) error {
+func printStatus(out io.Writer, s *service.Status) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row := func(name, format string, args ...any) {
 		fmt.Fprintf(w, "%s\t%s\n", name, plain(fmt.Sprintf(format, args...)))
@@ -166,7 +166,7 @@ func printStatus(out io.Writer, s *httpapi.Status) error {
 }
 
 // describeBacklog sums up what the core lacks of this node's ops.
-func describeBacklog(s *httpapi.Status) string {
+func describeBacklog(s *service.Status) string {
 	ops := uint64(0)
 	for _, sp := range s.Spaces {
 		ops += sp.Backlog
@@ -182,7 +182,7 @@ func describeBacklog(s *httpapi.Status) string {
 }
 
 // describeStreams names the streams that need a look only.
-func describeStreams(streams []httpapi.StreamInfo) string {
+func describeStreams(streams []service.StreamInfo) string {
 	var late []string
 	for _, st := range streams {
 		if st.Leader == "" {
@@ -197,7 +197,7 @@ func describeStreams(streams []httpapi.StreamInfo) string {
 	return strings.Join(late, ", ")
 }
 
-func describeLink(l *httpapi.LinkStatus) string {
+func describeLink(l *service.LinkStatus) string {
 	text := l.State
 	if l.Core != "" {
 		text += " to " + l.Core
@@ -237,7 +237,7 @@ func sessionStatus(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	var s httpapi.SessionStatus
+	var s service.SessionStatus
 	call := client.Call{Method: http.MethodGet, Path: client.Path(node.space, rest[0], "/status")}
 	if err := c.Do(ctx, call, &s); err != nil {
 		return err
@@ -248,7 +248,7 @@ func sessionStatus(ctx context.Context, args []string, std streams) error {
 	return printSessionStatus(std.out, &s)
 }
 
-func printSessionStatus(out io.Writer, s *httpapi.SessionStatus) error {
+func printSessionStatus(out io.Writer, s *service.SessionStatus) error {
 	if s.Backlog == 0 {
 		_, err := fmt.Fprintf(out, "%s: everything written here is at the core\n", plain(s.Session))
 		return err

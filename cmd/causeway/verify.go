@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // verified is what verify --json prints.
@@ -78,7 +78,7 @@ func (c *comparison) connect(ctx context.Context, node, with nodeFlags) error {
 		return err
 	}
 	for until := time.Now().Add(c.wait); ; {
-		var s httpapi.Status
+		var s service.Status
 		if err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s); err != nil {
 			return err
 		}

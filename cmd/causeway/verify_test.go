@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -51,7 +52,7 @@ func (n *replicaNode) write(id string, actions ...session.Action) {
 	n.t.Helper()
 	for _, do := range actions {
 		cmd := session.Command{Space: "default", Session: id, Do: do}
-		if _, err := n.Write(context.Background(), cmd, httpapi.Local); err != nil {
+		if _, err := n.Write(context.Background(), cmd, service.Local); err != nil {
 			n.t.Fatalf("%T in %s: %v", do, id, err)
 		}
 	}
@@ -279,7 +280,7 @@ func TestVerifyWithTheCore(t *testing.T) {
 		})
 		return answer, nil
 	})
-	edge.Report(func(s *httpapi.Status) { s.Link = &httpapi.LinkStatus{State: "attached"} })
+	edge.Report(func(s *service.Status) { s.Link = &service.LinkStatus{State: "attached"} })
 	for i := range 2 * runSessions {
 		edge.write(fmt.Sprintf("s%03d", i), session.OpenSession{Context: []byte(`{"n":1}`)})
 	}
@@ -306,7 +307,7 @@ func TestVerifyNeedsAnother(t *testing.T) {
 	if code, _, errs := cli(t, "", "verify", "--node", n.url); code != 2 || !strings.Contains(errs, "--with") {
 		t.Errorf("verify of a node without a core: exit %d %s", code, errs)
 	}
-	n.Report(func(s *httpapi.Status) { s.Link = &httpapi.LinkStatus{State: "down"} })
+	n.Report(func(s *service.Status) { s.Link = &service.LinkStatus{State: "down"} })
 	code, _, errs := cli(t, "", "verify", "--wait", "0s", "--node", n.url)
 	if code != 1 || !strings.Contains(errs, "is down since") {
 		t.Errorf("verify without a link: exit %d %s", code, errs)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/wsraw"
 	"github.com/causeway-sync/causeway/session"
@@ -58,10 +59,10 @@ func (k *tokens) Check(text string) (*token.Claims, error) {
 	return &c, nil
 }
 
-func (k *tokens) Make(_ context.Context, c token.Claims) (httpapi.Made, error) {
+func (k *tokens) Make(_ context.Context, c token.Claims) (service.Made, error) {
 	c.ID, c.Cluster = "made", "acme"
 	text, err := token.Sign(&c, k.key, nil)
-	return httpapi.Made{Text: text, ID: c.ID, Here: true}, err
+	return service.Made{Text: text, ID: c.ID, Here: true}, err
 }
 
 func (k *tokens) Revoke(_ context.Context, r token.Revocation, _ string) (here bool, err error) {

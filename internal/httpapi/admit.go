@@ -10,48 +10,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/intake"
-	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 )
-
-// Admitter decides whether a write is carried out. A [Service] that is one too
-// is asked before the body is read. It may let the write wait for a moment.
-// leave is called in the end, or earlier by [Committed]; a second call does
-// nothing. standings are of the quotas, whatever the outcome. Errors are
-// [*RateError], [refusal.ErrOverloaded], [refusal.ErrMemoryReserve] and [refusal.ErrDiskReserve].
-type Admitter interface {
-	Admit(ctx context.Context, space, client string, class intake.Class) (
-		leave func(), standings []intake.Standing, err error)
-}
-
-// RateError refuses a request that is over a quota.
-type RateError struct {
-	Scope intake.Scope
-	Wait  time.Duration // after which it would go through
-}
-
-func (e *RateError) Error() string {
-	return fmt.Sprintf("the quota of the %s is used up; the next request goes through in %v",
-		e.Scope, e.Wait.Round(time.Millisecond))
-}
-
-// Unwrap gives the class.
-func (e *RateError) Unwrap() error { return refusal.ErrRate }
-
-// leaveKey is where a request's context has its leave.
-type leaveKey struct{}
-
-// Admitted gives the context of a write that may be carried out until leave is called.
-func Admitted(ctx context.Context, leave func()) context.Context {
-	return context.WithValue(ctx, leaveKey{}, leave)
-}
-
-// Committed says that a write has had its turn at the store: what it waits for
-// now takes nobody's place.
-func Committed(ctx context.Context) {
-	if leave, ok := ctx.Value(leaveKey{}).(func()); ok {
-		leave()
-	}
-}
 
 // Headers of admission.
 const (
@@ -76,7 +36,7 @@ func (a *api) admit(h http.Header, r *http.Request, space string) (ctx context.C
 	if err != nil {
 		return nil, nil, err
 	}
-	return Admitted(r.Context(), leave), leave, nil
+	return service.Admitted(r.Context(), leave), leave, nil
 }
 
 // admitted is admit for a request over HTTP. One that came over a WebSocket was
@@ -136,7 +96,7 @@ func tellQuotas(h http.Header, standings []intake.Standing) {
 func wholeSeconds(d time.Duration) int { return int(math.Ceil(max(d, 0).Seconds())) }
 
 // writeIntakeMetrics writes what the gate and the breaker did.
-func writeIntakeMetrics(b *strings.Builder, s *Status) {
+func writeIntakeMetrics(b *strings.Builder, s *service.Status) {
 	byName := func(name, help, label string, counts map[string]uint64) {
 		head(b, name, "counter", help)
 		for _, key := range []string{"live", "import", "backlog", "node", "space", "client", "edge"} {
@@ -161,6 +121,6 @@ func writeIntakeMetrics(b *strings.Builder, s *Status) {
 		fmt.Fprintf(b, "causeway_core_breaker_state{state=%q} %d\n", state, oneIf(state == s.Guard.Breaker))
 	}
 	head(b, "causeway_core_level_total", "counter", "Writes at level core and claims, by what they got.")
-	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", Core, s.Guard.Firm)
-	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", Local, s.Guard.FellBack)
+	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Core, s.Guard.Firm)
+	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Local, s.Guard.FellBack)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // guarded is a service behind buckets that tests turn by hand.
@@ -27,7 +28,7 @@ func (g *guarded) Admit(_ context.Context, space, client string, class intake.Cl
 	g.asked = append(g.asked, fmt.Sprint(space, " ", client, " ", class))
 	a := g.buckets.Take(g.at, space, client)
 	if a.Refused {
-		return nil, a.Standings, &httpapi.RateError{Scope: a.By, Wait: a.Wait}
+		return nil, a.Standings, &service.RateError{Scope: a.By, Wait: a.Wait}
 	}
 	g.inside++
 	return func() { g.inside-- }, a.Standings, nil
@@ -107,9 +108,9 @@ func TestManyRefusalsAreHeldBack(t *testing.T) {
 func TestCommittedGivesThePlaceBack(t *testing.T) {
 	t.Parallel()
 	left := 0
-	ctx := httpapi.WithLeave(t.Context(), func() { left++ })
-	httpapi.Committed(ctx)
-	httpapi.Committed(t.Context())
+	ctx := service.Admitted(t.Context(), func() { left++ })
+	service.Committed(ctx)
+	service.Committed(t.Context())
 	if left != 1 {
 		t.Errorf("left %d times, want once", left)
 	}

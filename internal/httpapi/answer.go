@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -22,9 +23,9 @@ type (
 
 	documentAnswer struct {
 		session.Document
-		Durability Durability `json:"durability,omitempty" doc:"on answers to writes"`
-		Degraded   bool       `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
-		Fallback   string     `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+		Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
+		Degraded   bool               `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
+		Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
 	}
 	messageAnswer struct {
 		session.Message
@@ -32,26 +33,26 @@ type (
 		Fallback string `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
 	}
 	batchAnswer struct {
-		Messages   []session.Message `json:"messages"`
-		Version    string            `json:"version"`
-		Durability Durability        `json:"durability"`
-		Degraded   bool              `json:"degraded,omitempty"`
-		Fallback   string            `json:"fallback,omitempty"`
+		Messages   []session.Message  `json:"messages"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
 	}
 	eraseAnswer struct {
-		Session    string     `json:"session"`
-		Erased     bool       `json:"erased"`
-		Version    string     `json:"version"`
-		Durability Durability `json:"durability"`
-		Degraded   bool       `json:"degraded,omitempty"`
-		Fallback   string     `json:"fallback,omitempty"`
+		Session    string             `json:"session"`
+		Erased     bool               `json:"erased"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
 	}
 	clearAnswer struct {
-		Session    string     `json:"session"`
-		Version    string     `json:"version"`
-		Durability Durability `json:"durability"`
-		Degraded   bool       `json:"degraded,omitempty"`
-		Fallback   string     `json:"fallback,omitempty"`
+		Session    string             `json:"session"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
 	}
 	sessionsPage struct {
 		Sessions []session.Document `json:"sessions"`
@@ -85,13 +86,13 @@ type (
 		Spaces []string `json:"spaces"`
 	}
 	clusterAnswer struct {
-		Cluster string       `json:"cluster"`
-		Node    string       `json:"node"`
-		Role    string       `json:"role"`
-		Link    *LinkStatus  `json:"link,omitempty"`
-		Core    *CoreStatus  `json:"core,omitempty"`
-		Members []Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
-		Edges   []EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
+		Cluster string               `json:"cluster"`
+		Node    string               `json:"node"`
+		Role    string               `json:"role"`
+		Link    *service.LinkStatus  `json:"link,omitempty"`
+		Core    *service.CoreStatus  `json:"core,omitempty"`
+		Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
+		Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
 		// Refused are messages of gossip that were not believed.
 		Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
 	}
@@ -212,8 +213,8 @@ func send(w http.ResponseWriter, status int, media string, body []byte) {
 
 // writeStatus sets the headers of a write's answer and gives its status: 202
 // if the client asked for more durability than it got.
-func writeStatus(w http.ResponseWriter, ans *Answer, status int) (version string, code int) {
-	version = ans.token
+func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (version string, code int) {
+	version = ans.Token
 	w.Header()[headerVersion] = []string{version}
 	if ans.Replayed {
 		w.Header()[headerReplayed] = []string{"true"}
@@ -226,7 +227,7 @@ func writeStatus(w http.ResponseWriter, ans *Answer, status int) (version string
 
 func etag(version string) string { return `"` + version + `"` }
 
-func replyDocument(w http.ResponseWriter, ans *Answer, status int) error {
+func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error {
 	if ans.Document == nil {
 		return fmt.Errorf("want a document in the answer to a write of the session, have none")
 	}
@@ -235,7 +236,7 @@ func replyDocument(w http.ResponseWriter, ans *Answer, status int) error {
 	return reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
 }
 
-func replyMessage(w http.ResponseWriter, ans *Answer, status int) error {
+func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error {
 	if len(ans.Messages) != 1 {
 		return fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
 	}
@@ -245,7 +246,7 @@ func replyMessage(w http.ResponseWriter, ans *Answer, status int) error {
 	return reply(w, status, &m)
 }
 
-func replyBatch(w http.ResponseWriter, ans *Answer) error {
+func replyBatch(w http.ResponseWriter, ans *service.Answer) error {
 	version, status := writeStatus(w, ans, http.StatusCreated)
 	for i := range ans.Messages {
 		ans.Messages[i].Durability = string(ans.Durability)

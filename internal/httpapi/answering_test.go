@@ -14,14 +14,15 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/mcpserver"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/wsraw"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -31,8 +32,8 @@ import (
 // write and then waits for the core; the session "queued" waits before the write is made.
 type stuck struct {
 	*httpapitest.Service
-	httpapi.FileStore
-	httpapi.Rollouts
+	service.FileStore
+	service.Rollouts
 }
 
 func newStuck(t *testing.T) *stuck {
@@ -46,17 +47,17 @@ func ended(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (s *stuck) Write(ctx context.Context, cmd session.Command, level httpapi.Durability) (httpapi.Answer, error) {
+func (s *stuck) Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error) {
 	if cmd.Session != "stored" {
-		return httpapi.Answer{}, ended(ctx)
+		return service.Answer{}, ended(ctx)
 	}
 	a, err := s.Service.Write(ctx, cmd, level)
 	<-ctx.Done()
-	a.Durability, a.Degraded, a.Fallback = httpapi.Local, true, "core_timeout"
+	a.Durability, a.Degraded, a.Fallback = service.Local, true, "core_timeout"
 	return a, err
 }
 
-func (*stuck) WriteAll(ctx context.Context, _ []session.Command, _ httpapi.Durability) ([]httpapi.Answer, error) {
+func (*stuck) WriteAll(ctx context.Context, _ []session.Command, _ service.Durability) ([]service.Answer, error) {
 	return nil, ended(ctx)
 }
 
@@ -68,17 +69,17 @@ func (*stuck) Admit(ctx context.Context, _, _ string, class intake.Class) (func(
 	return nil, nil, refusal.ErrOverloaded
 }
 
-func (*stuck) Digest(ctx context.Context, _ httpapi.DigestQuery) (httpapi.Digest, error) {
-	return httpapi.Digest{}, ended(ctx)
+func (*stuck) Digest(ctx context.Context, _ service.DigestQuery) (service.Digest, error) {
+	return service.Digest{}, ended(ctx)
 }
 
 func (*stuck) Largest() int64 { return 1 << 20 }
 
-func (*stuck) PutFile(ctx context.Context, _, _ string, _ io.Reader, _ string) (httpapi.File, error) {
-	return httpapi.File{}, ended(ctx)
+func (*stuck) PutFile(ctx context.Context, _, _ string, _ io.Reader, _ string) (service.File, error) {
+	return service.File{}, ended(ctx)
 }
 
-func (*stuck) OpenFile(ctx context.Context, _, _, _ string) (httpapi.FileContent, error) {
+func (*stuck) OpenFile(ctx context.Context, _, _, _ string) (service.FileContent, error) {
 	return nil, ended(ctx)
 }
 
@@ -112,7 +113,7 @@ func serveStuck(t *testing.T) *pipes {
 			_, err := to.Write(make([]byte, 64<<10))
 			return errors.Join(err, ended(ctx))
 		}})
-	return runs(t, func(ctx context.Context, p *pipes) error { return node.ServeAPI(ctx, server, p) })
+	return runs(t, func(ctx context.Context, p *pipes) error { return front.ServeAPI(ctx, server, p) })
 }
 
 // stopSoon stops the server when all requests wait.
@@ -259,7 +260,7 @@ func TestNoAnswerIsAnError(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				p := runs(t, func(ctx context.Context, p *pipes) error {
-					return node.Serve(ctx, &http.Server{Handler: c.handler}, p)
+					return front.Serve(ctx, &http.Server{Handler: c.handler}, p)
 				})
 				p.stopSoon()
 				resp, text, err := p.ask(t, "POST", "/", "")
@@ -290,7 +291,7 @@ func TestErrorAfterTheStatusBreaksOff(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		p := runs(t, func(ctx context.Context, p *pipes) error {
-			return node.Serve(ctx, &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			return front.Serve(ctx, &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if err := http.NewResponseController(w).Flush(); err != nil {
 					t.Error(err)
 				}

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -297,7 +298,7 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-type notReady struct{ httpapi.Service }
+type notReady struct{ service.Service }
 
 func (notReady) Ready(context.Context) error { return refusal.ErrUnavailable }
 
@@ -337,11 +338,11 @@ func (p *pipes) dial() net.Conn {
 
 // serve runs a server in the bubble until the test function returns, or stop
 // is called.
-func serve(t *testing.T, svc httpapi.Service) *pipes {
+func serve(t *testing.T, svc service.Service) *pipes {
 	return serveWith(t, svc, httpapi.Options{})
 }
 
-func serveWith(t *testing.T, svc httpapi.Service, o httpapi.Options) *pipes {
+func serveWith(t *testing.T, svc service.Service, o httpapi.Options) *pipes {
 	p := &pipes{conns: make(chan net.Conn), done: make(chan struct{})}
 	server := httpapi.NewServer(svc, o)
 	ended := make(chan error, 2)

@@ -13,18 +13,19 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // instant is a Service that does nothing, so that only the API is measured.
-type instant struct{ Service }
+type instant struct{ service.Service }
 
-func (instant) Write(_ context.Context, cmd session.Command, _ Durability) (Answer, error) {
+func (instant) Write(_ context.Context, cmd session.Command, _ service.Durability) (service.Answer, error) {
 	add := cmd.Do.(session.Append)
-	ans := Answer{
+	ans := service.Answer{
 		Version:    vclock.Of(vclock.Dot{Origin: "edge-1~k3x9a0qz", Seq: 17}),
-		Durability: Local, Messages: make([]session.Message, len(add.Messages)),
+		Durability: service.Local, Messages: make([]session.Message, len(add.Messages)),
 	}
 	for i, d := range add.Messages {
 		ans.Messages[i] = session.Message{
@@ -103,7 +104,7 @@ func humaAppend() http.Handler {
 	}, func(ctx context.Context, i *in) (*out, error) {
 		ans, err := instant{}.Write(ctx, session.Command{
 			Do: session.Append{Messages: []session.Draft{{Role: i.Body.Role, Content: i.Body.Content}}},
-		}, Local)
+		}, service.Local)
 		if err != nil {
 			return nil, err
 		}

@@ -1,10 +1,10 @@
 package httpapi
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -24,17 +24,12 @@ func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
 	return brief, q.err
 }
 
-type briefKey struct{}
-
-// Brief reports whether the answer to a write needs no [Answer.Document], and changes need no versions.
-func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
-
 func withBrief(r *http.Request) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), briefKey{}, true))
+	return r.WithContext(service.WithBrief(r.Context()))
 }
 
 // replyBrief answers a write of a session with the headers alone.
-func replyBrief(w http.ResponseWriter, ans *Answer) {
+func replyBrief(w http.ResponseWriter, ans *service.Answer) {
 	version, status := writeStatus(w, ans, http.StatusOK)
 	w.Header()["Etag"] = []string{etag(version)}
 	w.WriteHeader(status)

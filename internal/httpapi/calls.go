@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -115,19 +116,19 @@ func (a *api) changeRoutes() []route {
 		{method: http.MethodGet, path: "/v1/stream", name: "stream", summary: "Become a WebSocket: follow, write, signal; see docs/LIVE.md",
 			status: 101, scope: toEnter, plain: true, serve: a.openStream},
 		{method: http.MethodGet, path: sessionPath + "/digest", name: "digest-session", summary: "Hash a session's state",
-			query: []string{"at"}, answer: Digest{}, status: 200, scope: toRead, serve: a.digest},
+			query: []string{"at"}, answer: service.Digest{}, status: 200, scope: toRead, serve: a.digest},
 		{method: http.MethodGet, path: spacePath + "/digest", name: "digest-space",
 			summary: "Hash the state of a whole space, or of a run of its sessions by name",
-			query:   []string{"at", "after", "through", "limit", "each", "brief"}, answer: Digest{}, status: 200, scope: toRead, serve: a.digest},
+			query:   []string{"at", "after", "through", "limit", "each", "brief"}, answer: service.Digest{}, status: 200, scope: toRead, serve: a.digest},
 		{method: http.MethodPost, path: sessionPath + "/repair", name: "repair-session",
 			summary: "Build a session again from its ops if another node's digest gives reason to",
-			body:    repairSchema{}, answer: Digest{}, status: 200, scope: toWrite, serve: a.repair},
+			body:    repairSchema{}, answer: service.Digest{}, status: 200, scope: toWrite, serve: a.repair},
 		{method: http.MethodPost, path: sessionPath + "/prefetch", name: "prefetch-session",
 			summary: "Have a session fetched for somebody who is about to come",
 			answer:  prefetchAnswer{}, status: 202, scope: toRead, serve: a.prefetch},
 		{method: http.MethodGet, path: sessionPath + "/status", name: "session-status",
 			summary: "Show what was written here in a session and is not at the core yet",
-			answer:  SessionStatus{}, status: 200, scope: toRead, serve: a.sessionStatus},
+			answer:  service.SessionStatus{}, status: 200, scope: toRead, serve: a.sessionStatus},
 		{method: http.MethodGet, path: sessionPath + "/late", name: "late-writes",
 			summary: "List what was written to a session and came after that had been forgotten",
 			query:   []string{"limit", "after"}, answer: latePage{}, status: 200, scope: toRead, serve: a.late},
@@ -141,7 +142,7 @@ func (a *api) fileRoutes() []route {
 	return []route{
 		{method: http.MethodPost, path: sessionPath + "/files", name: "put-file",
 			summary: "Store a file, which messages can name then; or begin an upload in parts (tus 1.0.0)",
-			file:    true, answer: File{}, status: 201, scope: toWrite, serve: a.putFile},
+			file:    true, answer: service.File{}, status: 201, scope: toWrite, serve: a.putFile},
 		{method: http.MethodGet, path: sessionPath + "/files", name: "list-files", summary: "List the files of a session that are at this node",
 			answer: filesAnswer{}, status: 200, scope: toRead, serve: a.listFiles},
 		{method: http.MethodGet, path: sessionPath + "/files/{file}", name: "get-file", summary: "Read a file, or a range of it; it is fetched if it is not here",
@@ -160,7 +161,7 @@ func (a *api) clusterRoutes() []route {
 		{method: http.MethodGet, path: "/v1/spaces", name: "list-spaces", summary: "List the spaces that this node carries",
 			answer: spacesPage{}, status: 200, scope: toEnter, serve: a.spaces},
 		{method: http.MethodGet, path: "/v1/status", name: "status", summary: "Show the node's state",
-			answer: Status{}, status: 200, scope: toStatus, serve: a.status},
+			answer: service.Status{}, status: 200, scope: toStatus, serve: a.status},
 		{method: http.MethodGet, path: "/v1/cluster", name: "cluster", summary: "Show the cluster as this node sees it",
 			query: []string{"past"}, answer: clusterAnswer{}, status: 200, scope: toStatus, serve: a.cluster},
 		{method: http.MethodGet, path: "/v1/cluster/nodes", name: "list-nodes", summary: "List the nodes of a founded cluster; asked of a core node",
@@ -197,7 +198,7 @@ func (a *api) clusterRoutes() []route {
 func (a *api) nodeRoutes() []route {
 	return []route{
 		{method: http.MethodGet, path: "/v1/clock", name: "clock", summary: "Show the node's clock",
-			answer: ClockStatus{}, status: 200, scope: toStatus, serve: a.clock},
+			answer: service.ClockStatus{}, status: 200, scope: toStatus, serve: a.clock},
 		{method: http.MethodGet, path: "/v1/backup", name: "backup", summary: "Copy the whole node, as of one commit; causeway backup reads it",
 			status: 200, scope: toAdmin, plain: true, serve: a.backup},
 		{method: http.MethodGet, path: "/healthz", name: "health", summary: "Answer while the process serves",

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -12,7 +13,7 @@ func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	dq := DigestQuery{Space: space, Session: id, At: q.session("at")}
+	dq := service.DigestQuery{Space: space, Session: id, At: q.session("at")}
 	if id == "" {
 		dq.After, dq.Through = q.session("after"), q.session("through")
 		dq.Each, dq.Brief = q.oneOf("each", "false", "true") == "true", q.brief()
@@ -67,7 +68,7 @@ func (a *api) repair(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, http.StatusOK, &d)
 }
 
-func readDigest(b []byte) (d Digest, err error) {
+func readDigest(b []byte) (d service.Digest, err error) {
 	rd, err := newReader(b)
 	if err != nil {
 		return d, err

@@ -1,5 +1,5 @@
 // Package httpapi is a node's HTTP API: it checks requests, turns them into
-// commands for a [Service], and shows the answers. It holds no state of a
+// commands for a [service.Service], and shows the answers. It holds no state of a
 // session and decides nothing about one.
 //
 // What it owns: routes and their OpenAPI description (one table, routes.go),

@@ -17,6 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 )
 
@@ -60,16 +61,16 @@ func TestExamples(t *testing.T) {
 }
 
 // busy shows a status that has something of everything.
-type busy struct{ httpapi.Service }
+type busy struct{ service.Service }
 
-func (b busy) Status(ctx context.Context) (httpapi.Status, error) {
+func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st, err := b.Service.Status(ctx)
 	moment := time.Now()
-	st.Core, st.Retention, st.Guard = &httpapi.CoreStatus{}, &httpapi.RetentionStatus{}, &httpapi.GuardStatus{}
-	st.Trust = &httpapi.TrustStatus{WebCertificate: &httpapi.WebValidity{Until: moment}}
-	st.Gossip, st.Edges = &httpapi.GossipStatus{}, []httpapi.EdgeStatus{{Node: "edge-1"}}
+	st.Core, st.Retention, st.Guard = &service.CoreStatus{}, &service.RetentionStatus{}, &service.GuardStatus{}
+	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}
+	st.Gossip, st.Edges = &service.GossipStatus{}, []service.EdgeStatus{{Node: "edge-1"}}
 	off := 1.0
-	st.Clock.OffsetMS, st.Clock.BoundMS, st.Clock.Edges = &off, &off, []httpapi.EdgeClock{{Node: "edge-1"}}
+	st.Clock.OffsetMS, st.Clock.BoundMS, st.Clock.Edges = &off, &off, []service.EdgeClock{{Node: "edge-1"}}
 	return st, err
 }
 

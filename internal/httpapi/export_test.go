@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"reflect"
 	"strings"
 
@@ -33,11 +32,6 @@ var (
 // ReadTextEdits reads the body of an edit.
 func ReadTextEdits(b []byte) (session.EditText, error) {
 	return readTextEdits(b, "notes", func(v session.Version) (vclock.Vector, error) { return v.Beyond, nil })
-}
-
-// WithLeave makes the context of a request that was admitted.
-func WithLeave(ctx context.Context, leave func()) context.Context {
-	return context.WithValue(ctx, leaveKey{}, leave)
 }
 
 // ReadStreamMessage reads what a client sends over a WebSocket; it gives the

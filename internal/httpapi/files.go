@@ -12,45 +12,11 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// FileStore keeps the files of sessions. Refusals are those of package refusal, wrapped.
-type FileStore interface {
-	// Largest is how big a file may be.
-	Largest() int64
-	// PutFile stores what comes; want is its id, if the client told it.
-	PutFile(ctx context.Context, space, session string, from io.Reader, want string) (File, error)
-	// Files lists those that are here.
-	Files(ctx context.Context, space, session string) ([]File, error)
-	// OpenFile gives a file. It is fetched if it is not here.
-	OpenFile(ctx context.Context, space, session, id string) (FileContent, error)
-
-	// BeginUpload begins an upload in parts, and names it.
-	BeginUpload(ctx context.Context, space, session string, size int64) (upload string, err error)
-	// Upload goes on with one at a place, and says how much is there then, and which file it became.
-	Upload(ctx context.Context, space, session, upload string, at int64, from io.Reader) (held int64, id string, err error)
-	// Uploaded says how much of an upload is there.
-	Uploaded(ctx context.Context, space, session, upload string) (held, size int64, id string, err error)
-	CancelUpload(ctx context.Context, space, session, upload string) error
-}
-
-// File is a file of a session.
-type File struct {
-	ID     string    `json:"id" doc:"sha256- and the hash of its content; messages name it so"`
-	Size   int64     `json:"size"`
-	Type   string    `json:"media_type,omitempty" doc:"as its content looks"`
-	Since  time.Time `json:"stored_at" doc:"at this node"`
-	AtCore bool      `json:"at_core" doc:"enough core nodes are known to have it"`
-}
-
-// FileContent reads a file. Damaged content is never given: it is an error.
-type FileContent interface {
-	io.ReadSeekCloser
-	Size() int64
-}
-
 type filesAnswer struct {
-	Files []File `json:"files"`
+	Files []service.File `json:"files"`
 }
 
 // Headers of tus 1.0.0, https://tus.io/protocols/resumable-upload.
@@ -172,7 +138,7 @@ func (a *api) getFile(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	defer func() { _ = c.Close() }()
-	media, err := MediaType(c)
+	media, err := service.MediaType(c)
 	if err != nil {
 		return err
 	}
@@ -193,7 +159,7 @@ func (a *api) getFile(w http.ResponseWriter, r *http.Request) error {
 
 // checked remembers that a file was damaged.
 type checked struct {
-	FileContent
+	service.FileContent
 	err error
 }
 
@@ -220,23 +186,6 @@ func (s *served) Write(b []byte) (int, error) {
 		}
 	}
 	return s.ResponseWriter.Write(b)
-}
-
-// MediaType tells by its beginning what a file is. Nothing that a browser would run is among it.
-func MediaType(c io.ReadSeeker) (string, error) {
-	begin := make([]byte, 512)
-	n, err := io.ReadFull(c, begin)
-	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return "", err
-	}
-	if _, err := c.Seek(0, io.SeekStart); err != nil {
-		return "", err
-	}
-	media := http.DetectContentType(begin[:n])
-	if strings.HasPrefix(media, "text/") {
-		media = "text/plain; charset=utf-8"
-	}
-	return media, nil
 }
 
 func (a *api) beginUpload(w http.ResponseWriter, r *http.Request, space, id string) error {
@@ -331,12 +280,12 @@ func (a *api) cancelUpload(w http.ResponseWriter, r *http.Request) error {
 }
 
 // noFiles stands for a node that keeps none.
-type noFiles struct{ FileStore }
+type noFiles struct{ service.FileStore }
 
 func (noFiles) Largest() int64 { return 0 }
 
-func (noFiles) Files(context.Context, string, string) ([]File, error) { return nil, nil }
+func (noFiles) Files(context.Context, string, string) ([]service.File, error) { return nil, nil }
 
-func (noFiles) OpenFile(context.Context, string, string, string) (FileContent, error) {
+func (noFiles) OpenFile(context.Context, string, string, string) (service.FileContent, error) {
 	return nil, refusal.ErrNoFile
 }

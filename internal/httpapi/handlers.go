@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
@@ -22,21 +23,21 @@ import (
 
 // api serves one Service.
 type api struct {
-	svc        Service
+	svc        service.Service
 	log        *slog.Logger
 	mux        *http.ServeMux
-	routed     http.Handler // mux within [Answering]; all requests go through it
-	gate       Admitter     // nil: every write is admitted
-	host       Host         // nil: all spaces are here
+	routed     http.Handler     // mux within [Answering]; all requests go through it
+	gate       service.Admitter // nil: every write is admitted
+	host       service.Host     // nil: all spaces are here
 	guard      http.CrossOriginProtection
 	origins    origins
-	hosts      []string   // see [Options]
-	tokens     Tokens     // likewise
-	entry      Entry      // likewise
-	administer Administer // likewise
+	hosts      []string       // see [Options]
+	tokens     service.Tokens // likewise
+	entry      Entry          // likewise
+	administer Administer     // likewise
 	copies     func(ctx context.Context, to io.Writer) error
-	files      FileStore
-	rollouts   Rollouts
+	files      service.FileStore
+	rollouts   service.Rollouts
 	audit      *audit
 	identity   Identity
 	metrics    metrics
@@ -61,20 +62,20 @@ func plain[T session.Action](read func([]byte) (T, error)) reading {
 
 // write has the service write what the client may write. Every write of a session goes
 // through here, however it came.
-func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (Answer, error) {
+func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (service.Answer, error) {
 	body, err := readBody(w, r)
 	if err != nil {
-		return Answer{}, err
+		return service.Answer{}, err
 	}
 	cmd, level, err := a.command(r, body)
 	if err != nil {
-		return Answer{}, err
+		return service.Answer{}, err
 	}
 	if cmd.Do, err = read(body, &cmd); err != nil {
-		return Answer{}, err
+		return service.Answer{}, err
 	}
 	if err := a.mayWrite(r, &cmd); err != nil {
-		return Answer{}, err
+		return service.Answer{}, err
 	}
 	ans, err := a.svc.Write(r.Context(), cmd, level)
 	a.shortenAnswer(&cmd, &ans)
@@ -243,7 +244,7 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	lq := ListQuery{
+	lq := service.ListQuery{
 		State: q.oneOf("state", "", "initialized", "active", "paused", "ended"),
 		Label: q.str("label"), Limit: q.limit(), After: q.str("after"),
 		ByName: q.oneOf("sort", "activity", "name") == "name",
@@ -286,7 +287,7 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	q := newQuery(r)
-	mq := MessageQuery{
+	mq := service.MessageQuery{
 		Limit: q.limit(), After: q.str("after"), Before: q.str("before"),
 		Tail:    q.oneOf("tail", "false", "true") == "true",
 		Explain: q.oneOf("explain", "false", "true") == "true",
@@ -440,7 +441,7 @@ func (a *api) cluster(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	answer := clusterAnswer{Cluster: s.Cluster, Node: s.Node, Role: s.Role, Link: s.Link, Core: s.Core, Members: []Member{},
+	answer := clusterAnswer{Cluster: s.Cluster, Node: s.Node, Role: s.Role, Link: s.Link, Core: s.Core, Members: []service.Member{},
 		Edges: s.Edges}
 	if q := newQuery(r); q.oneOf("past", "false", "true") == "false" {
 		for i := range answer.Edges {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // buckets are the upper bounds of the latency histogram, in seconds.
@@ -113,7 +114,7 @@ func writeLiveMetrics(b *strings.Builder, s push.Stats) {
 		s.SignalsLost)
 }
 
-func writeStatusMetrics(b *strings.Builder, s *Status) {
+func writeStatusMetrics(b *strings.Builder, s *service.Status) {
 	head(b, "causeway_info", "gauge", "What runs; always 1.")
 	fmt.Fprintf(b, "causeway_info{node=%q,role=%q,version=%q} 1\n", s.Node, s.Role, s.Version)
 	head(b, "causeway_degraded", "gauge", "Degraded modes in force.")
@@ -122,14 +123,14 @@ func writeStatusMetrics(b *strings.Builder, s *Status) {
 	}
 	perSpace := []struct {
 		name, help string
-		value      func(*SpaceStatus) uint64
+		value      func(*service.SpaceStatus) uint64
 	}{
-		{"causeway_space_ops", "Ops held.", func(s *SpaceStatus) uint64 { return s.Ops }},
-		{"causeway_space_sessions", "Sessions held.", func(s *SpaceStatus) uint64 { return s.Sessions }},
+		{"causeway_space_ops", "Ops held.", func(s *service.SpaceStatus) uint64 { return s.Ops }},
+		{"causeway_space_sessions", "Sessions held.", func(s *service.SpaceStatus) uint64 { return s.Sessions }},
 		{"causeway_space_backlog_ops", "Ops that too few core stores hold yet.",
-			func(s *SpaceStatus) uint64 { return s.Backlog }},
+			func(s *service.SpaceStatus) uint64 { return s.Backlog }},
 		{"causeway_space_waiting_ops", "Ops held whose dependencies are missing.",
-			func(s *SpaceStatus) uint64 { return s.Waiting }},
+			func(s *service.SpaceStatus) uint64 { return s.Waiting }},
 	}
 	for _, m := range perSpace {
 		head(b, m.name, "gauge", m.help)
@@ -181,16 +182,16 @@ func writeStatusMetrics(b *strings.Builder, s *Status) {
 }
 
 // writeEdgeMetrics tells how edges are. The lag is the age of the oldest op that the core lacks.
-func writeEdgeMetrics(b *strings.Builder, edges []EdgeStatus, now time.Time) {
+func writeEdgeMetrics(b *strings.Builder, edges []service.EdgeStatus, now time.Time) {
 	for _, m := range []struct {
 		name, help string
-		value      func(*EdgeStatus) float64
+		value      func(*service.EdgeStatus) float64
 	}{
 		{"causeway_edge_last_heard_seconds", "Time since an edge told how it is.",
-			func(e *EdgeStatus) float64 { return max(now.Sub(e.Heard).Seconds(), 0) }},
+			func(e *service.EdgeStatus) float64 { return max(now.Sub(e.Heard).Seconds(), 0) }},
 		{"causeway_edge_backlog_ops", "Ops written at an edge that too few core stores hold.",
-			func(e *EdgeStatus) float64 { return float64(e.Backlog) }},
-		{"causeway_edge_lag_seconds", "Age of the oldest of them.", func(e *EdgeStatus) float64 {
+			func(e *service.EdgeStatus) float64 { return float64(e.Backlog) }},
+		{"causeway_edge_lag_seconds", "Age of the oldest of them.", func(e *service.EdgeStatus) float64 {
 			if e.BacklogSince == nil {
 				return 0
 			}
@@ -210,7 +211,7 @@ func writeEdgeMetrics(b *strings.Builder, edges []EdgeStatus, now time.Time) {
 	}
 }
 
-func writeGossipMetrics(b *strings.Builder, g *GossipStatus) {
+func writeGossipMetrics(b *strings.Builder, g *service.GossipStatus) {
 	states := make(map[string]int)
 	for _, m := range g.Members {
 		states[m.State]++

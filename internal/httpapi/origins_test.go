@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/wsraw"
 )
 
@@ -124,7 +125,7 @@ type digests struct {
 	now, most atomic.Int32
 }
 
-func (d *digests) Digest(ctx context.Context, q httpapi.DigestQuery) (httpapi.Digest, error) {
+func (d *digests) Digest(ctx context.Context, q service.DigestQuery) (service.Digest, error) {
 	if n := d.now.Add(1); n > d.most.Load() {
 		d.most.Store(n)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -189,7 +190,7 @@ func asProblem(err error) *Problem {
 	if m, ok := errors.AsType[*session.MoveError](err); ok {
 		p.Legal = m.Legal
 	}
-	if l, ok := errors.AsType[*RateError](err); ok {
+	if l, ok := errors.AsType[*service.RateError](err); ok {
 		p.wait = l.Wait
 	}
 	if t, ok := errors.AsType[*session.ToolError](err); ok {

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -302,7 +303,7 @@ func stateRefusals() []badInput {
 		{"node that cannot answer at present", 503, "unavailable", failing(refusal.ErrUnavailable)},
 		{"node that takes no writes", 503, "read_only", failing(refusal.ErrReadOnly)},
 		{"too many waiting requests", 503, "overloaded", failing(refusal.ErrOverloaded)},
-		{"too many requests in too little time", 429, "rate_limited", failing(&httpapi.RateError{Scope: intake.OfClient, Wait: time.Second})},
+		{"too many requests in too little time", 429, "rate_limited", failing(&service.RateError{Scope: intake.OfClient, Wait: time.Second})},
 		{"a client with too much memory", 429, "memory_share", failing(refusal.ErrMemoryShare)},
 		{"too little memory", 503, "memory_reserve", failing(refusal.ErrMemoryReserve)},
 		{"disk full", 507, "disk_reserve", failing(refusal.ErrDiskReserve)},

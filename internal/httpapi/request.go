@@ -14,6 +14,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -120,7 +121,7 @@ func checkMediaType(r *http.Request) error {
 
 // command begins a command from path and headers. body is what came, for the
 // digest that tells a retry from another request under the same key.
-func (a *api) command(r *http.Request, body []byte) (session.Command, Durability, error) {
+func (a *api) command(r *http.Request, body []byte) (session.Command, service.Durability, error) {
 	space, id, err := target(r)
 	if err != nil {
 		return session.Command{}, "", err
@@ -217,14 +218,14 @@ func actor(r *http.Request) (string, error) {
 	return a, nil
 }
 
-func durability(r *http.Request) (Durability, error) {
+func durability(r *http.Request) (service.Durability, error) {
 	switch v := r.Header.Get(headerDurability); v {
 	case "":
 		return "", nil
-	case string(Local):
-		return Local, nil
-	case string(Core):
-		return Core, nil
+	case string(service.Local):
+		return service.Local, nil
+	case string(service.Core):
+		return service.Core, nil
 	default:
 		return "", problem("bad_header", "%s is %.40q, want local or core", headerDurability, v).at(headerDurability)
 	}
@@ -282,7 +283,7 @@ func (q *query) limit() int {
 	if err != nil || n == 0 {
 		q.fail("limit", "a number from 1")
 	}
-	return int(min(n, MaxPage))
+	return int(min(n, service.MaxPage))
 }
 
 // oneOf gives a parameter with few values; the empty one stands for the first.

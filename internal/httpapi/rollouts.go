@@ -2,22 +2,18 @@ package httpapi
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/fedavg"
 	"github.com/causeway-sync/causeway/internal/rollout"
-	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -25,96 +21,6 @@ const (
 	rolloutsPath = spacePath + "/rollouts"
 	rolloutPath  = rolloutsPath + "/{rollout}"
 )
-
-// Rollouts decides which versions applications use; see package rollout. Sessions are called by their ids.
-type Rollouts interface {
-	// UseVersion gives the version for an application at this node, nil if there is none, and notes that it uses the rollout.
-	UseVersion(ctx context.Context, space, id string) (*session.Message, error)
-	// JudgeVersion notes what an application says of a version. It is false if the node uses another one.
-	JudgeVersion(ctx context.Context, space, id string, j Judgement) (bool, error)
-	Rollout(ctx context.Context, space, id string) (Rollout, error)
-	// Trains reports whether the node uses a version, so that applications may train it.
-	Trains(space, id, base string) bool
-	// Learn sends what an application has learned from a version to the core. It is false if the next one is there already.
-	Learn(ctx context.Context, space, id, base string, examples uint64, model []byte) (bool, error)
-	// Names lists the rollouts of a space, by session.
-	Names(ctx context.Context, space string) ([]string, error)
-}
-
-// Judgement is what an application says of a version.
-type Judgement struct {
-	Version string `json:"version" doc:"id of the version that it uses"`
-	OK      bool   `json:"ok" doc:"false: the node goes back to the version before"`
-	Why     string `json:"why,omitempty" doc:"for people; 128 bytes are kept"`
-}
-
-// Rollout shows how far the versions of a rollout went, the newest first.
-type Rollout struct {
-	Name     string           `json:"name"`
-	Versions []RolloutVersion `json:"versions" doc:"the newest first, back to the last complete one"`
-	Edges    []RolloutEdge    `json:"edges,omitempty" doc:"that use the rollout; told by core nodes"`
-}
-
-// RolloutVersion is a version and how far it went.
-type RolloutVersion struct {
-	ID    string         `json:"id"`
-	State string         `json:"state" enum:"waiting,running,paused,complete,back" doc:"back: it was taken back"`
-	Share int            `json:"share" doc:"percent of the edges"`
-	Since *time.Time     `json:"since,omitempty" doc:"of the share"`
-	Why   string         `json:"why,omitempty" doc:"it was taken back"`
-	Plan  rollout.Plan   `json:"plan"`
-	Count *rollout.Tally `json:"count,omitempty" doc:"told by core nodes"`
-
-	Learned *rollout.Learned `json:"learned,omitempty" doc:"the version is the mean of what edges learned"`
-}
-
-// RolloutEdge is an edge that uses a rollout.
-type RolloutEdge struct {
-	Node    string `json:"node"`
-	Here    bool   `json:"here" doc:"attached to a core node, or some minutes ago"`
-	Version string `json:"version,omitempty" doc:"that it uses; absent: none"`
-	OK      bool   `json:"ok" doc:"its application said so of that version"`
-	Refused string `json:"refused,omitempty" doc:"version that it refused last"`
-	Why     string `json:"why,omitempty"`
-}
-
-// RolloutOf describes a rollout; count says that all edges are known. place is by which the rollout places nodes.
-func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge, count bool) Rollout {
-	out := Rollout{Name: name, Versions: []RolloutVersion{}}
-	for i := range slices.Backward(list) {
-		v := &list[i]
-		shown := RolloutVersion{ID: v.ID, State: "running", Plan: v.Plan, Why: v.Back, Learned: v.Learned}
-		switch {
-		case v.Back != "":
-			shown.State = "back"
-		case v.Complete() || v.Everywhere() && i < len(list)-1:
-			shown.State = "complete"
-		case i < len(list)-1:
-			shown.State, shown.Why = "back", "another version came"
-		case v.Paused:
-			shown.State = "paused"
-		case v.Begun == 0:
-			shown.State = "waiting"
-		}
-		if v.Begun > 0 {
-			shown.Since = new(v.At.UTC())
-			if shown.State != "back" {
-				shown.Share = v.Plan.Steps[min(v.Begun, len(v.Plan.Steps))-1].Share
-			}
-		}
-		if count && i == len(list)-1 {
-			shown.Count = new(v.Count(place, edges))
-		}
-		out.Versions = append(out.Versions, shown)
-	}
-	for _, e := range edges {
-		out.Edges = append(out.Edges, RolloutEdge{e.Node, e.Here, e.Version, e.Good, e.Refused, e.Why})
-	}
-	return out
-}
-
-// RolloutUse is [protocol.RolloutUse] in the report of an edge.
-type RolloutUse = protocol.RolloutUse
 
 type (
 	startSchema struct {
@@ -131,7 +37,7 @@ type (
 		Paused *bool  `json:"paused,omitempty" doc:"the newest version stays at its share"`
 	}
 	rolloutsAnswer struct {
-		Rollouts []Rollout `json:"rollouts"`
+		Rollouts []service.Rollout `json:"rollouts"`
 	}
 	judgedAnswer struct {
 		Counts bool `json:"counts" doc:"false: the node uses another version by now"`
@@ -148,18 +54,18 @@ func (a *api) rolloutRoutes() []route {
 		{method: http.MethodGet, path: rolloutsPath, name: "list-rollouts", summary: "List the rollouts of a space, and how far they went",
 			answer: rolloutsAnswer{}, status: 200, scope: toRead, serve: a.listRollouts},
 		{method: http.MethodGet, path: rolloutPath, name: "get-rollout", summary: "Show how far a rollout went",
-			answer: Rollout{}, status: 200, scope: toRead, serve: a.getRollout},
+			answer: service.Rollout{}, status: 200, scope: toRead, serve: a.getRollout},
 		{method: http.MethodPut, path: rolloutPath, name: "start-rollout",
 			summary: "Have a new version go to a share of the edges, then to all; nothing happens if it is the newest one",
-			body:    startSchema{}, answer: Rollout{}, status: 200, scope: toWrite, write: true, serve: a.startRollout},
+			body:    startSchema{}, answer: service.Rollout{}, status: 200, scope: toWrite, write: true, serve: a.startRollout},
 		{method: http.MethodPatch, path: rolloutPath, name: "steer-rollout", summary: "Take the newest version back, or pause it",
-			body: steerSchema{}, answer: Rollout{}, status: 200, scope: toWrite, write: true, serve: a.steerRollout},
+			body: steerSchema{}, answer: service.Rollout{}, status: 200, scope: toWrite, write: true, serve: a.steerRollout},
 		{method: http.MethodGet, path: rolloutPath + "/version", name: "get-rollout-version",
 			summary: "Give an application the version to use at this node, or wait for another one than If-None-Match",
 			query:   []string{"wait"}, answer: versionAnswer{}, status: 200, scope: toRead, serve: a.rolloutVersion},
 		{method: http.MethodPost, path: rolloutPath + "/health", name: "judge-rollout-version",
 			summary: "Say whether the version works here; if not, this node goes back at once",
-			body:    Judgement{}, answer: judgedAnswer{}, status: 200, scope: toRead, serve: a.judgeVersion},
+			body:    service.Judgement{}, answer: judgedAnswer{}, status: 200, scope: toRead, serve: a.judgeVersion},
 		{method: http.MethodPost, path: rolloutPath + "/updates", name: "send-rollout-update",
 			summary: "Send what was learned here from a version, as safetensors; the mean of all updates is the next version",
 			query:   []string{"base", "examples"}, file: true, answer: judgedAnswer{}, status: 200, scope: toWrite, serve: a.learn},
@@ -175,7 +81,7 @@ func (a *api) listRollouts(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	out := rolloutsAnswer{Rollouts: []Rollout{}}
+	out := rolloutsAnswer{Rollouts: []service.Rollout{}}
 	for _, id := range names {
 		shown, err := a.rollouts.Rollout(r.Context(), space, id)
 		if errors.Is(err, session.ErrSessionErased) || errors.Is(err, session.ErrSessionExpired) {
@@ -269,7 +175,7 @@ func (a *api) judgeVersion(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	var j Judgement
+	var j service.Judgement
 	said := false
 	rd, err := newReader(body)
 	if err != nil {
@@ -386,11 +292,11 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 			if newest.Learned != nil {
 				started = newest.Learned.Start
 			}
-			if strings.HasPrefix(started, versionID(content)) && reflect.DeepEqual(newest.Plan, plan) {
+			if strings.HasPrefix(started, service.VersionID(content)) && reflect.DeepEqual(newest.Plan, plan) {
 				return nil, errNewest
 			}
 		}
-		name, err := FreeVersionID(content, func(name string) (bool, error) { return a.svc.HasMessage(space, id, name) })
+		name, err := service.FreeVersionID(content, func(name string) (bool, error) { return a.svc.HasMessage(space, id, name) })
 		if err != nil {
 			return nil, err
 		}
@@ -401,24 +307,6 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	return a.showRollout(w, r, space, id)
-}
-
-// versionID names a version by its content.
-func versionID(content []byte) string {
-	sum := sha256.Sum256(content)
-	return "v" + hex.EncodeToString(sum[:6])
-}
-
-// FreeVersionID names a version by its content, and counts where earlier ones had the same: has tells which names there are.
-func FreeVersionID(content []byte, has func(id string) (bool, error)) (string, error) {
-	name := versionID(content)
-	for count := 2; ; count++ {
-		taken, err := has(name)
-		if err != nil || !taken {
-			return name, err
-		}
-		name = fmt.Sprintf("%s-%d", versionID(content), count)
-	}
 }
 
 // steerRollout changes what becomes of the newest version.
@@ -517,7 +405,7 @@ func (noRollouts) UseVersion(context.Context, string, string) (*session.Message,
 	return nil, session.ErrNoSession
 }
 
-func (noRollouts) JudgeVersion(context.Context, string, string, Judgement) (bool, error) {
+func (noRollouts) JudgeVersion(context.Context, string, string, service.Judgement) (bool, error) {
 	return false, session.ErrNoSession
 }
 
@@ -527,8 +415,8 @@ func (noRollouts) Learn(context.Context, string, string, string, uint64, []byte)
 	return false, session.ErrNoSession
 }
 
-func (noRollouts) Rollout(context.Context, string, string) (Rollout, error) {
-	return Rollout{}, session.ErrNoSession
+func (noRollouts) Rollout(context.Context, string, string) (service.Rollout, error) {
+	return service.Rollout{}, session.ErrNoSession
 }
 
 func (noRollouts) Names(context.Context, string) ([]string, error) { return nil, nil }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -195,7 +196,7 @@ var schemaNames = map[reflect.Type]string{
 	reflect.TypeFor[repairSchema]():     "OtherDigest",
 	reflect.TypeFor[moveSchema]():       "Move",
 	reflect.TypeFor[expirySchema]():     "Expiry",
-	reflect.TypeFor[File]():             "File",
+	reflect.TypeFor[service.File]():     "File",
 	reflect.TypeFor[filesAnswer]():      "Files",
 	reflect.TypeFor[togetherSchema]():   "Writes",
 	reflect.TypeFor[writeSchema]():      "Write",

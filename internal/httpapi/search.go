@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -63,7 +64,7 @@ func (q *query) time(name string) time.Time {
 
 // searchSessions lists those that are wanted. The page is full, or the list has ended, or the
 // call has looked at as much as it may.
-func (a *api) searchSessions(ctx context.Context, space string, lq ListQuery, s *search) (*sessionsPage, error) {
+func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQuery, s *search) (*sessionsPage, error) {
 	page := &sessionsPage{Sessions: []session.Document{}}
 	limit, said := lq.Limit, 0
 	defer func() {
@@ -131,7 +132,7 @@ func (a *api) wants(ctx context.Context, s *search, doc *session.Document, said 
 	if s.stand(strings.Join(about, "\n")) {
 		return found, true, nil
 	}
-	q := MessageQuery{Limit: searchedAtOnce, Tail: true}
+	q := service.MessageQuery{Limit: searchedAtOnce, Tail: true}
 	for left := maxSearchedSays; ; {
 		list, next, err := a.svc.Messages(ctx, doc.Space, id, q)
 		if err != nil {

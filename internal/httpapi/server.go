@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
@@ -20,7 +21,6 @@ import (
 const (
 	MaxBodyBytes   = 2 << 20  // of one request: a full batch and its JSON around it
 	MaxHeaderBytes = 32 << 10 // of all fields of a request's header
-	MaxPage        = 1000     // items in one page; more is treated as this many
 	DefaultPage    = 100
 	MaxWait        = 5 * time.Minute // of a long poll; more is treated as this long
 
@@ -43,7 +43,7 @@ type Options struct {
 	// [ForeignHost].
 	Hosts []string
 	// Tokens says who clients are; nil: everybody may do everything.
-	Tokens Tokens
+	Tokens service.Tokens
 	// Identity is shown to everybody.
 	Identity Identity
 	// Administer answers for the nodes of the cluster; nil: this node does not.
@@ -53,14 +53,14 @@ type Options struct {
 	// Audit is told who did what, see [AuditLine]; nil: nobody is.
 	Audit func(AuditLine)
 	// MaxClients may stay connected: by WebSockets, event streams and long polls
-	// together. 0: [push.MaxConns]. Half as many connections may be idle.
+	// together. 0: [service.MaxConns]. Half as many connections may be idle.
 	MaxClients int
 	// Agents serves agents at /mcp; nil: nothing is there.
 	Agents Agents
 	// Files keeps the files of sessions; nil: there are none.
-	Files FileStore
+	Files service.FileStore
 	// Rollouts decides which versions applications use; nil: there are none.
-	Rollouts Rollouts
+	Rollouts service.Rollouts
 	// Traces tells of calls, and of what reaches readers; nil: nobody asked for it.
 	Traces *telemetry.Tracer
 	// Backup writes a copy of the whole node, as of one commit.
@@ -77,7 +77,7 @@ type Server struct {
 
 // NewServer returns a server for svc with limits against slow and oversized
 // requests. It has no address: call Serve of its HTTP part with a listener.
-func NewServer(svc Service, o Options) *Server {
+func NewServer(svc service.Service, o Options) *Server {
 	log := o.Log
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -92,20 +92,20 @@ func NewServer(svc Service, o Options) *Server {
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    MaxHeaderBytes + maxAddressBytes,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
-		ConnState:         newIdleConns(cmp.Or(o.MaxClients, push.MaxConns) / 2).note,
+		ConnState:         newIdleConns(cmp.Or(o.MaxClients, service.MaxConns) / 2).note,
 	}}
 }
 
 // Handler returns the API of svc. Nobody looks after its clients that stay
 // connected: they get no heartbeats. See [NewServer].
-func Handler(svc Service, log *slog.Logger) http.Handler {
+func Handler(svc service.Service, log *slog.Logger) http.Handler {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
 	return newAPI(svc, Options{Log: log}).guarded()
 }
 
-func newAPI(svc Service, o Options) *api {
+func newAPI(svc service.Service, o Options) *api {
 	a := &api{
 		svc: svc, log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: &audit{tell: o.Audit}, identity: o.Identity,
 		administer: o.Administer, traces: o.Traces, copies: o.Backup,
@@ -118,8 +118,8 @@ func newAPI(svc Service, o Options) *api {
 	if a.rollouts = o.Rollouts; a.rollouts == nil {
 		a.rollouts = noRollouts{}
 	}
-	a.gate, _ = svc.(Admitter)
-	a.host, _ = svc.(Host)
+	a.gate, _ = svc.(service.Admitter)
+	a.host, _ = svc.(service.Host)
 	a.upgrader = sync.OnceValue(a.sockets)
 	a.routed = Answering(a.log, a.mux)
 	a.mount()

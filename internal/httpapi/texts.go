@@ -10,16 +10,17 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
 // textAnswer answers an edit.
 type textAnswer struct {
-	Version    string      `json:"version"`
-	Edits      []text.Edit `json:"edits" doc:"to be made after yours: the others' since base, and what an undo does"`
-	Durability Durability  `json:"durability"`
-	Degraded   bool        `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
-	Fallback   string      `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	Version    string             `json:"version"`
+	Edits      []text.Edit        `json:"edits" doc:"to be made after yours: the others' since base, and what an undo does"`
+	Durability service.Durability `json:"durability"`
+	Degraded   bool               `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
+	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
 }
 
 // The types below only describe bodies.

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -31,10 +32,10 @@ type (
 		Messages []string `json:"messages,omitempty" doc:"ids of the messages that were written"`
 	}
 	togetherAnswer struct {
-		Writes     []writtenAnswer `json:"writes"`
-		Durability Durability      `json:"durability"`
-		Degraded   bool            `json:"degraded,omitempty"`
-		Fallback   string          `json:"fallback,omitempty"`
+		Writes     []writtenAnswer    `json:"writes"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
 	}
 )
 
@@ -99,7 +100,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	for i := range all {
 		name, _ := session.NameOf(cmds[i].Session)
 		a.shortenAnswer(&cmds[i], &all[i])
-		one := writtenAnswer{Session: name, Version: all[i].token}
+		one := writtenAnswer{Session: name, Version: all[i].Token}
 		for _, m := range all[i].Messages {
 			one.Messages = append(one.Messages, m.ID)
 		}
@@ -110,7 +111,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 }
 
 // writeAll has the service carry out the writes. A gap in any of their sessions counts for all.
-func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Command, level Durability) ([]Answer, error) {
+func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Command, level service.Durability) ([]service.Answer, error) {
 	stay := *visitOf(r)
 	var unmet *session.Command // a write whose condition names something that the node lacks
 	for i := range cmds {

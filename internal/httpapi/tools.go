@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -12,10 +13,10 @@ import (
 // toolAnswer answers about a tool call.
 type toolAnswer struct {
 	session.Tool
-	Version    string     `json:"version,omitempty"`
-	Durability Durability `json:"durability,omitempty" doc:"on answers to writes"`
-	Degraded   bool       `json:"degraded,omitempty" doc:"the core did not decide, or does not hold it"`
-	Fallback   string     `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	Version    string             `json:"version,omitempty"`
+	Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
+	Degraded   bool               `json:"degraded,omitempty" doc:"the core did not decide, or does not hold it"`
+	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
 }
 
 // The types below only describe bodies.
@@ -81,7 +82,7 @@ func (a *api) completeTool(w http.ResponseWriter, r *http.Request) error {
 	return replyTool(w, &ans, http.StatusOK)
 }
 
-func replyTool(w http.ResponseWriter, ans *Answer, status int) error {
+func replyTool(w http.ResponseWriter, ans *service.Answer, status int) error {
 	if ans.Tool == nil {
 		return fmt.Errorf("want a tool call in the answer, have none")
 	}

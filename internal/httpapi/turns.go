@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -24,7 +25,7 @@ type modelPage struct {
 }
 
 // listForModel answers a call for view=model.
-func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq MessageQuery, brief bool) error {
+func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq service.MessageQuery, brief bool) error {
 	p, err := a.svc.ModelView(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
@@ -50,7 +51,7 @@ func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := a.svc.ModelView(r.Context(), space, id, MessageQuery{Model: true, Repair: true, Last: 1})
+	p, err := a.svc.ModelView(r.Context(), space, id, service.MessageQuery{Model: true, Repair: true, Last: 1})
 	if err != nil {
 		return err
 	}
@@ -58,7 +59,7 @@ func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
 }
 
 // view reads how messages are to be shown.
-func (q *query) view(mq *MessageQuery) {
+func (q *query) view(mq *service.MessageQuery) {
 	view := q.oneOf("view", "linear", "tree", "model")
 	mq.Tree, mq.Model = view == "tree", view == "model"
 	byDefault := []string{"false", "true"}
@@ -88,8 +89,8 @@ func (q *query) view(mq *MessageQuery) {
 	case !mq.Model && mq.Tokens != 0:
 		q.fail("tokens", "view=model beside it")
 	}
-	if mq.Last > MaxPage || mq.Last == 0 && mq.Tokens != 0 {
-		mq.Last = MaxPage
+	if mq.Last > service.MaxPage || mq.Last == 0 && mq.Tokens != 0 {
+		mq.Last = service.MaxPage
 	}
 }
 

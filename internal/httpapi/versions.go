@@ -7,11 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// A [Service] knows versions only in their long form. Here they are shortened for clients, and expanded again.
+// A [service.Service] knows versions only in their long form. Here they are shortened for clients, and expanded again.
 
 // narrowToken is less than the length of any long version of [session.WideVersion] origins.
 const narrowToken = 5 * session.WideVersion
@@ -76,12 +77,12 @@ func (a *api) shortenChanges(space, id string, changes []session.Change) {
 }
 
 // shortenAnswer gives the answer to a write its token, and shortens what it shows.
-func (a *api) shortenAnswer(cmd *session.Command, ans *Answer) {
-	ans.token = session.SealedVersion(ans.Version, ans.Seal)
-	if len(ans.token) < narrowToken {
+func (a *api) shortenAnswer(cmd *session.Command, ans *service.Answer) {
+	ans.Token = session.SealedVersion(ans.Version, ans.Seal)
+	if len(ans.Token) < narrowToken {
 		return
 	}
-	tokens := []*string{&ans.token}
+	tokens := []*string{&ans.Token}
 	if ans.Document != nil {
 		tokens = append(tokens, &ans.Document.Version)
 	}
@@ -93,7 +94,7 @@ func (a *api) shortenAnswer(cmd *session.Command, ans *Answer) {
 
 // shortSource is the service as followers get it.
 type shortSource struct {
-	Service
+	service.Service
 	api *api
 }
 
@@ -127,7 +128,7 @@ func (a *api) expander(ctx context.Context, space string) expander {
 		if !errors.Is(err, session.ErrNoCheckpoint) || !a.svc.Behind(space) {
 			return all, err
 		}
-		Committed(ctx) // a write that waits for the core must not keep others out
+		service.Committed(ctx) // a write that waits for the core must not keep others out
 		return a.await(ctx, space, v, time.Now().Add(handOver))
 	}
 }

@@ -6,24 +6,10 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-// Host is a [Service] that also carries spaces for visiting clients: it fetches a
-// space when somebody first asks for it.
-type Host interface {
-	// Visit has a space carried until leave is called, and waits, within bounds,
-	// until what the core shows of it is here. seen is when the copy was current
-	// last, zero if it is now. With the code space_away there is no copy. id is the session
-	// that is asked for, if it is one.
-	Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error)
-	// MayLack reports whether a session may be among what the node still has to fetch.
-	MayLack(space, id string) bool
-	// Prefetch has a space fetched for somebody who is about to come, and reports
-	// whether the session is here already.
-	Prefetch(ctx context.Context, space, id string) (here bool, err error)
-}
 
 // headerSeen tells that the core is away, and when the copy here was current last.
 const headerSeen = "Causeway-Seen"
@@ -32,8 +18,8 @@ const headerSeen = "Causeway-Seen"
 type visit struct {
 	gaps      loop.Gaps // as they were before anything was read
 	leave     func()
-	host      Host   // nil: the request is about no session, or all spaces are here
-	space, id string // of that session
+	host      service.Host // nil: the request is about no session, or all spaces are here
+	space, id string       // of that session
 }
 
 func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
@@ -71,7 +57,7 @@ func (a *api) meet(ctx context.Context, space, id string) error {
 	if a.host == nil || !a.svc.Behind(space) {
 		return nil
 	}
-	Committed(ctx) // a write that waits for the core must not keep others out
+	service.Committed(ctx) // a write that waits for the core must not keep others out
 	stay, err := a.visit(ctx, space, id)
 	if err == nil {
 		stay.leave()

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // admission is the shell around package intake: its lock, its clock, and those
@@ -46,7 +46,7 @@ func newAdmission(c LimitsConfig) *admission {
 	}
 }
 
-// Admit implements [httpapi.Admitter].
+// Admit implements [service.Admitter].
 func (n *Node) Admit(ctx context.Context, space, client string, class intake.Class) (
 	leave func(), standings []intake.Standing, err error,
 ) {
@@ -57,7 +57,7 @@ func (n *Node) Admit(ctx context.Context, space, client string, class intake.Cla
 	if took.Refused {
 		a.limited[took.By]++
 		a.mu.Unlock()
-		return nil, took.Standings, &httpapi.RateError{Scope: took.By, Wait: took.Wait}
+		return nil, took.Standings, &service.RateError{Scope: took.By, Wait: took.Wait}
 	}
 	if err := a.reserve(class); err != nil {
 		a.reserved++
@@ -202,10 +202,10 @@ func (n *Node) named(name string, on bool, detail string, args ...any) {
 }
 
 // status is what the gate has done, for the node's status.
-func (a *admission) status() httpapi.IntakeStatus {
+func (a *admission) status() service.IntakeStatus {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s := httpapi.IntakeStatus{Inside: a.gate.Inside(), Waiting: a.gate.Queued(), Reserved: a.reserved,
+	s := service.IntakeStatus{Inside: a.gate.Inside(), Waiting: a.gate.Queued(), Reserved: a.reserved,
 		Memory: a.mem.Level().String(), Disk: a.disk.Level().String(),
 		Entered: map[string]uint64{}, Shed: map[string]uint64{}, Limited: map[string]uint64{}}
 	for c := intake.Live; c <= intake.Backlog; c++ {

@@ -89,13 +89,13 @@ func (n *Node) mayHide(space string) (yes bool) {
 	return yes
 }
 
-// MayLack implements [httpapi.Host].
+// MayLack implements [service.Host].
 func (n *Node) MayLack(space, id string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayLack(space, id) })
 	return yes || n.coreFills()
 }
 
-// Behind implements [httpapi.Service].
+// Behind implements [service.Service].
 func (n *Node) Behind(space string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.Behind(space) })
 	return yes || n.coreFills()

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -21,7 +21,7 @@ import (
 // texts are the messages of a session, oldest first.
 func texts(t *testing.T, n *node.Node, id string) (list []string) {
 	t.Helper()
-	msgs, _, err := n.Messages(t.Context(), "default", id, httpapi.MessageQuery{})
+	msgs, _, err := n.Messages(t.Context(), "default", id, service.MessageQuery{})
 	if err != nil {
 		t.Fatalf("messages of %s: %v", id, err)
 	}
@@ -182,7 +182,7 @@ func TestSessionAheadOfItsSpace(t *testing.T) {
 
 	again := session.Command{Space: "default", Session: "s", Key: "k", Do: say("from the edge")}
 	for range 2 {
-		if _, err := edge.Write(t.Context(), again, httpapi.Local); err != nil {
+		if _, err := edge.Write(t.Context(), again, service.Local); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -190,7 +190,7 @@ func TestSessionAheadOfItsSpace(t *testing.T) {
 		{Space: "default", Session: "s", Do: say("in one")}, {Space: "default", Session: "new", Do: session.OpenSession{}},
 		{Space: "default", Session: "s", Do: say("commit")},
 	}
-	if _, err := edge.WriteAll(t.Context(), both, httpapi.Local); err != nil {
+	if _, err := edge.WriteAll(t.Context(), both, service.Local); err != nil {
 		t.Fatal(err)
 	}
 	exchange(t, core, edge)

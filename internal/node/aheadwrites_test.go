@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -41,7 +42,7 @@ func TestPipelinedWritesAhead(t *testing.T) {
 		all.Go(func() {
 			defer place.Leave()
 			cmd := session.Command{Space: "default", Session: "s", Do: say(fmt.Sprint(i))}
-			if _, err := edge.Write(place, cmd, httpapi.Local); err != nil {
+			if _, err := edge.Write(place, cmd, service.Local); err != nil {
 				t.Errorf("write %d: %v", i, err)
 			}
 		})
@@ -67,7 +68,7 @@ func TestWritersSideBySideAhead(t *testing.T) {
 				}
 				id := fmt.Sprint("m", writer, "-", i)
 				do := session.Append{Messages: []session.Draft{{ID: id, Role: "user", Content: []byte(`"x"`)}}}
-				_, err = edge.Write(t.Context(), session.Command{Space: "default", Session: "s", Do: do}, httpapi.Local)
+				_, err = edge.Write(t.Context(), session.Command{Space: "default", Session: "s", Do: do}, service.Local)
 				if has, bad := edge.HasMessage("default", "s", id); !has {
 					t.Errorf("message %s is not shown: %v, %v", id, err, bad)
 				}
@@ -109,7 +110,7 @@ func TestPartAheadThenOffline(t *testing.T) {
 		}
 	}
 	batch := []session.Command{{Space: "default", Session: "s", Do: say("upon the old part")}}
-	if _, err := edge.WriteAll(t.Context(), batch, httpapi.Local); !errors.Is(err, refusal.ErrSessionAway) {
+	if _, err := edge.WriteAll(t.Context(), batch, service.Local); !errors.Is(err, refusal.ErrSessionAway) {
 		t.Errorf("a batch, or a client of Redis, writes to it: %v, want that the session is away", err)
 	}
 	bringAhead(t, edge, link)

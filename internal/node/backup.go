@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// backup writes a copy of the node as of its last commit. Others read and write meanwhile.
-func (n *Node) backup(ctx context.Context, to io.Writer) error {
+// Backup writes a copy of the node as of its last commit. Others read and write meanwhile.
+func (n *Node) Backup(ctx context.Context, to io.Writer) error {
 	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Program: n.cfg.Version,
 		At: n.wall().UTC()}
 	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))

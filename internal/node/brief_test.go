@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -17,10 +18,10 @@ import (
 // answering remembers the node's answer to the last write.
 type answering struct {
 	*node.Node
-	last httpapi.Answer
+	last service.Answer
 }
 
-func (a *answering) Write(ctx context.Context, cmd session.Command, level httpapi.Durability) (_ httpapi.Answer, err error) {
+func (a *answering) Write(ctx context.Context, cmd session.Command, level service.Durability) (_ service.Answer, err error) {
 	a.last, err = a.Node.Write(ctx, cmd, level)
 	return a.last, err
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -16,7 +16,7 @@ import (
 // maxChangesBytes bounds the ops of one page of changes over HTTP.
 const maxChangesBytes = 4 << 20
 
-// Changes implements [httpapi.Service].
+// Changes implements [service.Service].
 func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vector, limit int, wait time.Duration) (
 	[]session.Change, vclock.Vector, error,
 ) {
@@ -55,7 +55,7 @@ func notYet(err error, since vclock.Vector) error {
 	return err
 }
 
-// Page implements [httpapi.Service].
+// Page implements [service.Service].
 func (n *Node) Page(space, id string, since vclock.Vector) (changes []session.Change, more bool, err error) {
 	if err := n.carried(space); err != nil {
 		return nil, false, err
@@ -65,7 +65,7 @@ func (n *Node) Page(space, id string, since vclock.Vector) (changes []session.Ch
 	return changes, more, err
 }
 
-// Held implements [httpapi.Service].
+// Held implements [service.Service].
 func (n *Node) Held(space, id string) (held vclock.Vector, err error) {
 	if err := n.carried(space); err != nil {
 		return held, err
@@ -81,7 +81,7 @@ func (n *Node) Held(space, id string) (held vclock.Vector, err error) {
 	return held, err
 }
 
-// Covers implements [httpapi.Service].
+// Covers implements [service.Service].
 func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err error) {
 	if err := n.carried(space); err != nil {
 		return false, err
@@ -94,7 +94,7 @@ func (n *Node) Covers(space, id string, since vclock.Vector) (whole bool, err er
 	return whole, err
 }
 
-// HasMessage implements [httpapi.Service].
+// HasMessage implements [service.Service].
 func (n *Node) HasMessage(space, id, message string) (has bool, err error) {
 	if err := n.carried(space); err != nil {
 		return false, err
@@ -106,7 +106,7 @@ func (n *Node) HasMessage(space, id, message string) (has bool, err error) {
 	return has, err
 }
 
-// MessageByID implements [httpapi.Service].
+// MessageByID implements [service.Service].
 func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg session.Message, err error) {
 	if err := n.carried(space); err != nil {
 		return msg, err
@@ -119,7 +119,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 	return msg, err
 }
 
-// Follow implements [httpapi.Service].
+// Follow implements [service.Service].
 func (n *Node) Follow(space, id string, moved func()) (stop func()) {
 	unwatch := n.hub.watch(topic{space, id}, moved)
 	if n.configured(space) || n.guests == nil {
@@ -140,7 +140,7 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 	changes []session.Change, next vclock.Vector, err error,
 ) {
 	changes, next, _, err = n.behind(ctx, space, id, since, b)
-	if id == "" && err == nil && !httpapi.Brief(ctx) {
+	if id == "" && err == nil && !service.Brief(ctx) {
 		err = drive.Number(changes, since)
 	}
 	return changes, next, err

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// Tool implements [httpapi.Service].
+// Tool implements [service.Service].
 func (n *Node) Tool(_ context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
 	if err := n.carried(space); err != nil {
 		return t, err

@@ -14,9 +14,9 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/ntptest"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -147,7 +147,7 @@ next:
 	}
 }
 
-func (c *clocked) clock(t *testing.T) httpapi.ClockStatus {
+func (c *clocked) clock(t *testing.T) service.ClockStatus {
 	t.Helper()
 	st, err := c.Status(t.Context())
 	if err != nil {
@@ -172,7 +172,7 @@ func (c *clocked) degraded(t *testing.T) (names []string) {
 func (c *clocked) say(t *testing.T, id, text string) session.Message {
 	t.Helper()
 	write(t, c.Node, id, session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"` + text + `"`)}}})
-	msgs, _, err := c.Messages(t.Context(), "default", id, httpapi.MessageQuery{Tail: true, Limit: 1, Explain: true})
+	msgs, _, err := c.Messages(t.Context(), "default", id, service.MessageQuery{Tail: true, Limit: 1, Explain: true})
 	if err != nil || len(msgs) != 1 {
 		t.Fatalf("messages: %v, %v", msgs, err)
 	}
@@ -228,7 +228,7 @@ func give(t *testing.T, from, to *clocked) {
 // texts gives the messages of a session in the order in which a node shows them.
 func (c *clocked) texts(t *testing.T, id string) (list []string) {
 	t.Helper()
-	msgs, _, err := c.Messages(t.Context(), "default", id, httpapi.MessageQuery{Limit: 100})
+	msgs, _, err := c.Messages(t.Context(), "default", id, service.MessageQuery{Limit: 100})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -287,7 +287,7 @@ func wrongClock(t *testing.T, wrong time.Duration) {
 	took := within(t, alarmWithin, "alarm", edge.alarms(t, "offset"))
 	t.Logf("alarm after %v", took)
 	within(t, alarmWithin-took, "alarm at the core", func() bool {
-		return slices.ContainsFunc(core.clock(t).Edges, func(e httpapi.EdgeClock) bool {
+		return slices.ContainsFunc(core.clock(t).Edges, func(e service.EdgeClock) bool {
 			return e.Node == "edge-1" && e.Alarm == "offset"
 		})
 	})

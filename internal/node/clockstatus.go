@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -37,13 +37,13 @@ func (n *Node) noteEdgeClock(ask protocol.ClockAsk, at time.Time) {
 
 // edgeClockStatus lists the clocks of the nodes that asked lately, and puts the
 // alarm for them in force or out of it.
-func (n *Node) edgeClockStatus() []httpapi.EdgeClock {
+func (n *Node) edgeClockStatus() []service.EdgeClock {
 	now := n.wall()
 	n.mu.Lock()
 	maps.DeleteFunc(n.edgeClocks, func(_ string, e edgeClock) bool { return now.Sub(e.at).Abs() > edgeClockAge })
-	var list []httpapi.EdgeClock
+	var list []service.EdgeClock
 	for name, e := range n.edgeClocks {
-		c := httpapi.EdgeClock{Node: name, State: e.State.String(), Alarm: e.Alarm.String(),
+		c := service.EdgeClock{Node: name, State: e.State.String(), Alarm: e.Alarm.String(),
 			DriftPPM: e.Drift.PPM(), At: e.at.UTC()}
 		if e.Known {
 			c.OffsetMS, c.BoundMS = new(millis(e.Off)), new(millis(e.Bound))
@@ -51,7 +51,7 @@ func (n *Node) edgeClockStatus() []httpapi.EdgeClock {
 		list = append(list, c)
 	}
 	n.mu.Unlock()
-	slices.SortStableFunc(list, func(a, b httpapi.EdgeClock) int { return cmp.Compare(a.Node, b.Node) })
+	slices.SortStableFunc(list, func(a, b service.EdgeClock) int { return cmp.Compare(a.Node, b.Node) })
 	var wrong []string
 	for _, c := range list {
 		if c.Alarm != "" {
@@ -68,13 +68,13 @@ func (n *Node) edgeClockStatus() []httpapi.EdgeClock {
 }
 
 // clockStatus is the clock for people, and the clock's degraded modes.
-func (n *Node) clockStatus() httpapi.ClockStatus {
+func (n *Node) clockStatus() service.ClockStatus {
 	r := n.clock.Report()
 	n.noteClock(&r)
-	c := httpapi.ClockStatus{
+	c := service.ClockStatus{
 		Trust: r.Trust.String(), Now: r.Time.Time(), State: r.State.String(), Alarm: r.Alarm.String(),
 		LimitMS: millis(time.Duration(n.cfg.Clock.Limit)), DriftMeasured: r.Measured, LeapMixed: r.Mixed,
-		HoldoverPPM: r.Growth.PPM(), Sources: []httpapi.ClockSource{}, History: []httpapi.ClockPast{},
+		HoldoverPPM: r.Growth.PPM(), Sources: []service.ClockSource{}, History: []service.ClockPast{},
 		Edges: n.edgeClockStatus(),
 	}
 	if r.Measured {
@@ -84,13 +84,13 @@ func (n *Node) clockStatus() httpapi.ClockStatus {
 		c.OffsetMS, c.BoundMS = new(millis(r.Offset)), new(millis(r.Bound))
 	}
 	if r.LastStep.Known {
-		c.LastStep = &httpapi.ClockStep{At: r.LastStep.At.Time(), ByMS: millis(r.LastStep.By)}
+		c.LastStep = &service.ClockStep{At: r.LastStep.At.Time(), ByMS: millis(r.LastStep.By)}
 	}
 	for _, s := range r.Sources {
 		c.Sources = append(c.Sources, sourceStatus(s))
 	}
 	for _, p := range r.History {
-		past := httpapi.ClockPast{At: p.At.Time(), State: p.State.String()}
+		past := service.ClockPast{At: p.At.Time(), State: p.State.String()}
 		if p.Known {
 			past.OffsetMS, past.BoundMS = new(millis(p.Offset)), new(millis(p.Bound))
 		}
@@ -99,8 +99,8 @@ func (n *Node) clockStatus() httpapi.ClockStatus {
 	return c
 }
 
-func sourceStatus(s clocksync.SourceReport) httpapi.ClockSource {
-	out := httpapi.ClockSource{Name: s.Name, Verdict: s.Verdict.String(), Smeared: s.Smeared, Answers: s.Answers,
+func sourceStatus(s clocksync.SourceReport) service.ClockSource {
+	out := service.ClockSource{Name: s.Name, Verdict: s.Verdict.String(), Smeared: s.Smeared, Answers: s.Answers,
 		Lost: s.Lost, LastError: s.Why, Stratum: int(s.Stratum)}
 	if s.Answers > 0 {
 		out.LowMS, out.HighMS, out.DelayMS = new(millis(s.Lo)), new(millis(s.Hi)), new(millis(s.Delay))

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -20,10 +20,10 @@ import (
 // anyCore stands for whatever core node answers first.
 const anyCore = "core"
 
-// Digest implements [httpapi.Service].
-func (n *Node) Digest(ctx context.Context, q httpapi.DigestQuery) (httpapi.Digest, error) {
+// Digest implements [service.Service].
+func (n *Node) Digest(ctx context.Context, q service.DigestQuery) (service.Digest, error) {
 	if err := n.carried(q.Space); err != nil {
-		return httpapi.Digest{}, err
+		return service.Digest{}, err
 	}
 	here := q.At == "" || q.At == n.cfg.Name
 	if here && q.Session == "" && q.Limit == 0 {
@@ -68,7 +68,7 @@ func (n *Node) waiting(space string) (int, error) {
 }
 
 // spaceDigest hashes a whole space.
-func (n *Node) spaceDigest(ctx context.Context, space string) (d httpapi.Digest, err error) {
+func (n *Node) spaceDigest(ctx context.Context, space string) (d service.Digest, err error) {
 	err = n.read(ctx, func(r session.Reader) error {
 		sum, sessions, err := session.SpaceDigest(r, space)
 		if errors.Is(err, session.ErrHistoryAway) { // all of it would have to be fetched
@@ -81,7 +81,7 @@ func (n *Node) spaceDigest(ctx context.Context, space string) (d httpapi.Digest,
 		if err != nil {
 			return err
 		}
-		d = httpapi.Digest{Space: space, Version: at.String(), Digest: hex.EncodeToString(sum[:]), Sessions: sessions}
+		d = service.Digest{Space: space, Version: at.String(), Digest: hex.EncodeToString(sum[:]), Sessions: sessions}
 		return nil
 	})
 	if err == nil {
@@ -104,14 +104,14 @@ func (n *Node) digest(ctx context.Context, ask protocol.DigestAsk) (d protocol.D
 }
 
 // digestOf is what the API says of a digest.
-func digestOf(d protocol.Digest, id string) httpapi.Digest {
-	told := httpapi.Digest{
+func digestOf(d protocol.Digest, id string) service.Digest {
+	told := service.Digest{
 		Node: d.Node, Space: d.Space, Session: id, Version: d.Vector.String(), Digest: hexOf(d.Sum), Next: d.Next}
 	if id == "" {
 		told.Sessions = d.Sessions
 	}
 	for _, s := range d.Each {
-		one := httpapi.SessionDigest{Session: s.Session, Version: s.Vector.String(), Digest: hexOf(s.Sum)}
+		one := service.SessionDigest{Session: s.Session, Version: s.Vector.String(), Digest: hexOf(s.Sum)}
 		told.Each = append(told.Each, one)
 	}
 	return told
@@ -180,18 +180,18 @@ func (n *Node) AnswerDigest(data []byte, reply string, publish func(subject stri
 	}
 }
 
-// Repair implements [httpapi.Service]; see [drive.Reconcile].
-func (n *Node) Repair(ctx context.Context, space, id string, other httpapi.Digest) (httpapi.Digest, error) {
+// Repair implements [service.Service]; see [drive.Reconcile].
+func (n *Node) Repair(ctx context.Context, space, id string, other service.Digest) (service.Digest, error) {
 	if err := n.carried(space); err != nil {
-		return httpapi.Digest{}, err
+		return service.Digest{}, err
 	}
 	theirs := protocol.Digest{Space: space}
 	var err error
 	if theirs.Vector, err = vclock.ParseRecord(other.Version); err != nil {
-		return httpapi.Digest{}, fmt.Errorf("version: %w: %w", session.ErrInvalid, err)
+		return service.Digest{}, fmt.Errorf("version: %w: %w", session.ErrInvalid, err)
 	}
 	if _, err := hex.Decode(theirs.Sum[:], []byte(other.Digest)); err != nil || len(other.Digest) != 2*len(theirs.Sum) {
-		return httpapi.Digest{}, fmt.Errorf("digest is not %d hex digits: %w", 2*len(theirs.Sum), session.ErrInvalid)
+		return service.Digest{}, fmt.Errorf("digest is not %d hex digits: %w", 2*len(theirs.Sum), session.ErrInvalid)
 	}
 	var changed bool
 	err = n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
@@ -199,7 +199,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other httpapi.Diges
 		return err
 	})
 	if err != nil {
-		return httpapi.Digest{}, n.seen(err)
+		return service.Digest{}, n.seen(err)
 	}
 	if changed {
 		n.repairs.Add(1)
@@ -207,7 +207,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other httpapi.Diges
 		n.cfg.Log.Warn("session built again: it did not show what its ops say",
 			slog.String("space", space), slog.String("session", id))
 	}
-	now, err := n.Digest(ctx, httpapi.DigestQuery{Space: space, Session: id})
+	now, err := n.Digest(ctx, service.DigestQuery{Space: space, Session: id})
 	now.Repaired = changed
 	return now, err
 }

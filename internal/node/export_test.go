@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -35,11 +34,8 @@ func (n *Node) TidyFiles(space, id string) (int, error) {
 
 // LookByRedis is what clients of Redis see.
 func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.Reader) error) error {
-	return redisStore{n}.Look(ctx, space, read)
+	return KeyStore{n}.Look(ctx, space, read)
 }
-
-// Files keeps the files of sessions.
-func (n *Node) Files() httpapi.FileStore { return n.files }
 
 // KeepsRecent reports whether the front of a space's list is in memory.
 func (n *Node) KeepsRecent(space string) bool { return n.store.recentOf(space) != nil }

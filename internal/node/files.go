@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/files"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -23,7 +23,7 @@ import (
 )
 
 // fileKeeper has the files of sessions, and knows which of them too few core nodes have. It
-// implements [httpapi.FileStore].
+// implements [service.FileStore].
 type fileKeeper struct {
 	node *Node
 	disk *files.Store
@@ -91,34 +91,34 @@ func (k *fileKeeper) takes(ctx context.Context, space, id string) error {
 	return k.readable(ctx, space, id)
 }
 
-// Largest implements [httpapi.FileStore].
+// Largest implements [service.FileStore].
 func (k *fileKeeper) Largest() int64 { return int64(k.node.cfg.Limits.FileBytes) }
 
-// PutFile implements [httpapi.FileStore].
-func (k *fileKeeper) PutFile(ctx context.Context, space, id string, from io.Reader, want string) (httpapi.File, error) {
+// PutFile implements [service.FileStore].
+func (k *fileKeeper) PutFile(ctx context.Context, space, id string, from io.Reader, want string) (service.File, error) {
 	if err := k.takes(ctx, space, id); err != nil {
-		return httpapi.File{}, err
+		return service.File{}, err
 	}
 	f, size, err := k.disk.Put(space, id, from, k.Largest(), want)
 	if err != nil {
-		return httpapi.File{}, k.told(err)
+		return service.File{}, k.told(err)
 	}
 	k.stored(f, size, false)
 	return k.show(f, files.Entry{ID: f.ID, Size: size, Since: k.node.wall(), Waits: true})
 }
 
-func (k *fileKeeper) show(f protocol.File, e files.Entry) (httpapi.File, error) {
-	shown := httpapi.File{ID: e.ID, Size: e.Size, Since: e.Since.UTC().Truncate(time.Millisecond), AtCore: !e.Waits}
+func (k *fileKeeper) show(f protocol.File, e files.Entry) (service.File, error) {
+	shown := service.File{ID: e.ID, Size: e.Size, Since: e.Since.UTC().Truncate(time.Millisecond), AtCore: !e.Waits}
 	c, err := k.disk.Open(f)
 	if err != nil {
 		return shown, k.told(err)
 	}
-	shown.Type, err = httpapi.MediaType(c)
+	shown.Type, err = service.MediaType(c)
 	return shown, errors.Join(k.told(err), c.Close())
 }
 
-// Files implements [httpapi.FileStore].
-func (k *fileKeeper) Files(ctx context.Context, space, id string) ([]httpapi.File, error) {
+// Files implements [service.FileStore].
+func (k *fileKeeper) Files(ctx context.Context, space, id string) ([]service.File, error) {
 	if err := k.readable(ctx, space, id); err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (k *fileKeeper) Files(ctx context.Context, space, id string) ([]httpapi.Fil
 	if err != nil {
 		return nil, k.told(err)
 	}
-	var all []httpapi.File
+	var all []service.File
 	for _, e := range entries {
 		f, err := k.show(protocol.File{Space: space, Session: id, ID: e.ID}, e)
 		if err != nil && !errors.Is(err, refusal.ErrNoFile) && !errors.Is(err, refusal.ErrFileDamaged) {
@@ -151,8 +151,8 @@ func (k *fileKeeper) missing(space, id string, names []string) (missing []string
 // fetchWait is how long who wants a file waits for it.
 const fetchWait = 20 * time.Second
 
-// OpenFile implements [httpapi.FileStore].
-func (k *fileKeeper) OpenFile(ctx context.Context, space, id, name string) (httpapi.FileContent, error) {
+// OpenFile implements [service.FileStore].
+func (k *fileKeeper) OpenFile(ctx context.Context, space, id, name string) (service.FileContent, error) {
 	if err := k.readable(ctx, space, id); err != nil {
 		return nil, err
 	}
@@ -201,7 +201,7 @@ func (k *fileKeeper) damaged(f protocol.File, why error) {
 	}
 }
 
-// BeginUpload implements [httpapi.FileStore].
+// BeginUpload implements [service.FileStore].
 func (k *fileKeeper) BeginUpload(ctx context.Context, space, id string, size int64) (string, error) {
 	if err := k.takes(ctx, space, id); err != nil {
 		return "", err
@@ -210,7 +210,7 @@ func (k *fileKeeper) BeginUpload(ctx context.Context, space, id string, size int
 	return upload, k.told(err)
 }
 
-// Upload implements [httpapi.FileStore].
+// Upload implements [service.FileStore].
 func (k *fileKeeper) Upload(ctx context.Context, space, id, upload string, at int64, from io.Reader) (int64, string, error) {
 	if err := k.takes(ctx, space, id); err != nil {
 		return 0, "", err
@@ -225,7 +225,7 @@ func (k *fileKeeper) Upload(ctx context.Context, space, id, upload string, at in
 	return held, f.ID, nil
 }
 
-// Uploaded implements [httpapi.FileStore].
+// Uploaded implements [service.FileStore].
 func (k *fileKeeper) Uploaded(ctx context.Context, space, id, upload string) (held, size int64, file string, err error) {
 	if err := k.readable(ctx, space, id); err != nil {
 		return 0, 0, "", err
@@ -243,7 +243,7 @@ type eof struct{}
 
 func (eof) Read([]byte) (int, error) { return 0, io.EOF }
 
-// CancelUpload implements [httpapi.FileStore].
+// CancelUpload implements [service.FileStore].
 func (k *fileKeeper) CancelUpload(ctx context.Context, space, id, upload string) error {
 	if err := k.takes(ctx, space, id); err != nil {
 		return err
@@ -340,7 +340,7 @@ func (k *fileKeeper) cores(f protocol.File) int {
 }
 
 // status says what is not at the core yet.
-func (k *fileKeeper) status(st *httpapi.Status) {
+func (k *fileKeeper) status(st *service.Status) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for i := range k.waiting {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -108,7 +109,7 @@ func TestFileIsRead(t *testing.T) {
 	f := openFiles(t)
 	page := "<html><script>alert(1)</script>" + strings.Repeat("x", 70_000)
 	w := f.call("POST", filesPath, page)
-	var stored httpapi.File
+	var stored service.File
 	if err := json.Unmarshal(w.Body.Bytes(), &stored); err != nil || w.Code != 201 || stored.ID != idOf(page) || stored.Size != int64(len(page)) {
 		t.Fatalf("stored as %d %s, %v", w.Code, w.Body, err)
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -44,8 +44,8 @@ func (n *Node) lookForLate() {
 	}
 }
 
-// Late implements [httpapi.Service].
-func (n *Node) Late(_ context.Context, space, id string, after vclock.Dot, limit int) (late httpapi.Late, err error) {
+// Late implements [service.Service].
+func (n *Node) Late(_ context.Context, space, id string, after vclock.Dot, limit int) (late service.Late, err error) {
 	err = n.View(func(r session.Reader) error {
 		if late.Version, err = session.Vector(r, space, id); err != nil {
 			return err
@@ -60,12 +60,12 @@ func (n *Node) Late(_ context.Context, space, id string, after vclock.Dot, limit
 }
 
 // retention is nil at a node that has nothing to tell of it.
-func (n *Node) retention() *httpapi.RetentionStatus {
-	s := httpapi.RetentionStatus{Forgotten: n.forgotten.Load(), Late: int(n.late.Load())}
+func (n *Node) retention() *service.RetentionStatus {
+	s := service.RetentionStatus{Forgotten: n.forgotten.Load(), Late: int(n.late.Load())}
 	if n.cfg.Retention > 0 {
 		s.After = n.cfg.Retention.String()
 	}
-	if s == (httpapi.RetentionStatus{}) {
+	if s == (service.RetentionStatus{}) {
 		return nil
 	}
 	return &s

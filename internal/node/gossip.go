@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/gossip"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -38,12 +38,12 @@ func CheckGossip(c gossip.Config, insecure bool) error {
 // status must already have the node's link, or its part in the core: nodes that
 // are attached there are alive. So are those in trips, which has round trips by
 // node beside those that the ring measures itself.
-func ReportMembers(st *httpapi.Status, ring *gossip.Ring, trips map[string]time.Duration) {
+func ReportMembers(st *service.Status, ring *gossip.Ring, trips map[string]time.Duration) {
 	known, refused := ring.Members(), ring.Refused()
-	g := &httpapi.GossipStatus{Refused: refused, Members: make([]httpapi.Member, 0, len(known))}
+	g := &service.GossipStatus{Refused: refused, Members: make([]service.Member, 0, len(known))}
 	measured := ring.Trips()
 	for _, m := range known {
-		out := httpapi.Member{
+		out := service.Member{
 			Node: m.Node, Role: m.Role, Site: m.Site, State: string(m.State), Since: m.Since.UTC(), Seen: m.Seen.UTC(),
 			API: m.API, NATS: m.NATS, Gossip: m.Gossip, Attached: int(m.Load), Flapping: m.Flapping,
 		}
@@ -57,13 +57,13 @@ func ReportMembers(st *httpapi.Status, ring *gossip.Ring, trips map[string]time.
 	}
 	st.Gossip = g
 	if since, err := ring.Down(); err != nil {
-		st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "gossip_down", Since: since.UTC(),
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "gossip_down", Since: since.UTC(),
 			Detail: err.Error() + "; the node goes on with the addresses that it has, and tries again"})
 	}
 }
 
 // attached reports whether a node is attached to this one, or this one to it.
-func attached(st *httpapi.Status, node string) bool {
+func attached(st *service.Status, node string) bool {
 	return st.Link != nil && st.Link.State == "attached" && st.Link.Core == node ||
 		st.Core != nil && slices.Contains(st.Core.Attached, node)
 }

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -185,14 +185,14 @@ func (n *Node) behindCore() (bool, error) {
 }
 
 // level is how firmly a write is acknowledged: as it asks, else by the policy.
-func (n *Node) level(cmd *session.Command, asked httpapi.Durability) httpapi.Durability {
+func (n *Node) level(cmd *session.Command, asked service.Durability) service.Durability {
 	if asked != "" {
 		return asked
 	}
 	if n.live.Load().policy.Level(nil, cmd.Space, rolesOf(cmd)...) == intake.Core {
-		return httpapi.Core
+		return service.Core
 	}
-	return httpapi.Local
+	return service.Local
 }
 
 // rolesOf gives what the policy goes by.
@@ -223,8 +223,8 @@ func rolesOf(cmd *session.Command) []string {
 	return nil
 }
 
-func (n *Node) coreStatus() *httpapi.GuardStatus {
-	return &httpapi.GuardStatus{
+func (n *Node) coreStatus() *service.GuardStatus {
+	return &service.GuardStatus{
 		Breaker: n.guard.state(), Firm: n.guard.firm.Load(), FellBack: n.guard.fellBack.Load(),
 	}
 }

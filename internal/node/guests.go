@@ -38,7 +38,7 @@ func (n *Node) Carry(space string) (bool, error) {
 	return err == nil, err
 }
 
-// Visit implements [httpapi.Host].
+// Visit implements [service.Host].
 func (n *Node) Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error) {
 	s, guest := n.uplink, n.isGuest(space)
 	if !guest && (s == nil || s.complete.Load()) || !n.mayRead(space) {
@@ -76,7 +76,7 @@ func (n *Node) isGuest(space string) bool {
 	return n.guests != nil && !n.configured(space) && n.mayRead(space)
 }
 
-// Prefetch implements [httpapi.Host].
+// Prefetch implements [service.Host].
 func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err error) {
 	current := true
 	if n.isGuest(space) {

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -60,7 +60,7 @@ func openAt(t *testing.T, name, dir string) (n *node.Node, stop func()) {
 func write(t *testing.T, n *node.Node, id string, do session.Action) {
 	t.Helper()
 	cmd := session.Command{Space: "default", Session: id, Do: do}
-	if _, err := n.Write(t.Context(), cmd, httpapi.Local); err != nil {
+	if _, err := n.Write(t.Context(), cmd, service.Local); err != nil {
 		t.Fatalf("write %T: %v", do, err)
 	}
 }
@@ -123,11 +123,11 @@ func TestIngestOfWideFrames(t *testing.T) {
 	if want := int(feedEnd(list)); added != want || done[len(done)-1].Head.Seq != feedEnd(list) {
 		t.Errorf("added %d ops up to %d, want %d", added, done[len(done)-1].Head.Seq, want)
 	}
-	a, err := from.Digest(t.Context(), httpapi.DigestQuery{Space: "default"})
+	a, err := from.Digest(t.Context(), service.DigestQuery{Space: "default"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := to.Digest(t.Context(), httpapi.DigestQuery{Space: "default"})
+	b, err := to.Digest(t.Context(), service.DigestQuery{Space: "default"})
 	if err != nil || a.Digest != b.Digest {
 		t.Errorf("digests %s and %s: %v", a.Digest, b.Digest, err)
 	}
@@ -173,11 +173,11 @@ func TestReissueTakesANewOrigin(t *testing.T) {
 			t.Fatal(err, refused)
 		}
 	}
-	a, err := n.Digest(t.Context(), httpapi.DigestQuery{Space: "default"})
+	a, err := n.Digest(t.Context(), service.DigestQuery{Space: "default"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := other.Digest(t.Context(), httpapi.DigestQuery{Space: "default"})
+	b, err := other.Digest(t.Context(), service.DigestQuery{Space: "default"})
 	if err != nil || a.Digest != b.Digest || a.Waiting+b.Waiting != 0 {
 		t.Errorf("digests %s (%d wait) and %s (%d wait): %v", a.Digest, a.Waiting, b.Digest, b.Waiting, err)
 	}

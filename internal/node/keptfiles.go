@@ -3,8 +3,8 @@ package node
 import (
 	"bytes"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -27,7 +27,7 @@ func (k keptFiles) Find(name string) *modelapi.Kept {
 	if err != nil {
 		return nil
 	}
-	media, err := httpapi.MediaType(bytes.NewReader(head))
+	media, err := service.MediaType(bytes.NewReader(head))
 	if err != nil {
 		return nil
 	}

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/fedavg"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -24,7 +24,7 @@ type learned struct {
 	Examples uint64 `json:"examples"`
 }
 
-// Trains implements [httpapi.Rollouts].
+// Trains implements [service.Rollouts].
 func (r *rollouts) Trains(space, id, base string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -32,7 +32,7 @@ func (r *rollouts) Trains(space, id, base string) bool {
 	return use != nil && use.own.Version == base
 }
 
-// Learn implements [httpapi.Rollouts]: the update goes to the core as a file of a session of its own.
+// Learn implements [service.Rollouts]: the update goes to the core as a file of a session of its own.
 func (r *rollouts) Learn(ctx context.Context, space, id, base string, examples uint64, content []byte) (bool, error) {
 	from, err := r.model(ctx, space, id, base)
 	if err != nil {
@@ -47,7 +47,7 @@ func (r *rollouts) Learn(ctx context.Context, space, id, base string, examples u
 	}
 	to := rollout.UpdatesOf(id, base)
 	open := session.Command{Space: space, Session: to, Do: session.OpenSession{Order: session.Chat}}
-	_, err = r.node.Write(ctx, open, httpapi.Local)
+	_, err = r.node.Write(ctx, open, service.Local)
 	if err == nil || errors.Is(err, session.ErrSessionExists) {
 		var metadata []byte
 		if metadata, err = json.Marshal(learned{examples}); err == nil {
@@ -68,7 +68,7 @@ func (r *rollouts) send(ctx context.Context, space, id string, m session.Draft, 
 	}
 	m.Content = fmt.Appendf(nil, `[{"type":"file","file":{"file_id":%q,"filename":"model.safetensors"}}]`, f.ID)
 	_, err = r.node.Write(ctx, session.Command{Space: space, Session: id, Actor: r.node.cfg.Name,
-		Do: session.Append{Messages: []session.Draft{m}}}, httpapi.Local)
+		Do: session.Append{Messages: []session.Draft{m}}}, service.Local)
 	return err
 }
 
@@ -126,7 +126,7 @@ func (r *rollouts) forgetUpdates(ctx context.Context, at topic, list []rollout.V
 			continue
 		}
 		cmd := session.Command{Space: at.space, Session: rollout.UpdatesOf(at.session, old[i].ID), Actor: r.node.cfg.Name, Do: session.EraseSession{}}
-		if _, err := r.node.Write(ctx, cmd, httpapi.Local); err != nil && !errors.Is(err, session.ErrNoSession) && !errors.Is(err, session.ErrSessionErased) {
+		if _, err := r.node.Write(ctx, cmd, service.Local); err != nil && !errors.Is(err, session.ErrNoSession) && !errors.Is(err, session.ErrSessionErased) {
 			return err
 		}
 	}
@@ -137,7 +137,7 @@ func (r *rollouts) forgetUpdates(ctx context.Context, at topic, list []rollout.V
 // updates gives the last update of each node that is here, in the order in which the nodes sent their first.
 func (r *rollouts) updates(ctx context.Context, space, id string) (list []session.Message, err error) {
 	at := map[string]int{} // by node
-	for q := (httpapi.MessageQuery{Limit: httpapi.MaxPage}); ; {
+	for q := (service.MessageQuery{Limit: service.MaxPage}); ; {
 		page, next, err := r.node.Messages(ctx, space, id, q)
 		if err != nil {
 			return nil, err
@@ -213,7 +213,7 @@ func (r *rollouts) learn(ctx context.Context, at topic, v *rollout.Version) erro
 		return err
 	}
 	erase := session.Command{Space: at.space, Session: from, Actor: r.node.cfg.Name, Do: session.EraseSession{}}
-	_, err = r.node.Write(ctx, erase, httpapi.Local)
+	_, err = r.node.Write(ctx, erase, service.Local)
 	return err
 }
 
@@ -221,7 +221,7 @@ func (r *rollouts) learn(ctx context.Context, at topic, v *rollout.Version) erro
 func (r *rollouts) redact(ctx context.Context, space, id string, left []fedavg.LeftOut, sent map[string]string) error {
 	for _, l := range left {
 		cmd := session.Command{Space: space, Session: id, Actor: r.node.cfg.Name, Do: session.RedactMessage{ID: sent[l.Node]}}
-		if _, err := r.node.Write(ctx, cmd, httpapi.Local); err != nil {
+		if _, err := r.node.Write(ctx, cmd, service.Local); err != nil {
 			return err
 		}
 	}
@@ -240,7 +240,7 @@ func (r *rollouts) publish(ctx context.Context, at topic, next *rollout.Metadata
 	}
 	r.node.cfg.Log.Info("version learned", slog.String("rollout", at.rollout()), slog.String("from", next.Learned.From),
 		slog.String("nodes", strings.Join(next.Learned.By, ",")))
-	id, err := httpapi.FreeVersionID(content, func(id string) (bool, error) { return r.node.HasMessage(at.space, at.session, id) })
+	id, err := service.FreeVersionID(content, func(id string) (bool, error) { return r.node.HasMessage(at.space, at.session, id) })
 	if err != nil {
 		return err
 	}

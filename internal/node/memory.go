@@ -12,15 +12,15 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/limits"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // clientBytes is what a client takes that stays connected.
 const clientBytes = 40 << 10
 
 // Clients gives how many clients may stay connected.
-func (n *Node) Clients() int { return clientsIn(n.admission.memory, clientDescriptors()) }
+func (n *Node) Clients() int { return clientsIn(n.admission.memory, ClientDescriptors()) }
 
 // Budget returns the memory from which all ways in reserve what they keep for clients.
 func (n *Node) Budget() *limits.Budget { return n.admission.budget }
@@ -28,7 +28,7 @@ func (n *Node) Budget() *limits.Budget { return n.admission.budget }
 // clientsIn leaves those who stay connected a quarter of the memory, if that is known, and
 // half of the connections, so that others find one.
 func clientsIn(memory, descriptors uint64) int {
-	most := min(descriptors/2, push.MaxConns)
+	most := min(descriptors/2, service.MaxConns)
 	if memory > 0 {
 		most = min(most, memory/4/clientBytes)
 	}

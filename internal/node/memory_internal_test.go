@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // TestGroupLimit: systemd's MemoryMax= and the limits of containers are found, and the
@@ -55,7 +55,7 @@ func TestClientsByMemory(t *testing.T) {
 	for _, c := range []struct {
 		memory, descriptors uint64
 		want                int
-	}{{0, 1 << 20, push.MaxConns}, {64 << 20, 1 << 20, 409}, {16 << 30, 1 << 20, push.MaxConns}, {64 << 20, 100, 50}} {
+	}{{0, 1 << 20, service.MaxConns}, {64 << 20, 1 << 20, 409}, {16 << 30, 1 << 20, service.MaxConns}, {64 << 20, 100, 50}} {
 		if got := clientsIn(c.memory, c.descriptors); got != c.want {
 			t.Errorf("with %d bytes and %d descriptors: %d clients, want %d", c.memory, c.descriptors, got, c.want)
 		}

@@ -1,11 +1,11 @@
 package node
 
 import (
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// Locate implements [httpapi.Service].
+// Locate implements [service.Service].
 func (n *Node) Locate(space, name string) (id string, err error) {
 	err = n.look(func(r session.Reader) error {
 		id, err = session.Locate(r, space, name)
@@ -25,7 +25,7 @@ func nameDocuments(r session.Reader, docs []session.Document) (err error) {
 }
 
 // nameDigest does the same for a digest.
-func nameDigest(r session.Reader, d *httpapi.Digest) (err error) {
+func nameDigest(r session.Reader, d *service.Digest) (err error) {
 	if d.Session != "" {
 		d.Session, err = session.ShownName(r, d.Space, d.Session)
 	}

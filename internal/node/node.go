@@ -14,12 +14,11 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/ahead"
-	"github.com/causeway-sync/causeway/internal/httpapi"
-	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/internal/trust"
@@ -85,7 +84,7 @@ type Node struct {
 	problems problems
 	repairs  atomic.Uint64            // records repaired since the start
 	dropped  atomic.Uint64            // messages dropped since the start
-	clashes  atomic.Uint64            // see [httpapi.Status.Conflicts]
+	clashes  atomic.Uint64            // see [service.Status.Conflicts]
 	damage   chan func(*loop.Repairs) // calls for the loop that repairs
 
 	near       bool         // see Near
@@ -112,7 +111,7 @@ type Node struct {
 	origin     vclock.Origin
 	acked      drive.Acks            // the core's quorum has it
 	ackers     chan struct{}         // closed and replaced when acked moves
-	report     func(*httpapi.Status) // the shell's part of the status
+	report     func(*service.Status) // the shell's part of the status
 	watch      []*Progress
 	edgeClocks map[string]edgeClock                         // by node; at a core node
 	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
@@ -120,7 +119,7 @@ type Node struct {
 	request    Requester                                    // to the core nodes; nil without a link
 	unanswered func(protocol.OpAsk)                         // is told of ops of our own that nobody had; may be nil
 	remove     func(ctx context.Context, name string) error // a core node; nil at an edge
-	wire       push.Wire                                    // to the signals of other nodes; nil without a link
+	wire       service.Wire                                 // to the signals of other nodes; nil without a link
 
 	files    *fileKeeper
 	rollouts *rollouts
@@ -379,7 +378,7 @@ func (n *Node) Receipted() {
 func (n *Node) MessageDropped() { n.dropped.Add(1) }
 
 // Report sets the function that fills in the shell's part of the status.
-func (n *Node) Report(fill func(*httpapi.Status)) {
+func (n *Node) Report(fill func(*service.Status)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.report = fill
@@ -397,7 +396,7 @@ func (n *Node) AskThrough(r Requester) {
 // before the API is served.
 func (n *Node) RemoveThrough(remove func(ctx context.Context, name string) error) { n.remove = remove }
 
-// RemoveNode implements [httpapi.Service].
+// RemoveNode implements [service.Service].
 func (n *Node) RemoveNode(ctx context.Context, name string) error {
 	if n.remove == nil {
 		return fmt.Errorf("%s is an edge; ask a core node: %w", n.cfg.Name, refusal.ErrUnsafeRemoval)
@@ -407,14 +406,14 @@ func (n *Node) RemoveNode(ctx context.Context, name string) error {
 
 // SignalThrough sets how signals come to other nodes. It is called before the
 // API is served.
-func (n *Node) SignalThrough(w push.Wire) {
+func (n *Node) SignalThrough(w service.Wire) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.wire = w
 }
 
-// Wire implements [httpapi.Service].
-func (n *Node) Wire() (name string, w push.Wire) {
+// Wire implements [service.Service].
+func (n *Node) Wire() (name string, w service.Wire) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.cfg.Name, n.wire

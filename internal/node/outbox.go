@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -72,13 +72,13 @@ func opAt(r session.Reader, space string, d vclock.Dot) (op session.Op, err erro
 	return op, &session.CorruptError{Key: session.OpKey(space, d.Origin, d.Seq), Err: err}
 }
 
-// SessionStatus implements [httpapi.Service].
-func (n *Node) SessionStatus(_ context.Context, space, id string) (s httpapi.SessionStatus, err error) {
+// SessionStatus implements [service.Service].
+func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.SessionStatus, err error) {
 	if err := n.carried(space); err != nil {
 		return s, err
 	}
 	err = n.View(func(r session.Reader) error {
-		s = httpapi.SessionStatus{Space: space, Session: id, Ops: []httpapi.UnsentOp{}}
+		s = service.SessionStatus{Space: space, Session: id, Ops: []service.UnsentOp{}}
 		at, err := session.Vector(r, space, id)
 		if err != nil {
 			return err
@@ -118,13 +118,13 @@ func (n *Node) releasedPart(space string, at vclock.Vector) vclock.Vector {
 }
 
 // unsent adds an op to the backlog of its session.
-func (n *Node) unsent(r session.Reader, s *httpapi.SessionStatus, d vclock.Dot) error {
+func (n *Node) unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot) error {
 	s.Backlog++
-	level := httpapi.Durability(n.durability(s.Space, d))
-	if level != httpapi.Core {
+	level := service.Durability(n.durability(s.Space, d))
+	if level != service.Core {
 		s.Pending++
 	}
-	if len(s.Ops) == httpapi.MaxUnsentOps {
+	if len(s.Ops) == service.MaxUnsentOps {
 		return nil
 	}
 	op, err := opAt(r, s.Space, d)
@@ -132,7 +132,7 @@ func (n *Node) unsent(r session.Reader, s *httpapi.SessionStatus, d vclock.Dot) 
 		return err
 	}
 	c := session.ChangeOf(&op)
-	u := httpapi.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: level}
+	u := service.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: level}
 	if c.Message != nil {
 		u.Message = c.Message.ID
 	}
@@ -144,7 +144,7 @@ func (n *Node) unsent(r session.Reader, s *httpapi.SessionStatus, d vclock.Dot) 
 
 // countErasure is for an erased session, whose log is gone or going: what is left
 // of it is the erasure.
-func (n *Node) countErasure(s *httpapi.SessionStatus, at vclock.Vector) {
+func (n *Node) countErasure(s *service.SessionStatus, at vclock.Vector) {
 	for o, seq := range at.All() {
 		if !n.atCore(s.Space, vclock.Dot{Origin: o, Seq: seq}) {
 			s.Pending = 1

@@ -3,8 +3,8 @@ package node_test
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -27,7 +27,7 @@ func TestSessionStatus(t *testing.T) {
 	say(n, "a", `"y"`)                      // 3
 	say(n, "b", `"z"`)                      // 4
 	feed := protocol.Feed{Space: "default", Origin: n.Origin()}
-	check := func(when, id string, pending, backlog int) httpapi.SessionStatus {
+	check := func(when, id string, pending, backlog int) service.SessionStatus {
 		t.Helper()
 		s, err := n.SessionStatus(t.Context(), "default", id)
 		if err != nil {
@@ -44,7 +44,7 @@ func TestSessionStatus(t *testing.T) {
 	n.Acked(feed, 3)
 	n.Released(protocol.FeedSeq{Feed: feed, Seq: 1})
 	s := check("when 3 are acknowledged and 1 is released", "a", 0, 1)
-	if len(s.Ops) != 1 || s.Ops[0].Type != "message" || s.Ops[0].Message == "" || s.Ops[0].Durability != httpapi.Core {
+	if len(s.Ops) != 1 || s.Ops[0].Type != "message" || s.Ops[0].Message == "" || s.Ops[0].Durability != service.Core {
 		t.Errorf("ops = %+v, want the message, at the core", s.Ops)
 	}
 	check("when 3 are acknowledged and 1 is released", "b", 1, 2)

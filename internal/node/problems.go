@@ -5,13 +5,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // problems are the named degraded modes in force. The zero value has none.
 type problems struct {
 	mu   sync.Mutex
-	list []httpapi.Degradation
+	list []service.Degradation
 }
 
 // set puts a mode in force or updates its detail; it keeps the first time. It
@@ -25,7 +25,7 @@ func (p *problems) set(name, detail string, at time.Time) bool {
 			return false
 		}
 	}
-	p.list = append(p.list, httpapi.Degradation{Name: name, Since: at.UTC(), Detail: detail})
+	p.list = append(p.list, service.Degradation{Name: name, Since: at.UTC(), Detail: detail})
 	return true
 }
 
@@ -34,15 +34,15 @@ func (p *problems) clear(name string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	before := len(p.list)
-	p.list = slices.DeleteFunc(p.list, func(d httpapi.Degradation) bool { return d.Name == name })
+	p.list = slices.DeleteFunc(p.list, func(d service.Degradation) bool { return d.Name == name })
 	return len(p.list) < before
 }
 
 // all returns the modes in force, oldest first.
-func (p *problems) all() []httpapi.Degradation {
+func (p *problems) all() []service.Degradation {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return append([]httpapi.Degradation{}, p.list...)
+	return append([]service.Degradation{}, p.list...)
 }
 
 // Degrade puts a degraded mode in force; name is stable, detail is for people.

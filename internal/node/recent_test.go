@@ -5,14 +5,14 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
 func newest(t *testing.T, n *node.Node, limit int) map[string]bool {
 	t.Helper()
-	docs, _, err := n.Sessions(t.Context(), "default", httpapi.ListQuery{Limit: limit})
+	docs, _, err := n.Sessions(t.Context(), "default", service.ListQuery{Limit: limit})
 	if err != nil {
 		t.Error(err)
 	}

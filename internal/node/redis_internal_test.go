@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -34,7 +34,7 @@ func TestRedisGoesByTheRules(t *testing.T) {
 		stop()
 		<-done
 	}()
-	s := redisStore{n}
+	s := KeyStore{n}
 	write := func(client string, do session.Action) error {
 		return s.Together(t.Context(), "default", client, func(w loop.Writing) error {
 			_, err := w.Write(session.Command{Space: "default", Session: "s", Do: do})
@@ -47,7 +47,7 @@ func TestRedisGoesByTheRules(t *testing.T) {
 	if err := write("b", session.PatchContext{Patch: []byte(`{"a":1}`)}); err != nil || n.coreStatus().FellBack != 1 {
 		t.Errorf("patch: %v, waited for the core %d times, want 1", err, n.coreStatus().FellBack)
 	}
-	var refused *httpapi.RateError
+	var refused *service.RateError
 	for began := time.Now(); !errors.As(err, &refused); {
 		if err = write("c", session.PatchContext{Patch: []byte(`{"a":2}`)}); time.Since(began) > time.Minute {
 			t.Fatal("a client has no quota")

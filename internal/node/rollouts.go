@@ -10,16 +10,16 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// rollouts decides which versions the applications of this node use. It implements [httpapi.Rollouts].
+// rollouts decides which versions the applications of this node use. It implements [service.Rollouts].
 type rollouts struct {
 	node  *Node
-	edges func() []httpapi.EdgeStatus // nil: this is no core node
+	edges func() []service.EdgeStatus // nil: this is no core node
 
 	mu    sync.Mutex // guards what follows
 	used  map[topic]*rolloutUse
@@ -101,7 +101,7 @@ func (r *rollouts) use(ctx context.Context, at topic) (*rolloutUse, error) {
 	return use, nil
 }
 
-// UseVersion implements [httpapi.Rollouts].
+// UseVersion implements [service.Rollouts].
 func (r *rollouts) UseVersion(ctx context.Context, space, id string) (*session.Message, error) {
 	at := topic{space, id}
 	use, err := r.use(ctx, at)
@@ -133,8 +133,8 @@ func (r *rollouts) keep(ctx context.Context, at topic, own *rollout.Own) error {
 	return r.node.Update(ctx, func(tx session.Tx) error { return own.Keep(tx, at.space, at.session) })
 }
 
-// JudgeVersion implements [httpapi.Rollouts].
-func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j httpapi.Judgement) (bool, error) {
+// JudgeVersion implements [service.Rollouts].
+func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j service.Judgement) (bool, error) {
 	at := topic{space, id}
 	r.mu.Lock()
 	use := r.used[at]
@@ -176,7 +176,7 @@ func (r *rollouts) watch(ctx context.Context) error {
 			r.saveWaits(ctx)
 		}
 		for at, version := range r.overdue(waited) {
-			j := httpapi.Judgement{Version: version, Why: "the application has not said that it is good"}
+			j := service.Judgement{Version: version, Why: "the application has not said that it is good"}
 			if _, err := r.JudgeVersion(ctx, at.space, at.session, j); err != nil && ctx.Err() == nil {
 				r.node.cfg.Log.Warn("refusal of a version not kept", slog.Any("error", err))
 			}
@@ -251,7 +251,7 @@ func (n *Node) Rollouts() []protocol.RolloutUse {
 const awayAfter = 5 * time.Minute
 
 // edgesOf gives the edges that use a rollout.
-func (r *rollouts) edgesOf(at topic, all []httpapi.EdgeStatus) []rollout.Edge {
+func (r *rollouts) edgesOf(at topic, all []service.EdgeStatus) []rollout.Edge {
 	var edges []rollout.Edge
 	for i := range all {
 		for _, use := range all[i].Rollouts {
@@ -265,23 +265,23 @@ func (r *rollouts) edgesOf(at topic, all []httpapi.EdgeStatus) []rollout.Edge {
 	return edges
 }
 
-// Rollout implements [httpapi.Rollouts].
-func (r *rollouts) Rollout(ctx context.Context, space, id string) (httpapi.Rollout, error) {
+// Rollout implements [service.Rollouts].
+func (r *rollouts) Rollout(ctx context.Context, space, id string) (service.Rollout, error) {
 	at := topic{space, id}
 	list, _, err := r.versions(ctx, at)
 	if err != nil {
-		return httpapi.Rollout{}, err
+		return service.Rollout{}, err
 	}
 	var edges []rollout.Edge
 	if r.edges != nil {
 		edges = r.edgesOf(at, r.edges())
 	}
-	return httpapi.RolloutOf(at.name(), at.rollout(), list, edges, r.edges != nil), nil
+	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.edges != nil), nil
 }
 
 const namesPage = 64
 
-// Names implements [httpapi.Rollouts].
+// Names implements [service.Rollouts].
 func (r *rollouts) Names(_ context.Context, space string) (names []string, err error) {
 	if err := r.node.carried(space); err != nil {
 		return nil, err
@@ -307,7 +307,7 @@ func (r *rollouts) Names(_ context.Context, space string) (names []string, err e
 }
 
 // HearRollouts makes the node one that decides about rollouts, by what the edges report. It is called before Run.
-func (n *Node) HearRollouts(edges func() []httpapi.EdgeStatus) { n.rollouts.edges = edges }
+func (n *Node) HearRollouts(edges func() []service.EdgeStatus) { n.rollouts.edges = edges }
 
 // changed notes that there are rollouts.
 func (r *rollouts) changed(space string, sessions ...string) {
@@ -380,7 +380,7 @@ func (r *rollouts) spread(ctx context.Context, leads func() func(space string) b
 }
 
 // decide writes down what becomes of the newest version of a rollout, if anything does.
-func (r *rollouts) decide(ctx context.Context, at topic, edges []httpapi.EdgeStatus) error {
+func (r *rollouts) decide(ctx context.Context, at topic, edges []service.EdgeStatus) error {
 	list, old, err := r.versions(ctx, at)
 	if err != nil {
 		return err
@@ -394,7 +394,7 @@ func (r *rollouts) decide(ctx context.Context, at topic, edges []httpapi.EdgeSta
 	}
 	change.Old = old
 	cmd := session.Command{Space: at.space, Session: at.session, Actor: r.node.cfg.Name, Do: session.PatchContext{Patch: change.Patch()}}
-	if _, err := r.node.Write(ctx, cmd, httpapi.Local); err != nil {
+	if _, err := r.node.Write(ctx, cmd, service.Local); err != nil {
 		return err
 	}
 	what := []any{slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.String("version", change.ID)}

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/ahead"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol"
@@ -60,15 +60,15 @@ func (n *Node) writable(space string) error {
 	return nil
 }
 
-// Write implements [httpapi.Service].
-func (n *Node) Write(ctx context.Context, cmd session.Command, level httpapi.Durability) (a httpapi.Answer, err error) {
+// Write implements [service.Service].
+func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
 	if err := n.writable(cmd.Space); err != nil {
 		return a, err
 	}
 	cmd = n.usual(cmd)
-	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == httpapi.Core,
-		Brief: httpapi.Brief(ctx)}
-	w.Do(func(out loop.Outcome, e error) { a, err = httpapi.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
+	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == service.Core,
+		Brief: service.Brief(ctx)}
+	w.Do(func(out loop.Outcome, e error) { a, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
 	return a, err
 }
 
@@ -152,7 +152,7 @@ func (h writeHost) Written(a *drive.Answer) {
 	}
 }
 
-func (h writeHost) Stored() { httpapi.Committed(h.ctx) }
+func (h writeHost) Stored() { service.Committed(h.ctx) }
 
 func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
 
@@ -174,7 +174,7 @@ func untilMerged(ctx context.Context, ask func() error) error {
 	}
 }
 
-// Session implements [httpapi.Service].
+// Session implements [service.Service].
 func (n *Node) Session(ctx context.Context, space, id string) (doc session.Document, err error) {
 	if err := n.carried(space); err != nil {
 		return doc, err
@@ -189,8 +189,8 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 	return doc, err
 }
 
-// Sessions implements [httpapi.Service].
-func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) (
+// Sessions implements [service.Service].
+func (n *Node) Sessions(ctx context.Context, space string, q service.ListQuery) (
 	docs []session.Document, next string, err error,
 ) {
 	if err := n.carried(space); err != nil {
@@ -223,8 +223,8 @@ func (n *Node) Sessions(ctx context.Context, space string, q httpapi.ListQuery) 
 	return docs, next, err
 }
 
-// Messages implements [httpapi.Service].
-func (n *Node) Messages(ctx context.Context, space, id string, q httpapi.MessageQuery) (
+// Messages implements [service.Service].
+func (n *Node) Messages(ctx context.Context, space, id string, q service.MessageQuery) (
 	msgs []session.Message, next string, err error,
 ) {
 	if err := n.carried(space); err != nil {
@@ -241,8 +241,8 @@ func (n *Node) Messages(ctx context.Context, space, id string, q httpapi.Message
 	return msgs, next, err
 }
 
-// ModelView implements [httpapi.Service].
-func (n *Node) ModelView(ctx context.Context, space, id string, q httpapi.MessageQuery) (p session.ModelPage, err error) {
+// ModelView implements [service.Service].
+func (n *Node) ModelView(ctx context.Context, space, id string, q service.MessageQuery) (p session.ModelPage, err error) {
 	if err := n.carried(space); err != nil {
 		return p, err
 	}
@@ -259,7 +259,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q httpapi.Messag
 	return p, err
 }
 
-// Copy implements [httpapi.Service].
+// Copy implements [service.Service].
 func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (part session.Copy, err error) {
 	if err := n.carried(space); err != nil {
 		return part, err
@@ -273,7 +273,7 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 	return part, err
 }
 
-// Text implements [httpapi.Service].
+// Text implements [service.Service].
 func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text, err error) {
 	if err := n.carried(space); err != nil {
 		return t, err
@@ -291,12 +291,12 @@ func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text
 
 func (n *Node) durability(space string, d vclock.Dot) string {
 	if n.atCore(space, d) {
-		return string(httpapi.Core)
+		return string(service.Core)
 	}
-	return string(httpapi.Local)
+	return string(service.Local)
 }
 
-// Spaces implements [httpapi.Service]: the configured spaces and those held.
+// Spaces implements [service.Service]: the configured spaces and those held.
 func (n *Node) Spaces(context.Context) ([]string, error) {
 	spaces := []string{"default"}
 	err := n.View(func(r session.Reader) error {
@@ -313,15 +313,15 @@ func (n *Node) Spaces(context.Context) ([]string, error) {
 	return slices.DeleteFunc(slices.Compact(spaces), func(s string) bool { return !n.mayRead(s) }), err
 }
 
-// Status implements [httpapi.Service].
-func (n *Node) Status(ctx context.Context) (httpapi.Status, error) {
+// Status implements [service.Service].
+func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	stats := n.store.Stats()
-	st := httpapi.Status{
+	st := service.Status{
 		Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Version: n.cfg.Version,
 		Origin: string(n.Origin()), Started: n.started.UTC(),
 		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(),
 		Clock: n.clockStatus(),
-		Store: httpapi.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
+		Store: service.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
 			Problems: []string{}},
 	}
 	spaces, err := n.Spaces(ctx)
@@ -333,7 +333,7 @@ func (n *Node) Status(ctx context.Context) (httpapi.Status, error) {
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed), n.wall())
 	}
 	st.Intake, st.Guard, st.Retention = n.admission.status(), n.coreStatus(), n.retention()
-	st.Spaces = []httpapi.SpaceStatus{}
+	st.Spaces = []service.SpaceStatus{}
 	for _, space := range spaces {
 		s, err := n.spaceStatus(space)
 		if err != nil {
@@ -355,8 +355,8 @@ func (n *Node) Status(ctx context.Context) (httpapi.Status, error) {
 	return st, nil
 }
 
-func (n *Node) spaceStatus(space string) (httpapi.SpaceStatus, error) {
-	s := httpapi.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
+func (n *Node) spaceStatus(space string) (service.SpaceStatus, error) {
+	s := service.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
 	err := n.View(func(r session.Reader) error {
 		totals, err := replica.Count(r, space)
 		if err != nil {
@@ -378,7 +378,7 @@ func (n *Node) spaceStatus(space string) (httpapi.SpaceStatus, error) {
 	return s, err
 }
 
-// Ready implements [httpapi.Service].
+// Ready implements [service.Service].
 func (n *Node) Ready(context.Context) error {
 	if st := n.store.Stats(); st.Failed != nil {
 		return fmt.Errorf("%w: %w", refusal.ErrReadOnly, st.Failed)

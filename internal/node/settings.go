@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -89,7 +89,7 @@ func (n *Node) trySettings(ctx context.Context, space string, m *session.Message
 			err = fmt.Errorf("settings: %d writes were over a rate, %d were not", out-limited, in-before)
 		}
 	}
-	j := httpapi.Judgement{Version: m.ID, OK: err == nil}
+	j := service.Judgement{Version: m.ID, OK: err == nil}
 	if err != nil {
 		j.Why = err.Error()
 	}

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // SharedNames notes names that two running nodes use, as long as there are signs of it.
@@ -49,7 +49,7 @@ func (s *SharedNames) Has(name string, at time.Time) bool {
 }
 
 // Report adds the degraded mode to a node's status.
-func (s *SharedNames) Report(st *httpapi.Status, at time.Time) {
+func (s *SharedNames) Report(st *service.Status, at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var names []string
@@ -68,7 +68,7 @@ func (s *SharedNames) Report(st *httpapi.Status, at time.Time) {
 		return
 	}
 	slices.Sort(names)
-	st.Degraded = append(st.Degraded, httpapi.Degradation{Name: "name_shared", Since: since.UTC(), Detail: fmt.Sprintf(
+	st.Degraded = append(st.Degraded, service.Degradation{Name: "name_shared", Since: since.UTC(), Detail: fmt.Sprintf(
 		"two running nodes call themselves %s; what others write comes to each with pauses; "+
 			"give one of them another name and a data directory of its own", strings.Join(names, ", "))})
 }

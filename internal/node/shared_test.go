@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // TestSharedNames: the mode is in force from the first sign until a while after the last
@@ -22,7 +22,7 @@ func TestSharedNames(t *testing.T) {
 		s.Note("till-1", began.Add(time.Duration(i)*3*time.Second), log)
 	}
 	last := began.Add(297 * time.Second)
-	var st httpapi.Status
+	var st service.Status
 	s.Report(&st, last.Add(sharedFor))
 	if len(st.Degraded) != 1 || st.Degraded[0].Name != "name_shared" || !st.Degraded[0].Since.Equal(began) ||
 		!strings.Contains(st.Degraded[0].Detail, "till-1") || !s.Has("till-1", last) {
@@ -31,7 +31,7 @@ func TestSharedNames(t *testing.T) {
 	if n := strings.Count(lines.String(), "two running nodes use one name"); n != 1 {
 		t.Errorf("the log told it %d times", n)
 	}
-	st = httpapi.Status{}
+	st = service.Status{}
 	if s.Report(&st, last.Add(sharedFor+1)); len(st.Degraded) != 0 || s.Has("till-1", last) {
 		t.Errorf("still degraded: %+v", st.Degraded)
 	}

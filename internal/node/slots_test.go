@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -38,7 +38,7 @@ func TestLongReadsShareSlots(t *testing.T) {
 	for range 6 {
 		write(t, n, "large", session.Append{Messages: messages})
 	}
-	all := httpapi.MessageQuery{Limit: httpapi.MaxPage}
+	all := service.MessageQuery{Limit: service.MaxPage}
 	reads := map[string]func(ctx context.Context, id string) error{
 		"session": func(ctx context.Context, id string) error { _, err := n.Session(ctx, "default", id); return err },
 		"messages": func(ctx context.Context, id string) error {
@@ -48,11 +48,11 @@ func TestLongReadsShareSlots(t *testing.T) {
 		"model": func(ctx context.Context, id string) error { _, err := n.ModelView(ctx, "default", id, all); return err },
 		"copy":  func(ctx context.Context, id string) error { _, err := n.Copy(ctx, "default", id, "", 1000); return err },
 		"changes": func(ctx context.Context, id string) error {
-			_, _, err := n.Changes(ctx, "default", id, vclock.Vector{}, httpapi.MaxPage, 0)
+			_, _, err := n.Changes(ctx, "default", id, vclock.Vector{}, service.MaxPage, 0)
 			return err
 		},
 		"digest": func(ctx context.Context, id string) error {
-			_, err := n.Digest(ctx, httpapi.DigestQuery{Space: "default", Session: id})
+			_, err := n.Digest(ctx, service.DigestQuery{Space: "default", Session: id})
 			return err
 		},
 	}

@@ -6,16 +6,16 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/ahead"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// WriteAll implements [httpapi.Service].
-func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level httpapi.Durability) ([]httpapi.Answer, error) {
-	var answers []httpapi.Answer
+// WriteAll implements [service.Service].
+func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level service.Durability) ([]service.Answer, error) {
+	var answers []service.Answer
 	last, err := n.Together(ctx, cmds[0].Space, level, func(w loop.Writing) error {
 		answers = answers[:0]
 		opened := map[string]string{} // sessions that are over, and those that were opened under their names
@@ -29,7 +29,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level httpa
 			if _, open := cmd.Do.(session.OpenSession); open && len(a.Ops) > 0 {
 				opened[cmds[i].Session] = a.Ops[0].Session
 			}
-			answers = append(answers, httpapi.AnswerOf(&a, false, ""))
+			answers = append(answers, service.AnswerOf(&a, false, ""))
 		}
 		return nil
 	})
@@ -43,8 +43,8 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level httpa
 // Together writes several commands about one space in one commit, all or none; see
 // [loop.Together]. do may run more than once. Without a level one command that is to wait for the
 // core has all wait. The answer says how durable they are.
-func (n *Node) Together(ctx context.Context, space string, level httpapi.Durability, do func(loop.Writing) error) (
-	a httpapi.Answer, err error,
+func (n *Node) Together(ctx context.Context, space string, level service.Durability, do func(loop.Writing) error) (
+	a service.Answer, err error,
 ) {
 	if err := n.writable(space); err != nil {
 		return a, err
@@ -52,11 +52,11 @@ func (n *Node) Together(ctx context.Context, space string, level httpapi.Durabil
 	core, hides := false, n.mayHide(space)
 	t := loop.Together{Host: n.writing(ctx, store.Intake, space, ""), Core: func() bool { return core }}
 	t.Do(func(w loop.Writing) error {
-		if core = level == httpapi.Core; hides {
+		if core = level == service.Core; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return do(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == httpapi.Core }})
-	}, func(out loop.Outcome, e error) { a, err = httpapi.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
+		return do(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }})
+	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
 	return a, err
 }
 

@@ -19,8 +19,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -70,7 +70,7 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 	t := &Tokens{own: own, moment: n.clock.Now, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
 		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]*token.Claims{},
 		providers: newProviders(issuers, n.cfg.Log)}
-	t.reread()
+	t.Reread()
 	text, err := os.ReadFile(filepath.Join(t.dir, tokensFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return t, nil
@@ -84,6 +84,17 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 	t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
 	return t, nil
 }
+
+// ShareRevocations has share tell the cluster of revoked tokens; it is called before Run.
+func (t *Tokens) ShareRevocations(share func(context.Context, token.Revocation) error) {
+	t.share = share
+}
+
+// PassRevocations has ask put a [trust.RevokeAsk] to the core; it is called before Run.
+func (t *Tokens) PassRevocations(ask func(context.Context, []byte) ([]byte, error)) { t.ask = ask }
+
+// RunProviders keeps the keys of identity providers up to date until ctx ends.
+func (t *Tokens) RunProviders(ctx context.Context) error { return t.providers.Run(ctx) }
 
 // Run keeps the trusted time on the disk until ctx ends.
 func (t *Tokens) Run(ctx context.Context) error {
@@ -152,7 +163,7 @@ func (t *Tokens) forget() {
 	t.trusted = nil
 }
 
-// Check implements [httpapi.Tokens].
+// Check implements [service.Tokens].
 func (t *Tokens) Check(text string) (*token.Claims, error) {
 	name := sha256.Sum256([]byte(text))
 	t.mu.Lock()
@@ -195,7 +206,7 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	return c, nil
 }
 
-// Now implements [httpapi.Tokens]. It is not before a time that has certainly come, or new
+// Now implements [service.Tokens]. It is not before a time that has certainly come, or new
 // tokens would be over at once, and revoked ones hold on.
 func (t *Tokens) Now() time.Time {
 	t.mu.Lock()
@@ -207,21 +218,21 @@ func (t *Tokens) Now() time.Time {
 	return now
 }
 
-// Make implements [httpapi.Tokens]. What a core node makes holds in the whole cluster.
-func (t *Tokens) Make(_ context.Context, c token.Claims) (httpapi.Made, error) {
+// Make implements [service.Tokens]. What a core node makes holds in the whole cluster.
+func (t *Tokens) Make(_ context.Context, c token.Claims) (service.Made, error) {
 	key := t.own.Issuer.Key
 	if key == nil {
 		key = t.own.Key
 	}
 	c.ID, c.Cluster = "t-"+strings.ToLower(rand.Text()[:20]), t.own.Who.Cluster
 	text, err := token.Sign(&c, key, rand.Reader)
-	return httpapi.Made{Text: text, ID: c.ID, Here: t.own.Issuer.Key == nil}, err
+	return service.Made{Text: text, ID: c.ID, Here: t.own.Issuer.Key == nil}, err
 }
 
-// Revoke implements [httpapi.Tokens]. At a core node it goes for the whole cluster, at an edge
+// Revoke implements [service.Tokens]. At a core node it goes for the whole cluster, at an edge
 // if the core can be reached and takes by for the token of an administrator.
 func (t *Tokens) Revoke(ctx context.Context, r token.Revocation, by string) (here bool, err error) {
-	r = t.dated(r)
+	r = t.Dated(r)
 	if t.share != nil {
 		return false, t.share(ctx, r) // and rereads it then
 	}
@@ -235,8 +246,8 @@ func (t *Tokens) Revoke(ctx context.Context, r token.Revocation, by string) (her
 	return false, nil
 }
 
-// dated says from when and how long a revocation counts.
-func (t *Tokens) dated(r token.Revocation) token.Revocation {
+// Dated says from when and how long a revocation counts.
+func (t *Tokens) Dated(r token.Revocation) token.Revocation {
 	now := t.Now().Truncate(time.Second)
 	if r.ID == "" {
 		r.Before = now
@@ -286,8 +297,8 @@ func (t *Tokens) add(r token.Revocation) error {
 	return t.keep(kept)
 }
 
-// reread looks up what the cluster has revoked.
-func (t *Tokens) reread() {
+// Reread looks up what the cluster has revoked.
+func (t *Tokens) Reread() {
 	var shared []token.Revocation
 	for _, body := range t.own.RevokedTokens() {
 		var r token.Revocation

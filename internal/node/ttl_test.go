@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -16,7 +16,7 @@ func TestSessionTTL(t *testing.T) {
 	n := openWith(t, "edge-1", t.TempDir(), newMachine(0), func(cfg *node.Config) { cfg.SessionTTL = time.Hour })
 	for id, c := range map[string]struct{ asked, want time.Duration }{"none": {0, time.Hour}, "own": {time.Minute, time.Minute}} {
 		cmd := session.Command{Space: "default", Session: id, Do: session.OpenSession{TTL: c.asked}}
-		a, err := n.Write(t.Context(), cmd, httpapi.Local)
+		a, err := n.Write(t.Context(), cmd, service.Local)
 		if err != nil {
 			t.Fatal(err)
 		}

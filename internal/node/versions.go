@@ -56,7 +56,7 @@ func (n *Node) lastCheckpoints(ctx context.Context) {
 	s.Checkpoint(func() {})
 }
 
-// Shorten implements [httpapi.Service].
+// Shorten implements [service.Service].
 func (n *Node) Shorten(space, id string, versions []vclock.Vector) []session.Version {
 	short := make([]session.Version, len(versions))
 	for i, v := range versions {
@@ -75,7 +75,7 @@ func (n *Node) Shorten(space, id string, versions []vclock.Vector) []session.Ver
 	return short
 }
 
-// Expand implements [httpapi.Service].
+// Expand implements [service.Service].
 func (n *Node) Expand(space string, v session.Version) (all vclock.Vector, err error) {
 	if err := n.carried(space); err != nil {
 		return all, err

@@ -47,6 +47,7 @@ var layers = map[string]int{
 	"internal/limits":              47, // follows refusal
 	"internal/credentials":         53, // follows trust
 	"internal/secret":              55, // follows credentials
+	"internal/service":             57, // follows loop and intake
 	"internal/telemetry":           50,
 	"internal/rollout":             30, // follows session
 	"internal/fedavg":              10,
@@ -59,6 +60,7 @@ var layers = map[string]int{
 	"internal/mcpserver":           65, // calls httpapi as clients do
 	"internal/load":                65, // speaks through httpraw and wsraw
 	"internal/node":                70,
+	"internal/front":               75, // puts the ways in before a node
 	"sim":                          80,
 	"edge":                         80,
 	"core":                         80,
@@ -84,13 +86,17 @@ var homes = map[string][]string{
 	"github.com/dgraph-io/badger":     {"internal/store", "internal/bench"},
 	"github.com/hashicorp/memberlist": {"internal/gossip"},
 	"github.com/beevik/ntp":           {"clocksync/source"},
-	"golang.org/x/net":                {"internal/node"},
+	"golang.org/x/net":                {"internal/front"},
 	"golang.org/x/time":               {"internal/intake", "internal/link"},
 	"github.com/nats-io":              {"internal/link", "core", "internal/bench", "internal/feed"},
 	"github.com/lxzan/gws":            {"internal/httpapi"},
 	"github.com/golang-jwt/jwt":       {"internal/token"},
 	"github.com/modelcontextprotocol": {"internal/mcpserver"},
 }
+
+// waysIn are the packages that speak to clients. Only they and what is above internal/node may import them, so the
+// node does not depend on them, not even indirectly.
+var waysIn = []string{"internal/httpapi", "internal/redisapi", "internal/mcpserver"}
 
 // CheckDirection fails t for every import in the module that points up or
 // sideways, for every third-party package outside its home, and for every
@@ -213,6 +219,8 @@ func judge(dir, path string) string {
 	switch {
 	case !known:
 		return fmt.Sprintf("package %s has no place in the layers of internal/purity", to)
+	case belowAny(to, waysIn) && !belowAny(dir, waysIn) && layers[home] <= layers["internal/node"]:
+		return fmt.Sprintf("import of %s: the node and what is below it know only internal/service", to)
 	case dir == to || (home == target && (home != "internal" || adapter(dir) == adapter(to))):
 		return ""
 	case layers[target] >= layers[home]:

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Locate implements [httpapi.Service], as do the methods that follow.
+// Locate implements [service.Service], as do the methods that follow.
 func (s *Service) Locate(space, name string) (id string, err error) {
 	err = s.view(func(r session.Reader) error {
 		id, err = session.Locate(r, space, name)
@@ -64,7 +64,7 @@ func (s *Service) Session(_ context.Context, space, id string) (doc session.Docu
 }
 
 // Sessions lists them.
-func (s *Service) Sessions(_ context.Context, space string, q httpapi.ListQuery) (
+func (s *Service) Sessions(_ context.Context, space string, q service.ListQuery) (
 	docs []session.Document, next string, err error,
 ) {
 	err = s.view(func(r session.Reader) error {
@@ -77,7 +77,7 @@ func (s *Service) Sessions(_ context.Context, space string, q httpapi.ListQuery)
 }
 
 // Messages lists those of one session.
-func (s *Service) Messages(_ context.Context, space, id string, q httpapi.MessageQuery) (
+func (s *Service) Messages(_ context.Context, space, id string, q service.MessageQuery) (
 	list []session.Message, next string, err error,
 ) {
 	err = s.view(func(r session.Reader) error {
@@ -88,7 +88,7 @@ func (s *Service) Messages(_ context.Context, space, id string, q httpapi.Messag
 }
 
 // ModelView gives the end of a conversation.
-func (s *Service) ModelView(_ context.Context, space, id string, q httpapi.MessageQuery) (p session.ModelPage, err error) {
+func (s *Service) ModelView(_ context.Context, space, id string, q service.MessageQuery) (p session.ModelPage, err error) {
 	err = s.view(func(r session.Reader) error {
 		p, err = session.ModelView(r, space, id, session.Query(q))
 		return err
@@ -217,7 +217,7 @@ func (s *Service) MessageByID(_ context.Context, space, id, message string) (m s
 }
 
 // Digest hashes what a session or a space shows. It knows no runs of sessions.
-func (s *Service) Digest(_ context.Context, q httpapi.DigestQuery) (httpapi.Digest, error) {
+func (s *Service) Digest(_ context.Context, q service.DigestQuery) (service.Digest, error) {
 	var d protocol.Digest
 	err := s.view(func(r session.Reader) (err error) {
 		d, _, err = drive.Digest(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
@@ -226,13 +226,13 @@ func (s *Service) Digest(_ context.Context, q httpapi.DigestQuery) (httpapi.Dige
 	if err == nil && q.Session != "" && d.Sessions == 0 {
 		err = session.ErrNoSession
 	}
-	return httpapi.Digest{Space: q.Space, Session: q.Session, Version: d.Vector.String(),
+	return service.Digest{Space: q.Space, Session: q.Session, Version: d.Vector.String(),
 		Digest: hex.EncodeToString(d.Sum[:]), Sessions: d.Sessions}, err
 }
 
 // Repair finds nothing to repair.
-func (s *Service) Repair(ctx context.Context, space, id string, _ httpapi.Digest) (httpapi.Digest, error) {
-	return s.Digest(ctx, httpapi.DigestQuery{Space: space, Session: id})
+func (s *Service) Repair(ctx context.Context, space, id string, _ service.Digest) (service.Digest, error) {
+	return s.Digest(ctx, service.DigestQuery{Space: space, Session: id})
 }
 
 // RemoveNode knows core-3, which the cluster needs.
@@ -244,16 +244,16 @@ func (s *Service) RemoveNode(_ context.Context, name string) error {
 }
 
 // SessionStatus has everything at the core, or nothing with NoCore.
-func (s *Service) SessionStatus(_ context.Context, space, id string) (httpapi.SessionStatus, error) {
+func (s *Service) SessionStatus(_ context.Context, space, id string) (service.SessionStatus, error) {
 	held, err := s.Held(space, id)
-	is := httpapi.SessionStatus{
-		Space: space, Session: id, Version: held.String(), AtCore: !s.NoCore, Ops: []httpapi.UnsentOp{}}
+	is := service.SessionStatus{
+		Space: space, Session: id, Version: held.String(), AtCore: !s.NoCore, Ops: []service.UnsentOp{}}
 	if err != nil || is.AtCore {
 		return is, err
 	}
 	all, _, err := s.Page(space, id, vclock.Vector{})
 	for _, c := range all {
-		op := httpapi.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: httpapi.Local}
+		op := service.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: service.Local}
 		if c.Message != nil {
 			op.Message = c.Message.ID
 		}
@@ -265,8 +265,8 @@ func (s *Service) SessionStatus(_ context.Context, space, id string) (httpapi.Se
 }
 
 // Late has nothing: nothing is ever forgotten here.
-func (s *Service) Late(context.Context, string, string, vclock.Dot, int) (httpapi.Late, error) {
-	return httpapi.Late{}, nil
+func (s *Service) Late(context.Context, string, string, vclock.Dot, int) (service.Late, error) {
+	return service.Late{}, nil
 }
 
 // Spaces lists the spaces written to, and "default".
@@ -281,12 +281,12 @@ func (s *Service) Spaces(context.Context) (list []string, err error) {
 }
 
 // Status describes the fake.
-func (s *Service) Status(ctx context.Context) (httpapi.Status, error) {
-	st := httpapi.Status{
+func (s *Service) Status(ctx context.Context) (service.Status, error) {
+	st := service.Status{
 		Node: "fake", Role: "edge", Cluster: "causeway", Version: "test", Origin: string(Origin),
-		Degraded: []httpapi.Degradation{}, Spaces: []httpapi.SpaceStatus{},
-		Link:  &httpapi.LinkStatus{State: "attached", Core: "core-1", RTT: "1ms"},
-		Clock: httpapi.ClockStatus{Trust: "system"}, Store: httpapi.StoreStatus{Problems: []string{}},
+		Degraded: []service.Degradation{}, Spaces: []service.SpaceStatus{},
+		Link:  &service.LinkStatus{State: "attached", Core: "core-1", RTT: "1ms"},
+		Clock: service.ClockStatus{Trust: "system"}, Store: service.StoreStatus{Problems: []string{}},
 	}
 	spaces, err := s.Spaces(ctx)
 	if err != nil {
@@ -302,7 +302,7 @@ func (s *Service) Status(ctx context.Context) (httpapi.Status, error) {
 			if err != nil {
 				return err
 			}
-			st.Spaces = append(st.Spaces, httpapi.SpaceStatus{
+			st.Spaces = append(st.Spaces, service.SpaceStatus{
 				Space: space, Ops: totals.Ops, Sessions: totals.Sessions, Version: at.String()})
 		}
 		return nil

@@ -11,9 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/httpapi"
-	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/inorder"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -24,7 +23,7 @@ import (
 // Origin is the one origin that a [Service] writes under.
 const Origin vclock.Origin = "fake~00000000"
 
-// Service is an [httpapi.Service] over a replica in memory. The zero value is ready.
+// Service is an [service.Service] over a replica in memory. The zero value is ready.
 type Service struct {
 	// Fail, when not nil, is asked before every write and may refuse it.
 	Fail func(session.Command) error
@@ -33,7 +32,7 @@ type Service struct {
 	// Name is the node's; "fake" if empty.
 	Name string
 	// Signals is the way to other nodes; nil: there are none.
-	Signals push.Wire
+	Signals service.Wire
 
 	mu     sync.Mutex // guards what follows
 	mem    *memstore.Mem
@@ -81,35 +80,35 @@ func (s *Service) Expire(space, id string) {
 	}
 }
 
-// Write implements [httpapi.Service].
-func (s *Service) Write(ctx context.Context, cmd session.Command, level httpapi.Durability) (httpapi.Answer, error) {
+// Write implements [service.Service].
+func (s *Service) Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error) {
 	if s.Fail != nil {
 		if err := s.Fail(cmd); err != nil {
-			return httpapi.Answer{}, err
+			return service.Answer{}, err
 		}
 	}
 	pass, err := inorder.Enter(ctx)
 	if err != nil {
-		return httpapi.Answer{}, err
+		return service.Answer{}, err
 	}
 	defer pass()
 	a, err := s.write(cmd)
 	if te, ok := errors.AsType[*session.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
 		if _, claims := cmd.Do.(session.ClaimTool); claims {
-			return httpapi.Answer{Tool: &te.Tool, Durability: httpapi.Local, Replayed: true}, nil
+			return service.Answer{Tool: &te.Tool, Durability: service.Local, Replayed: true}, nil
 		}
 	}
 	if err != nil {
-		return httpapi.Answer{}, err
+		return service.Answer{}, err
 	}
-	if level == httpapi.Core && s.NoCore {
-		return httpapi.AnswerOf(&a, false, "core_timeout"), nil
+	if level == service.Core && s.NoCore {
+		return service.AnswerOf(&a, false, "core_timeout"), nil
 	}
-	return httpapi.AnswerOf(&a, level == httpapi.Core, ""), nil
+	return service.AnswerOf(&a, level == service.Core, ""), nil
 }
 
-// WriteAll implements [httpapi.Service].
-func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ httpapi.Durability) (all []httpapi.Answer, err error) {
+// WriteAll implements [service.Service].
+func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.Durability) (all []service.Answer, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open()
@@ -121,7 +120,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ httpapi.
 			if err != nil {
 				return err
 			}
-			all = append(all, httpapi.AnswerOf(&a, false, ""))
+			all = append(all, service.AnswerOf(&a, false, ""))
 		}
 		return nil
 	})
@@ -152,7 +151,7 @@ func (s *Service) write(cmd session.Command) (a drive.Answer, err error) {
 	return a, err
 }
 
-// Follow implements [httpapi.Service].
+// Follow implements [service.Service].
 func (s *Service) Follow(space, id string, moved func()) (stop func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,7 +166,7 @@ func (s *Service) Follow(space, id string, moved func()) (stop func()) {
 }
 
 // Wire gives the way to other nodes.
-func (s *Service) Wire() (string, push.Wire) { return cmp.Or(s.Name, "fake"), s.Signals }
+func (s *Service) Wire() (string, service.Wire) { return cmp.Or(s.Name, "fake"), s.Signals }
 
 // Ready is always nil.
 func (s *Service) Ready(context.Context) error { return nil }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -64,7 +65,7 @@ func NewHub(source Source, o Options) *Hub {
 		h.times = live.DefaultTimes()
 	}
 	if h.most == 0 {
-		h.most = MaxConns
+		h.most = service.MaxConns
 	}
 	if h.log == nil {
 		h.log = slog.New(slog.DiscardHandler)

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
@@ -19,7 +20,7 @@ import (
 type signals struct {
 	hub  *Hub
 	node string
-	wire Wire // nil: there are no other nodes
+	wire service.Wire // nil: there are no other nodes
 
 	flushing  atomic.Bool
 	streaming atomic.Bool // something is being streamed

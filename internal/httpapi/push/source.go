@@ -5,13 +5,14 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Source is where changes come from: a node. See httpapi.Service.
+// Source is where changes come from: a node. See service.Service.
 type Source interface {
 	Page(space, id string, since vclock.Vector) (changes []session.Change, more bool, err error)
 	Held(space, id string) (vclock.Vector, error)
@@ -19,16 +20,7 @@ type Source interface {
 	Shorten(space, id string, versions []vclock.Vector) []session.Version
 	Follow(space, id string, moved func()) (stop func())
 	HasMessage(space, id, message string) (bool, error)
-	Wire() (node string, w Wire)
-}
-
-// Wire is how signals come to other nodes. None of its methods waits for the net.
-type Wire interface {
-	Publish(subject string, data []byte) error
-	Subscribe(subject string) (cancel func(), err error)
-	Hear(func(subject string, data []byte)) // what is called for each that comes
-	Up() (times uint64, up bool)            // how often it came up: signals are lost in between
-	Backlog() int                           // bytes that were given to the link and have not been sent
+	Wire() (node string, w service.Wire)
 }
 
 // Options shape a hub. Zero values stand for defaults.
@@ -41,8 +33,6 @@ type Options struct {
 
 // Limits of the connections of a node.
 const (
-	// MaxConns is how many clients may stay connected, unless options say otherwise.
-	MaxConns = 10_000
 	// MaxSubscriptions is what one connection may follow.
 	MaxSubscriptions = 1000
 	// MaxMessageBytes is the largest message of a client: a whole message of a

@@ -1,4 +1,4 @@
-package node
+package front
 
 import (
 	"bytes"
@@ -14,16 +14,17 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
 
@@ -45,7 +46,7 @@ func founded(t *testing.T) (data string, own *credentials.Set) {
 // served is a node whose API is served on loopback.
 type served struct {
 	t      *testing.T
-	node   *Node
+	node   *node.Node
 	access *Access
 	url    string
 	client *http.Client
@@ -54,13 +55,13 @@ type served struct {
 
 func serveAccess(t *testing.T, c AccessConfig) *served {
 	t.Helper()
-	n, err := Open(Config{Name: "core-1", Role: "core", Cluster: "acme", Spaces: []string{AllSpaces}, Clock: DefaultClockConfig(),
+	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "acme", Spaces: []string{node.AllSpaces}, Clock: node.DefaultClockConfig(),
 		Store: store.DefaultOptions(filepath.Join(c.Data, "store")), CoreTimeout: time.Second, Sweep: time.Second, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if c.Tokens.Require == "" {
-		c.Tokens.Require = requireBeyond
+		c.Tokens.Require = node.RequireBeyond
 	}
 	s := &served{t: t, node: n, client: &http.Client{}}
 	if c.Own, err = credentials.Load(c.Data); err != nil && !errors.Is(err, credentials.ErrNone) {
@@ -71,7 +72,7 @@ func serveAccess(t *testing.T, c AccessConfig) *served {
 		t.Fatal(err)
 	}
 	c.Listener = l
-	if s.access, err = n.OpenAccess(t.Context(), c); err != nil {
+	if s.access, err = OpenAccess(t.Context(), n, c); err != nil {
 		t.Fatal(errors.Join(err, n.Close()))
 	}
 	s.url = "http://" + l.Addr().String()
@@ -199,10 +200,10 @@ func TestEntries(t *testing.T) {
 		code   int // of a read without a token
 	}{
 		"loopback":           {AccessConfig{API: "127.0.0.1:7001"}, false, 200},
-		"loopback, always":   {AccessConfig{API: "127.0.0.1:7001", Tokens: TokensConfig{Require: "always"}}, false, 401},
+		"loopback, always":   {AccessConfig{API: "127.0.0.1:7001", Tokens: node.TokensConfig{Require: "always"}}, false, 401},
 		"beyond":             {AccessConfig{API: beyond}, true, 401},
 		"beyond, insecure":   {AccessConfig{API: beyond, Insecure: true}, false, 200},
-		"insecure by always": {AccessConfig{API: beyond, Insecure: true, Tokens: TokensConfig{Require: "always"}}, false, 401},
+		"insecure by always": {AccessConfig{API: beyond, Insecure: true, Tokens: node.TokensConfig{Require: "always"}}, false, 401},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -223,8 +224,8 @@ func TestEntries(t *testing.T) {
 func TestCertificateFiles(t *testing.T) {
 	t.Parallel()
 	data, own := founded(t)
-	files := TLSConfig{Certificate: filepath.Join(data, "web.crt"), Key: filepath.Join(data, "web.key")}
-	n := openForIntake(t, LimitsConfig{Writes: 1})
+	files := node.TLSConfig{Certificate: filepath.Join(data, "web.crt"), Key: filepath.Join(data, "web.key")}
+	n := openNode(t)
 	pair := func() (certificate, key []byte) {
 		w := &webCertificate{own: own, node: n}
 		if err := w.make(); err != nil {
@@ -271,8 +272,8 @@ func TestCertificateFiles(t *testing.T) {
 		before := w.now.Load()
 		put(c.crt, c.key)
 		w.check(t.Context())
-		if got := w.now.Load() != before; got != c.changes || len(n.problems.all()) != c.degraded {
-			t.Errorf("%s: read again %v, degraded %+v; want %v, %d", c.what, got, n.problems.all(), c.changes, c.degraded)
+		if got := w.now.Load() != before; got != c.changes || len(degraded(t, n)) != c.degraded {
+			t.Errorf("%s: read again %v, degraded %+v; want %v, %d", c.what, got, degraded(t, n), c.changes, c.degraded)
 		}
 	}
 	if err := os.Remove(files.Key); err != nil {
@@ -280,54 +281,8 @@ func TestCertificateFiles(t *testing.T) {
 	}
 	before := w.now.Load()
 	w.check(t.Context())
-	if p := n.problems.all(); w.now.Load() != before || len(p) != 1 || p[0].Name != "web_certificate" {
+	if p := degraded(t, n); w.now.Load() != before || len(p) != 1 || p[0].Name != "web_certificate" {
 		t.Errorf("a file that is gone: degraded %+v", p)
-	}
-}
-
-// TestTrustedTime: what had expired by the last time that a source vouched for stays so after a
-// restart with the clock in 1970.
-func TestTrustedTime(t *testing.T) {
-	t.Parallel()
-	data, own := founded(t)
-	n := openForIntake(t, LimitsConfig{Writes: 1})
-	year := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	text, err := own.Administer("root", year)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := credentials.WriteFile(filepath.Join(data, credentials.Dir), tokensFile, []byte(`{"time":"2027-01-01T00:10:00Z"}`)); err != nil {
-		t.Fatal(err)
-	}
-	tokens, err := n.OpenTokens(own, data, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := tokens.Check(text); !errors.Is(err, token.ErrExpired) {
-		t.Errorf("Check of a token that had expired = %v", err)
-	}
-	if text, err = own.Administer("root", year.Add(time.Minute)); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := tokens.Check(text); err != nil {
-		t.Errorf("Check of one that may hold = %v", err)
-	}
-	// What is made and revoked with such a clock counts from that time on.
-	tokens.moment = func() clocksync.Moment { return clocksync.Moment{} }
-	c := token.Claims{Subject: "ann", Scope: token.Everything(), Issued: tokens.Now()}
-	c.Expires = c.Issued.Add(time.Hour)
-	made, err := tokens.Make(t.Context(), c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := tokens.Check(made.Text); err != nil {
-		t.Errorf("Check of a new one = %v", err)
-	}
-	if _, err := tokens.Revoke(t.Context(), token.Revocation{Subject: "ann"}, ""); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := tokens.Check(made.Text); !errors.Is(err, token.ErrRevoked) {
-		t.Errorf("Check of a revoked one = %v", err)
 	}
 }
 
@@ -338,17 +293,17 @@ func TestWebCertificateOfEdge(t *testing.T) {
 	data, own := founded(t)
 	issuer := own.Issuer
 	own.Issuer = trust.Signer{} // as an edge, which has none
-	n := openForIntake(t, LimitsConfig{Writes: 1})
+	n := openNode(t)
 	w, err := newWebCertificate(t.Context(), n, AccessConfig{Data: data, Own: own})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if w.check(t.Context()); len(n.problems.all()) != 0 { // the edge is not attached yet
-		t.Errorf("at the start: degraded %+v", n.problems.all())
+	if w.check(t.Context()); len(degraded(t, n)) != 0 { // the edge is not attached yet
+		t.Errorf("at the start: degraded %+v", degraded(t, n))
 	}
 	w.since = w.since.Add(-2 * webPatience)
-	if w.check(t.Context()); len(n.problems.all()) != 1 {
-		t.Errorf("without a certificate for long: degraded %+v", n.problems.all())
+	if w.check(t.Context()); len(degraded(t, n)) != 1 {
+		t.Errorf("without a certificate for long: degraded %+v", degraded(t, n))
 	}
 	ask, take, err := w.ask()
 	if err != nil || !w.wanted() {
@@ -365,11 +320,39 @@ func TestWebCertificateOfEdge(t *testing.T) {
 	if err := take(trust.WebTold{Certificate: made.Raw, Issuer: issuer.Certificate.Raw}); err != nil {
 		t.Fatal(err)
 	}
-	if w.check(t.Context()); len(n.problems.all()) != 0 || w.wanted() {
-		t.Errorf("with a certificate: degraded %+v, another one is wanted: %v", n.problems.all(), w.wanted())
+	if w.check(t.Context()); len(degraded(t, n)) != 0 || w.wanted() {
+		t.Errorf("with a certificate: degraded %+v, another one is wanted: %v", degraded(t, n), w.wanted())
 	}
 	again, err := newWebCertificate(t.Context(), n, AccessConfig{Data: data, Own: own})
 	if err != nil || again.now.Load() == nil || !again.now.Load().Leaf.Equal(made) {
 		t.Errorf("after a restart: %v, %v", again.now.Load(), err)
 	}
+}
+
+// openNode opens a node that does not run.
+func openNode(t *testing.T) *node.Node {
+	t.Helper()
+	o := store.DefaultOptions(t.TempDir())
+	o.ReserveBytes = 1 << 20
+	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
+		Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := n.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return n
+}
+
+// degraded lists the degraded modes of the web certificate that are in force.
+func degraded(t *testing.T, n *node.Node) []service.Degradation {
+	t.Helper()
+	st, err := n.Status(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return slices.DeleteFunc(st.Degraded, func(d service.Degradation) bool { return d.Name != webCondition })
 }

@@ -1,11 +1,10 @@
-package httpapi
+package service
 
 import (
 	"context"
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
@@ -70,7 +69,7 @@ type Service interface {
 	// MessageByID gives one message.
 	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
 	// Wire is the node's name and how signals come to other nodes; nil if they do not.
-	Wire() (node string, w push.Wire)
+	Wire() (node string, w Wire)
 	// Digest hashes the state of one session, or of several.
 	Digest(ctx context.Context, q DigestQuery) (Digest, error)
 	// Repair builds a session again from its ops where another node's digest of
@@ -121,7 +120,7 @@ type Answer struct {
 	// Fallback says why the answer is Degraded: core_timeout, core_unreachable or no_core.
 	Fallback string
 
-	token string // Version and Seal as the client gets them
+	Token string // Version and Seal as the client gets them
 }
 
 // AnswerOf puts together what the client of a write is told: core says that the core's

@@ -1,7 +1,6 @@
-package node
+package front
 
 import (
-	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -17,6 +16,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/causeway-sync/causeway/internal/node"
 )
 
 // TestIdentityProvider: a node takes the tokens of a provider, with the rights of the person's
@@ -40,26 +41,26 @@ func TestIdentityProvider(t *testing.T) {
 	if err := os.WriteFile(file, []byte(keys), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	provider := func(issuer, keys string) ProviderConfig {
-		return ProviderConfig{Issuer: issuer, Keys: keys, Audience: "causeway", Subject: "email", Scopes: map[string]string{"staff": "write:store-42"}}
+	provider := func(issuer, keys string) node.ProviderConfig {
+		return node.ProviderConfig{Issuer: issuer, Keys: keys, Audience: "causeway", Subject: "email", Scopes: map[string]string{"staff": "write:store-42"}}
 	}
-	c := TokensConfig{Require: requireAlways, Issuers: []ProviderConfig{
+	c := node.TokensConfig{Require: node.RequireAlways, Issuers: []node.ProviderConfig{
 		provider("https://file.example", file), provider("https://url.example", published.URL)}}
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
 	}
 	s := serveAccess(t, AccessConfig{API: "127.0.0.1:0", Data: data, Tokens: c})
-	for i := range c.Issuers { // as Run does, which may not have come to it
-		if err := s.access.tokens.providers.read(context.Background(), &c.Issuers[i]); err != nil {
-			t.Fatal(err)
-		}
-	}
 	now := time.Now().Unix()
 	for _, issuer := range []string{"https://file.example", "https://url.example"} {
 		login, err := jwt.NewWithClaims(jwt.SigningMethodES256, jwt.MapClaims{"iss": issuer, "aud": "causeway", "email": "ann@example.org",
 			"groups": []string{"staff"}, "iat": now, "exp": now + 3600}).SignedString(key)
 		if err != nil {
 			t.Fatal(err)
+		}
+		for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(10 * time.Millisecond) {
+			if _, err := s.access.tokens.Check(login); err == nil { // the node has read the keys
+				break
+			}
 		}
 		if code, text := s.ask("GET", "/v1/spaces/store-42/sessions", "", login); code != 200 {
 			t.Errorf("with a login of %s = %d %s", issuer, code, text)
@@ -82,7 +83,7 @@ func TestIdentityProvider(t *testing.T) {
 			t.Errorf("exchange of an exchanged token = %d %s", code, text)
 		}
 	}
-	bad := TokensConfig{Require: "never", Issuers: []ProviderConfig{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"}}}}
+	bad := node.TokensConfig{Require: "never", Issuers: []node.ProviderConfig{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"}}}}
 	for _, want := range []string{"tokens.require", "issuers[0].issuer", "issuers[0].audience", "issuers[0].keys", "issuers[0].scopes.a"} {
 		if err := bad.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate = %v, want %s in it", err, want)

@@ -1,4 +1,4 @@
-package node
+package front
 
 import (
 	"context"
@@ -9,8 +9,11 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/net/netutil"
+
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
@@ -76,4 +79,11 @@ func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 		err = errors.Join(err, served)
 	}
 	return err
+}
+
+// forClients bounds the connections of clients, and has others wait. The node needs some
+// file descriptors by itself: a store that cannot open its next file takes no more
+// writes.
+func forClients(l net.Listener) net.Listener {
+	return netutil.LimitListener(l, int(node.ClientDescriptors()))
 }

@@ -1,4 +1,4 @@
-package node
+package front
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -33,32 +33,13 @@ const (
 	webCondition = "web_certificate"   // the degraded mode
 )
 
-// TLSConfig names the certificate of the API's listener.
-type TLSConfig struct {
-	// Certificate is a file in PEM, with those between it and its authority, and Key refers to
-	// its key. They are read again when a file changes; while they do not fit the old ones hold.
-	Certificate string `yaml:"certificate" help:"file of the certificate for HTTPS, with its chain; none: one by the cluster"`
-	Key         string `yaml:"key" help:"file of the key of that certificate, or another reference to it"`
-}
-
-// KeyRef is the reference to the key.
-func (c TLSConfig) KeyRef() secret.Ref { return secret.Ref{Key: "tls.key", From: c.Key} }
-
-// Validate reports one without the other.
-func (c TLSConfig) Validate() error {
-	if (c.Certificate == "") != (c.Key == "") {
-		return &config.FieldError{Path: "tls.key", Got: fmt.Sprintf("only one of it and tls.certificate (%q)", c.Certificate), Rule: "both, or none"}
-	}
-	return nil
-}
-
 // webCertificate is what clients are shown.
 type webCertificate struct {
 	data  string // directory of the node
-	files TLSConfig
+	files node.TLSConfig
 	keys  *secret.Reader
 	own   *credentials.Set
-	node  *Node
+	node  *node.Node
 	since time.Time                       // the node runs
 	now   atomic.Pointer[tls.Certificate] // nil at an edge for which the core has not made one yet
 	read  [2]fileState                    // the files as they were read last
@@ -70,7 +51,7 @@ type fileState struct {
 	at   time.Time
 }
 
-func newWebCertificate(ctx context.Context, n *Node, c AccessConfig) (*webCertificate, error) {
+func newWebCertificate(ctx context.Context, n *node.Node, c AccessConfig) (*webCertificate, error) {
 	w := &webCertificate{data: c.Data, files: c.TLS, keys: c.Secrets, own: c.Own, node: n, since: time.Now()}
 	return w, w.renew(ctx)
 }
@@ -121,7 +102,7 @@ func (w *webCertificate) make() error {
 	if w.own.Issuer.Key == nil {
 		return w.load()
 	}
-	made, err := makeWeb(w.node.wall(), w.own)
+	made, err := makeWeb(w.node.Wall(), w.own)
 	if err == nil {
 		w.now.Store(made)
 	}
@@ -156,7 +137,7 @@ func (w *webCertificate) load() error {
 	if err == nil {
 		w.now.Store(&pair)
 	} else if !errors.Is(err, fs.ErrNotExist) { // the node was stopped between its two files, say
-		w.node.cfg.Log.Warn("web certificate cannot be read; the core is asked for another one", slog.Any("error", err))
+		w.node.Log().Warn("web certificate cannot be read; the core is asked for another one", slog.Any("error", err))
 	}
 	return nil
 }
@@ -164,7 +145,7 @@ func (w *webCertificate) load() error {
 // wanted reports whether the core is to make a certificate: there is none, or an old one.
 func (w *webCertificate) wanted() bool {
 	have := w.now.Load()
-	return w.files.Certificate == "" && w.own.Issuer.Key == nil && (have == nil || w.node.wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb)
+	return w.files.Certificate == "" && w.own.Issuer.Key == nil && (have == nil || w.node.Wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb)
 }
 
 // ask makes a key, and gives what takes the certificate for it.
@@ -193,7 +174,7 @@ func (w *webCertificate) install(key *ecdsa.PrivateKey, told trust.WebTold) erro
 		return fmt.Errorf("web certificate: %w", err)
 	}
 	w.now.Store(&pair)
-	w.node.named(webCondition, false, "")
+	w.node.SetDegraded(webCondition, false, "")
 	if err := errors.Join(credentials.WriteFile(w.dir(), webKeyFile, keyText), credentials.WriteFile(w.dir(), webFile, text)); err != nil {
 		return fmt.Errorf("web certificate: %w", err)
 	}
@@ -234,24 +215,24 @@ func (w *webCertificate) check(ctx context.Context) {
 	have := w.now.Load()
 	if have == nil {
 		if time.Since(w.since) > webPatience {
-			w.node.named(webCondition, true, "the core has made none yet; nobody can connect")
+			w.node.SetDegraded(webCondition, true, "the core has made none yet; nobody can connect")
 		}
 		return
 	}
 	end := have.Leaf.NotAfter
-	switch left := end.Sub(w.node.wall()); {
+	switch left := end.Sub(w.node.Wall()); {
 	case err != nil:
-		w.node.named(webCondition, true, "the old one stays in force until %s: %v", end.Format(time.RFC3339), err)
+		w.node.SetDegraded(webCondition, true, "the old one stays in force until %s: %v", end.Format(time.RFC3339), err)
 	case left < webEndsSoon:
-		w.node.named(webCondition, true, "it ends at %s", end.Format(time.RFC3339))
+		w.node.SetDegraded(webCondition, true, "it ends at %s", end.Format(time.RFC3339))
 	default:
-		w.node.named(webCondition, false, "")
+		w.node.SetDegraded(webCondition, false, "")
 	}
 }
 
 func (w *webCertificate) refresh(ctx context.Context) error {
 	if w.files.Certificate == "" {
-		if have := w.now.Load(); have == nil || w.node.wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb {
+		if have := w.now.Load(); have == nil || w.node.Wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb {
 			return w.make()
 		}
 		return nil
@@ -263,7 +244,7 @@ func (w *webCertificate) refresh(ctx context.Context) error {
 	if err := w.renew(ctx); err != nil {
 		return err
 	}
-	w.node.cfg.Log.Info("web certificate read again")
+	w.node.Log().Info("web certificate read again")
 	return nil
 }
 

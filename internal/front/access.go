@@ -1,4 +1,4 @@
-package node
+package front
 
 import (
 	"context"
@@ -16,39 +16,12 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/mcpserver"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
-
-// TokensConfig says when clients need tokens.
-type TokensConfig struct {
-	// Require is "beyond" for clients of other machines, or "always". Without a founded
-	// cluster there are no tokens.
-	Require string `yaml:"require" help:"who needs a token in a founded cluster: beyond (clients of other machines) or always"`
-	// Issuers are identity providers whose tokens this node takes, and exchanges for ones that
-	// hold at all nodes.
-	Issuers []ProviderConfig `yaml:"issuers"`
-}
-
-// DefaultTokensConfig trusts the machine.
-func DefaultTokensConfig() TokensConfig {
-	return TokensConfig{Require: requireBeyond, Issuers: []ProviderConfig{}}
-}
-
-const requireBeyond, requireAlways = "beyond", "always"
-
-// Validate checks the words.
-func (c TokensConfig) Validate() error {
-	var errs []error
-	if c.Require != requireBeyond && c.Require != requireAlways {
-		errs = append(errs, &config.FieldError{Path: "tokens.require", Got: fmt.Sprintf("%q", c.Require), Rule: "beyond or always"})
-	}
-	for i := range c.Issuers {
-		errs = append(errs, c.Issuers[i].validate(fmt.Sprintf("tokens.issuers[%d]", i))...)
-	}
-	return errors.Join(errs...)
-}
 
 // AccessConfig says how clients get in.
 type AccessConfig struct {
@@ -57,9 +30,9 @@ type AccessConfig struct {
 	Data         string           // directory of the node
 	Own          *credentials.Set // nil: the cluster was not founded
 	Insecure     bool             // beyond loopback everybody is let in, without TLS
-	TLS          TLSConfig
+	TLS          node.TLSConfig
 	Secrets      *secret.Reader // nil: reads files only
-	Tokens       TokensConfig
+	Tokens       node.TokensConfig
 	Audit        string             // file; empty: none
 	Administer   httpapi.Administer // nil: the node does not answer for the cluster's nodes
 	AllowOrigins []string
@@ -69,9 +42,9 @@ type AccessConfig struct {
 // Access is how clients get to a node's API.
 type Access struct {
 	cfg    AccessConfig
-	node   *Node
+	node   *node.Node
 	own    *credentials.Set // nil: the cluster was not founded
-	tokens *Tokens          // nil likewise
+	tokens *node.Tokens     // nil likewise
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // set by Serve
 }
@@ -83,7 +56,7 @@ type Access struct {
 //	loopback  yes      HTTP    the same; acts of administrators and proxies need a token
 //	beyond    no       HTTP    everybody; only with Insecure
 //	beyond    yes      HTTPS   who has a token; with Insecure as above
-func (n *Node) OpenAccess(ctx context.Context, c AccessConfig) (*Access, error) {
+func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, error) {
 	a := &Access{cfg: c, node: n, own: c.Own}
 	if a.own == nil {
 		return a, nil
@@ -98,7 +71,7 @@ func (n *Node) OpenAccess(ctx context.Context, c AccessConfig) (*Access, error) 
 		}
 	}
 	if err := credentials.TellAddress(c.Data, a.URL()); err != nil {
-		n.cfg.Log.Warn("commands do not find the API by the data directory", slog.Any("error", err))
+		n.Log().Warn("commands do not find the API by the data directory", slog.Any("error", err))
 	}
 	return a, nil
 }
@@ -112,12 +85,12 @@ func (a *Access) Secure() bool { return a.web != nil }
 
 // ShareRevocations has share tell the cluster of revoked tokens; it is called before Serve.
 func (a *Access) ShareRevocations(share func(context.Context, token.Revocation) error) {
-	a.tokens.share = share
+	a.tokens.ShareRevocations(share)
 }
 
 // PassRevocations has ask put a [trust.RevokeAsk] to the core; it is called before Serve.
 func (a *Access) PassRevocations(ask func(context.Context, []byte) ([]byte, error)) {
-	a.tokens.ask = ask
+	a.tokens.PassRevocations(ask)
 }
 
 // Revocation gives the revocation that an administrator asked for at an edge. It
@@ -130,11 +103,11 @@ func (a *Access) Revocation(ask trust.RevokeAsk) (token.Revocation, error) {
 	case !who.Scope.Admin || ask.ID == "" && ask.Subject == "":
 		return token.Revocation{}, fmt.Errorf("revoke %q%q: %w", ask.ID, ask.Subject, token.ErrMore)
 	}
-	return a.tokens.dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), nil
+	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), nil
 }
 
 // RecordsMoved says that the cluster's records tell something new.
-func (a *Access) RecordsMoved() { a.tokens.reread() }
+func (a *Access) RecordsMoved() { a.tokens.Reread() }
 
 // WantsWeb reports whether the core is to be asked for a web certificate.
 func (a *Access) WantsWeb() bool { return a.web != nil && a.web.wanted() }
@@ -174,16 +147,16 @@ func (a *Access) ByNeighbour(state *tls.ConnectionState, answer []byte) error {
 }
 
 // Report adds to the node's status who it is in its cluster.
-func (a *Access) Report(st *httpapi.Status) {
+func (a *Access) Report(st *service.Status) {
 	if a.own == nil {
 		return
 	}
 	c := a.own.Certificate()
-	st.Trust = &httpapi.TrustStatus{Root: trust.RootID(a.own.Root), Key: trust.KeyID(c), KeySince: c.NotBefore,
+	st.Trust = &service.TrustStatus{Root: trust.RootID(a.own.Root), Key: trust.KeyID(c), KeySince: c.NotBefore,
 		Spaces: trust.FormatGrants(a.own.Rights().Spaces), Revocations: a.own.Revocations(), Impostors: a.own.Impostors()}
 	if a.web != nil {
 		if have := a.web.now.Load(); have != nil {
-			st.Trust.WebCertificate = &httpapi.WebValidity{From: have.Leaf.NotBefore, Until: have.Leaf.NotAfter}
+			st.Trust.WebCertificate = &service.WebValidity{From: have.Leaf.NotBefore, Until: have.Leaf.NotAfter}
 		}
 	}
 }
@@ -217,9 +190,9 @@ func (a *Access) URL() string {
 }
 
 func (a *Access) server() *httpapi.Server {
-	o := httpapi.Options{Log: a.node.cfg.Log, AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Clients(), Agents: mcpserver.Handler, Files: a.node.files, Rollouts: a.node.rollouts, Traces: a.node.traces,
-		Backup:   a.node.backup,
-		Identity: httpapi.Identity{Cluster: a.node.cfg.Cluster, Node: a.node.cfg.Name}}
+	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Clients(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.RolloutService(), Traces: a.node.Traces(),
+		Backup:   a.node.Backup,
+		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	if a.cfg.Audit != "" {
 		o.Audit = a.audit
 	}
@@ -227,7 +200,7 @@ func (a *Access) server() *httpapi.Server {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
 		o.Identity = httpapi.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
 		switch {
-		case a.cfg.Tokens.Require == requireAlways, a.web != nil:
+		case a.cfg.Tokens.Require == node.RequireAlways, a.web != nil:
 			o.Entry = httpapi.Holders
 		case a.beyond():
 			o.Entry = httpapi.Anybody
@@ -244,7 +217,7 @@ func (a *Access) run(ctx context.Context) error {
 	}
 	parts := []lifecycle.Part{{Name: "tokens", Run: a.tokens.Run}}
 	if len(a.cfg.Tokens.Issuers) > 0 {
-		parts = append(parts, lifecycle.Part{Name: "identity providers", Run: a.tokens.providers.Run})
+		parts = append(parts, lifecycle.Part{Name: "identity providers", Run: a.tokens.RunProviders})
 	}
 	if a.web != nil {
 		parts = append(parts, lifecycle.Part{Name: "web certificate", Run: a.web.Run})
@@ -254,14 +227,14 @@ func (a *Access) run(ctx context.Context) error {
 
 // audit appends a line to the file, which may be moved away at any time.
 func (a *Access) audit(line httpapi.AuditLine) {
-	line.At, line.Node = a.node.wall(), a.node.cfg.Name
+	line.At, line.Node = a.node.Wall(), a.node.Name()
 	text, err := json.Marshal(&line)
 	if err == nil {
 		err = appendLine(a.cfg.Audit, text)
 	}
-	a.node.named("audit", err != nil, "nobody is told of refusals and acts of administrators: %v", err)
+	a.node.SetDegraded("audit", err != nil, "nobody is told of refusals and acts of administrators: %v", err)
 	if err != nil {
-		a.node.cfg.Log.Error("audit line not written", slog.String("line", string(text)), slog.Any("error", err))
+		a.node.Log().Error("audit line not written", slog.String("line", string(text)), slog.Any("error", err))
 	}
 }
 

@@ -1,0 +1,3 @@
+// Package front builds the listeners and servers through which clients reach a node: HTTP, Redis and MCP, with their
+// certificates.
+package front

@@ -1,0 +1,44 @@
+package front
+
+import (
+	"context"
+	"crypto/tls"
+
+	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/redisapi"
+	"github.com/causeway-sync/causeway/internal/token"
+)
+
+// RedisParts serves clients of Redis, if they are to be served.
+func (a *Access) RedisParts(cfg node.RedisConfig) []lifecycle.Part {
+	if cfg.Listen == "" {
+		return nil
+	}
+	n := a.node
+	return []lifecycle.Part{{Name: "redis", Run: func(ctx context.Context) error {
+		l, err := ListenLater(ctx, "redis.listen", cfg.Listen, n.Log())
+		if err != nil {
+			return err
+		}
+		beyond := config.CheckListen("redis.listen", cfg.Listen, false) != nil
+		if beyond && a.web != nil {
+			l = tls.NewListener(l, a.web.config())
+		}
+		who := redisAccess{a.server(), a.cfg.Tokens.Require == node.RequireAlways || beyond && !a.cfg.Insecure}
+		s := redisapi.Server{Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who}
+		return s.Serve(ctx, l)
+	}}}
+}
+
+// redisAccess implements [redisapi.Access].
+type redisAccess struct {
+	*httpapi.Server
+	needed bool
+}
+
+func (a redisAccess) Client(text string) (*token.Claims, error) {
+	return a.Server.Client(text, a.needed)
+}

@@ -1,0 +1,32 @@
+package node
+
+import (
+	"log/slog"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/telemetry"
+)
+
+// Files returns the store for the files of sessions.
+func (n *Node) Files() service.FileStore { return n.files }
+
+// RolloutService returns the node's rollouts as clients use them.
+func (n *Node) RolloutService() service.Rollouts { return n.rollouts }
+
+// Traces returns the node's tracer, which may be nil.
+func (n *Node) Traces() *telemetry.Tracer { return n.traces }
+
+// Log returns the node's logger.
+func (n *Node) Log() *slog.Logger { return n.cfg.Log }
+
+// Cluster returns the name of the node's cluster.
+func (n *Node) Cluster() string { return n.cfg.Cluster }
+
+// Wall returns the corrected time.
+func (n *Node) Wall() time.Time { return n.wall() }
+
+// SetDegraded puts a degraded mode in force or out of it, and logs the change.
+func (n *Node) SetDegraded(name string, on bool, detail string, args ...any) {
+	n.named(name, on, detail, args...)
+}

@@ -1,0 +1,69 @@
+package node
+
+import (
+	"errors"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/token"
+)
+
+// TestTrustedTime: what had expired by the last time that a source vouched for stays so after a
+// restart with the clock in 1970.
+func TestTrustedTime(t *testing.T) {
+	t.Parallel()
+	data, own := founded(t)
+	n := openForIntake(t, LimitsConfig{Writes: 1})
+	year := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
+	text, err := own.Administer("root", year)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := credentials.WriteFile(filepath.Join(data, credentials.Dir), tokensFile, []byte(`{"time":"2027-01-01T00:10:00Z"}`)); err != nil {
+		t.Fatal(err)
+	}
+	tokens, err := n.OpenTokens(own, data, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tokens.Check(text); !errors.Is(err, token.ErrExpired) {
+		t.Errorf("Check of a token that had expired = %v", err)
+	}
+	if text, err = own.Administer("root", year.Add(time.Minute)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tokens.Check(text); err != nil {
+		t.Errorf("Check of one that may hold = %v", err)
+	}
+	// What is made and revoked with such a clock counts from that time on.
+	tokens.moment = func() clocksync.Moment { return clocksync.Moment{} }
+	c := token.Claims{Subject: "ann", Scope: token.Everything(), Issued: tokens.Now()}
+	c.Expires = c.Issued.Add(time.Hour)
+	made, err := tokens.Make(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tokens.Check(made.Text); err != nil {
+		t.Errorf("Check of a new one = %v", err)
+	}
+	if _, err := tokens.Revoke(t.Context(), token.Revocation{Subject: "ann"}, ""); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tokens.Check(made.Text); !errors.Is(err, token.ErrRevoked) {
+		t.Errorf("Check of a revoked one = %v", err)
+	}
+}
+
+// founded makes a core node's directory.
+func founded(t *testing.T) (data string, own *credentials.Set) {
+	t.Helper()
+	data = t.TempDir()
+	own, err := credentials.Found(data, "acme", "core-1", credentials.Settings{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data, own
+}

@@ -1,0 +1,73 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/refusal"
+)
+
+// Admitter decides whether a write is carried out. A [Service] that is one too
+// is asked before the body is read. It may let the write wait for a moment.
+// leave is called in the end, or earlier by [Committed]; a second call does
+// nothing. standings are of the quotas, whatever the outcome. Errors are
+// [*RateError], [refusal.ErrOverloaded], [refusal.ErrMemoryReserve] and [refusal.ErrDiskReserve].
+type Admitter interface {
+	Admit(ctx context.Context, space, client string, class intake.Class) (
+		leave func(), standings []intake.Standing, err error)
+}
+
+// RateError refuses a request that is over a quota.
+type RateError struct {
+	Scope intake.Scope
+	Wait  time.Duration // after which it would go through
+}
+
+func (e *RateError) Error() string {
+	return fmt.Sprintf("the quota of the %s is used up; the next request goes through in %v",
+		e.Scope, e.Wait.Round(time.Millisecond))
+}
+
+// Unwrap gives the class.
+func (e *RateError) Unwrap() error { return refusal.ErrRate }
+
+// leaveKey is where a request's context has its leave.
+type leaveKey struct{}
+
+// Admitted gives the context of a write that may be carried out until leave is called.
+func Admitted(ctx context.Context, leave func()) context.Context {
+	return context.WithValue(ctx, leaveKey{}, leave)
+}
+
+// Committed says that a write has had its turn at the store: what it waits for
+// now takes nobody's place.
+func Committed(ctx context.Context) {
+	if leave, ok := ctx.Value(leaveKey{}).(func()); ok {
+		leave()
+	}
+}
+
+type briefKey struct{}
+
+// Brief reports whether the answer to a write needs no [Answer.Document], and changes need no versions.
+func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
+
+// Host is a [Service] that also carries spaces for visiting clients: it fetches a
+// space when somebody first asks for it.
+type Host interface {
+	// Visit has a space carried until leave is called, and waits, within bounds,
+	// until what the core shows of it is here. seen is when the copy was current
+	// last, zero if it is now. With the code space_away there is no copy. id is the session
+	// that is asked for, if it is one.
+	Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error)
+	// MayLack reports whether a session may be among what the node still has to fetch.
+	MayLack(space, id string) bool
+	// Prefetch has a space fetched for somebody who is about to come, and reports
+	// whether the session is here already.
+	Prefetch(ctx context.Context, space, id string) (here bool, err error)
+}
+
+// WithBrief returns a context for which [Brief] is true.
+func WithBrief(ctx context.Context) context.Context { return context.WithValue(ctx, briefKey{}, true) }

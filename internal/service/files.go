@@ -1,0 +1,62 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// FileStore keeps the files of sessions. Refusals are those of package refusal, wrapped.
+type FileStore interface {
+	// Largest is how big a file may be.
+	Largest() int64
+	// PutFile stores what comes; want is its id, if the client told it.
+	PutFile(ctx context.Context, space, session string, from io.Reader, want string) (File, error)
+	// Files lists those that are here.
+	Files(ctx context.Context, space, session string) ([]File, error)
+	// OpenFile gives a file. It is fetched if it is not here.
+	OpenFile(ctx context.Context, space, session, id string) (FileContent, error)
+
+	// BeginUpload begins an upload in parts, and names it.
+	BeginUpload(ctx context.Context, space, session string, size int64) (upload string, err error)
+	// Upload goes on with one at a place, and says how much is there then, and which file it became.
+	Upload(ctx context.Context, space, session, upload string, at int64, from io.Reader) (held int64, id string, err error)
+	// Uploaded says how much of an upload is there.
+	Uploaded(ctx context.Context, space, session, upload string) (held, size int64, id string, err error)
+	CancelUpload(ctx context.Context, space, session, upload string) error
+}
+
+// File is a file of a session.
+type File struct {
+	ID     string    `json:"id" doc:"sha256- and the hash of its content; messages name it so"`
+	Size   int64     `json:"size"`
+	Type   string    `json:"media_type,omitempty" doc:"as its content looks"`
+	Since  time.Time `json:"stored_at" doc:"at this node"`
+	AtCore bool      `json:"at_core" doc:"enough core nodes are known to have it"`
+}
+
+// FileContent reads a file. Damaged content is never given: it is an error.
+type FileContent interface {
+	io.ReadSeekCloser
+	Size() int64
+}
+
+// MediaType tells by its beginning what a file is. Nothing that a browser would run is among it.
+func MediaType(c io.ReadSeeker) (string, error) {
+	begin := make([]byte, 512)
+	n, err := io.ReadFull(c, begin)
+	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		return "", err
+	}
+	if _, err := c.Seek(0, io.SeekStart); err != nil {
+		return "", err
+	}
+	media := http.DetectContentType(begin[:n])
+	if strings.HasPrefix(media, "text/") {
+		media = "text/plain; charset=utf-8"
+	}
+	return media, nil
+}
