@@ -1,16 +1,15 @@
 package front
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
-	"os"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/httpapi"
@@ -47,6 +46,7 @@ type Access struct {
 	tokens *node.Tokens     // nil likewise
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // set by Serve
+	audit  *audit.Log
 }
 
 // OpenAccess reads what there is about tokens and certificates.
@@ -58,6 +58,7 @@ type Access struct {
 //	beyond    yes      HTTPS   who has a token; with Insecure as above
 func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, error) {
 	a := &Access{cfg: c, node: n, own: c.Own}
+	a.audit = audit.New(audit.Options{File: c.Audit, Node: n.Name(), Now: n.Wall, Written: a.audited})
 	if a.own == nil {
 		return a, nil
 	}
@@ -163,6 +164,7 @@ func (a *Access) Report(st *service.Status) {
 
 // Serve answers clients until ctx ends; see [ServeAPI]. Around, unless nil, is asked first.
 func (a *Access) Serve(ctx context.Context, around func(http.Handler) http.Handler) error {
+	defer a.audit.Flush()
 	srv := a.server()
 	a.api = srv
 	if around != nil {
@@ -193,9 +195,7 @@ func (a *Access) server() *httpapi.Server {
 	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Clients(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.RolloutService(), Traces: a.node.Traces(),
 		Backup:   a.node.Backup,
 		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
-	if a.cfg.Audit != "" {
-		o.Audit = a.audit
-	}
+	o.Audit = a.audit
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
 		o.Identity = httpapi.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
@@ -225,24 +225,13 @@ func (a *Access) run(ctx context.Context) error {
 	return lifecycle.Run(ctx, parts...)
 }
 
-// audit appends a line to the file, which may be moved away at any time.
-func (a *Access) audit(line httpapi.AuditLine) {
-	line.At, line.Node = a.node.Wall(), a.node.Name()
-	text, err := json.Marshal(&line)
-	if err == nil {
-		err = appendLine(a.cfg.Audit, text)
-	}
+// Audit returns the node's audit log.
+func (a *Access) Audit() *audit.Log { return a.audit }
+
+// audited reports whether the audit file takes lines. A line that it does not take goes to the node's log.
+func (a *Access) audited(line []byte, err error) {
 	a.node.SetDegraded("audit", err != nil, "nobody is told of refusals and acts of administrators: %v", err)
 	if err != nil {
-		a.node.Log().Error("audit line not written", slog.String("line", string(text)), slog.Any("error", err))
+		a.node.Log().Error("audit line not written", slog.String("line", string(bytes.TrimSpace(line))), slog.Any("error", err))
 	}
-}
-
-func appendLine(name string, text []byte) error {
-	f, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(text, '\n')) // one call, so that lines stay whole
-	return errors.Join(err, f.Close())
 }

@@ -19,8 +19,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -130,8 +130,8 @@ func (s *served) ask(method, path, body, auth string) (int, string) {
 func TestBeyondLoopback(t *testing.T) {
 	t.Parallel()
 	data, own := founded(t)
-	audit := filepath.Join(data, "audit.log")
-	config := AccessConfig{API: beyond, Data: data, Audit: audit}
+	auditFile := filepath.Join(data, "audit.log")
+	config := AccessConfig{API: beyond, Data: data, Audit: auditFile}
 	s := serveAccess(t, config)
 	if !strings.HasPrefix(s.url, "https://") {
 		t.Fatalf("the API is at %s", s.url)
@@ -168,7 +168,7 @@ func TestBeyondLoopback(t *testing.T) {
 	if at, err := credentials.Address(data); err != nil || at != s.url {
 		t.Errorf("the API is written down at %s, %v; want %s", at, err, s.url)
 	}
-	checkAudit(t, audit, []string{"list-sessions  token_needed", "make-token root ok", "get-session ann ok", "revoke-token root ok",
+	checkAudit(t, auditFile, []string{"list-sessions  token_needed", "make-token root ok", "get-session ann ok", "revoke-token root ok",
 		"list-sessions  token_revoked"})
 }
 
@@ -180,7 +180,7 @@ func checkAudit(t *testing.T, name string, want []string) {
 	}
 	var got []string
 	for line := range bytes.Lines(text) {
-		var l httpapi.AuditLine
+		var l audit.Line
 		if err := json.Unmarshal(line, &l); err != nil || l.At.IsZero() || l.Node != "core-1" || l.From != "127.0.0.1" {
 			t.Errorf("audit line %s: %v", line, err)
 		}

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
@@ -49,7 +50,7 @@ func cutShort(ctx context.Context, err error) error {
 	}
 	cancelled := errors.Is(err, context.Canceled)
 	switch p := asProblem(err); {
-	case !cancelled && (p.lacksRight() || p.Code == refusal.Internal):
+	case !cancelled && (audit.LacksRight(p.Code) || p.Code == refusal.Internal):
 		return err
 	case stopping(ctx):
 		return refusal.ErrStopping

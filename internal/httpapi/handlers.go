@@ -38,7 +38,7 @@ type api struct {
 	copies     func(ctx context.Context, to io.Writer) error
 	files      service.FileStore
 	rollouts   service.Rollouts
-	audit      *audit
+	audit      auditor
 	identity   Identity
 	metrics    metrics
 	traces     *telemetry.Tracer    // may be nil

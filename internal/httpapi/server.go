@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
@@ -50,8 +51,8 @@ type Options struct {
 	Administer Administer
 	// Entry says who needs none to get in.
 	Entry Entry
-	// Audit is told who did what, see [AuditLine]; nil: nobody is.
-	Audit func(AuditLine)
+	// Audit records who did what; nil: refusals are only counted.
+	Audit *audit.Log
 	// MaxClients may stay connected: by WebSockets, event streams and long polls
 	// together. 0: [service.MaxConns]. Half as many connections may be idle.
 	MaxClients int
@@ -107,7 +108,7 @@ func Handler(svc service.Service, log *slog.Logger) http.Handler {
 
 func newAPI(svc service.Service, o Options) *api {
 	a := &api{
-		svc: svc, log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: &audit{tell: o.Audit}, identity: o.Identity,
+		svc: svc, log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
 		administer: o.Administer, traces: o.Traces, copies: o.Backup,
 		digesting: make(chan struct{}, 1),
 	}

@@ -43,6 +43,8 @@ var layers = map[string]int{
 	"internal/purity":              50,
 	"internal/refusal":             45, // follows protocol/live
 	"internal/token":               40,
+	"internal/audit":               46, // follows token
+	"internal/tokenwatch":          46,
 	"internal/intake":              50,
 	"internal/limits":              47, // follows refusal
 	"internal/credentials":         53, // follows trust
