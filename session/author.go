@@ -24,6 +24,9 @@ import (
 // ErrIllegalMove); then what the action itself needs.
 func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	patch, err := cmd.check()
+	if err == nil {
+		err = cmd.checkPresent(tx)
+	}
 	if do, opens := cmd.Do.(OpenSession); err == nil && opens && do.Renew {
 		cmd.Session, err = renewed(tx, cmd)
 	}
@@ -81,6 +84,9 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 		return replayed(tx, cmd.Space, command{first: w.found, count: 1})
 	}
 	ops, err := w.ops(env, bodies)
+	if err == nil {
+		err = w.checkProtected(ops)
+	}
 	if err != nil {
 		return Written{}, err
 	}
@@ -248,7 +254,7 @@ func admit(m *meta, cmd *Command) error {
 	if _, erases := cmd.Do.(EraseSession); erases && errors.Is(err, ErrSessionExpired) || m != nil && cmd.clears(m) {
 		err = nil
 	}
-	if cmd.Said != nil && (err == nil || errors.Is(err, ErrSessionExpired)) {
+	if cmd.Said != nil && cmd.Protect == nil && (err == nil || errors.Is(err, ErrSessionExpired)) {
 		return nil
 	}
 	if err != nil {

@@ -23,6 +23,8 @@ type Command struct {
 	// Said dates an edit of a text that is imported and says whose it is, whatever
 	// the state of the session; see [Import].
 	Said *Said
+	// Protect restricts what the command may remove or hide; nil: nothing is protected.
+	Protect *Protection
 }
 
 // subjectBeside is the subject that an op keeps beside its actor.

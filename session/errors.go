@@ -27,6 +27,7 @@ var (
 	ErrKeyReused       = errors.New("session: idempotency key used with another request")
 	ErrWrongKind       = errors.New("session: path holds something of another kind")
 	ErrOverflow        = errors.New("session: counter overflow")
+	ErrProtected       = errors.New("session: removing or hiding this needs the right to erase")
 	ErrTooBig          = errors.New("session: too big")
 	ErrInvalid         = errors.New("session: invalid")
 )

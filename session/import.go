@@ -153,7 +153,7 @@ func importCopy(tx Tx, env Env, cmd *Command, do *Import, m *meta) (Written, err
 	if im.present, err = stampAfter(env, clocksync.Stamp{}); err != nil {
 		return Written{}, err
 	}
-	for _, plan := range []func() error{im.open, im.messages, im.changes, im.touch} {
+	for _, plan := range []func() error{im.open, im.messages, im.changes, im.touch, im.checkProtectedImport} {
 		if err := plan(); err != nil {
 			return Written{}, err
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // redisError is an error as clients of Redis know it, with its code first.
@@ -40,7 +41,8 @@ func failureOf(err error) failure {
 		return failure("NOAUTH Authentication required: the password is a token of the node")
 	case errors.Is(err, token.ErrInvalid), errors.Is(err, token.ErrExpired), errors.Is(err, token.ErrRevoked):
 		return failure("WRONGPASS " + err.Error())
-	case errors.Is(err, token.ErrMore), errors.Is(err, token.ErrRole), errors.Is(err, token.ErrActor):
+	case errors.Is(err, token.ErrMore), errors.Is(err, token.ErrRole), errors.Is(err, token.ErrActor),
+		errors.Is(err, session.ErrProtected):
 		return failure("NOPERM " + err.Error())
 	case errors.Is(err, refusal.ErrDiskReserve):
 		return failure("OOM command not allowed: " + err.Error())

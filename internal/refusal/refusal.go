@@ -142,6 +142,7 @@ var codes = []struct {
 	{token.ErrRole, "role_not_allowed"},
 	{token.ErrActor, "actor_not_allowed"},
 	{token.ErrMore, "scope_missing"},
+	{session.ErrProtected, "scope_missing"},
 	{vclock.ErrTooWide, "bad_version"},
 	{vclock.ErrMalformed, "bad_version"},
 }
