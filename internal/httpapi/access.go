@@ -1,12 +1,12 @@
 package httpapi
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -35,11 +35,13 @@ const (
 	toWrite                   //
 	toErase                   //
 	toAdmin                   //
+	toJudge                   // to read a rollout, with the right to the node's own state
+	toSteer                   // to write one, likewise
 )
 
 // String is what the description of the API says.
 func (s scope) String() string {
-	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin"}[s]
+	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write"}[s]
 }
 
 // protocol is what WebSockets speak. A browser cannot send headers with them, and offers its
@@ -93,12 +95,9 @@ func (a *api) identify(r *http.Request) (*token.Claims, error) {
 	return token.Anybody(), nil
 }
 
-// whoKey is where a request's context has the claims of its client.
-type whoKey struct{}
-
-// whoOf gives the claims of a request's client, nil for one that may do everything.
+// whoOf gives the claims of a request's client; nil if the cluster has no tokens, or the client is not known yet.
 func whoOf(r *http.Request) *token.Claims {
-	who, _ := r.Context().Value(whoKey{}).(*token.Claims)
+	who, _ := service.ClientOf(r.Context()) // the guard refuses a request that has no client
 	return who
 }
 
@@ -108,46 +107,47 @@ func (a *api) authorized(r *http.Request, want scope) (*http.Request, error) {
 		return r, nil
 	}
 	who, err := a.identify(r)
-	if who == nil || err != nil {
+	if err != nil {
 		return r, err
 	}
-	r = r.WithContext(context.WithValue(r.Context(), whoKey{}, who))
+	r = r.WithContext(service.WithClient(r.Context(), who))
 	name, _ := session.NameOf(r.PathValue("session"))
 	return r, may(who, want, r.PathValue("space"), name)
 }
 
-// may refuses what a token does not allow in a session, or in the whole space for name "".
+// may refuses a client that lacks what a route asks for in a session, or in the whole space for name "".
 func may(who *token.Claims, want scope, space, name string) error {
-	if who == nil {
-		return nil
-	}
-	var ok bool
-	place := ":" + space
-	if name != "" {
-		place += "/" + token.Escaped(name)
-	}
+	var action service.Action
 	switch want {
 	case toAll, toEnter:
 		return nil
 	case toStatus:
-		ok, place = who.Scope.MayStatus(), ""
+		action = service.ReadStatus{}
 	case toAdmin:
-		if ok, place = who.Scope.Admin, ""; !ok && who.Subject == "" {
-			return fmt.Errorf("this is for administrators: %w", token.ErrNeeded)
-		}
+		action = service.Administer{}
 	case toOpen:
-		ok = who.Scope.Enters(token.Write, space)
+		action = service.Enter{Right: token.Write, Space: space}
 	case toRead:
-		ok = who.Scope.Allows(token.Read, space, name)
+		action = service.Read{Space: space, Session: name}
 	case toWrite:
-		ok = who.Scope.Allows(token.Write, space, name)
+		action = service.Reach{Right: token.Write, Space: space, Session: name}
 	case toErase:
-		ok = who.Scope.Allows(token.Erase, space, name)
+		action = service.Reach{Right: token.Erase, Space: space, Session: name}
+	case toJudge:
+		action = service.JudgeRollout{Space: space, Session: name}
+	case toSteer:
+		action = service.SteerRollout{Space: space, Session: name}
 	}
-	if ok {
-		return nil
+	return service.Permit(who, action)
+}
+
+// actorOf returns the author of a write: the subject of the token, or the name in the header if the token allows it.
+func actorOf(r *http.Request) (string, error) {
+	name, err := actor(r)
+	if err != nil {
+		return name, err
 	}
-	return fmt.Errorf("want %s%s in its scope, which is %q: %w", want, place, who.Scope, token.ErrMore)
+	return service.ActorOf(whoOf(r), name, headerActor)
 }
 
 // recheckEvery is how often the token of a client that stays connected is looked at.

@@ -54,7 +54,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 		defer e.end()
 		return e.fail(err)
 	}
-	e.sub, err = a.hub.Subscribe(space, id, since, wait > 0, wake, note)
+	e.sub, err = a.hub.Subscribe(r.Context(), space, id, since, wait > 0, wake, note)
 	if err != nil {
 		return overloaded(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 
@@ -16,14 +15,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
-	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // api serves one Service.
 type api struct {
-	svc        service.Service
+	svc        *service.Guard
 	log        *slog.Logger
 	mux        *http.ServeMux
 	routed     http.Handler     // mux within [Answering]; all requests go through it
@@ -74,13 +72,14 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (servi
 	if cmd.Do, err = read(body, &cmd); err != nil {
 		return service.Answer{}, err
 	}
-	if err := a.mayWrite(r, &cmd); err != nil {
-		return service.Answer{}, err
+	write := a.svc.Write
+	if r.PathValue("rollout") != "" {
+		write = a.svc.WriteRollout
 	}
-	ans, err := a.svc.Write(r.Context(), cmd, level)
+	ans, err := write(r.Context(), cmd, level)
 	a.shortenAnswer(&cmd, &ans)
 	if err != nil {
-		err = a.unmet(&cmd, err)
+		err = a.unmet(r.Context(), &cmd, err)
 	}
 	return ans, err
 }
@@ -115,9 +114,9 @@ func (a *api) openSession(w http.ResponseWriter, r *http.Request) error {
 			return nil, err
 		}
 		if o.ID == "" {
-			cmd.Session = a.unnamed(cmd)
+			cmd.Session = a.unnamed(r.Context(), cmd)
 		} else if err = a.meet(r.Context(), cmd.Space, o.ID); err == nil {
-			cmd.Session, err = a.svc.Locate(cmd.Space, o.ID)
+			cmd.Session, err = a.svc.Locate(r.Context(), cmd.Space, o.ID)
 		}
 		if err != nil {
 			return nil, err
@@ -136,14 +135,14 @@ func (a *api) openSession(w http.ResponseWriter, r *http.Request) error {
 
 // unnamed names a session whose client gave no id. Its key may have been written in the other
 // way when the session was opened.
-func (a *api) unnamed(cmd *session.Command) string {
+func (a *api) unnamed(ctx context.Context, cmd *session.Command) string {
 	name := sessionID(cmd.Space, cmd.Key)
 	if cmd.KeyToo == "" {
 		return name
 	}
 	other := sessionID(cmd.Space, cmd.KeyToo)
 	for _, id := range []string{name, other} {
-		if held, err := a.svc.Held(cmd.Space, id); err == nil && !held.IsEmpty() { // a fault is told by the write
+		if held, err := a.svc.Held(ctx, cmd.Space, id); err == nil && !held.IsEmpty() { // a fault is told by the write
 			return id
 		}
 	}
@@ -353,7 +352,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	whole, err := a.svc.Covers(space, id, since)
+	whole, err := a.svc.Covers(r.Context(), space, id, since)
 	if err != nil {
 		return err
 	}
@@ -420,9 +419,6 @@ func (a *api) spaces(w http.ResponseWriter, r *http.Request) error {
 	names, err := a.svc.Spaces(r.Context())
 	if err != nil {
 		return err
-	}
-	if who := whoOf(r); who != nil {
-		names = slices.DeleteFunc(names, func(name string) bool { return !who.Scope.Enters(token.Read, name) })
 	}
 	return reply(w, http.StatusOK, &spacesPage{list(names)})
 }

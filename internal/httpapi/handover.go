@@ -34,7 +34,7 @@ func (a *api) compare(w http.ResponseWriter, r *http.Request, space, id string, 
 	whole := false
 	seen, err := a.expand(space, last)
 	if err == nil {
-		whole, err = a.svc.Covers(space, id, seen)
+		whole, err = a.svc.Covers(r.Context(), space, id, seen)
 	}
 	if !whole && (err == nil || errors.Is(err, session.ErrNoCheckpoint)) { // whoever reads the session reports a fault
 		stay.fallShort(w)
@@ -74,7 +74,7 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 	patience := time.NewTimer(time.Until(deadline))
 	defer patience.Stop()
 	for {
-		if whole, err := a.svc.Covers(space, id, seen); whole || err != nil {
+		if whole, err := a.svc.Covers(r.Context(), space, id, seen); whole || err != nil {
 			return nil // whoever reads the session reports a fault
 		}
 		select {

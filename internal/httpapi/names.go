@@ -33,7 +33,7 @@ func (a *api) locate(r *http.Request, name string) error {
 	if err := checkSession(name, "session"); err != nil {
 		return err
 	}
-	stored, err := a.svc.Locate(r.PathValue("space"), name)
+	stored, err := a.svc.Locate(r.Context(), r.PathValue("space"), name)
 	if err != nil {
 		return err
 	}

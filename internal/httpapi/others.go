@@ -3,6 +3,7 @@ package httpapi
 import (
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -30,8 +31,5 @@ func (*Server) MayRead(who *token.Claims, space, name string) error {
 
 // MayWrite refuses a command that somebody may not give. find finds messages of its session.
 func (*Server) MayWrite(who *token.Claims, cmd *session.Command, find func(id string) (session.Message, error)) error {
-	if who == nil {
-		return nil
-	}
-	return mayWrite(who, cmd, find)
+	return service.Authorize(who, func(_ *session.Command, id string) (session.Message, error) { return find(id) }, cmd)
 }

@@ -57,18 +57,18 @@ func (a *api) rolloutRoutes() []route {
 			answer: service.Rollout{}, status: 200, scope: toRead, serve: a.getRollout},
 		{method: http.MethodPut, path: rolloutPath, name: "start-rollout",
 			summary: "Have a new version go to a share of the edges, then to all; nothing happens if it is the newest one",
-			body:    startSchema{}, answer: service.Rollout{}, status: 200, scope: toWrite, write: true, serve: a.startRollout},
+			body:    startSchema{}, answer: service.Rollout{}, status: 200, scope: toSteer, write: true, serve: a.startRollout},
 		{method: http.MethodPatch, path: rolloutPath, name: "steer-rollout", summary: "Take the newest version back, or pause it",
-			body: steerSchema{}, answer: service.Rollout{}, status: 200, scope: toWrite, write: true, serve: a.steerRollout},
+			body: steerSchema{}, answer: service.Rollout{}, status: 200, scope: toSteer, write: true, serve: a.steerRollout},
 		{method: http.MethodGet, path: rolloutPath + "/version", name: "get-rollout-version",
 			summary: "Give an application the version to use at this node, or wait for another one than If-None-Match",
 			query:   []string{"wait"}, answer: versionAnswer{}, status: 200, scope: toRead, serve: a.rolloutVersion},
 		{method: http.MethodPost, path: rolloutPath + "/health", name: "judge-rollout-version",
 			summary: "Say whether the version works here; if not, this node goes back at once",
-			body:    service.Judgement{}, answer: judgedAnswer{}, status: 200, scope: toRead, serve: a.judgeVersion},
+			body:    service.Judgement{}, answer: judgedAnswer{}, status: 200, scope: toJudge, serve: a.judgeVersion},
 		{method: http.MethodPost, path: rolloutPath + "/updates", name: "send-rollout-update",
 			summary: "Send what was learned here from a version, as safetensors; the mean of all updates is the next version",
-			query:   []string{"base", "examples"}, file: true, answer: judgedAnswer{}, status: 200, scope: toWrite, serve: a.learn},
+			query:   []string{"base", "examples"}, file: true, answer: judgedAnswer{}, status: 200, scope: toSteer, serve: a.learn},
 	}
 }
 
@@ -228,12 +228,11 @@ func (a *api) learn(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil {
 		return q.err
 	}
-	// Its mean becomes a version, which has the role system.
-	version := session.Command{Space: space, Session: id, Do: session.Append{Messages: []session.Draft{{Role: "system"}}}}
-	if err := a.mayWrite(r, &version); err != nil {
+	trains, err := a.rollouts.Trains(r.Context(), space, id, base)
+	if err != nil {
 		return err
 	}
-	if !a.rollouts.Trains(space, id, base) {
+	if !trains {
 		w.Header().Set("Connection", "close") // rather than read what does not count
 		return reply(w, http.StatusOK, &judgedAnswer{false})
 	}
@@ -276,13 +275,10 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 		}
 		if missing {
 			open := session.Command{Space: space, Session: id, Actor: cmd.Actor, Subject: cmd.Subject, Do: session.OpenSession{Order: session.Chat, Renew: true}}
-			if err := a.mayWrite(r, &open); err != nil {
+			if _, err := a.svc.WriteRollout(r.Context(), open, ""); err != nil {
 				return nil, err
 			}
-			if _, err := a.svc.Write(r.Context(), open, ""); err != nil {
-				return nil, err
-			}
-			if cmd.Session, err = a.svc.Locate(space, called(r)); err != nil { // it was erased before
+			if cmd.Session, err = a.svc.Locate(r.Context(), space, called(r)); err != nil { // it was erased before
 				return nil, err
 			}
 			id = cmd.Session
@@ -296,7 +292,7 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 				return nil, errNewest
 			}
 		}
-		name, err := service.FreeVersionID(content, func(name string) (bool, error) { return a.svc.HasMessage(space, id, name) })
+		name, err := service.FreeVersionID(content, func(name string) (bool, error) { return a.svc.HasMessage(r.Context(), space, id, name) })
 		if err != nil {
 			return nil, err
 		}
@@ -409,7 +405,7 @@ func (noRollouts) JudgeVersion(context.Context, string, string, service.Judgemen
 	return false, session.ErrNoSession
 }
 
-func (noRollouts) Trains(string, string, string) bool { return false }
+func (noRollouts) Trains(context.Context, string, string, string) (bool, error) { return false, nil }
 
 func (noRollouts) Learn(context.Context, string, string, string, uint64, []byte) (bool, error) {
 	return false, session.ErrNoSession

@@ -116,7 +116,7 @@ func (a *api) wants(ctx context.Context, s *search, doc *session.Document, said 
 	if late || doc.UpdatedAt.Before(s.from) || s.conflicts && len(doc.Conflicts) == 0 {
 		return found, false, nil
 	}
-	id, err := a.svc.Locate(doc.Space, doc.ID)
+	id, err := a.svc.Locate(ctx, doc.Space, doc.ID)
 	if err != nil {
 		return found, false, err
 	}

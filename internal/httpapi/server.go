@@ -106,21 +106,23 @@ func Handler(svc service.Service, log *slog.Logger) http.Handler {
 	return newAPI(svc, Options{Log: log}).guarded()
 }
 
+// newAPI keeps svc only behind its guard and in the hub, which checks each subscriber itself.
 func newAPI(svc service.Service, o Options) *api {
 	a := &api{
-		svc: svc, log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
-		administer: o.Administer, traces: o.Traces, copies: o.Backup,
+		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
+		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup),
 		digesting: make(chan struct{}, 1),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
-	if a.files = o.Files; a.files == nil {
-		a.files = noFiles{}
+	if o.Files == nil {
+		o.Files = noFiles{}
 	}
-	if a.rollouts = o.Rollouts; a.rollouts == nil {
-		a.rollouts = noRollouts{}
+	if o.Rollouts == nil {
+		o.Rollouts = noRollouts{}
 	}
+	a.files, a.rollouts = a.svc.Files(o.Files), a.svc.Rollouts(o.Rollouts)
 	a.gate, _ = svc.(service.Admitter)
-	a.host, _ = svc.(service.Host)
+	a.host = a.svc.Host()
 	a.upgrader = sync.OnceValue(a.sockets)
 	a.routed = Answering(a.log, a.mux)
 	a.mount()

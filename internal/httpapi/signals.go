@@ -47,14 +47,11 @@ func (a *api) saySignal(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	s.Space, s.Session, s.Actor = space, id, who
-	if err := maySignal(whoOf(r), &s); err != nil {
-		return err
-	}
 	if s.From == "" {
 		s.From = who
 	}
 	from, _ := r.Context().Value(connKey{}).(*push.Conn)
-	if err := a.hub.Say(s, from); err != nil {
+	if err := a.hub.Say(r.Context(), s, from); err != nil {
 		return err
 	}
 	return reply(w, http.StatusAccepted, &signalAnswer{})

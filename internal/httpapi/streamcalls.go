@@ -102,7 +102,7 @@ func (s *stream) do(n uint64, msg *streamMessage) error {
 		}
 		defer stay.leave() // who follows stays
 		if id != "" {
-			if id, err = s.api.svc.Locate(space, id); err != nil {
+			if id, err = s.api.svc.Locate(s.ctx, space, id); err != nil {
 				return err
 			}
 		}
@@ -110,7 +110,7 @@ func (s *stream) do(n uint64, msg *streamMessage) error {
 		if err != nil {
 			return err
 		}
-		return overloaded(s.conn.Follow(push.Following{
+		return overloaded(s.conn.Follow(s.ctx, push.Following{
 			Space: space, Session: id, Since: since, Wait: msg.wait, Mute: msg.mute,
 			Fail:    func(err error) []byte { return failure("", space, msg.session, stay.judge(err)) },
 			Request: n, Answer: acknowledge(msg, nil),

@@ -86,11 +86,6 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	for i := range cmds {
-		if err := a.mayWrite(r, &cmds[i]); err != nil {
-			return err
-		}
-	}
 	all, err := a.writeAll(w, r, cmds, level)
 	if err != nil {
 		return err
@@ -120,7 +115,7 @@ func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Co
 		stay.gaps.Filling = stay.gaps.Filling || a.glance(cmd.Space, name).gaps.Filling
 		a.compare(w, r, cmd.Space, cmd.Session, &stay)
 		if cmd.IfMatch != nil {
-			if whole, err := a.svc.Covers(cmd.Space, cmd.Session, *cmd.IfMatch); !whole && err == nil { // the write reports a fault
+			if whole, err := a.svc.Covers(r.Context(), cmd.Space, cmd.Session, *cmd.IfMatch); !whole && err == nil { // the write reports a fault
 				unmet = cmd
 			}
 		}
@@ -172,7 +167,7 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 	if err := a.meet(ctx, cmd.Space, name); err != nil {
 		return err
 	}
-	if cmd.Session, err = a.svc.Locate(cmd.Space, name); err != nil {
+	if cmd.Session, err = a.svc.Locate(ctx, cmd.Space, name); err != nil {
 		return err
 	}
 	cmd.Do, err = readAction(kind, message, body)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -94,13 +95,13 @@ func (a *api) shortenAnswer(cmd *session.Command, ans *service.Answer) {
 
 // shortSource is the service as followers get it.
 type shortSource struct {
-	service.Service
+	push.Source
 	api *api
 }
 
 // Page implements [push.Source].
 func (s shortSource) Page(space, id string, since vclock.Vector) ([]session.Change, bool, error) {
-	changes, more, err := s.Service.Page(space, id, since)
+	changes, more, err := s.Source.Page(space, id, since)
 	for i := range changes {
 		if m := changes[i].Message; m != nil {
 			s.api.shorten(space, changes[i].Session, &m.Version)

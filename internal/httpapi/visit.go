@@ -99,10 +99,10 @@ func (v *visit) judge(err error) error {
 }
 
 // unmet is [loop.Unmet] for a write that the service has refused.
-func (a *api) unmet(cmd *session.Command, err error) error {
+func (a *api) unmet(ctx context.Context, cmd *session.Command, err error) error {
 	return loop.Unmet(cmd, err, func(v vclock.Vector) bool {
-		whole, fault := a.svc.Covers(cmd.Space, cmd.Session, v)
-		held, damage := a.svc.Held(cmd.Space, cmd.Session) // the session may have come since the write
+		whole, fault := a.svc.Covers(ctx, cmd.Space, cmd.Session, v)
+		held, damage := a.svc.Held(ctx, cmd.Space, cmd.Session) // the session may have come since the write
 		return !whole || !held.IsEmpty() || fault != nil || damage != nil
 	})
 }
@@ -121,7 +121,7 @@ func (a *api) prefetch(w http.ResponseWriter, r *http.Request) error {
 	if a.host != nil {
 		here, err = a.host.Prefetch(r.Context(), space, id)
 	} else {
-		held, fault := a.svc.Held(space, id)
+		held, fault := a.svc.Held(r.Context(), space, id)
 		here, err = !held.IsEmpty(), fault
 	}
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -65,7 +66,7 @@ func subscribe(t *testing.T, n *node.Node) *subscriber {
 	go func() { ended <- hub.Run(t.Context()) }()
 	s := &subscriber{t: t, woken: make(chan struct{}, 1)}
 	var err error
-	s.sub, err = hub.Subscribe("default", "", vclock.Vector{}, false, func() {
+	s.sub, err = hub.Subscribe(service.WithClient(t.Context(), nil), "default", "", vclock.Vector{}, false, func() {
 		select {
 		case s.woken <- struct{}{}:
 		default:

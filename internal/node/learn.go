@@ -25,11 +25,11 @@ type learned struct {
 }
 
 // Trains implements [service.Rollouts].
-func (r *rollouts) Trains(space, id, base string) bool {
+func (r *rollouts) Trains(_ context.Context, space, id, base string) (bool, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	use := r.used[topic{space, id}]
-	return use != nil && use.own.Version == base
+	return use != nil && use.own.Version == base, nil
 }
 
 // Learn implements [service.Rollouts]: the update goes to the core as a file of a session of its own.

@@ -16,10 +16,25 @@ const Prefix = "rollout:"
 // Stored are the beginnings of their ids: the second one is that of a name which was used again.
 var Stored = [...]string{Prefix, "n~~" + Prefix}
 
+// UpdatesPrefix begins the names that [UpdatesOf] gives.
+const UpdatesPrefix = "updates:"
+
+// IsUpdates reports whether a name has the form that [UpdatesOf] gives it: the prefix, a rollout, and the id of a
+// version, which is v, twelve hex digits and perhaps a count.
+func IsUpdates(name string) bool {
+	rest, ok := strings.CutPrefix(name, UpdatesPrefix)
+	at := strings.LastIndex(rest, ":v")
+	if !ok || at < 0 {
+		return false
+	}
+	hash, _, _ := strings.Cut(rest[at+len(":v"):], "-")
+	return len(hash) == 12 && strings.Trim(hash, "0123456789abcdef") == ""
+}
+
 // UpdatesOf names the session to which edges send what they learned from a version.
 func UpdatesOf(id, version string) string {
 	name, _ := session.NameOf(id)
-	return "updates:" + strings.TrimPrefix(name, Prefix) + ":" + version
+	return UpdatesPrefix + strings.TrimPrefix(name, Prefix) + ":" + version
 }
 
 // Messages of a rollout that are read at once, and in all, until there is a version that came to all edges. Of earlier

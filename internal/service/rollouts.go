@@ -21,7 +21,7 @@ type Rollouts interface {
 	JudgeVersion(ctx context.Context, space, id string, j Judgement) (bool, error)
 	Rollout(ctx context.Context, space, id string) (Rollout, error)
 	// Trains reports whether the node uses a version, so that applications may train it.
-	Trains(space, id, base string) bool
+	Trains(ctx context.Context, space, id, base string) (bool, error)
 	// Learn sends what an application has learned from a version to the core. It is false if the next one is there already.
 	Learn(ctx context.Context, space, id, base string, examples uint64, model []byte) (bool, error)
 	// Names lists the rollouts of a space, by session.

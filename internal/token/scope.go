@@ -216,6 +216,15 @@ func (s Scope) Allows(r Right, space, name string) bool {
 	})
 }
 
+// Names is [Scope.Allows] for a session whose name begins with a reserved prefix. A place for some sessions of a space
+// counts only if it spells out the prefix.
+func (s Scope) Names(r Right, space, name, prefix string) bool {
+	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool {
+		return p.right >= r && p.space.matches(space) &&
+			(!p.inside || p.session.matches(name) && strings.HasPrefix(p.session.text, prefix))
+	})
+}
+
 // Enters reports whether the right is given somewhere in the space.
 func (s Scope) Enters(r Right, space string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool { return p.right >= r && p.space.matches(space) })

@@ -1,6 +1,7 @@
 package push
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -232,8 +233,8 @@ type Following struct {
 	Answer         []byte             // to the request: it goes before all that follows from it
 }
 
-// Follow begins a subscription; one to the same topic is replaced.
-func (c *Conn) Follow(w Following) error {
+// Follow begins a subscription for the client of ctx; one to the same topic is replaced.
+func (c *Conn) Follow(ctx context.Context, w Following) error {
 	f := &Follower{conn: c, name: name{w.Space, w.Session}, as: called(w.Space, w.Session), since: w.Since, fail: w.Fail, waits: true}
 	if w.Wait > 0 {
 		f.until = c.hub.now().Later(w.Wait)
@@ -249,7 +250,7 @@ func (c *Conn) Follow(w Following) error {
 	if !w.Mute {
 		begun.note = c.note
 	}
-	sub, err := c.hub.subscribe(begun, f.name, w.Since)
+	sub, err := c.hub.subscribe(ctx, begun, f.name, w.Since)
 	if err != nil {
 		return err
 	}

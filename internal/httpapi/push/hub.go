@@ -189,14 +189,17 @@ const closePatience = 2 * time.Second
 // id "", a space. wake is called when there may be something for [Sub.Next].
 // With patience, a session that is not here yet is waited for; with a token it
 // always is. note is called for each signal in the session, and returns at once;
-// it may be nil.
-func (h *Hub) Subscribe(space, id string, since vclock.Vector, patient bool, wake func(), note func(*Note)) (
-	*Sub, error,
-) {
-	return h.subscribe(&Sub{wake: wake, patient: patient, note: note}, name{space, id}, since)
+// it may be nil. ctx has the client, who must be allowed to read there.
+func (h *Hub) Subscribe(
+	ctx context.Context, space, id string, since vclock.Vector, patient bool, wake func(), note func(*Note),
+) (*Sub, error) {
+	return h.subscribe(ctx, &Sub{wake: wake, patient: patient, note: note}, name{space, id}, since)
 }
 
-func (h *Hub) subscribe(s *Sub, n name, since vclock.Vector) (*Sub, error) {
+func (h *Hub) subscribe(ctx context.Context, s *Sub, n name, since vclock.Vector) (*Sub, error) {
+	if err := service.Check(ctx, service.Read{Space: n.space, Session: n.session}); err != nil {
+		return nil, err
+	}
 	t, err := h.hold(n)
 	if err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package push
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -142,9 +143,12 @@ func (s *signals) leave(n name) {
 	s.tune()
 }
 
-// Say takes a signal of a client, who may be connected by from. Its errors are
-// those of [live.Board.Say] and of the source.
-func (h *Hub) Say(sig live.Signal, from *Conn) error {
+// Say takes a signal of the client of ctx, who may be connected by from. Its errors are
+// those of [service.Check], of [live.Board.Say] and of the source.
+func (h *Hub) Say(ctx context.Context, sig live.Signal, from *Conn) error {
+	if err := service.Check(ctx, service.Signal{Signal: &sig}); err != nil {
+		return err
+	}
 	s := h.signals
 	room := live.Room{Space: sig.Space, Session: sig.Session}
 	if err := s.check(room, &sig); err != nil {

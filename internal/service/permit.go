@@ -1,0 +1,244 @@
+package service
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Action is the closed set of what a client can ask of a node. In all actions Session is the name of a session or its
+// id in the store; where it may be empty, that means the whole space.
+//
+//sumtype:decl
+type Action interface{ isAction() }
+
+type (
+	// Enter needs a right somewhere in a space. It reads no session.
+	Enter struct {
+		Right token.Right
+		Space string
+	}
+	// Reach needs a right in a session. A way in asks for it before it reads the request that says what is to be done.
+	Reach struct {
+		Right          token.Right
+		Space, Session string
+	}
+	// Read reads or follows a session or a space.
+	Read struct{ Space, Session string }
+	// Write gives a command through the routes of sessions.
+	Write struct{ Command *session.Command }
+	// Upload stores a file of a session.
+	Upload struct{ Space, Session string }
+	// Signal says something to those who follow a session.
+	Signal struct{ Signal *live.Signal }
+	// Subscribe listens to a channel of a space.
+	Subscribe struct{ Space, Channel string }
+	// Publish sends to a channel of a space.
+	Publish struct{ Space, Channel string }
+	// SteerRollout starts, pauses or takes back a version of a rollout, or sends an update of its model.
+	SteerRollout struct {
+		Space, Session string
+		Command        *session.Command // that the route made for it; may be nil
+	}
+	// JudgeRollout says whether a version of a rollout works.
+	JudgeRollout struct{ Space, Session string }
+	// ReadStatus reads the state of the node.
+	ReadStatus struct{}
+	// Administer is an act of an administrator.
+	Administer struct{}
+)
+
+func (Enter) isAction()        {}
+func (Reach) isAction()        {}
+func (Read) isAction()         {}
+func (Write) isAction()        {}
+func (Upload) isAction()       {}
+func (Signal) isAction()       {}
+func (Subscribe) isAction()    {}
+func (Publish) isAction()      {}
+func (SteerRollout) isAction() {}
+func (JudgeRollout) isAction() {}
+func (ReadStatus) isAction()   {}
+func (Administer) isAction()   {}
+
+// Permit returns nil if the claims allow all of the actions. nil claims allow everything: the cluster has no tokens.
+// Permit reads nothing, so a refusal cannot tell what exists. It checks the scope of all actions before any other rule.
+// Errors wrap [token.ErrMore], [token.ErrRole], [token.ErrActor] or [token.ErrNeeded].
+//
+// What depends on the content of a session is checked later, by [Authorize] and [session.Protection].
+func Permit(who *token.Claims, actions ...Action) error {
+	if who == nil {
+		return nil
+	}
+	for _, action := range actions {
+		if err := inScope(who, action); err != nil {
+			return err
+		}
+	}
+	for _, action := range actions {
+		if err := withinRules(who, action); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func inScope(who *token.Claims, action Action) error {
+	switch a := action.(type) {
+	case Enter:
+		if who.Scope.Enters(a.Right, a.Space) {
+			return nil
+		}
+		return lacks(who, place(a.Right, a.Space, ""))
+	case Reach:
+		return need(who, a.Right, a.Space, nameOf(a.Session))
+	case Read:
+		return need(who, token.Read, a.Space, nameOf(a.Session))
+	case Write:
+		return need(who, RightFor(a.Command.Do), a.Command.Space, nameOf(a.Command.Session))
+	case Upload:
+		return need(who, token.Write, a.Space, nameOf(a.Session))
+	case Signal:
+		return need(who, token.Write, a.Signal.Space, nameOf(a.Signal.Session))
+	case Subscribe:
+		return need(who, token.Read, a.Space, a.Channel)
+	case Publish:
+		return need(who, token.Write, a.Space, a.Channel)
+	case SteerRollout:
+		return need(who, token.Write, a.Space, nameOf(a.Session))
+	case JudgeRollout:
+		return need(who, token.Read, a.Space, nameOf(a.Session))
+	case ReadStatus:
+		if who.Scope.MayStatus() {
+			return nil
+		}
+		return lacks(who, "status")
+	case Administer:
+		switch {
+		case who.Scope.Admin:
+			return nil
+		case who.Subject == "":
+			return fmt.Errorf("this is for administrators: %w", token.ErrNeeded)
+		}
+		return lacks(who, "admin")
+	}
+	return fmt.Errorf("no rule allows %T: %w", action, token.ErrMore)
+}
+
+// withinRules applies the rules beyond the scope.
+func withinRules(who *token.Claims, action Action) error {
+	switch a := action.(type) {
+	case Write:
+		return mayWrite(who, a.Command)
+	case Upload:
+		return mayUploadOwn(who, a.Space, nameOf(a.Session))
+	case Signal:
+		return maySignal(who, a.Signal)
+	case Publish: // channels carry answers in the making, like the streams of signals
+		return maySay(who, modelapi.Assistant, "channel")
+	case SteerRollout:
+		if a.Command == nil {
+			return mayUseRollout(who, token.Write, a.Space, nameOf(a.Session))
+		}
+		return cmp.Or(mayUseRollout(who, RightFor(a.Command.Do), a.Space, nameOf(a.Session)), maySpeak(who, a.Command))
+	case JudgeRollout:
+		return mayUseRollout(who, token.Read, a.Space, nameOf(a.Session))
+	case Enter, Reach, Read, Subscribe, ReadStatus, Administer:
+	}
+	return nil
+}
+
+// RightFor returns the right that a scope must give for a command.
+func RightFor(do session.Action) token.Right {
+	switch do.(type) {
+	case session.OpenSession, session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext,
+		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Import:
+		return token.Write
+	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate,
+		session.Checkpoint:
+	}
+	return token.Erase
+}
+
+func mayWrite(who *token.Claims, cmd *session.Command) error {
+	name := nameOf(cmd.Session)
+	if err := mayWriteOwn(who, cmd.Space, name, cmd.Do); err != nil {
+		return err
+	}
+	if err := maySpeak(who, cmd); err != nil {
+		return err
+	}
+	if what := removal(cmd.Do); what != "" && !mayRemove(who, cmd.Space, name) {
+		return fmt.Errorf("%s: %w", what, lacks(who, place(token.Erase, cmd.Space, name)))
+	}
+	return nil
+}
+
+// unrestricted reports whether the token may write the whole space with every role.
+func unrestricted(who *token.Claims, space string) bool {
+	return who.Say == nil && who.Scope.Allows(token.Write, space, "")
+}
+
+// mayRemove reports whether the token may remove or hide system messages and the history of a session. An
+// unrestricted token may: it belongs to the application itself, which sets the expiry and the prompts of its sessions.
+func mayRemove(who *token.Claims, space, name string) bool {
+	return unrestricted(who, space) || who.Scope.Allows(token.Erase, space, name)
+}
+
+// removal names the part of a command that removes something whatever the session holds, or returns "".
+func removal(do session.Action) string {
+	switch do := do.(type) {
+	case session.OpenSession:
+		if do.TTL != 0 {
+			return "ttl"
+		}
+	case session.SetExpiry:
+		if !do.Never {
+			return "expiry"
+		}
+	case session.Import:
+		if do.Open != nil && do.Open.TTL != 0 {
+			return "session.ttl"
+		}
+		for i := range do.Changes {
+			c := &do.Changes[i]
+			if c.Open != nil || c.Expiry != "" && c.Expiry != "never" || c.Edit != nil || c.Redact != "" || c.Again != nil {
+				return fmt.Sprintf("changes[%d]", i)
+			}
+		}
+	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession:
+		return "erasure"
+	case session.Append, session.EditMessage, session.RedactMessage: // see [session.Protection]
+	case session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
+		session.CarryLate, session.Checkpoint:
+	}
+	return ""
+}
+
+func need(who *token.Claims, right token.Right, space, name string) error {
+	if who.Scope.Allows(right, space, name) {
+		return nil
+	}
+	return lacks(who, place(right, space, name))
+}
+
+func lacks(who *token.Claims, word string) error {
+	return fmt.Errorf("want %s in its scope, which is %q: %w", word, who.Scope, token.ErrMore)
+}
+
+// place returns the word of a scope that gives a right in a session, or in the whole space for name "".
+func place(right token.Right, space, name string) string {
+	if name == "" {
+		return right.String() + ":" + space
+	}
+	return right.String() + ":" + space + "/" + token.Escaped(name)
+}
+
+func nameOf(id string) string {
+	name, _ := session.NameOf(id)
+	return name
+}

@@ -1,0 +1,231 @@
+package service
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// maySpeak refuses the roles and names in a command that the token does not allow.
+func maySpeak(who *token.Claims, cmd *session.Command) error {
+	if err := maySpeakFor(who, &session.Said{Actor: cmd.Actor, Subject: cmd.Subject}, ""); err != nil {
+		return err
+	}
+	if cmd.Said != nil {
+		if err := maySpeakFor(who, cmd.Said, ""); err != nil {
+			return err
+		}
+	}
+	switch do := cmd.Do.(type) {
+	case session.Append:
+		for i := range do.Messages {
+			if err := maySayDraft(who, &do.Messages[i], fmt.Sprintf("messages[%d]", i)); err != nil {
+				return err
+			}
+		}
+	case session.ClaimTool: // it answers for the tool
+		if err := maySay(who, modelapi.Tool, "claim of a call"); err != nil {
+			return err
+		}
+		return mayBe(who, do.By, "by")
+	case session.CompleteTool:
+		return maySay(who, modelapi.Tool, "result of a call")
+	case session.Import:
+		return mayImport(who, &do)
+	case session.EditMessage, session.RedactMessage: // see mayChange
+	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.SetExpiry,
+		session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate, session.Checkpoint:
+	}
+	return nil
+}
+
+// maySay refuses a role.
+func maySay(who *token.Claims, role, where string) error {
+	if who.MaySay(role) {
+		return nil
+	}
+	return fmt.Errorf("%s: role %.60q, want one of %q: %w", where, role, who.Say, token.ErrRole)
+}
+
+// mayBe refuses a name under which something is written, unless it is empty.
+func mayBe(who *token.Claims, name, where string) error {
+	if name == "" || who.MayBe(name) {
+		return nil
+	}
+	return fmt.Errorf("%s is %.60q, want %q or one of its actors %q: %w", where, name, who.Subject, who.Actors, token.ErrActor)
+}
+
+func maySayDraft(who *token.Claims, d *session.Draft, where string) error {
+	return maySayStored(who, modelapi.Stored{Role: d.Role, Name: d.Name, ToolCallID: d.ToolCallID, Content: d.Content,
+		ToolCalls: d.ToolCalls, More: d.More}, where)
+}
+
+// maySayStored refuses a message whose role is not allowed, or what a model would be told of
+// it: content of role user can hold results of tools, and an item of Responses says by its type
+// whose it is.
+func maySayStored(who *token.Claims, msg modelapi.Stored, where string) error {
+	if who.Say == nil {
+		return nil
+	}
+	if err := maySay(who, msg.Role, where); err != nil {
+		return err
+	}
+	shown := modelapi.Read(msg)
+	roles := []string{}
+	if shown.Role != modelapi.RoleFor(msg.Role) {
+		roles = append(roles, shown.Role)
+	}
+	if len(shown.Results) > 0 && msg.Role != modelapi.Tool {
+		roles = append(roles, modelapi.Tool)
+	}
+	if len(shown.Calls) > 0 {
+		roles = append(roles, modelapi.Assistant)
+	}
+	for _, role := range roles {
+		if err := maySay(who, role, where+", as a model is told it"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maySpeakFor refuses an actor that the token does not allow, and another subject than its own. Only a token that may
+// be anybody keeps the subjects of a copy.
+func maySpeakFor(who *token.Claims, said *session.Said, where string) error {
+	if err := mayBe(who, said.Actor, where+"actor"); err != nil {
+		return err
+	}
+	if said.Subject == "" || said.Subject == who.Subject || slices.Contains(who.Actors, "*") {
+		return nil
+	}
+	return fmt.Errorf("%ssubject is %.60q, want %q: %w", where, said.Subject, who.Subject, token.ErrActor)
+}
+
+// mayImport refuses the roles and names of a copy that the token does not allow. A token with say imports nothing but
+// messages: changes could be of any role.
+func mayImport(who *token.Claims, do *session.Import) error {
+	for i := range do.Messages {
+		if err := maySayDraft(who, &do.Messages[i].Draft, fmt.Sprintf("messages[%d]", i)); err != nil {
+			return err
+		}
+	}
+	for i := range do.Changes {
+		if who.Say != nil {
+			return fmt.Errorf("changes take all roles: %w", token.ErrRole)
+		}
+		if tool := do.Changes[i].Tool; tool != nil {
+			if err := mayBe(who, tool.By, fmt.Sprintf("changes[%d].tool.by", i)); err != nil {
+				return err
+			}
+		}
+	}
+	for where, said := range speakers(do) {
+		if err := maySpeakFor(who, said, where); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// speakers yields the records of an import that become the actor and subject of an op, each with its path.
+func speakers(do *session.Import) iter.Seq2[string, *session.Said] {
+	return func(yield func(string, *session.Said) bool) {
+		if do.Open != nil && !yield("session.", &do.Open.Said) {
+			return
+		}
+		for i := range do.Messages {
+			if !yield(fmt.Sprintf("messages[%d].record.", i), &do.Messages[i].Record.Said) {
+				return
+			}
+		}
+		for i := range do.Changes {
+			if !yield(fmt.Sprintf("changes[%d].", i), &do.Changes[i].Said) {
+				return
+			}
+		}
+	}
+}
+
+// maySignal refuses a foreign actor, and words of an answer in the making from a client that may not give answers.
+// From is no name: it tells the pages of one person apart, and a signal has its actor beside it.
+func maySignal(who *token.Claims, s *live.Signal) error {
+	if err := mayBe(who, s.Actor, "actor"); err != nil || s.Stream == "" {
+		return err
+	}
+	return maySay(who, modelapi.Assistant, "stream")
+}
+
+// ActorOf returns the author of a write: the name that the client gave, if the token allows it, or else the token's
+// subject. where says where the name came from.
+func ActorOf(who *token.Claims, name, where string) (string, error) {
+	if who == nil {
+		return name, nil
+	}
+	return cmp.Or(name, who.Subject), mayBe(who, name, where)
+}
+
+// FindMessage returns a message of the session that a command is about.
+type FindMessage = func(cmd *session.Command, id string) (session.Message, error)
+
+// Authorize checks commands that are written together, and completes them with the client's subject, actor and
+// [session.Protection]. It calls find only after [Permit] has allowed all of them.
+func Authorize(who *token.Claims, find FindMessage, cmds ...*session.Command) error {
+	if who == nil {
+		return nil
+	}
+	actions := make([]Action, len(cmds))
+	for i, cmd := range cmds {
+		actions[i] = Write{cmd}
+	}
+	if err := Permit(who, actions...); err != nil {
+		return err
+	}
+	for _, cmd := range cmds {
+		if err := mayChange(who, cmd, find); err != nil {
+			return err
+		}
+		sign(who, cmd)
+		if !mayRemove(who, cmd.Space, nameOf(cmd.Session)) {
+			cmd.Protect = &session.Protection{Roles: who.Say}
+		}
+	}
+	return nil
+}
+
+// sign puts the client's names on a command. Only an unrestricted token imports records without an actor.
+func sign(who *token.Claims, cmd *session.Command) {
+	cmd.Actor, cmd.Subject = cmp.Or(cmd.Actor, who.Subject), who.Subject
+	if unrestricted(who, cmd.Space) {
+		return
+	}
+	if cmd.Said != nil {
+		cmd.Said.Actor = cmp.Or(cmd.Said.Actor, cmd.Actor)
+	}
+	if do, ok := cmd.Do.(session.Import); ok {
+		for _, said := range speakers(&do) {
+			said.Actor = cmp.Or(said.Actor, cmd.Actor)
+		}
+	}
+}
+
+// mayChange refuses to edit or redact a message of a role that the token does not allow.
+func mayChange(who *token.Claims, cmd *session.Command, find FindMessage) error {
+	edit, changes := cmd.Do.(session.EditMessage)
+	if redact, ok := cmd.Do.(session.RedactMessage); ok {
+		edit.ID, changes = redact.ID, true
+	}
+	if !changes || who.Say == nil {
+		return nil
+	}
+	msg, err := find(cmd, edit.ID)
+	if err != nil {
+		return err
+	}
+	return maySayStored(who, modelapi.Stored{Role: msg.Role, Content: edit.Content}, "message that is there")
+}
