@@ -51,6 +51,7 @@ var layers = map[string]int{
 	"internal/secret":              55, // follows credentials
 	"internal/service":             57, // follows loop and intake
 	"internal/telemetry":           50,
+	"internal/redislist":           25, // follows session; the permission check reads it too
 	"internal/rollout":             30, // follows session
 	"internal/fedavg":              10,
 	"internal/trust":               40, // follows protocol/peers
@@ -79,7 +80,7 @@ var layers = map[string]int{
 var pure = []string{
 	"vclock", "clocksync", "conflict", "session", "protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive", "sim/netem",
 	"internal/ahead", "internal/loop", "internal/intake", "internal/refusal", "internal/rollout", "internal/fedavg", "internal/chatfile", "internal/modelapi",
-	"internal/token", "internal/trust", "internal/wire", "internal/rawjson", "internal/store/kv", "internal/store/journal",
+	"internal/redislist", "internal/token", "internal/trust", "internal/wire", "internal/rawjson", "internal/store/kv", "internal/store/journal",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds

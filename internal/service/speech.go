@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/redislist"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/session"
@@ -63,13 +64,13 @@ func mayBe(who *token.Claims, name, where string) error {
 
 func maySayDraft(who *token.Claims, d *session.Draft, where string) error {
 	return maySayStored(who, modelapi.Stored{Role: d.Role, Name: d.Name, ToolCallID: d.ToolCallID, Content: d.Content,
-		ToolCalls: d.ToolCalls, More: d.More}, where)
+		ToolCalls: d.ToolCalls, More: d.More}, d.Metadata, where)
 }
 
 // maySayStored refuses a message whose role is not allowed, or what a model would be told of
 // it: content of role user can hold results of tools, and an item of Responses says by its type
-// whose it is.
-func maySayStored(who *token.Claims, msg modelapi.Stored, where string) error {
+// whose it is. A client of Redis may read yet other roles from a message of role value.
+func maySayStored(who *token.Claims, msg modelapi.Stored, metadata []byte, where string) error {
 	if who.Say == nil {
 		return nil
 	}
@@ -89,6 +90,11 @@ func maySayStored(who *token.Claims, msg modelapi.Stored, where string) error {
 	}
 	for _, role := range roles {
 		if err := maySay(who, role, where+", as a model is told it"); err != nil {
+			return err
+		}
+	}
+	for _, role := range redislist.Roles(msg.Role, msg.Content, metadata) {
+		if err := maySay(who, role, where+", as a client of Redis reads it"); err != nil {
 			return err
 		}
 	}
@@ -227,5 +233,5 @@ func mayChange(who *token.Claims, cmd *session.Command, find FindMessage) error 
 	if err != nil {
 		return err
 	}
-	return maySayStored(who, modelapi.Stored{Role: msg.Role, Content: edit.Content}, "message that is there")
+	return maySayStored(who, modelapi.Stored{Role: msg.Role, Content: edit.Content}, edit.Metadata, "message that is there")
 }
