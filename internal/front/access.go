@@ -47,6 +47,8 @@ type Access struct {
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // set by Serve
 	audit  *audit.Log
+
+	redisConns int // file descriptors that the API leaves to clients of Redis
 }
 
 // OpenAccess reads what there is about tokens and certificates.
@@ -170,7 +172,7 @@ func (a *Access) Serve(ctx context.Context, around func(http.Handler) http.Handl
 	if around != nil {
 		srv.HTTP.Handler = around(srv.HTTP.Handler)
 	}
-	l := forClients(a.cfg.Listener)
+	l := forClients(a.cfg.Listener, a.redisConns)
 	if a.web != nil { // outermost: the server looks there for the certificates that clients show
 		l = tls.NewListener(l, a.web.config())
 	}

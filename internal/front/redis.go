@@ -12,12 +12,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/token"
 )
 
-// RedisParts serves clients of Redis, if they are to be served.
+// RedisParts serves clients of Redis, if they are to be served. They get at most a quarter of the file
+// descriptors for clients, and the API the rest. Call it before [Access.Serve].
 func (a *Access) RedisParts(cfg node.RedisConfig) []lifecycle.Part {
 	if cfg.Listen == "" {
 		return nil
 	}
 	n := a.node
+	a.redisConns = min(redisapi.MaxClients, max(int(node.ClientDescriptors()/4), 2))
+	guests := min(redisapi.MaxGuests, a.redisConns/2, max(n.Clients()/4, 1))
 	return []lifecycle.Part{{Name: "redis", Run: func(ctx context.Context) error {
 		l, err := ListenLater(ctx, "redis.listen", cfg.Listen, n.Log())
 		if err != nil {
@@ -28,7 +31,10 @@ func (a *Access) RedisParts(cfg node.RedisConfig) []lifecycle.Part {
 			l = tls.NewListener(l, a.web.config())
 		}
 		who := redisAccess{a.server(), a.cfg.Tokens.Require == node.RequireAlways || beyond && !a.cfg.Insecure}
-		s := redisapi.Server{Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who}
+		s := redisapi.Server{
+			Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who,
+			Audit: a.audit, Budget: n.Budget(), Clients: a.redisConns, Guests: guests,
+		}
 		return s.Serve(ctx, l)
 	}}}
 }

@@ -83,7 +83,7 @@ func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 
 // forClients bounds the connections of clients, and has others wait. The node needs some
 // file descriptors by itself: a store that cannot open its next file takes no more
-// writes.
-func forClients(l net.Listener) net.Listener {
-	return netutil.LimitListener(l, int(node.ClientDescriptors()))
+// writes. Another listener has so many of the descriptors for clients.
+func forClients(l net.Listener, others int) net.Listener {
+	return netutil.LimitListener(l, max(int(node.ClientDescriptors())-others, 1))
 }

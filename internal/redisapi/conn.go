@@ -1,28 +1,19 @@
 package redisapi
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
+	"container/list"
 	"context"
 	"errors"
+	"io"
 	"net"
-	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/loop"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/session"
-)
-
-const (
-	maxTogether = 128              // commands of a pipeline in one commit
-	maxQueued   = 4096             // commands between MULTI and EXEC
-	halfCommand = 30 * time.Second // to send the rest of a command
-	slowReader  = 30 * time.Second // to take replies
 )
 
 // request is a command as it came.
@@ -32,179 +23,189 @@ type request struct {
 }
 
 type conn struct {
-	server *Server
-	nc     net.Conn
-	r      reader
-	id     int64
-	name   string
-	space  int // in Server.Spaces
-	token  string
-	who    *token.Claims // nil: everything is allowed
+	server  *Server
+	nc      net.Conn
+	address string
+	id      int64
+	name    string
+	space   int // in Server.Spaces
+	in      input
+	out     output
+	replies meter // of the commands that are being answered
 
-	queued  []request // nil: no MULTI
-	spoilt  bool      // a queued command was refused
-	watched map[string]string
+	life context.Context         // ends when the node cuts the connection off
+	cut  context.CancelCauseFunc // the cause is the last reply; any goroutine may call it
 
-	channels, patterns map[string]struct{} // guarded by the hub
+	present   atomic.Pointer[identity] // nil: a guest
+	stopWatch func()                   // of the present token; may be nil
 
-	mu sync.Mutex // guards w, and its order
-	w  writer
+	guestAt    *list.Element // in Server.guests, and guarded like them
+	guestTimer *time.Timer
+
+	queued      []request // nil: no MULTI
+	spoilt      bool      // a queued command was refused
+	watched     map[string]string
+	queueMemory meter
+	watchMemory meter
+
+	topics      map[subject]subscription // changed under the lock of the hub
+	topicMemory meter
 }
 
 func newConn(s *Server, nc net.Conn, id int64) *conn {
-	return &conn{
-		server: s, nc: nc, id: id, r: reader{bufio.NewReaderSize(nc, maxLine)},
-		w:        writer{bufio.NewWriterSize(nc, 16<<10), 2},
-		channels: map[string]struct{}{}, patterns: map[string]struct{}{},
+	c := &conn{server: s, nc: nc, address: nc.RemoteAddr().String(), id: id}
+	c.in.from, c.out.version = nc, 2
+	c.life, c.cut = context.WithCancelCause(context.Background())
+	for _, m := range c.meters() {
+		m.open = c.hold
 	}
+	return c
 }
 
-// readUntil sets the deadline for reading, and reports whether more commands are taken. The
-// check comes second, so that the deadline set at the end of reading is never overwritten unnoticed.
-func (c *conn) readUntil(reading context.Context, deadline time.Time) bool {
-	return c.nc.SetReadDeadline(deadline) == nil && reading.Err() == nil
+func (c *conn) meters() []*meter {
+	return []*meter{&c.in.buffer, &c.in.parsed, &c.out.memory, &c.replies, &c.queueMemory, &c.watchMemory, &c.topicMemory}
 }
 
-// serve answers until the client leaves or reading ends. Commands are carried out with ctx.
+// lastWord is how long a connection that is cut off has to take the reason.
+const lastWord = time.Second
+
+// serve answers until the client leaves, reading ends or the connection is cut off. Commands are
+// carried out with ctx.
 func (c *conn) serve(reading, ctx context.Context) {
+	reading, endReading := context.WithCancel(reading)
+	defer endReading()
+	ctx, endWork := context.WithCancelCause(ctx)
+	defer endWork(nil)
 	defer context.AfterFunc(reading, func() { _ = c.nc.SetReadDeadline(time.Now()) })() // fails only if closed
-	for c.readUntil(reading, time.Time{}) {
-		if _, err := c.r.Peek(1); err != nil || !c.readUntil(reading, time.Now().Add(halfCommand)) {
-			return
-		}
-		var list []request
-		for {
-			args, err := c.r.command()
-			if errors.Is(err, errProtocol) {
-				c.answer(ctx, list)
-				c.reply(failure("ERR " + strings.Replace(err.Error(), "protocol error", "Protocol error", 1)))
-			}
-			if err != nil {
-				return
-			}
-			if len(args) > 0 {
-				list = append(list, request{strings.ToLower(string(args[0])), args[1:]})
-			}
-			if len(list) == maxTogether || !c.r.whole() {
-				break
-			}
-		}
-		if !c.answer(ctx, list) {
-			return
-		}
+	defer context.AfterFunc(c.life, func() {
+		endReading()
+		endWork(context.Cause(c.life))
+		time.AfterFunc(lastWord, func() { _ = c.nc.Close() }) // ends a write that the client does not take
+	})()
+	if err := c.logOut(); err != nil {
+		c.reply(failureOf(err))
+		return
 	}
-}
-
-// whole reports whether another command has come already.
-func (r reader) whole() bool {
-	b, err := r.Peek(r.Buffered())
-	if err != nil || len(b) == 0 {
-		return false
-	}
-	left := 1
-	for first := true; left > 0; first = false {
-		end := bytes.IndexByte(b, '\n')
-		if end < 0 {
-			return false
-		}
-		line := bytes.TrimSuffix(b[:end], []byte("\r"))
-		b = b[end+1:]
-		if first && (len(line) == 0 || line[0] != '*') {
-			return true
-		}
-		n := 0
-		if len(line) > 1 {
-			n, _ = strconv.Atoi(string(line[1:])) // what is no number is refused when it is read
+	for {
+		list, err := c.read(reading)
+		if err == nil && c.answer(ctx, list) {
+			continue
 		}
 		switch {
-		case first:
-			left = max(n, 0)
-			continue
-		case n < 0 || n+2 > len(b):
-			return n < 0
+		case c.life.Err() != nil:
+			c.reply(c.refuse("connection", "", "", context.Cause(c.life)))
+		case errors.Is(err, errProtocol) && c.answer(ctx, list):
+			c.refuseInput(failure("ERR " + strings.Replace(err.Error(), "protocol error", "Protocol error", 1)))
+		case errors.Is(err, refusal.ErrMemoryShare) && c.answer(ctx, list):
+			c.refuseInput(failureOf(err))
 		}
-		b = b[n+2:]
-		left--
+		return
 	}
-	return true
 }
 
-func (c *conn) reply(list ...any) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	_ = c.nc.SetWriteDeadline(time.Now().Add(slowReader))
-	for _, one := range list {
-		c.w.reply(one)
+// refuseInput sends the last reply, and drops what the client still sends for a moment. Most clients
+// send a whole command before they read, and would otherwise see a reset instead of the reply.
+func (c *conn) refuseInput(why failure) {
+	c.server.hub.leave(c)
+	half, ok := c.nc.(interface{ CloseWrite() error })
+	if c.reply(why) && ok && half.CloseWrite() == nil && c.nc.SetReadDeadline(time.Now().Add(lastWord)) == nil {
+		_, _ = io.Copy(io.Discard, c.nc) // the connection ends, whatever ends the copy
 	}
-	return c.w.Flush() == nil
 }
 
-// push sends what another client published. A client that does not read is cut off.
-func (c *conn) push(v any) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	_ = c.nc.SetWriteDeadline(time.Now().Add(time.Second))
-	if c.w.reply(v); c.w.Flush() != nil {
-		_ = c.nc.Close() // its reader sees that
+// close ends the connection and gives back all that it holds.
+func (c *conn) close() {
+	c.server.hub.leave(c)
+	c.cut(net.ErrClosed)
+	_ = c.nc.Close() // nothing is left to say
+	c.out.senders.Wait()
+	c.forget()
+	c.in.giveBack()
+	for _, m := range c.meters() {
+		m.release()
 	}
 }
 
 // answer carries out commands in their order, those about keys together; false ends the connection.
 func (c *conn) answer(ctx context.Context, list []request) bool {
-	refused := c.identify()
-	for len(list) > 0 {
-		if name := list[0].name; refused != nil && name != "auth" && name != "hello" && name != "quit" {
-			if !c.reply(failureOf(refused)) {
-				return false
-			}
-			list = list[1:]
-			continue
-		}
-		n := 0
-		for n < len(list) && c.queued == nil && commands[list[n].name].do != nil {
-			n++
-		}
-		if n == 0 {
-			reply, goes := c.own(ctx, &list[0])
-			if !c.reply(reply) || !goes {
-				return false
-			}
-			refused = c.identify()
-			list = list[1:]
-			continue
-		}
-		replies, err := c.together(ctx, list[:n], nil)
-		for i := range replies {
-			if err != nil {
-				replies[i] = failureOf(err)
-			}
-		}
-		if !c.reply(replies...) {
+	for len(list) > 0 && c.life.Err() == nil {
+		replies, goes := c.next(ctx, list)
+		if !c.reply(replies...) || !goes {
 			return false
 		}
-		list = list[n:]
+		if c.replies.release(); c.queued == nil {
+			c.queueMemory.release() // only now: the reply to EXEC may hold queued arguments
+		}
+		list = list[len(replies):]
 	}
-	return true
+	return len(list) == 0
 }
 
-// identify looks again whether the client's token holds.
-func (c *conn) identify() (err error) {
-	if c.server.Access != nil {
-		c.who, err = c.server.Access.Client(c.token)
+// next carries out the first command, and perhaps some after it. It returns a reply for each.
+func (c *conn) next(ctx context.Context, list []request) (replies []any, goes bool) {
+	first := &list[0]
+	if err := c.identify(); err != nil {
+		if c.discard(); first.name != "auth" && first.name != "hello" && first.name != "quit" {
+			return []any{c.refuse(first.name, c.server.Spaces[c.space], "", err)}, true
+		}
 	}
-	return err
+	n := 0
+	for n < len(list) && c.queued == nil && commands[list[n].name].do != nil {
+		n++
+	}
+	if n == 0 {
+		reply, goes := c.own(ctx, first)
+		return []any{reply}, goes
+	}
+	return c.pipeline(ctx, list[:n]), true
 }
 
-// together carries out commands about keys in one transaction. Each has a reply, unless there is an
-// error: then none was carried out. before may refuse all.
-func (c *conn) together(ctx context.Context, list []request, before func(*txn) error) ([]any, error) {
+// pipeline carries out the first of some commands about keys, and perhaps more of them.
+func (c *conn) pipeline(ctx context.Context, list []request) []any {
+	space := c.server.Spaces[c.space]
+	replies, err := c.together(ctx, batch{list: list})
+	if half, ok := errors.AsType[*halfDone](err); ok {
+		if half.index > 0 {
+			return c.pipeline(ctx, list[:half.index])
+		}
+		return []any{c.refuse(list[0].name, space, half.session, half.err)}
+	}
+	if err != nil {
+		replies = make([]any, len(list))
+		for i := range replies {
+			replies[i] = c.refuse(list[i].name, space, "", err)
+		}
+	}
+	return replies
+}
+
+// halfDone ends a transaction without effect because a command was refused after it had written,
+// such as SET with an expiry that the token may not set.
+type halfDone struct {
+	index   int // of the command
+	session string
+	err     error
+}
+
+func (h *halfDone) Error() string { return h.err.Error() }
+
+// batch is commands about keys for one transaction.
+type batch struct {
+	list   []request
+	atomic bool             // all or none are carried out; else the transaction may end after any of them
+	before func(*txn) error // may refuse all; nil: nothing does
+}
+
+// together carries out commands in one transaction, and returns the replies of those that were
+// carried out. With an error none was.
+func (c *conn) together(ctx context.Context, b batch) ([]any, error) {
 	space := c.server.Spaces[c.space]
 	if !c.server.Store.Behind(space) {
-		return c.attempt(ctx, list, before, nil)
+		return c.attempt(ctx, b, nil)
 	}
 	absent := &absences{judged: map[string]error{}}
 	for {
-		replies, err := c.attempt(ctx, list, before, absent)
+		replies, err := c.attempt(ctx, b, absent)
 		if !errors.Is(err, errUnjudged) {
 			return replies, err
 		}
@@ -213,53 +214,105 @@ func (c *conn) together(ctx context.Context, list []request, before func(*txn) e
 }
 
 // attempt is one try of together. It returns errUnjudged if a reply rests on a session that absent has yet to meet.
-func (c *conn) attempt(ctx context.Context, list []request, before func(*txn) error, absent *absences) ([]any, error) {
-	replies := make([]any, len(list))
+func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies []any, err error) {
 	writes := false
-	for _, r := range list {
+	for _, r := range b.list {
 		writes = writes || commands[r.name].writes
 	}
-	space := c.server.Spaces[c.space]
-	run := func(t *txn) error {
-		t.space, t.now, t.cursors, t.views = space, time.Now(), &c.server.cursors, &c.server.views
-		t.access, t.who, t.origin = c.server.Access, c.who, c.server.Store.Origin()
-		if before != nil {
-			if err := before(t); err != nil {
-				return err
-			}
-		}
-		for i, r := range list {
-			e := commands[r.name]
-			if len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most {
-				replies[i] = failureOf(errArity(r.name))
-				continue
-			}
-			t.missed, t.wrote = t.missed[:0], false
-			reply, err := e.do(t, r.args)
-			if errors.Is(err, session.ErrCorrupt) { // it is repaired, and all done again
-				return err
-			}
-			if absent != nil && !t.wrote {
-				err = cmp.Or(absent.refusal(t.missed), err)
-			}
-			if replies[i] = reply; err != nil {
-				replies[i] = failureOf(err)
-			}
-		}
-		if absent != nil && len(absent.open) > 0 {
-			return errUnjudged
-		}
-		return nil
+	t := &txn{}
+	run := func(r session.Reader, w loop.Writing) (err error) {
+		c.replies.release()
+		t = c.begin(r, w)
+		replies, err = t.run(b, absent)
+		return err
 	}
-	var err error
+	space := c.server.Spaces[c.space]
 	if writes {
-		name := ""
-		if c.who != nil {
-			name = c.who.Subject
-		}
-		err = c.server.Store.Together(ctx, space, intake.ClientOf(name, c.nc.RemoteAddr().String()), func(w loop.Writing) error { return run(&txn{Reader: w, w: w}) })
+		err = c.server.Store.Together(ctx, space, c.present.Load().client, func(w loop.Writing) error { return run(w, w) })
 	} else {
-		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(&txn{Reader: r}) })
+		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, nil) })
+	}
+	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) {
+		c.record(space, &t.trail, err)
 	}
 	return replies, err
+}
+
+// begin returns a transaction of the connection; w is nil if it only reads.
+func (c *conn) begin(r session.Reader, w loop.Writing) *txn {
+	s := c.server
+	return &txn{
+		Reader: r, w: w, space: s.Spaces[c.space], now: time.Now(), origin: s.Store.Origin(),
+		who: c.present.Load().who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
+	}
+}
+
+// run carries out the commands of a batch, and returns their replies.
+func (t *txn) run(b batch, absent *absences) ([]any, error) {
+	if b.before != nil {
+		if err := b.before(t); err != nil {
+			return nil, err
+		}
+	}
+	replies := make([]any, 0, len(b.list))
+	for i, r := range b.list {
+		if b.atomic && t.visits > MaxVisits {
+			return nil, errVisits
+		}
+		if !b.atomic && (t.replied > togetherBytes || t.visits > togetherVisits) {
+			break
+		}
+		reply, err := t.command(r)
+		if errors.Is(err, session.ErrCorrupt) { // it is repaired, and all done again
+			return nil, err
+		}
+		if err != nil && t.changed && (lacksRight(err) || errors.Is(err, refusal.ErrMemoryShare)) {
+			return nil, &halfDone{i, t.refused, err}
+		}
+		if absent != nil && !t.wrote {
+			err = cmp.Or(absent.refusal(t.missed), err)
+		}
+		if err != nil {
+			reply = failureOf(err)
+		}
+		replies = append(replies, reply)
+	}
+	if absent != nil && len(absent.open) > 0 {
+		return nil, errUnjudged
+	}
+	return replies, nil
+}
+
+// command carries out one command. Afterwards only its reply counts as memory of the client.
+func (t *txn) command(r request) (any, error) {
+	e := commands[r.name]
+	t.call, t.missed, t.wrote, t.changed, t.listing = r.name, t.missed[:0], false, false, false
+	if len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most {
+		return nil, errArity(r.name)
+	}
+	t.reveals = !e.writes || r.name == "getdel" || r.name == "lpop" || r.name == "rpop"
+	replied, used := t.replied, t.memory.used
+	reply, err := e.do(t, r.args)
+	reserved := t.replied - replied
+	if err != nil {
+		reserved = 0
+	}
+	t.replied = replied + reserved
+	t.memory.sub(t.memory.used - used - reserved)
+	if err == nil && !e.writes { // a command that writes reserves a large reply before it writes
+		err = t.reserve(max(sizeOf(reply)-reserved, 0))
+	}
+	return reply, err
+}
+
+// reserve counts n bytes of the reply, unless the reply or the client's memory would pass its limit.
+func (t *txn) reserve(n int) error {
+	if t.replied+n > MaxReply {
+		return errReply
+	}
+	if err := t.memory.add(n); err != nil {
+		return err
+	}
+	t.replied += n
+	return nil
 }

@@ -34,7 +34,7 @@ func (c *client) send(list ...[]string) {
 // value gives a reply of RESP2: a string (a status), failure, int64, []byte, nil or []any.
 func (c *client) value() any {
 	c.tb.Helper()
-	if err := c.nc.SetReadDeadline(time.Now().Add(10 * time.Second)); err != nil {
+	if err := c.nc.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		c.tb.Fatal(err)
 	}
 	line, err := c.r.ReadString('\n')

@@ -5,5 +5,6 @@
 // a conversation that was written by a client of Redis can be read and continued over HTTP, and the
 // other way round. Strings, hashes and sets lie in the context below "redis".
 //
-// Commands of a pipeline are carried out in one commit, those between MULTI and EXEC too.
+// Commands between MULTI and EXEC are carried out in one commit, and so are those of a short pipeline.
+// Package service decides what a client may do. limits.go has what a client may make the node keep.
 package redisapi

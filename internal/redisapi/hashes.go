@@ -91,6 +91,9 @@ func hmget(t *txn, args [][]byte) (any, error) {
 	list := make([]any, len(args)-1)
 	for i, name := range args[1:] {
 		if b := p.field(name); b != nil {
+			if err := t.reserve(sizeOf(b)); err != nil {
+				return nil, err
+			}
 			list[i] = b
 		}
 	}

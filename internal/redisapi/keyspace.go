@@ -3,6 +3,7 @@ package redisapi
 import (
 	"errors"
 	"regexp"
+	"regexp/syntax"
 	"strconv"
 	"strings"
 	"sync"
@@ -78,12 +79,12 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		return t.write(name, session.SetExpiry{In: kept}, nil)
 	}
 	if list {
-		all, err := t.messages(h)
+		all, err := t.shown(h)
 		if err != nil {
 			return err
 		}
-		for i := range all {
-			if err := t.write(name, session.RedactMessage{ID: all[i].ID}, nil); err != nil {
+		for _, id := range all {
+			if err := t.write(name, session.RedactMessage{ID: id}, nil); err != nil {
 				return err
 			}
 		}
@@ -195,6 +196,7 @@ func (t *txn) keysOf(after string, limit int) (keys [][]byte, next string, err e
 	if err != nil {
 		return nil, "", err
 	}
+	t.listing, t.visits = true, t.visits+len(names)
 	for _, id := range names {
 		name, _ := session.NameOf(id)
 		h, err := t.hold(name)
@@ -222,15 +224,22 @@ func (t *txn) keysOf(after string, limit int) (keys [][]byte, next string, err e
 	return keys, next, nil
 }
 
-// pattern reads a glob of Redis.
+// pattern reads a glob of Redis. It returns nil for a malformed one, which matches nothing.
+// A match takes time in proportion to the length of the name.
 func pattern(glob string) (*regexp.Regexp, error) {
+	if len(glob) > MaxPattern {
+		return nil, errPattern
+	}
 	var b strings.Builder
+	wildcards := 0
 	b.WriteString(`(?s)\A`)
 	for i := 0; i < len(glob); i++ {
 		switch c := glob[i]; c {
 		case '*':
+			wildcards++
 			b.WriteString(`.*`)
 		case '?':
+			wildcards++
 			b.WriteString(`.`)
 		case '[':
 			end := strings.IndexByte(glob[i+1:], ']')
@@ -246,6 +255,7 @@ func pattern(glob string) (*regexp.Regexp, error) {
 			}
 			b.WriteString(set + "]")
 			i += end + 1
+			wildcards++
 		case '\\':
 			if i+1 < len(glob) {
 				i++
@@ -255,37 +265,51 @@ func pattern(glob string) (*regexp.Regexp, error) {
 			b.WriteString(regexp.QuoteMeta(glob[i : i+1]))
 		}
 	}
-	return regexp.Compile(b.String() + `\z`)
+	if wildcards > MaxWildcards {
+		return nil, errWildcards
+	}
+	match, err := regexp.Compile(b.String() + `\z`)
+	if _, malformed := errors.AsType[*syntax.Error](err); malformed {
+		return nil, nil
+	}
+	return match, err
 }
 
 const scanned = 256 // sessions in one go
 
-func allKeys(t *txn, args [][]byte) (any, error) {
-	match, err := pattern(string(args[0]))
-	if err != nil {
-		return []any{}, nil
-	}
-	list := []any{}
+// eachKey visits all keys that the client may read.
+func (t *txn) eachKey(visit func(key []byte) error) error {
 	for after := ""; ; {
 		keys, next, err := t.keysOf(after, scanned)
-		if err != nil {
-			return nil, err
+		for i := 0; err == nil && i < len(keys); i++ {
+			err = visit(keys[i])
 		}
-		for _, key := range keys {
-			if match.Match(key) {
-				list = append(list, key)
-			}
-		}
-		if after = next; next == "" {
-			return list, nil
+		if after = next; err != nil || next == "" {
+			return err
 		}
 	}
 }
 
+func allKeys(t *txn, args [][]byte) (any, error) {
+	list := []any{}
+	match, err := pattern(string(args[0]))
+	if match == nil {
+		return list, err
+	}
+	err = t.eachKey(func(key []byte) error {
+		if !match.Match(key) {
+			return nil
+		}
+		list = append(list, key)
+		return t.reserve(sizeOf(key))
+	})
+	return list, err
+}
+
 func dbsize(t *txn, _ [][]byte) (any, error) {
-	list, err := allKeys(t, [][]byte{[]byte("*")})
-	all, _ := list.([]any)
-	return len(all), err
+	n := 0
+	err := t.eachKey(func([]byte) error { n++; return nil })
+	return n, err
 }
 
 // cursors remember where scans are to go on. Clients with several connections go on at another one.
@@ -321,8 +345,8 @@ func scan(t *txn, args [][]byte) (any, error) {
 		}
 	}
 	match, err := pattern(glob)
-	if err != nil {
-		return []any{[]byte("0"), []any{}}, nil
+	if match == nil {
+		return []any{[]byte("0"), []any{}}, err
 	}
 	after, known := t.cursors.at(at)
 	if at != 0 && !known { // an empty reply would end the scan as if it were complete

@@ -2,25 +2,55 @@ package redisapi
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
+	"github.com/causeway-sync/causeway/internal/redislist"
 	"github.com/causeway-sync/causeway/session"
 )
 
 // item is an element of a list, and the message that it is.
 type item struct {
-	id    string
-	bytes []byte
+	id      string
+	message *session.Message // nil: it is read again when it is needed
+	shape   redislist.Shape  // that the reader wants
+	head    bool             // it stands among those that were pushed at the head
+	noted   bool             // a client of Redis wrote it
+	order   int              // its place in the session, or that of the message which it replaced
 }
 
-// messages reads the messages of a session that were not taken away.
-func (t *txn) messages(h *held) ([]session.Message, error) {
-	if !h.there {
-		return nil, nil
+const (
+	pageMessages = 32      // that are read at a time
+	keptBytes    = 2 << 20 // of the messages of a list that stay in memory during a command
+)
+
+// eachMessage visits the messages of a session in their order, also the redacted ones.
+func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
+	for after := ""; h.there; {
+		page, next, err := session.Messages(t, t.space, h.id, session.Query{After: after, Limit: pageMessages})
+		t.visits += len(page)
+		for i := 0; err == nil && i < len(page); i++ {
+			err = visit(&page[i])
+		}
+		if after = next; err != nil || next == "" {
+			return err
+		}
 	}
-	all, _, err := session.Messages(t, t.space, h.id, session.Query{})
-	return slices.DeleteFunc(all, func(m session.Message) bool { return m.Redacted }), err
+	return nil
+}
+
+// shown returns the ids of the messages of a session that were not taken away.
+func (t *txn) shown(h *held) (ids []string, err error) {
+	err = t.eachMessage(h, func(m *session.Message) error {
+		if m.Redacted {
+			return nil
+		}
+		ids = append(ids, strings.Clone(m.ID))
+		return t.memory.add(valueBytes + len(m.ID))
+	})
+	return ids, err
 }
 
 // count is how many messages a session shows.
@@ -28,7 +58,7 @@ func (t *txn) count(h *held) (int, error) {
 	if !h.there || h.count >= 0 {
 		return max(h.count, 0), nil
 	}
-	all, err := t.messages(h)
+	all, err := t.shown(h)
 	if err != nil {
 		return 0, err
 	}
@@ -41,7 +71,8 @@ func (t *txn) hasMessages(h *held) (bool, error) {
 		return h.count > 0, nil
 	}
 	for after := ""; ; {
-		page, next, err := session.Messages(t, t.space, h.id, session.Query{Before: after, Tail: after == "", Limit: 64})
+		page, next, err := session.Messages(t, t.space, h.id, session.Query{Before: after, Tail: after == "", Limit: pageMessages})
+		t.visits += len(page)
 		if err != nil || slices.ContainsFunc(page, func(m session.Message) bool { return !m.Redacted }) {
 			return err == nil, err
 		}
@@ -59,27 +90,16 @@ func (t *txn) items(key []byte) (*held, []item, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	all, err := t.messages(h)
+	all, want, err := t.outline(h, placeOf(string(key)).shape)
 	if err != nil {
 		return nil, nil, err
 	}
-	want := placeOf(string(key)).shape
-	heads, tails := 0, 0
-	for i := range all {
-		if n, ok := noteOf(&all[i]); ok && n.Head {
-			heads++
-		} else if ok {
-			tails++
-		}
-		if n, ok := noteOf(&all[i]); ok && want == text {
-			want = n.Shape // others' messages come as this client writes its own
-		}
-	}
-	others := tails == 0 && (heads > 0 || want == langchain)
+	heads := slices.ContainsFunc(all, func(one item) bool { return one.head })
+	tails := slices.ContainsFunc(all, func(one item) bool { return one.noted && !one.head })
+	others := !tails && (heads || want == redislist.LangChain)
 	var head, tail []item
-	for i := range all {
-		one := item{all[i].ID, element(&all[i], want)}
-		if n, ok := noteOf(&all[i]); ok && n.Head || !ok && others {
+	for _, one := range all {
+		if one.shape, one.head = want, one.head || !one.noted && others; one.head {
 			head = append(head, one)
 		} else {
 			tail = append(tail, one)
@@ -87,6 +107,62 @@ func (t *txn) items(key []byte) (*held, []item, error) {
 	}
 	slices.Reverse(head)
 	return h, append(head, tail...), nil
+}
+
+// outline returns the elements in the order of the session, and the shape that their reader wants:
+// that of the key, or else that of the first message which a client of Redis wrote.
+func (t *txn) outline(h *held, want redislist.Shape) ([]item, redislist.Shape, error) {
+	var all []item
+	redacted, kept := map[string]int{}, 0
+	err := t.eachMessage(h, func(m *session.Message) error {
+		one, size := item{id: strings.Clone(m.ID), order: len(all) + len(redacted)}, entryBytes+len(m.ID)
+		if m.Redacted {
+			redacted[one.id] = one.order
+			return t.memory.add(size)
+		}
+		if n, ok := redislist.NoteOf(m.Metadata); ok {
+			one.noted, one.head = true, n.Head
+			if order, replaces := redacted[n.At]; replaces {
+				one.order = order
+			}
+			if want == redislist.Text {
+				want = n.Shape
+			}
+		}
+		if whole := len(m.Content) + len(m.Metadata) + len(m.ToolCalls) + len(m.More); kept+whole <= keptBytes {
+			one.message = &session.Message{Role: m.Role, Content: m.Content, Metadata: m.Metadata}
+			kept, size = kept+whole, size+whole
+		}
+		all = append(all, one)
+		return t.memory.add(size)
+	})
+	slices.SortStableFunc(all, func(a, b item) int { return cmp.Compare(a.order, b.order) })
+	return all, want, err
+}
+
+// messageOf returns the message of an element of the session.
+func (t *txn) messageOf(h *held, one item) (*session.Message, error) {
+	if one.message != nil {
+		return one.message, nil
+	}
+	m, err := session.MessageByID(t, t.space, h.id, one.id)
+	return &m, err
+}
+
+// render returns elements of the session as parts of a reply.
+func (t *txn) render(h *held, list []item) ([]any, error) {
+	reply := make([]any, len(list))
+	for i, one := range list {
+		m, err := t.messageOf(h, one)
+		if err != nil {
+			return nil, err
+		}
+		reply[i] = redislist.Of(m, one.shape)
+		if err := t.reserve(sizeOf(reply[i])); err != nil {
+			return nil, err
+		}
+	}
+	return reply, nil
 }
 
 // push makes LPUSH and RPUSH, and their kin for lists that are there.
@@ -109,7 +185,7 @@ func push(head, there bool) command {
 		for some := range parts(args[1:], 1) {
 			do := session.Append{}
 			for _, b := range some {
-				do.Messages = append(do.Messages, draft(b, head))
+				do.Messages = append(do.Messages, redislist.Draft(b, redislist.Position{Head: head}))
 			}
 			n += len(some)
 			err := t.write(at.session, do, func(h *held) { h.messages, h.count = h.messages+len(some), n })
@@ -133,13 +209,13 @@ func llen(t *txn, args [][]byte) (any, error) {
 func value[T any](v T, err error) (any, error) { return v, err }
 
 // span reads a part of a list, from one place to another; both may count from the end.
-func (t *txn) span(args [][]byte) (list []item, from, to int, err error) {
+func (t *txn) span(args [][]byte) (h *held, list []item, from, to int, err error) {
 	a, err := integer(args[1])
 	b, err2 := integer(args[2])
 	if err != nil || err2 != nil {
-		return nil, 0, 0, errNotInteger
+		return nil, nil, 0, 0, errNotInteger
 	}
-	_, list, err = t.items(args[0])
+	h, list, err = t.items(args[0])
 	n := len(list)
 	if a < 0 {
 		a = max(a+int64(n), 0)
@@ -149,25 +225,21 @@ func (t *txn) span(args [][]byte) (list []item, from, to int, err error) {
 	}
 	b = min(b, int64(n)-1)
 	if a > b || err != nil {
-		return list, 0, 0, err
+		return h, list, 0, 0, err
 	}
-	return list, int(a), int(b) + 1, nil
+	return h, list, int(a), int(b) + 1, nil
 }
 
 func lrange(t *txn, args [][]byte) (any, error) {
-	list, from, to, err := t.span(args)
+	h, list, from, to, err := t.span(args)
 	if err != nil {
 		return nil, err
 	}
-	reply := make([]any, 0, to-from)
-	for _, one := range list[from:to] {
-		reply = append(reply, one.bytes)
-	}
-	return reply, nil
+	return value(t.render(h, list[from:to]))
 }
 
 func lindex(t *txn, args [][]byte) (any, error) {
-	_, list, err := t.items(args[0])
+	h, list, err := t.items(args[0])
 	if err != nil || len(list) == 0 {
 		return nil, err
 	}
@@ -178,7 +250,11 @@ func lindex(t *txn, args [][]byte) (any, error) {
 	if err != nil || i < 0 || i >= int64(len(list)) {
 		return nil, err
 	}
-	return list[i].bytes, nil
+	reply, err := t.render(h, list[i:i+1])
+	if err != nil {
+		return nil, err
+	}
+	return reply[0], nil
 }
 
 // take takes elements out of a list.
@@ -202,7 +278,7 @@ func pop(head bool) command {
 				return nil, errNotInteger
 			}
 		}
-		_, list, err := t.items(args[0])
+		h, list, err := t.items(args[0])
 		if err != nil || len(list) == 0 {
 			return nil, err
 		}
@@ -212,22 +288,19 @@ func pop(head bool) command {
 			out = slices.Clone(list[int64(len(list))-n:])
 			slices.Reverse(out)
 		}
-		if err := t.take(args[0], out); err != nil {
-			return nil, err
+		reply, err := t.render(h, out)
+		if err == nil {
+			err = t.take(args[0], out)
 		}
-		if !many {
-			return out[0].bytes, nil
+		if err != nil || many {
+			return reply, err
 		}
-		reply := make([]any, len(out))
-		for i, one := range out {
-			reply[i] = one.bytes
-		}
-		return reply, nil
+		return reply[0], nil
 	}
 }
 
 func ltrim(t *txn, args [][]byte) (any, error) {
-	list, from, to, err := t.span(args)
+	_, list, from, to, err := t.span(args)
 	if err != nil {
 		return nil, err
 	}
@@ -239,7 +312,7 @@ func lrem(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, list, err := t.items(args[0])
+	h, list, err := t.items(args[0])
 	if err != nil {
 		return nil, err
 	}
@@ -247,20 +320,31 @@ func lrem(t *txn, args [][]byte) (any, error) {
 		slices.Reverse(list)
 		count = -count
 	}
-	d := draft(args[2], false)
-	same := element(&session.Message{Role: d.Role, Content: d.Content, Metadata: d.Metadata}, text) // as it comes back
+	d := redislist.Draft(args[2], redislist.Position{})
+	same := readBack(&d, d.Role)
 	var out []item
 	for _, one := range list {
-		if bytes.Equal(one.bytes, same) && (count == 0 || int64(len(out)) < count) {
+		if count > 0 && int64(len(out)) == count {
+			break
+		}
+		m, err := t.messageOf(h, one)
+		if err != nil {
+			return nil, err
+		}
+		if bytes.Equal(redislist.Of(m, one.shape), same) {
 			out = append(out, one)
 		}
 	}
 	return len(out), t.take(args[0], out)
 }
 
-// lset replaces an element. The message keeps its role.
+// readBack returns the element that a draft gives when it is stored with the role.
+func readBack(d *session.Draft, role string) []byte {
+	return redislist.Of(&session.Message{Role: role, Content: d.Content, Metadata: d.Metadata}, redislist.Text)
+}
+
 func lset(t *txn, args [][]byte) (any, error) {
-	_, list, err := t.items(args[0])
+	h, list, err := t.items(args[0])
 	if err != nil {
 		return nil, err
 	}
@@ -277,16 +361,24 @@ func lset(t *txn, args [][]byte) (any, error) {
 	if i < 0 || i >= int64(len(list)) {
 		return nil, errIndex
 	}
-	at := placeOf(string(args[0]))
-	h, err := t.hold(at.session)
+	return "OK", t.replace(placeOf(string(args[0])).session, h, list[i], args[2])
+}
+
+// replace edits the message of an element. An edit keeps the role, so an element of another role
+// becomes a new message, which takes the place of the old one in the list.
+func (t *txn) replace(name string, h *held, one item, with []byte) error {
+	old, err := t.messageOf(h, one)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	old, err := session.MessageByID(t, t.space, h.id, list[i].id)
-	if err != nil {
-		return nil, err
+	n, _ := redislist.NoteOf(old.Metadata)
+	d := redislist.Draft(with, redislist.Position{Head: one.head, At: n.At})
+	if bytes.Equal(readBack(&d, old.Role), readBack(&d, d.Role)) {
+		return t.write(name, session.EditMessage{ID: one.id, Content: d.Content, Metadata: d.Metadata}, nil)
 	}
-	n, _ := noteOf(&old)
-	d := draft(args[2], n.Head)
-	return "OK", t.write(at.session, session.EditMessage{ID: list[i].id, Content: d.Content, Metadata: d.Metadata}, nil)
+	d = redislist.Draft(with, redislist.Position{Head: one.head, At: cmp.Or(n.At, one.id)})
+	if err := t.write(name, session.Append{Messages: []session.Draft{d}}, nil); err != nil {
+		return err
+	}
+	return t.write(name, session.RedactMessage{ID: one.id}, nil)
 }

@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/causeway-sync/causeway/session"
 )
 
 // redisVersion is the version of Redis whose commands these are.
@@ -34,22 +31,21 @@ func (c *conn) own(ctx context.Context, r *request) (reply any, goes bool) {
 		if c.queued == nil {
 			return failure("ERR DISCARD without MULTI"), true
 		}
-		c.queued, c.spoilt, c.watched = nil, false, nil
+		c.discard()
 		return "OK", true
 	case "watch":
 		return c.watch(ctx, r.args), true
 	case "unwatch":
-		c.watched = nil
+		c.unwatch()
 		return "OK", true
 	case "quit":
 		return "OK", false
-	case "subscribe", "psubscribe", "unsubscribe", "punsubscribe":
-		return c.subscribe(r), true
+	case "subscribe", "psubscribe":
+		return c.subscribe(r, r.name == "psubscribe"), true
+	case "unsubscribe", "punsubscribe":
+		return c.unsubscribe(r, r.name == "punsubscribe"), true
 	case "publish":
-		if len(r.args) != 2 {
-			return failureOf(errArity(r.name)), true
-		}
-		return c.server.hub.publish(string(r.args[0]), r.args[1]), true
+		return c.publish(r), true
 	}
 	return c.about(ctx, r), true
 }
@@ -64,19 +60,43 @@ func (c *conn) queue(r *request) any {
 	if !known {
 		e, known = queueable[r.name]
 	}
+	size := valueBytes
+	for _, arg := range r.args {
+		size += valueBytes + len(arg)
+	}
+	var err error
 	switch {
 	case !known:
-		c.spoilt = true
-		return failure("ERR unknown command, or one that cannot be queued: '" + r.name + "'")
+		err = redisError("ERR unknown command, or one that cannot be queued: '" + r.name + "'")
 	case len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most:
-		c.spoilt = true
-		return failureOf(errArity(r.name))
-	case len(c.queued) == maxQueued:
-		c.spoilt = true
-		return failure(fmt.Sprintf("ERR more than %d commands between MULTI and EXEC", maxQueued))
+		err = errArity(r.name)
+	case c.spoilt: // EXEC will carry out nothing, so nothing is kept
+		return "QUEUED"
+	case len(c.queued) == MaxQueued:
+		err = errQueued
+	case c.queueMemory.used+size > MaxQueuedBytes:
+		err = errQueuedBytes
+	default:
+		err = c.queueMemory.add(size)
+	}
+	if err != nil {
+		c.queued, c.spoilt = []request{}, true
+		c.queueMemory.release()
+		return failureOf(err)
 	}
 	c.queued = append(c.queued, *r)
 	return "QUEUED"
+}
+
+// discard ends the transaction, if there is one, and the watching of keys.
+func (c *conn) discard() {
+	c.queued, c.spoilt = nil, false
+	c.unwatch()
+}
+
+func (c *conn) unwatch() {
+	c.watched = nil
+	c.watchMemory.release()
 }
 
 // errChanged says that a watched key has changed.
@@ -84,7 +104,7 @@ var errChanged = errors.New("redisapi: a watched key has changed")
 
 func (c *conn) exec(ctx context.Context) any {
 	list, watched, spoilt := c.queued, c.watched, c.spoilt
-	c.queued, c.watched, c.spoilt = nil, nil, false
+	c.discard()
 	switch {
 	case list == nil:
 		return failure("ERR EXEC without MULTI")
@@ -99,19 +119,23 @@ func (c *conn) exec(ctx context.Context) any {
 			keys = append(keys, r)
 		}
 	}
-	replies, err := c.together(ctx, keys, func(t *txn) error {
+	replies, err := c.together(ctx, batch{list: keys, atomic: true, before: func(t *txn) error {
+		t.call = "exec"
 		for key, then := range watched {
 			if now, err := t.stateOf(key); err != nil || now != then {
 				return errors.Join(err, errChanged)
 			}
 		}
 		return nil
-	})
+	}})
 	if errors.Is(err, errChanged) {
 		return nil
 	}
+	if half, ok := errors.AsType[*halfDone](err); ok {
+		return "EXECABORT Transaction discarded because of: " + c.refuse(keys[half.index].name, c.server.Spaces[c.space], half.session, half.err)
+	}
 	if err != nil {
-		return failureOf(err)
+		return c.refuse("exec", c.server.Spaces[c.space], "", err)
 	}
 	for i := range list { // what others hear of is stored
 		if commands[list[i].name].do == nil {
@@ -129,28 +153,34 @@ func (c *conn) watch(ctx context.Context, keys [][]byte) any {
 	if len(keys) == 0 {
 		return failureOf(errArity("watch"))
 	}
-	space := c.server.Spaces[c.space]
-	err := c.server.Store.Look(ctx, space, func(r session.Reader) error {
-		t := txn{Reader: r, space: space, now: time.Now(), views: &c.server.views,
-			access: c.server.Access, who: c.who, origin: c.server.Store.Origin()}
-		now := maps.Clone(c.watched)
-		if now == nil {
-			now = map[string]string{}
-		}
+	var more map[string]string
+	size := 0
+	_, err := c.attempt(ctx, batch{before: func(t *txn) error {
+		t.call, more, size = "watch", map[string]string{}, 0
 		for _, key := range keys {
 			state, err := t.stateOf(string(key))
 			if err != nil {
 				return err
 			}
-			if _, known := now[string(key)]; !known {
-				now[string(key)] = state
+			_, before := c.watched[string(key)]
+			if _, now := more[string(key)]; !before && !now {
+				more[string(key)] = state
+				size += entryBytes + len(key) + len(state)
+			}
+			if c.watchMemory.used+size > MaxWatchedBytes {
+				return errWatched
 			}
 		}
-		c.watched = now
 		return nil
-	})
+	}}, nil)
+	if err == nil {
+		err = c.watchMemory.add(size)
+	}
 	if err != nil {
 		return failureOf(err)
+	}
+	for key, state := range more {
+		put(&c.watched, key, state)
 	}
 	return "OK"
 }
@@ -162,37 +192,6 @@ func (t *txn) stateOf(key string) (string, error) {
 		return "", err
 	}
 	return h.id + " " + h.version, nil
-}
-
-func (c *conn) subscribe(r *request) any {
-	glob := strings.HasPrefix(r.name, "p")
-	in := strings.HasSuffix(r.name, "psubscribe") && r.name == "psubscribe" || r.name == "subscribe"
-	names := r.args
-	if len(names) == 0 && in {
-		return failureOf(errArity(r.name))
-	}
-	if len(names) == 0 {
-		have := c.channels
-		if glob {
-			have = c.patterns
-		}
-		for _, name := range slices.Sorted(maps.Keys(have)) { // only this goroutine changes them
-			names = append(names, []byte(name))
-		}
-	}
-	var list several
-	for _, name := range names {
-		if in {
-			c.server.hub.enter(c, string(name), glob)
-		} else {
-			c.server.hub.exit(c, string(name), glob)
-		}
-		list = append(list, pushed{[]byte(r.name), name, c.server.hub.count(c)})
-	}
-	if len(list) == 0 {
-		list = append(list, pushed{[]byte(r.name), nil, c.server.hub.count(c)})
-	}
-	return list
 }
 
 // about answers what clients ask of the server when they connect, and from time to time.
@@ -243,9 +242,7 @@ func (c *conn) about(ctx context.Context, r *request) any {
 	case "client":
 		return c.client(word, r.args)
 	case "reset":
-		c.queued, c.watched, c.spoilt, c.space = nil, nil, false, 0
-		c.server.hub.leave(c)
-		return several{version{2}, "RESET"}
+		return c.reset()
 	case "flushall", "flushdb":
 		return failure("ERR " + strings.ToUpper(r.name) + " is not allowed here: what is held belongs to all sites")
 	case "eval", "evalsha", "script", "function", "fcall":
@@ -254,19 +251,24 @@ func (c *conn) about(ctx context.Context, r *request) any {
 	return failure(fmt.Sprintf("ERR unknown command '%.80s', with args beginning with: ", r.name))
 }
 
-// auth takes a token as the password. The name of the user says nothing: the token does.
-func (c *conn) auth(password []byte) any {
-	if c.server.Access != nil {
-		who, err := c.server.Access.Client(string(password))
-		if err != nil {
-			return failureOf(err)
-		}
-		if who != nil {
-			c.token, c.who = string(password), who
-			return "OK"
-		}
+// reset makes the connection like a new one, except for its name.
+func (c *conn) reset() any {
+	c.space = 0
+	c.discard()
+	c.server.hub.leave(c)
+	if err := c.logOut(); err != nil {
+		c.cut(err)
+		return several{}
 	}
-	return failure("ERR Client sent AUTH, but no password is set. Did you mean AUTH <username> <password>?")
+	return several{version{2}, "RESET"}
+}
+
+func (c *conn) setName(name []byte) any {
+	if len(name) > MaxName {
+		return failureOf(errName)
+	}
+	c.name = string(name)
+	return "OK"
 }
 
 func (c *conn) hello(args [][]byte) any {
@@ -282,7 +284,9 @@ func (c *conn) hello(args [][]byte) any {
 		switch word := strings.ToUpper(string(args[i])); {
 		case word == "SETNAME" && i+1 < len(args):
 			i++
-			c.name = string(args[i])
+			if reply := c.setName(args[i]); reply != "OK" {
+				return reply
+			}
 		case word == "AUTH" && i+2 < len(args):
 			if reply := c.auth(args[i+2]); reply != "OK" {
 				return reply
@@ -293,13 +297,13 @@ func (c *conn) hello(args [][]byte) any {
 		}
 	}
 	if err := c.identify(); err != nil {
-		return failureOf(err)
+		return c.refuse("hello", "", "", err)
 	}
-	c.mu.Lock()
+	c.out.writing.Lock()
 	if speaks == 0 {
-		speaks = c.w.version
+		speaks = c.out.version
 	}
-	c.mu.Unlock()
+	c.out.writing.Unlock()
 	return several{version{speaks}, pairs{
 		[]byte("server"), []byte("redis"), []byte("version"), []byte(redisVersion), []byte("proto"), speaks,
 		[]byte("id"), c.id, []byte("mode"), []byte("standalone"), []byte("role"), []byte("master"), []byte("modules"), []any{},
@@ -321,8 +325,7 @@ func (c *conn) client(word string, args [][]byte) any {
 		if len(args) != 2 {
 			return failureOf(errArity("client|setname"))
 		}
-		c.name = string(args[1])
-		return "OK"
+		return c.setName(args[1])
 	case "getname":
 		if c.name == "" {
 			return nil

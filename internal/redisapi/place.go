@@ -6,15 +6,16 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/redislist"
 	"github.com/causeway-sync/causeway/session"
 )
 
 // place is where a key lives.
 type place struct {
-	session string // the name of the session
-	part    string // the member of the context below "redis"
-	shape   shape  // of messages that no client of Redis wrote
-	list    bool   // the key is a list if there are messages, whoever wrote them
+	session string          // the name of the session
+	part    string          // the member of the context below "redis"
+	shape   redislist.Shape // of messages that no client of Redis wrote
+	list    bool            // the key is a list if there are messages, whoever wrote them
 }
 
 // Prefixes of keys that clients use for conversations. Keys with one id meet in one session.
@@ -27,17 +28,17 @@ const (
 // of its own, which is called as the key.
 func placeOf(key string) place {
 	if id, ok := strings.CutPrefix(key, langchainPrefix); ok && id != "" {
-		return place{sessionName(id), "langchain", langchain, true}
+		return place{sessionName(id), "langchain", redislist.LangChain, true}
 	}
 	if id, ok := strings.CutPrefix(key, agentsPrefix); ok && id != "" {
 		for _, part := range []string{"messages", "counter"} {
 			if rest, ok := strings.CutSuffix(id, ":"+part); ok && rest != "" {
-				return place{sessionName(rest), "agents_" + part, openai, part == "messages"}
+				return place{sessionName(rest), "agents_" + part, redislist.OpenAI, part == "messages"}
 			}
 		}
-		return place{sessionName(id), "agents", openai, false}
+		return place{sessionName(id), "agents", redislist.OpenAI, false}
 	}
-	return place{sessionName(key), own, text, true}
+	return place{sessionName(key), own, redislist.Text, true}
 }
 
 // own is the part of a key that has a session of its own.

@@ -9,18 +9,14 @@ import (
 	"strconv"
 )
 
-// Bounds of a command.
-const (
-	maxArgs    = 64 << 10
-	maxArg     = 1 << 20
-	maxCommand = 4 << 20
-	maxLine    = 64 << 10 // of an inline command, or a length
-)
-
 var errProtocol = errors.New("protocol error")
 
 // reader reads commands: arrays of bulk strings, or lines as people type them.
-type reader struct{ *bufio.Reader }
+type reader struct {
+	*bufio.Reader
+	guest  bool   // the limits of guests hold
+	memory *meter // of the commands that were read
+}
 
 // command reads the next one. It is empty for an empty line.
 func (r reader) command() ([][]byte, error) {
@@ -28,14 +24,14 @@ func (r reader) command() ([][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if len(first) == 0 || first[0] != '*' {
-		args := bytes.Fields(first)
-		for i := range args {
-			args[i] = bytes.Clone(args[i])
-		}
-		return args, nil
+	mostArgs, mostBytes, whose := MaxArgs, MaxCommand, ""
+	if r.guest {
+		mostArgs, mostBytes, whose = MaxGuestArgs, MaxGuestCommand, "unauthenticated "
 	}
-	n, err := length(first[1:], maxArgs, "multibulk")
+	if len(first) == 0 || first[0] != '*' {
+		return r.inline(first, mostArgs)
+	}
+	n, err := length(first[1:], mostArgs, whose+"multibulk")
 	if err != nil || n < 1 {
 		return nil, err
 	}
@@ -48,12 +44,15 @@ func (r reader) command() ([][]byte, error) {
 		if len(line) == 0 || line[0] != '$' {
 			return nil, fmt.Errorf("%w: expected '$', got %.1q", errProtocol, line)
 		}
-		size, err := length(line[1:], maxArg, "bulk")
+		size, err := length(line[1:], MaxArg, whose+"bulk")
 		if err != nil {
 			return nil, err
 		}
-		if total += size; size < 0 || total > maxCommand {
-			return nil, fmt.Errorf("%w: invalid bulk length", errProtocol)
+		if total += size; size < 0 || total > mostBytes {
+			return nil, fmt.Errorf("%w: invalid %sbulk length", errProtocol, whose)
+		}
+		if err := r.memory.add(valueBytes + size); err != nil {
+			return nil, err
 		}
 		arg := make([]byte, size+2)
 		if _, err := io.ReadFull(r, arg); err != nil {
@@ -63,6 +62,20 @@ func (r reader) command() ([][]byte, error) {
 			return nil, fmt.Errorf("%w: a bulk string does not end where it should", errProtocol)
 		}
 		args = append(args, arg[:size])
+	}
+	return args, nil
+}
+
+// inline splits a line into at most so many arguments.
+func (r reader) inline(line []byte, most int) (args [][]byte, err error) {
+	for word := range bytes.FieldsSeq(line) {
+		if len(args) == most {
+			return nil, fmt.Errorf("%w: too big inline request", errProtocol)
+		}
+		if err := r.memory.add(valueBytes + len(word)); err != nil {
+			return nil, err
+		}
+		args = append(args, bytes.Clone(word))
 	}
 	return args, nil
 }
@@ -77,6 +90,40 @@ func (r reader) line() ([]byte, error) {
 		return nil, err
 	}
 	return bytes.TrimSuffix(line[:len(line)-1], []byte("\r")), nil
+}
+
+// whole reports whether another command has come already.
+func (r reader) whole() bool {
+	b, err := r.Peek(r.Buffered())
+	if err != nil || len(b) == 0 {
+		return false
+	}
+	left := 1
+	for first := true; left > 0; first = false {
+		end := bytes.IndexByte(b, '\n')
+		if end < 0 {
+			return false
+		}
+		line := bytes.TrimSuffix(b[:end], []byte("\r"))
+		b = b[end+1:]
+		if first && (len(line) == 0 || line[0] != '*') {
+			return true
+		}
+		n := 0
+		if len(line) > 1 {
+			n, _ = strconv.Atoi(string(line[1:])) // what is no number is refused when it is read
+		}
+		switch {
+		case first:
+			left = max(n, 0)
+			continue
+		case n < 0 || n+2 > len(b):
+			return n < 0
+		}
+		b = b[n+2:]
+		left--
+	}
+	return true
 }
 
 func length(digits []byte, most int, what string) (int, error) {

@@ -1,6 +1,8 @@
 package redisapi
 
 import (
+	"cmp"
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +11,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -34,12 +38,10 @@ type Store interface {
 	Ready(ctx context.Context) error
 }
 
-// Access says who clients are, and what they may do.
+// Access says who clients are. Package service decides what they may do.
 type Access interface {
 	// Client reads the token that a client gave as its password; empty: none.
 	Client(text string) (*token.Claims, error)
-	MayRead(who *token.Claims, space, session string) error
-	MayWrite(who *token.Claims, cmd *session.Command, find func(id string) (session.Message, error)) error
 }
 
 // Server serves clients of Redis.
@@ -48,18 +50,27 @@ type Server struct {
 	Spaces []string // by number, as SELECT has it
 	Node   string   // its name
 	Log    *slog.Logger
-	Access Access // nil: everybody may do everything
+	Access Access         // nil: everybody may do everything
+	Audit  *audit.Log     // may be nil
+	Budget *limits.Budget // of the memory that is kept for clients; nil: no limit
+
+	Clients int // connections at a time; 0: [MaxClients]
+	Guests  int // of those, connections that have yet to show a token; 0: [MaxGuests]
+
+	guestTime time.Duration // 0: [GuestTime]
 
 	hub     hub
 	views   views
 	cursors cursors
+
+	readers, guestReaders readers
+	writers               writers
+
 	mu      sync.Mutex // guards what follows
 	last    int64      // id of a connection
-	clients map[*conn]struct{}
+	clients int
+	guests  list.List // of *conn, the oldest first
 }
-
-// MaxClients bounds the connections of a server.
-const MaxClients = 10_000
 
 // lastReplies is how long a server that stops waits for clients to take their replies.
 const lastReplies = 2 * time.Second
@@ -67,7 +78,6 @@ const lastReplies = 2 * time.Second
 // Serve takes connections off l until ctx ends. Commands under way get their replies before
 // their connection ends: clients of Redis have no way to repeat a write without a second effect.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
-	s.clients = map[*conn]struct{}{}
 	ctx, stop := context.WithCancel(ctx)
 	work, endWork := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
 	defer endWork()
@@ -95,6 +105,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		}
 		c := s.connect(nc)
 		if c == nil {
+			turnAway(nc)
 			continue
 		}
 		all.Go(func() {
@@ -105,25 +116,58 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	}
 }
 
+// connect returns nil if the server has no room for another connection.
 func (s *Server) connect(nc net.Conn) *conn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.clients) >= MaxClients {
-		_ = nc.SetWriteDeadline(time.Now().Add(time.Second))
-		_, _ = nc.Write([]byte("-ERR max number of clients reached\r\n")) // who cannot read it sees the end
-		_ = nc.Close()
+	if s.clients >= cmp.Or(s.Clients, MaxClients) {
 		return nil
 	}
 	s.last++
-	c := newConn(s, nc, s.last)
-	s.clients[c] = struct{}{}
-	return c
+	s.clients++
+	return newConn(s, nc, s.last)
+}
+
+// turnAway tells a client that there is no room. The deadline also bounds a handshake of TLS.
+func turnAway(nc net.Conn) {
+	_ = nc.SetDeadline(time.Now().Add(100 * time.Millisecond))
+	_, _ = nc.Write([]byte("-" + errClients + "\r\n")) // who cannot read it sees the end
+	_ = nc.Close()
 }
 
 func (s *Server) leave(c *conn) {
-	s.hub.leave(c)
-	_ = c.nc.Close() // nothing is left to say
+	c.close()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.clients, c)
+	s.dropGuest(c)
+	s.clients--
+}
+
+// expect gives a connection a time to show its token. If there are too many guests the oldest is
+// cut off, so that guests cannot keep out a client that has a token.
+func (s *Server) expect(c *conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.guests.Len() >= cmp.Or(s.Guests, MaxGuests) {
+		oldest := s.guests.Front().Value.(*conn)
+		s.dropGuest(oldest)
+		oldest.cut(errGuests)
+	}
+	c.guestAt = s.guests.PushBack(c)
+	c.guestTimer = time.AfterFunc(cmp.Or(s.guestTime, GuestTime), func() { c.cut(errGuestTime) })
+}
+
+// admit notes that a connection is no guest.
+func (s *Server) admit(c *conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.dropGuest(c)
+}
+
+func (s *Server) dropGuest(c *conn) {
+	if c.guestAt != nil {
+		s.guests.Remove(c.guestAt)
+		c.guestTimer.Stop()
+		c.guestAt = nil
+	}
 }

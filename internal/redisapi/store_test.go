@@ -72,12 +72,18 @@ func serve(tb testing.TB, store Store) (address string, stop func()) {
 
 func serveFor(tb testing.TB, store Store, who Access) (address string, stop func()) {
 	tb.Helper()
+	return start(tb, &Server{Store: store, Access: who})
+}
+
+// start runs a server with the spaces default and other.
+func start(tb testing.TB, s *Server) (address string, stop func()) {
+	tb.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &Server{Store: store, Spaces: []string{"default", "other"}, Node: "edge-1", Log: slog.New(slog.DiscardHandler), Access: who}
+	s.Spaces, s.Node, s.Log = []string{"default", "other"}, "edge-1", slog.New(slog.DiscardHandler)
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)

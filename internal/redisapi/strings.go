@@ -59,6 +59,9 @@ func get(t *txn, args [][]byte) (any, error) { return bulk(t.str(args[0])) }
 func getdel(t *txn, args [][]byte) (any, error) {
 	b, err := t.str(args[0])
 	if err == nil && b != nil {
+		err = t.reserve(sizeOf(b))
+	}
+	if err == nil && b != nil {
 		_, err = del(t, args)
 	}
 	return bulk(b, err)
@@ -68,6 +71,9 @@ func mget(t *txn, args [][]byte) (any, error) {
 	list := make([]any, len(args))
 	for i, key := range args {
 		if b, err := t.str(key); err == nil && b != nil { // keys of other kinds count as absent
+			if err := t.reserve(sizeOf(b)); err != nil {
+				return nil, err
+			}
 			list[i] = b
 		}
 	}
@@ -166,6 +172,7 @@ func set(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.reveals = t.reveals || s.get
 	h, p, err := t.get(args[0], "")
 	if err != nil {
 		return nil, err
@@ -181,6 +188,9 @@ func set(t *txn, args [][]byte) (any, error) {
 		}
 		if kind == kindString {
 			before = sum(p.String, p.Added)
+			if err := t.reserve(sizeOf(before)); err != nil {
+				return nil, err
+			}
 		}
 	}
 	if s.nx && kind != kindNone || s.xx && kind == kindNone {

@@ -1,6 +1,7 @@
 package redisapi
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
@@ -23,9 +25,20 @@ type txn struct {
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
 	missed []string         // sessions that the present command asked for, and of which the store has nothing
-	wrote  bool             // the present command has written
+	wrote  bool             // the present command has tried to write
 
-	access  Access
+	call    string // the present command
+	reveals bool   // its reply shows what is stored
+	listing bool   // it lists the space, and leaves out the sessions of others
+	changed bool   // it has written
+	refused string // the session in which it was last refused
+	trail   trail
+
+	memory    *meter // of the replies, and of what the present command needs meanwhile
+	replied   int    // bytes of the replies
+	visits    int    // messages and sessions that were read
+	heldBytes int
+
 	who     *token.Claims
 	cursors *cursors
 	views   *views
@@ -73,16 +86,26 @@ func (e *elements) UnmarshalJSON(b []byte) error {
 
 const root = "redis"
 
+// encode is for values that can always be encoded.
+func encode(v any) json.RawMessage {
+	var b bytes.Buffer
+	enc := json.NewEncoder(&b)
+	enc.SetEscapeHTML(false)
+	if err := enc.Encode(v); err != nil {
+		panic("redisapi: " + err.Error())
+	}
+	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
+}
+
 func (t *txn) hold(name string) (*held, error) {
+	if err := t.mayRead(name); err != nil {
+		return nil, err
+	}
 	if h := t.held[name]; h != nil {
 		t.noteMissed(h)
 		return h, nil
 	}
-	if t.access != nil {
-		if err := t.access.MayRead(t.who, t.space, name); err != nil {
-			return nil, err
-		}
-	}
+	t.visits++
 	id, err := session.Locate(t, t.space, name)
 	if err != nil {
 		return nil, err
@@ -106,6 +129,26 @@ func (t *txn) hold(name string) (*held, error) {
 	return h, nil
 }
 
+// mayRead refuses a session that the client may not read, and notes the outcome for the audit log.
+func (t *txn) mayRead(name string) error {
+	err := service.Permit(t.who, service.Read{Space: t.space, Session: name})
+	switch {
+	case t.listing && err == nil:
+		put(&t.trail.reads, "", t.call)
+	case t.listing:
+	case err != nil:
+		t.noteRefusal(name, err)
+	case t.reveals:
+		put(&t.trail.reads, name, t.call)
+	}
+	return err
+}
+
+func (t *txn) noteRefusal(name string, err error) {
+	t.refused = name
+	put(&t.trail.refusals, event{call: t.call, session: name}, err)
+}
+
 func (t *txn) noteMissed(h *held) {
 	if h.unknown {
 		t.missed = append(t.missed, h.id)
@@ -113,8 +156,8 @@ func (t *txn) noteMissed(h *held) {
 }
 
 func (t *txn) keep(name string, h *held) {
-	if t.held == nil {
-		t.held = map[string]*held{}
+	if t.heldBytes += h.size + entryBytes; t.held == nil || t.heldBytes > keptBytes {
+		t.held, t.heldBytes = map[string]*held{}, h.size+entryBytes
 	}
 	t.held[name] = h
 }
@@ -236,19 +279,25 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 }
 
 // say gives a command, if the client may.
-func (t *txn) say(id string, do session.Action) (drive.Answer, error) {
+func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 	cmd := session.Command{Space: t.space, Session: id, Do: do}
-	if t.access != nil {
-		if t.who != nil {
-			cmd.Actor = t.who.Subject
-		}
-		find := func(message string) (session.Message, error) { return session.MessageByID(t, t.space, id, message) }
-		if err := t.access.MayWrite(t.who, &cmd, find); err != nil {
-			return drive.Answer{}, err
-		}
+	find := func(_ *session.Command, message string) (session.Message, error) {
+		return session.MessageByID(t, t.space, id, message)
 	}
-	t.wrote = true
-	return t.w.Write(cmd)
+	if err = service.Authorize(t.who, find, &cmd); err == nil {
+		t.wrote = true
+		done, err = t.w.Write(cmd)
+	}
+	name, _ := session.NameOf(id)
+	switch {
+	case err == nil:
+		if t.changed = true; service.RightFor(do) == token.Erase {
+			t.trail.erasures = append(t.trail.erasures, event{call: t.call, session: name})
+		}
+	case lacksRight(err):
+		t.noteRefusal(name, err)
+	}
+	return done, err
 }
 
 // left reports whether the session is one of which all keys were deleted.

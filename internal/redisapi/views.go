@@ -50,11 +50,11 @@ func (v *views) note(name string, n *noted) {
 		drop = 0
 	}
 	if drop >= 0 {
-		v.size -= list[drop].size
+		v.size -= list[drop].size + entryBytes
 		list = slices.Delete(list, drop, drop+1)
 	}
 	v.known[name] = append(list, n)
-	v.size += n.size
+	v.size += n.size + entryBytes
 }
 
 // recall finds a session as it was noted at a version.

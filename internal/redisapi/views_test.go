@@ -63,7 +63,7 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 			args = append(args, []byte(word))
 		}
 		err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
-			run := &txn{Reader: w, w: w, space: "default", now: time.Now(), views: &known, origin: m.Origin(), cursors: &cursors{}}
+			run := &txn{Reader: w, w: w, space: "default", now: time.Now(), views: &known, origin: m.Origin(), cursors: &cursors{}, memory: &meter{}}
 			_, refused := commands[string(args[0])].do(run, args[1:])
 			for _, again := range []*txn{run, {Reader: w, space: "default", now: run.now, views: &known, origin: m.Origin()}} {
 				name := placeOf(key).session
