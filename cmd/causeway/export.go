@@ -63,7 +63,7 @@ func runExport(ctx context.Context, args []string, std streams) error {
 		err = ex.write(ctx, std.out)
 	} else {
 		summary = std.out
-		err = writeFile(*out, func(w io.Writer) error { return ex.write(ctx, w) })
+		err = writeFileFor(*out, 0o600, func(w io.Writer) error { return ex.write(ctx, w) })
 	}
 	if err != nil {
 		return err

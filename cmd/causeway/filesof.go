@@ -25,21 +25,31 @@ func filesIn(v any) ([]string, error) {
 	return modelapi.FilesIn(text), nil
 }
 
-// saveFiles writes the files of a conversation into a directory, those that are not there yet.
+// saveFiles writes the files of a conversation into a directory, those that are not there yet. Only
+// the owner may read them.
 func saveFiles(ctx context.Context, s *client.Session, dir string, ids []string) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	if err := os.Chmod(dir, 0o700); err != nil { // an earlier version may have made it
+		return err
+	}
 	for _, id := range ids {
 		path := filepath.Join(dir, id)
 		if _, err := os.Stat(path); err == nil {
+			if err := os.Chmod(path, 0o600); err != nil {
+				return err
+			}
 			continue
-		}
-		if err := os.MkdirAll(dir, 0o755); err != nil {
-			return err
 		}
 		content, err := s.OpenFile(ctx, id)
 		if err != nil {
 			return fmt.Errorf("session %s: file %s: %w", s.ID, id, err)
 		}
-		err = writeFile(path, func(w io.Writer) error {
+		err = writeFileFor(path, 0o600, func(w io.Writer) error {
 			_, err := io.Copy(w, content)
 			return err
 		})

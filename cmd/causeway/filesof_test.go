@@ -6,7 +6,9 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -56,6 +58,15 @@ func TestExportWithFiles(t *testing.T) {
 		var out, said strings.Builder
 		if code := run(t.Context(), args, strings.NewReader(""), &out, &said); code != 0 {
 			t.Fatalf("%v: exit code %d: %s%s", args, code, out.String(), said.String())
+		}
+	}
+	for name, want := range map[string]os.FileMode{file: 0o600, filesBeside(file): 0o700, filepath.Join(filesBeside(file), f.ID): 0o600} {
+		info, err := os.Stat(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if runtime.GOOS != "windows" && info.Mode().Perm() != want {
+			t.Errorf("%s has mode %v, want %v", name, info.Mode().Perm(), want)
 		}
 	}
 	other, err := client.New(to)
