@@ -27,7 +27,7 @@ type tokens struct {
 
 	mu      sync.Mutex // guards what follows
 	now     time.Time
-	revoked []token.Revocation
+	revoked token.Revoked
 }
 
 func newTokens() *tokens {
@@ -53,7 +53,7 @@ func (k *tokens) Check(text string) (*token.Claims, error) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if slices.ContainsFunc(k.revoked, func(r token.Revocation) bool { return r.Hits(&c) }) {
+	if k.revoked.Hits(&c) {
 		return nil, fmt.Errorf("of %s: %w", c.Subject, token.ErrRevoked)
 	}
 	return &c, nil
@@ -69,7 +69,7 @@ func (k *tokens) Revoke(_ context.Context, r token.Revocation, _ string) (here b
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	r.Before = k.now
-	k.revoked = append(k.revoked, r)
+	k.revoked.Add(r)
 	return true, nil
 }
 

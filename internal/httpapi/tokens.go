@@ -112,6 +112,7 @@ func (a *api) makeToken(w http.ResponseWriter, r *http.Request) error {
 	default:
 		want.Expires = who.Expires
 	}
+	want.Lineage = who.ChildLineage()
 	if want.Say == nil {
 		want.Say = who.Say
 	}

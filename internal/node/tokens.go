@@ -19,6 +19,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -26,11 +27,20 @@ import (
 )
 
 const (
-	tokensKnown  = 4096             // that are remembered as checked
+	tokensKnown  = 8 << 20          // bytes of tokens that are remembered as checked; each open connection asks for its token every second
 	tokensTaken  = 10_000           // revocations that are kept
 	timeKeptFor  = 10 * time.Minute // after which the trusted time is written again
 	tokensFile   = "tokens.json"    // in the directory of credentials
 	lookAtTokens = time.Minute      // between two looks at what is to be kept
+)
+
+// Limits of the rate at which a node makes tokens.
+const (
+	TokensPerSecond = 100  // for the clients of one subject
+	TokensAtOnce    = 1000 // after a pause
+	// TokenFamilyShare is how many times as much all clients get together whose tokens descend from the same token. Without
+	// this limit a token with actors could multiply its rate by taking other subjects.
+	TokenFamilyShare = 10
 )
 
 // Tokens checks and makes the tokens of clients. It asks nobody: the keys of the cluster's
@@ -48,13 +58,22 @@ type Tokens struct {
 	share func(context.Context, token.Revocation) error
 	ask   func(context.Context, []byte) ([]byte, error)
 
-	mu      sync.Mutex // guards what follows
-	known   map[[sha256.Size]byte]*token.Claims
-	trusted []crypto.PublicKey // see keys; nil: to be looked up
-	kept    keptTokens
-	// shared are the revocations that the whole cluster knows of.
-	shared []token.Revocation
-	time   token.Vouched
+	rereading sync.Mutex // keeps an older list of revocations from replacing a newer one
+
+	mu         sync.Mutex // guards what follows
+	known      map[[sha256.Size]byte]knownToken
+	knownBytes int
+	trusted    []crypto.PublicKey // see keys; nil: to be looked up
+	kept       keptTokens
+	revoked    token.Revoked // by the whole cluster, and by this node alone
+	time       token.Vouched
+	making     *intake.Buckets
+}
+
+// knownToken is a token whose signature was checked.
+type knownToken struct {
+	claims *token.Claims
+	bytes  int
 }
 
 // keptTokens is what outlives a restart.
@@ -68,8 +87,12 @@ type keptTokens struct {
 // OpenTokens reads what the node's data directory has about tokens.
 func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderConfig) (*Tokens, error) {
 	t := &Tokens{own: own, moment: n.clock.Now, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
-		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]*token.Claims{},
+		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{},
 		providers: newProviders(issuers, n.cfg.Log)}
+	t.making = intake.NewBuckets(intake.Quotas{
+		intake.OfClient: {Rate: TokensPerSecond, Burst: TokensAtOnce},
+		intake.OfSpace:  {Rate: TokenFamilyShare * TokensPerSecond, Burst: TokenFamilyShare * TokensAtOnce}, // here a family
+	})
 	t.Reread()
 	text, err := os.ReadFile(filepath.Join(t.dir, tokensFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -81,6 +104,7 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 	if err != nil {
 		return nil, fmt.Errorf("revoked tokens: %s: %w", filepath.Join(t.dir, tokensFile), err)
 	}
+	t.revoked.Add(t.kept.Revoked...)
 	t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
 	return t, nil
 }
@@ -160,14 +184,30 @@ func (t *Tokens) keys() []crypto.PublicKey {
 // forget has tokens checked again: the issuers may be others. The caller holds the lock.
 func (t *Tokens) forget() {
 	clear(t.known)
-	t.trusted = nil
+	t.knownBytes, t.trusted = 0, nil
+}
+
+// remember keeps a checked token, in the place of arbitrary others if there is no room. The caller holds the lock.
+func (t *Tokens) remember(name [sha256.Size]byte, k knownToken) {
+	if _, ok := t.known[name]; ok {
+		return
+	}
+	t.knownBytes += k.bytes
+	for other, old := range t.known {
+		if t.knownBytes <= tokensKnown {
+			break
+		}
+		delete(t.known, other)
+		t.knownBytes -= old.bytes
+	}
+	t.known[name] = k
 }
 
 // Check implements [service.Tokens].
 func (t *Tokens) Check(text string) (*token.Claims, error) {
 	name := sha256.Sum256([]byte(text))
 	t.mu.Lock()
-	c, now := t.known[name], t.clock()
+	c, now := t.known[name].claims, t.clock()
 	var keys []crypto.PublicKey
 	if c == nil {
 		keys = t.keys()
@@ -189,20 +229,12 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if now.Passed(c.Expires) {
-		delete(t.known, name)
 		return nil, fmt.Errorf("at %s: %w", c.Expires.Format(time.RFC3339), token.ErrExpired)
 	}
-	for _, list := range [][]token.Revocation{t.shared, t.kept.Revoked} {
-		for i := range list {
-			if list[i].Hits(c) {
-				return nil, fmt.Errorf("of %q: %w", c.Subject, token.ErrRevoked)
-			}
-		}
+	if t.revoked.Hits(c) {
+		return nil, fmt.Errorf("of %q: %w", c.Subject, token.ErrRevoked)
 	}
-	if len(t.known) >= tokensKnown {
-		clear(t.known)
-	}
-	t.known[name] = c
+	t.remember(name, knownToken{c, len(text)})
 	return c, nil
 }
 
@@ -220,6 +252,9 @@ func (t *Tokens) Now() time.Time {
 
 // Make implements [service.Tokens]. What a core node makes holds in the whole cluster.
 func (t *Tokens) Make(_ context.Context, c token.Claims) (service.Made, error) {
+	if err := t.admit(c.Lineage); err != nil {
+		return service.Made{}, err
+	}
 	key := t.own.Issuer.Key
 	if key == nil {
 		key = t.own.Key
@@ -227,6 +262,24 @@ func (t *Tokens) Make(_ context.Context, c token.Claims) (service.Made, error) {
 	c.ID, c.Cluster = "t-"+strings.ToLower(rand.Text()[:20]), t.own.Who.Cluster
 	text, err := token.Sign(&c, key, rand.Reader)
 	return service.Made{Text: text, ID: c.ID, Here: t.own.Issuer.Key == nil}, err
+}
+
+// admit refuses a token that is one too many for its maker, the last of its lineage.
+func (t *Tokens) admit(lineage []token.Ancestor) error {
+	maker := "" // whoever can read the data directory
+	if len(lineage) > 0 {
+		maker = lineage[len(lineage)-1].Subject
+	}
+	family := "subject " + maker // the first token is no part of its family: its descendants must not use up its rate
+	if len(lineage) > 1 {
+		family = "from " + lineage[0].ID + " " + lineage[0].Subject
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if a := t.making.Take(time.Unix(0, 0).Add(t.elapsed()), family, maker); a.Refused {
+		return fmt.Errorf("too many new tokens: %w", &service.RateError{Scope: intake.OfClient, Wait: a.Wait})
+	}
+	return nil
 }
 
 // Revoke implements [service.Tokens]. At a core node it goes for the whole cluster, at an edge
@@ -294,11 +347,17 @@ func (t *Tokens) add(r token.Revocation) error {
 		return fmt.Errorf("%d tokens are revoked already; revoke by subject: %w", len(kept.Revoked), refusal.ErrUnavailable)
 	}
 	kept.Revoked = append(kept.Revoked, r)
-	return t.keep(kept)
+	if err := t.keep(kept); err != nil {
+		return err
+	}
+	t.revoked.Add(r)
+	return nil
 }
 
 // Reread looks up what the cluster has revoked.
 func (t *Tokens) Reread() {
+	t.rereading.Lock()
+	defer t.rereading.Unlock()
 	var shared []token.Revocation
 	for _, body := range t.own.RevokedTokens() {
 		var r token.Revocation
@@ -311,6 +370,8 @@ func (t *Tokens) Reread() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	clock := t.clock()
-	t.shared = slices.DeleteFunc(shared, func(r token.Revocation) bool { return clock.Passed(r.Until) })
+	t.revoked = token.Revoked{}
+	t.revoked.Add(slices.DeleteFunc(shared, func(r token.Revocation) bool { return clock.Passed(r.Until) })...)
+	t.revoked.Add(t.kept.Revoked...)
 	t.forget()
 }

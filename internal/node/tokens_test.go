@@ -3,11 +3,13 @@ package node
 import (
 	"errors"
 	"path/filepath"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/token"
 )
 
@@ -66,4 +68,41 @@ func founded(t *testing.T) (data string, own *credentials.Set) {
 		t.Fatal(err)
 	}
 	return data, own
+}
+
+func TestRateOfNewTokens(t *testing.T) {
+	t.Parallel()
+	data, own := founded(t)
+	tokens, err := openForIntake(t, LimitsConfig{Writes: 1}).OpenTokens(own, data, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var elapsed time.Duration
+	tokens.elapsed = func() time.Duration { return elapsed }
+	backend := token.Ancestor{ID: "t-1", Subject: "backend", Issued: 1}
+	admitted := func(tries int, subject func(int) string) (n int) {
+		for i := range tries {
+			if tokens.admit([]token.Ancestor{backend, {Subject: subject(i)}}) == nil {
+				n++
+			}
+		}
+		return n
+	}
+	ann := func(int) string { return "ann" }
+	if n := admitted(2*TokensAtOnce, ann); n != TokensAtOnce {
+		t.Errorf("one subject made %d tokens at once, want %d", n, TokensAtOnce)
+	}
+	if _, err := tokens.Make(t.Context(), token.Claims{Lineage: []token.Ancestor{{Subject: "ann"}}}); !errors.Is(err, refusal.ErrRate) {
+		t.Errorf("one more: %v", err)
+	}
+	if n, want := admitted(2*TokenFamilyShare*TokensAtOnce, strconv.Itoa), (TokenFamilyShare-1)*TokensAtOnce; n != want {
+		t.Errorf("many subjects of the same family made %d tokens, want %d", n, want)
+	}
+	if err := tokens.admit([]token.Ancestor{backend}); err != nil {
+		t.Errorf("the first token of the family: %v", err)
+	}
+	elapsed += time.Second
+	if n := admitted(TokensAtOnce, ann); n != TokensPerSecond {
+		t.Errorf("%d tokens after a second, want %d", n, TokensPerSecond)
+	}
 }

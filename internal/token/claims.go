@@ -32,6 +32,8 @@ type Claims struct {
 	Expires time.Time
 	// Provider is the identity provider that made the token; empty: a node of the cluster.
 	Provider string
+	// Lineage has the tokens from which this one was made, the oldest first. It ends with any of them that is revoked.
+	Lineage []Ancestor
 }
 
 // Errors of checks, wrapped with what was found.
@@ -93,7 +95,7 @@ func (c *Claims) check() error {
 			return invalid("say has %.60q", role)
 		}
 	}
-	return nil
+	return checkLineage(c.Lineage)
 }
 
 // Narrower says whether the owner of c may make a token with the claims of want: these must

@@ -52,6 +52,8 @@ type wire struct {
 	ID      string   `json:"jti,omitempty"`
 	Issued  int64    `json:"iat"`
 	Expires int64    `json:"exp"`
+
+	Lineage []Ancestor `json:"lineage,omitempty"` // versions that do not know it ignore it
 }
 
 // Sign makes a token with the claims, to the second. It returns [ErrInvalid] for claims that
@@ -67,7 +69,7 @@ func Sign(c *Claims, key crypto.Signer, random io.Reader) (string, error) {
 	var text []string
 	header := map[string]string{"alg": method.Alg(), "typ": "JWT", "kid": keyID(key.Public())}
 	claims := wire{Subject: c.Subject, Cluster: c.Cluster, Scope: c.Scope.String(), Say: c.Say, Actors: c.Actors, ID: c.ID,
-		Issued: c.Issued.Unix(), Expires: c.Expires.Unix()}
+		Issued: c.Issued.Unix(), Expires: c.Expires.Unix(), Lineage: c.Lineage}
 	for _, part := range []any{header, claims} {
 		b, err := json.Marshal(part)
 		if err != nil {
@@ -232,7 +234,7 @@ func (m members) into(name string, v any) error {
 func (m members) claims(cluster string) (Claims, error) {
 	var w wire
 	if err := errors.Join(m.into("sub", &w.Subject), m.into("scope", &w.Scope), m.into("say", &w.Say),
-		m.into("actors", &w.Actors), m.into("jti", &w.ID)); err != nil {
+		m.into("actors", &w.Actors), m.into("jti", &w.ID), m.into("lineage", &w.Lineage)); err != nil {
 		return Claims{}, err
 	}
 	if err := m.audience(cluster); err != nil {
@@ -242,7 +244,7 @@ func (m members) claims(cluster string) (Claims, error) {
 	if err != nil {
 		return Claims{}, invalid("%w", err)
 	}
-	c := Claims{ID: w.ID, Subject: w.Subject, Scope: scope, Say: w.Say, Actors: w.Actors, Cluster: cluster}
+	c := Claims{ID: w.ID, Subject: w.Subject, Scope: scope, Say: w.Say, Actors: w.Actors, Cluster: cluster, Lineage: w.Lineage}
 	if c.Issued, err = m.date("iat"); err == nil {
 		c.Expires, err = m.date("exp")
 	}

@@ -105,6 +105,7 @@ func (c *Claims) Exchanged(now time.Time, life time.Duration) (Claims, error) {
 		return Claims{}, fmt.Errorf("only tokens of an identity provider are exchanged: %w", ErrMore)
 	}
 	own := *c
+	own.Lineage = c.ChildLineage()
 	own.Provider, own.Issued, own.Expires = "", now.Truncate(time.Second), now.Truncate(time.Second).Add(min(life, MaxExchanged))
 	return own, nil
 }

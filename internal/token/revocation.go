@@ -1,6 +1,9 @@
 package token
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Revocation takes tokens back: the one with an id, or those of a subject that were made up
 // to Before. It may be forgotten when Until has passed: the tokens have expired by then.
@@ -11,10 +14,67 @@ type Revocation struct {
 	Until   time.Time `json:"until,omitzero"`
 }
 
-// Hits reports whether the claims are those of a revoked token.
-func (r *Revocation) Hits(c *Claims) bool {
-	if r.ID != "" {
-		return r.ID == c.ID
+// Revoked is a set of revocations. The zero value is empty.
+type Revoked struct {
+	ids      map[string]bool
+	subjects map[string]time.Time // the latest Before
+}
+
+// Add adds revocations to the set.
+func (s *Revoked) Add(list ...Revocation) {
+	if s.ids == nil {
+		s.ids, s.subjects = map[string]bool{}, map[string]time.Time{}
 	}
-	return r.Subject == c.Subject && !c.Issued.After(r.Before)
+	for _, r := range list {
+		if r.ID != "" {
+			s.ids[r.ID] = true
+		} else if r.Before.After(s.subjects[r.Subject]) {
+			s.subjects[r.Subject] = r.Before
+		}
+	}
+}
+
+// Hits reports whether the token was revoked, or one of the tokens from which it was made.
+func (s *Revoked) Hits(c *Claims) bool {
+	return s.hits(c.asAncestor()) || slices.ContainsFunc(c.Lineage, s.hits)
+}
+
+func (s *Revoked) hits(a Ancestor) bool {
+	before, ok := s.subjects[a.Subject]
+	return s.ids[a.ID] || ok && a.Issued <= before.Unix()
+}
+
+// MaxLineage is how many tokens may stand before a token, each made with the one before.
+const MaxLineage = 16
+
+// Ancestor is what a token keeps of a token from which it was made: enough to match a revocation.
+type Ancestor struct {
+	ID      string `json:"jti,omitempty"`
+	Subject string `json:"sub"`
+	Issued  int64  `json:"iat"` // seconds since 1970
+}
+
+func (c *Claims) asAncestor() Ancestor { return Ancestor{c.ID, c.Subject, c.Issued.Unix()} }
+
+// ChildLineage returns the lineage of a token that is made with c.
+//
+// A token of the cluster without an id was signed with the keys in a node's data directory. It stands for that directory,
+// which cannot be revoked, and its subject is only the name of an account on that machine. So it begins no lineage.
+func (c *Claims) ChildLineage() []Ancestor {
+	if c.ID == "" && c.Provider == "" {
+		return c.Lineage
+	}
+	return append(slices.Clone(c.Lineage), c.asAncestor())
+}
+
+func checkLineage(lineage []Ancestor) error {
+	if len(lineage) > MaxLineage {
+		return invalid("it is made from a chain of %d tokens, want at most %d", len(lineage), MaxLineage)
+	}
+	for _, a := range lineage {
+		if !text(a.Subject) || len(a.ID) > maxID || a.Issued < 1 {
+			return invalid("lineage has the token %.60q of %.60q, made at %d", a.ID, a.Subject, a.Issued)
+		}
+	}
+	return nil
 }
