@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -148,29 +147,6 @@ func actorOf(r *http.Request) (string, error) {
 		return name, err
 	}
 	return service.ActorOf(whoOf(r), name, headerActor)
-}
-
-// recheckEvery is how often the token of a client that stays connected is looked at.
-const recheckEvery = 5 * time.Second
-
-// holding calls end when the token of a request is valid no longer, until stop is called.
-func (a *api) holding(r *http.Request, end func(error)) (stop func()) {
-	text, ok := bearer(r)
-	if a.tokens == nil || !ok {
-		return func() {}
-	}
-	var timer *time.Timer
-	started := make(chan struct{}) // closed when timer is set
-	timer = time.AfterFunc(recheckEvery, func() {
-		<-started
-		if _, err := a.tokens.Check(text); err != nil {
-			end(err)
-			return
-		}
-		timer.Reset(recheckEvery)
-	})
-	close(started)
-	return func() { timer.Stop() }
 }
 
 // challenge tells clients what is wrong with their token.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/tokenwatch"
 )
 
 // Answering makes sure that each request gets an answer that next has chosen, or an error.
@@ -43,10 +44,14 @@ func stopping(ctx context.Context) bool { return errors.Is(context.Cause(ctx), r
 
 // cutShort returns the error to answer with, given the context of the request. A stop ends all
 // waiting early, so a refusal such as "no such session" is not reliable then and becomes 503.
-// Missing rights and faults of the node do not depend on waiting, and stay as they are.
+// Missing rights and faults of the node do not depend on waiting, and stay as they are. A request whose
+// token has ended is refused for that reason.
 func cutShort(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() == nil {
 		return err
+	}
+	if why := tokenwatch.Ended(ctx); why != nil {
+		return why
 	}
 	cancelled := errors.Is(err, context.Canceled)
 	switch p := asProblem(err); {

@@ -4,12 +4,12 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"sync/atomic"
 	"time"
 
 	"github.com/klauspost/compress/gzip"
 
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/tokenwatch"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -106,12 +106,10 @@ type eventStream struct {
 func (e *eventStream) run() error {
 	heartbeat := time.NewTicker(e.times.Heartbeat)
 	defer heartbeat.Stop()
-	var over atomic.Pointer[error] // why the token holds no longer
-	defer e.api.holding(e.r, func(err error) { over.Store(&err); e.wake() })()
 	for {
 		batch, err := e.sub.Next()
-		if why := over.Load(); why != nil {
-			err = *why
+		if why := tokenwatch.Ended(e.r.Context()); why != nil {
+			err = why
 		}
 		if err != nil {
 			return e.fail(err)
@@ -149,6 +147,7 @@ func (e *eventStream) fail(err error) error {
 	if e.out == nil && !(e.resumes && passes) {
 		return err
 	}
+	allowRefusal(e.w)
 	e.buffer = push.AppendProblemEvent(e.buffer, encode(asProblem(cutShort(ctx, visitOf(e.r).judge(err)))))
 	_ = e.flush() // the client may have gone
 	return nil

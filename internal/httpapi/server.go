@@ -151,7 +151,7 @@ func (a *api) guarded() http.Handler {
 			a.refuse(w, r, err)
 			return
 		}
-		a.routed.ServeHTTP(w, r)
+		a.serveHeld(w, r)
 	})
 }
 

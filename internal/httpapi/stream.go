@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/inorder"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/tokenwatch"
 )
 
 // readBuffer is what each WebSocket holds for reading.
@@ -148,7 +149,13 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 	s.ctx = withConn(ctx, s.conn)
 	if !s.api.hub.Go(func() {
 		defer stop()
-		defer s.api.holding(r, func(err error) { s.conn.End(closeToken, asProblem(err).Code) })()
+		watched, unwatch, _ := s.api.watch(context.Background(), s.request)
+		defer unwatch()
+		defer context.AfterFunc(watched, func() {
+			if why := tokenwatch.Ended(watched); why != nil {
+				s.conn.End(closeToken, asProblem(why).Code)
+			}
+		})()
 		socket.ReadLoop()
 		s.conn.Detach()
 		s.calls.Wait() // what was taken is carried out
