@@ -3,11 +3,13 @@ package edge
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"log/slog"
 	"math/rand/v2"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
 
@@ -26,6 +28,7 @@ type news struct {
 const (
 	newsEvery   = time.Hour       // questions without a reason
 	newsSpread  = 2 * time.Second // all edges hear of something new at the same time
+	newsAgain   = time.Second     // after a question that failed; it doubles up to newsEvery
 	newsTimeout = 10 * time.Second
 )
 
@@ -41,7 +44,7 @@ func (n *news) hear() {
 func (n *news) Run(ctx context.Context) error {
 	tick := time.NewTicker(newsEvery)
 	defer tick.Stop()
-	for {
+	for again := newsAgain; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -53,8 +56,16 @@ func (n *news) Run(ctx context.Context) error {
 			return ctx.Err()
 		case <-time.After(rand.N(newsSpread)):
 		}
-		if err := n.fetch(ctx); err != nil && ctx.Err() == nil {
-			n.log.Debug("news of the cluster's nodes not heard", slog.Any("error", err)) // asked again when the link is up
+		err := n.fetch(ctx)
+		if err != nil && ctx.Err() == nil {
+			n.log.Debug("news of the cluster's nodes not heard", slog.Any("error", err))
+		}
+		if err == nil || errors.Is(err, link.ErrDown) { // asked again when the link is up
+			again = newsAgain
+			tick.Reset(newsEvery)
+		} else { // the news may be a revocation
+			tick.Reset(again)
+			again = min(2*again, newsEvery)
 		}
 	}
 }
