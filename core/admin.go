@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/causeway-sync/causeway/internal/gossip"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -22,8 +24,9 @@ import (
 // ends.
 func (c *Core) identities(ctx context.Context) error {
 	for subject, answer := range map[string]func(context.Context, string, []byte) any{
-		trust.JoinSubject(c.cfg.Node, "*"): c.answerJoin,
-		trust.AdminSubject(c.cfg.Node):     c.answerAdmin,
+		trust.JoinSubject(c.cfg.Node, "*"):      c.answerJoin,
+		trust.AdminSubject(c.cfg.Node):          c.answerAdmin,
+		trust.DismissalSubject(c.cfg.Node, "*"): c.answerDismissal,
 		rollSubject: func(_ context.Context, _ string, data []byte) any {
 			told, err := c.answerRoll(data)
 			if err != nil {
@@ -33,6 +36,10 @@ func (c *Core) identities(ctx context.Context) error {
 		},
 	} {
 		stop, err := c.bus.Subscribe(subject, func(subject, reply string, data []byte) {
+			if !strings.HasPrefix(reply, nats.InboxPrefix) { // the answer would be published with this node's rights
+				c.log.Debug("question without an inbox dropped", slog.String("subject", subject))
+				return
+			}
 			out, err := json.Marshal(answer(ctx, subject, data))
 			if err == nil {
 				err = c.bus.Publish(reply, out)

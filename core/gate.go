@@ -92,6 +92,9 @@ func (g *gate) admit(c server.ClientAuthentication, chain []*x509.Certificate) *
 		return permissions([]string{trust.AdminSubject(me)}, []string{trust.AdminInbox(me) + ".>"})
 	case who.Role != peers.Edge:
 		return nil
+	case c.GetOpts().Token == trust.DismissalToken: // also for an edge that is out
+		id := trust.DismissalID(chain[0])
+		return permissions([]string{trust.DismissalSubject(me, id)}, []string{trust.DismissalInbox(id) + ".>"})
 	}
 	v := visitor{who, chain[0], chain[1]}
 	g.keep(v, c.GetID())

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
@@ -28,26 +29,27 @@ import (
 
 // Edge is an edge node. Open it, then Run it.
 type Edge struct {
-	cfg      Config
-	log      *slog.Logger
-	node     *node.Node
-	ring     *gossip.Ring     // nil without gossip
-	pilot    *link.Pilot      // nil when there is nothing to choose
-	link     *link.Link       // nil when no core is configured and no gossip
-	signals  *link.SignalWire // nil likewise
-	sync     *node.Sync       // nil likewise
-	near     *near            // nil unless neighbours are synced with
-	listener net.Listener
-	access   *front.Access
-	own      *credentials.Set // nil: the cluster has no identities
-	news     *news            // nil likewise
-	follows  bool             // the edge carries what its certificate names
-	mover    drive.Mover      // owned by the sync loop
-	shared   node.SharedNames // this node's, if another one has it too
-	notReady time.Time        // from when on it is worth a warning that the core is not ready; owned by the sync loop
-	started  time.Time
-	secrets  *secret.Reader
-	instance string // of this run, for the core
+	cfg       Config
+	log       *slog.Logger
+	node      *node.Node
+	ring      *gossip.Ring     // nil without gossip
+	pilot     *link.Pilot      // nil when there is nothing to choose
+	link      *link.Link       // nil when no core is configured and no gossip
+	signals   *link.SignalWire // nil likewise
+	sync      *node.Sync       // nil likewise
+	near      *near            // nil unless neighbours are synced with
+	listener  net.Listener
+	access    *front.Access
+	own       *credentials.Set             // nil: the cluster has no identities
+	news      *news                        // nil likewise
+	dismissal atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
+	follows   bool                         // the edge carries what its certificate names
+	mover     drive.Mover                  // owned by the sync loop
+	shared    node.SharedNames             // this node's, if another one has it too
+	notReady  time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
+	started   time.Time
+	secrets   *secret.Reader
+	instance  string // of this run, for the core
 
 	mu    sync.Mutex // guards what follows
 	state service.LinkStatus
@@ -91,6 +93,9 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
 	e.node.Report(e.report)
+	if e.own != nil {
+		e.loadDismissal()
+	}
 	if err := e.openWays(ctx); err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
@@ -227,7 +232,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	}
 	if e.news != nil && e.link != nil {
 		parts = append(parts, lifecycle.Part{Name: "news", Run: e.news.Run}, lifecycle.Part{Name: "web certificate", Run: e.runWeb},
-			lifecycle.Part{Name: "retirement", Run: e.runRetired})
+			lifecycle.Part{Name: "retirement", Run: e.runRetired}, lifecycle.Part{Name: "dismissal", Run: e.runDismissal})
 	}
 	if e.cfg.Settings != "" {
 		parts = append(parts, lifecycle.Part{Name: "settings", Run: func(ctx context.Context) error { return e.node.FollowSettings(ctx, e.cfg.Settings) }})
@@ -482,7 +487,7 @@ func (e *Edge) report(st *service.Status) {
 			detail = "the core refuses this node: " + state.Refused
 		}
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "link_down", Since: state.Since, Detail: detail})
-		if e.own != nil && e.link.NotLetIn() {
+		if e.own != nil && e.link.NotLetIn() && !e.node.Revoked() { // the node itself reports a revocation that is proven
 			st.Degraded = append(st.Degraded, service.Degradation{Name: "revoked", Since: state.Since,
 				Detail: "the core does not let this node in: it was revoked, or joined again elsewhere. What it has not sent stays here; export it"})
 		}

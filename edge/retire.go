@@ -14,6 +14,7 @@ const retireEvery = 2 * time.Second
 // recordsMoved acts on what the edge has learned of the cluster's nodes.
 func (e *Edge) recordsMoved() {
 	e.access.RecordsMoved()
+	e.applyDismissal()
 	retired := false
 	e.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(e.own.Certificate()) })
 	if retired && e.node.Retire() {

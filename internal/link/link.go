@@ -137,6 +137,7 @@ type Link struct {
 	answered   atomic.Pointer[string] // URL at which somebody answered last
 	trying     atomic.Pointer[string] // URL that is called, or was
 	tried      tried
+	refusals   chan string                        // see Refusals
 	given      chan struct{}                      // holds a token when there are servers
 	conn       atomic.Pointer[linkConn]           // the latest; nil in process
 	dialling   atomic.Pointer[context.CancelFunc] // ends the latest call
@@ -167,6 +168,7 @@ func New(cfg Config) (*Link, error) {
 		cfg:      cfg,
 		log:      cfg.Log,
 		given:    make(chan struct{}, 1),
+		refusals: make(chan string, 1),
 		subs:     make(map[uint64]*subscription),
 		inflight: make(map[uint64]context.CancelCauseFunc),
 	}
@@ -345,7 +347,7 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 				err = errNotLetIn
 			}
 			if at := l.answered.Load(); at != nil && !call {
-				l.tried.failed(time.Now(), *at, err, l.log) // somebody answers, and not as a core node
+				l.turnedAway(*at, err) // somebody answers, and not as a core node
 			}
 		}),
 	}
@@ -437,7 +439,7 @@ func (l *Link) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
 		subject = sub.Subject
 	}
 	if at := l.answered.Load(); errors.Is(err, nats.ErrAuthorization) && at != nil {
-		l.tried.failed(time.Now(), *at, errNotLetIn, l.log)
+		l.turnedAway(*at, errNotLetIn)
 		return
 	}
 	if errors.Is(err, nats.ErrSlowConsumer) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/url"
 	"sync"
 	"time"
 
@@ -48,6 +49,21 @@ func (t *tried) latest() string {
 	defer t.mu.Unlock()
 	return t.last
 }
+
+// turnedAway notes that whoever answered at a URL did not take the connection.
+func (l *Link) turnedAway(at string, err error) {
+	l.tried.failed(time.Now(), at, err, l.log)
+	if u, bad := url.Parse(at); bad == nil && errors.Is(err, errNotLetIn) {
+		select {
+		case l.refusals <- u.Host:
+		default: // one waits already
+		}
+	}
+}
+
+// Refusals yields the address, HOST:PORT, of a core node that did not let this node in. Some refusals are left out
+// while nobody receives.
+func (l *Link) Refusals() <-chan string { return l.refusals }
 
 // reasonOf leaves out of an error what differs from one call to the next.
 func reasonOf(err error) string {

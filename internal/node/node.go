@@ -90,6 +90,7 @@ type Node struct {
 	near       bool         // see Near
 	ticket     drive.Ticket // of the run before; see [loop.Started]
 	retired    atomic.Bool  // see Retire
+	revoked    atomic.Bool  // see SetRevoked
 	hasDefault bool         // the space default is carried from the start
 
 	admission *admission

@@ -54,10 +54,7 @@ func (n *Node) writable(space string) error {
 	if n.cfg.Rights != nil && !n.cfg.Rights().Writes(space) {
 		return fmt.Errorf("write into space %q: %w", space, refusal.ErrSpaceNotAllowed)
 	}
-	if n.Retired() {
-		return errRetired
-	}
-	return nil
+	return n.member()
 }
 
 // Write implements [service.Service].
@@ -383,8 +380,8 @@ func (n *Node) Ready(context.Context) error {
 	if st := n.store.Stats(); st.Failed != nil {
 		return fmt.Errorf("%w: %w", refusal.ErrReadOnly, st.Failed)
 	}
-	if n.Retired() {
-		return errRetired
+	if err := n.member(); err != nil {
+		return err
 	}
 	return n.admission.ready()
 }

@@ -1,0 +1,71 @@
+package trust
+
+import (
+	"crypto/x509"
+	"encoding/json"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// An edge that is not let in cannot tell a revocation from a fault of the core node. It therefore connects with
+// DismissalToken, which allows one question: whether its certificate is out. The answer is a [DismissalTold].
+const DismissalToken = "dismissal"
+
+// dismissedRecord begins the name of a dismissal. No ledger holds one: it is signed for the edge that asks.
+const dismissedRecord = "dismissed."
+
+// DismissalID names an edge's certificate in [DismissalSubject] and [DismissalInbox].
+func DismissalID(c *x509.Certificate) string { return hashOf(c) }
+
+// DismissalSubject is where an edge asks a core node whether its certificate is out.
+func DismissalSubject(core, id string) string {
+	return "cw.dismissal." + protocol.Token(core) + "." + id
+}
+
+// DismissalInbox begins the subject of the answer.
+func DismissalInbox(id string) string { return "_INBOX.dismissal." + id }
+
+// DismissalTold answers the question at [DismissalSubject].
+type DismissalTold struct {
+	Dismissal *Record `json:"dismissal,omitempty"` // nil: the core node does not know the certificate to be out
+}
+
+// Out reports whether the certificate with this id is out for good: it was revoked, or its node has joined again with
+// another key. A certificate that the ledger does not know is not out, since its record may be on the way.
+func (l *Ledger) Out(id string) bool {
+	if _, out := l.revoked[id]; out {
+		return true
+	}
+	j, known := l.since[id]
+	return known && l.InForce(j.Identity, j.Certificate) != nil
+}
+
+// SignDismissal makes the statement that the certificate with this id is out.
+func SignDismissal(rand io.Reader, issuer Signer, id string, now time.Time) (Record, error) {
+	body, err := json.Marshal(struct {
+		At time.Time `json:"at"`
+	}{now})
+	if err != nil {
+		return Record{}, fmt.Errorf("dismissal: %w", err)
+	}
+	return Sign(rand, issuer, dismissedRecord+id, body)
+}
+
+// CheckDismissal returns nil if the record dismisses this certificate, and was signed by a core node of the cluster that
+// is not known to be revoked. Errors are [ErrRecord].
+func (l *Ledger) CheckDismissal(r Record, c *x509.Certificate) error {
+	core, err := r.Check(l.root)
+	if err != nil {
+		return err
+	}
+	if r.Name != dismissedRecord+hashOf(c) {
+		return fmt.Errorf("%.80q does not dismiss the key %s: %w", r.Name, KeyID(c), ErrRecord)
+	}
+	if issuer, err := x509.ParseCertificate(r.Issuer); err != nil || l.IssuerOut(issuer) {
+		return fmt.Errorf("dismissal by %s, which was revoked: %w", core, ErrRecord)
+	}
+	return nil
+}
