@@ -145,8 +145,8 @@ vault:
 # directory, such as vault-transit:causeway-root. The node that has it lets core nodes in.
 root_key: ""
 
-# A file that gets a JSON line for each refusal, each act of an administrator, and each reader
-# of a session. It may be moved away at any time.
+# A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
+# refusal: see docs/AUDIT.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their

@@ -137,8 +137,8 @@ tokens:
   #     scopes: {"shop-42-staff": "write:store-42"}
   issuers: []
 
-# A file that gets a JSON line for each refusal, each act of an administrator, and each reader
-# of a session. It may be moved away at any time.
+# A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
+# refusal: see docs/AUDIT.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their

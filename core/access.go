@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -35,13 +36,13 @@ func recordOf(r token.Revocation) (name string, body json.RawMessage, err error)
 
 // tellRevoked has the whole cluster know of a token that was revoked at an edge, if who did
 // it may do that here too. The other core nodes hear of it a moment later.
-func (c *Core) tellRevoked(m trust.Message) error {
+func (c *Core) tellRevoked(edge trust.Identity, m trust.Message) error {
 	var ask trust.RevokeAsk
 	if err := json.Unmarshal(m.Data, &ask); err != nil {
 		return fmt.Errorf("question for a revocation: %w", err)
 	}
 	var told trust.RevokeTold
-	r, err := c.access.Revocation(ask)
+	r, by, err := c.access.Revocation(ask)
 	if err == nil {
 		var name string
 		var body json.RawMessage
@@ -49,6 +50,7 @@ func (c *Core) tellRevoked(m trust.Message) error {
 			_, err = c.ledger.note(name, body)
 		}
 	}
+	c.auditRevocation(audit.Line{Token: &audit.Token{ID: ask.ID, Subject: ask.Subject}}.Of(by, edge.Name), err)
 	if err != nil {
 		told.Error = err.Error()
 	}
@@ -57,6 +59,19 @@ func (c *Core) tellRevoked(m trust.Message) error {
 		return fmt.Errorf("answer to a revocation: %w", err)
 	}
 	return c.bus.Publish(m.Reply, data)
+}
+
+// auditRevocation records a revocation that an edge passed on.
+func (c *Core) auditRevocation(line audit.Line, err error) {
+	line.Via, line.Call, line.Answer = audit.Node, "revoke-token", audit.Answer(err)
+	if line.Token.ID == "" {
+		line.Call = "revoke-tokens"
+	}
+	if audit.LacksRight(line.Answer) {
+		c.access.Audit().Refusal(line, line.Answer)
+		return
+	}
+	c.access.Audit().Act(line)
 }
 
 // tellWeb makes a web certificate for an edge.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/gossip"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -93,6 +94,9 @@ func (c *Core) answerJoin(ctx context.Context, subject string, data []byte) any 
 	if code == "" {
 		code = "unavailable"
 	}
+	if code != "unavailable" {
+		c.access.Audit().Refusal(audit.Line{Via: audit.Node, Call: "join-node"}, code)
+	}
 	c.log.Warn("a node did not join", slog.String("code", code), slog.Any("error", err))
 	if errors.Is(err, trust.ErrUsed) {
 		c.node.Degrade("invitation_reused", "somebody else asked to join with an invitation that was used: "+err.Error())
@@ -137,6 +141,8 @@ func (c *Core) join(ctx context.Context, id string, data []byte) (*trust.JoinTol
 				continue
 			}
 			c.log.Info("node joined", slog.String("node", who.Name), slog.String("role", who.Role), slog.String("key", trust.KeyID(have)))
+			c.access.Audit().Act(audit.Line{By: who.Name, Via: audit.Node, Call: "join-node",
+				Target: &audit.Target{Name: who.Name, Role: who.Role, Spaces: trust.FormatGrants(who.Spaces), Key: trust.KeyID(have)}})
 		}
 		return c.welcome(who, have), nil
 	}
@@ -202,6 +208,9 @@ func (c *Core) answerAdmin(ctx context.Context, _ string, data []byte) any {
 	err := json.Unmarshal(data, &ask)
 	if err == nil {
 		told, err = c.administer(ctx, ask)
+		line := audit.Line{By: ask.By, Via: audit.Command, Answer: audit.Answer(err)}
+		line.Call, line.Target = audit.Administration(&ask)
+		c.access.Audit().Act(line)
 	}
 	if err != nil {
 		return trust.AdminTold{Error: err.Error()}

@@ -1,13 +1,20 @@
 package core
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/nats-io/nats.go"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/audit"
+	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -100,4 +107,39 @@ func TestDismissalQuestion(t *testing.T) {
 		t.Fatal(err)
 	}
 	await(t, "the subscription is refused", func() bool { return errors.Is(nc.LastError(), nats.ErrPermissionViolation) })
+}
+
+func TestCommandsAreAudited(t *testing.T) {
+	t.Parallel()
+	data, file := filepath.Join(t.TempDir(), "core"), filepath.Join(t.TempDir(), "audit")
+	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
+		t.Fatal(err)
+	}
+	f, _ := startCore(t, data, "127.0.0.1:0", func(c *Config) { c.Audit = file })
+	f.join(t, "till-7")
+	grant := &trust.Granting{Node: "till-7", Spaces: []trust.Grant{{Space: "store-43", Write: true}}}
+	for _, ask := range []trust.AdminAsk{{Grant: grant}, {Retire: "till-7"}, {Revoke: "till-7"}, {Secure: true}, {Revoke: "nobody"}} {
+		ask.By = "olga"
+		if _, err := link.Administer(t.Context(), data, ask); (err != nil) != (ask.Revoke == "nobody") {
+			t.Fatalf("%+v: %v", ask, err)
+		}
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for one := range bytes.Lines(text) {
+		l := audit.Line{Target: &audit.Target{}}
+		if err := json.Unmarshal(one, &l); err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, strings.Join(strings.Fields(strings.Join([]string{l.By, l.Call, l.Target.Name, l.Target.Spaces, l.Answer}, " ")), " "))
+	}
+	want := []string{"invite-node till-7 customers-eu:read,store-42 ok", "till-7 join-node till-7 customers-eu:read,store-42 ok",
+		"olga grant-node till-7 store-43 ok", "olga retire-node till-7 ok", "olga revoke-node till-7 ok", "olga secure-cluster ok",
+		"olga revoke-node nobody node_not_found"}
+	if !slices.Equal(got, want) {
+		t.Errorf("the audit file has\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -94,7 +94,7 @@ func (tr *trio) awaitReady() {
 
 // attached gives the core node that the edge is attached to; -1: none.
 func (tr *trio) attached() int {
-	var st httpapi.Status
+	var st service.Status
 	if err := tr.edge.Do(tr.t.Context(), client.Call{Method: http.MethodGet, Path: "/v1/status"}, &st); err != nil {
 		tr.t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -112,7 +113,10 @@ func (c *Core) watchNodes(ctx context.Context) error {
 			c.keepSightings()
 			return ctx.Err()
 		case name := <-c.leaving:
-			if _, err := c.revoke(ctx, name); err != nil && ctx.Err() == nil {
+			_, err := c.revoke(ctx, name)
+			c.access.Audit().Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
+				Answer: audit.Answer(err)})
+			if err != nil && ctx.Err() == nil {
 				c.log.Warn("retired node not revoked yet", slog.String("node", name), slog.Any("error", err))
 			}
 			continue

@@ -56,7 +56,7 @@ func (c *Core) pass(m *nats.Msg) error {
 		return c.tellWeb(who, asked)
 	}
 	if subject == trust.RevokeSubject && who.Hears(m.Reply) {
-		return c.tellRevoked(asked)
+		return c.tellRevoked(who, asked)
 	}
 	out, err := who.Pass(asked, c.cfg.Partitions)
 	if err == nil {

@@ -53,6 +53,7 @@ const administerTimeout = 15 * time.Second
 func administer(ctx context.Context, data string, ask trust.AdminAsk) (trust.AdminTold, error) {
 	ctx, cancel := context.WithTimeout(ctx, administerTimeout)
 	defer cancel()
+	ask.By = accountName()
 	return wire.Administer(ctx, data, ask)
 }
 

@@ -115,9 +115,13 @@ func adminToken(ctx context.Context, node *client.Client, own *credentials.Set) 
 		return "", fmt.Errorf("the node that answers is %s of the cluster with root %s, not %s of %s",
 			who.Node, cmp.Or(who.Root, "(none)"), own.Who.Name, trust.RootID(own.Root))
 	}
-	name := "administrator"
+	return own.Administer(accountName(), who.Time)
+}
+
+// accountName returns the name under which the audit log shows a command that uses a data directory.
+func accountName() string {
 	if me, err := user.Current(); err == nil && me.Username != "" {
-		name = me.Username
+		return me.Username
 	}
-	return own.Administer(name, who.Time)
+	return "administrator"
 }

@@ -86,7 +86,7 @@ func (f *file) saveActs(name string) (err error) {
 			return err
 		}
 		switch kindOf(line) {
-		case KindRead, KindRefusal, KindOmitted:
+		case KindRemoval, KindRead, KindRefusal, KindOmitted:
 		case KindToken:
 			err = tokens.add(line)
 		default: // also the lines of versions that wrote no kind

@@ -20,8 +20,9 @@ type Kind string
 const (
 	KindAct     Kind = "act"     // of an administrator, or one that needs the right to erase
 	KindToken   Kind = "token"   // a client that is no administrator made a token
-	KindRead    Kind = "read"    //
-	KindRefusal Kind = "refusal" //
+	KindRemoval Kind = "removal" // a redaction or an expiry that did not need the right to erase
+	KindRead    Kind = "read"    // a client read a session or a space
+	KindRefusal Kind = "refusal" // a client lacked a right
 	KindOmitted Kind = "omitted" // counts refusals that got no line
 )
 
@@ -34,7 +35,7 @@ const (
 	WebSocket Via = "websocket"
 	MCP       Via = "mcp"
 	Redis     Via = "redis"
-	Edge      Via = "edge"    // an edge passed the call on to the core
+	Node      Via = "node"    // another node asked, or passed the call of its client on
 	Command   Via = "command" // a command that works on the data directory
 )
 
@@ -48,6 +49,7 @@ type Line struct {
 	From    string    `json:"from,omitempty"`     // address of the client, without the port
 	Via     Via       `json:"via,omitempty"`
 	Call    string    `json:"call"`
+	Effect  string    `json:"effect,omitempty"` // what the call removes: erase, clear, redact and so on
 	Space   string    `json:"space,omitempty"`
 	Session string    `json:"session,omitempty"`
 	Message string    `json:"message,omitempty"` // id of the message that the act concerns
@@ -104,7 +106,7 @@ func LacksRight(code string) bool {
 
 // encode returns the line as JSON with a newline, each field within its limit.
 func (l Line) encode() ([]byte, error) {
-	clipAll(&l.Node, &l.By, &l.ByToken, &l.From, &l.Call, &l.Space, &l.Session, &l.Message, &l.Answer)
+	clipAll(&l.Node, &l.By, &l.ByToken, &l.From, &l.Call, &l.Effect, &l.Space, &l.Session, &l.Message, &l.Answer)
 	if l.Token != nil {
 		t := *l.Token
 		clipAll(&t.ID, &t.Subject, &t.Parent)

@@ -67,6 +67,9 @@ func (l *Log) Act(line Line) { l.write(KindAct, line) }
 // Token records that a client that is no administrator made a token.
 func (l *Log) Token(line Line) { l.write(KindToken, line) }
 
+// Removal records a redaction or an expiry that did not need the right to erase. Applications make many of them.
+func (l *Log) Removal(line Line) { l.write(KindRemoval, line) }
+
 // Read records a reader, unless the same reader got a line within [ReadAgain].
 func (l *Log) Read(line Line) {
 	if l.Enabled() && l.firstRead(line) {
@@ -90,7 +93,7 @@ func (l *Log) firstRead(line Line) bool {
 	return true
 }
 
-// Refusal records that a client lacked the right for a call. code is one for which [LacksRight] holds.
+// Refusal records that a client lacked the right for a call. See [LacksRight] for the codes of the API.
 func (l *Log) Refusal(line Line, code string) {
 	if l != nil && l.countRefusal(line.From, code) {
 		line.Answer = code

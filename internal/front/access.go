@@ -96,17 +96,17 @@ func (a *Access) PassRevocations(ask func(context.Context, []byte) ([]byte, erro
 	a.tokens.PassRevocations(ask)
 }
 
-// Revocation gives the revocation that an administrator asked for at an edge. It
+// Revocation gives the revocation that an administrator asked for at an edge, and who that is. It
 // returns [token.ErrMore] if who asks is no administrator here.
-func (a *Access) Revocation(ask trust.RevokeAsk) (token.Revocation, error) {
+func (a *Access) Revocation(ask trust.RevokeAsk) (r token.Revocation, by *token.Claims, err error) {
 	who, err := a.tokens.Check(ask.Token)
 	switch {
 	case err != nil:
-		return token.Revocation{}, err
+		return r, nil, err
 	case !who.Scope.Admin || ask.ID == "" && ask.Subject == "":
-		return token.Revocation{}, fmt.Errorf("revoke %q%q: %w", ask.ID, ask.Subject, token.ErrMore)
+		return r, who, fmt.Errorf("revoke %q%q: %w", ask.ID, ask.Subject, token.ErrMore)
 	}
-	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), nil
+	return a.tokens.Dated(token.Revocation{ID: ask.ID, Subject: ask.Subject}), who, nil
 }
 
 // RecordsMoved says that the cluster's records tell something new.

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/refusal"
 )
@@ -60,7 +61,7 @@ func (a *api) as(client *http.Request) Caller {
 		}
 		ctx, end := lifecycle.Both(ctx, client.Context().Value(requestKey{}).(context.Context))
 		defer end()
-		r := t.WithContext(ctx)
+		r := t.WithContext(context.WithValue(ctx, viaKey{}, audit.MCP))
 		r.Method, r.URL, r.RequestURI = method, at, path
 		r.Header = t.Header.Clone()
 		r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))

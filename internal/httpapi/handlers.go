@@ -11,6 +11,7 @@ import (
 
 	"github.com/lxzan/gws"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -454,6 +455,7 @@ func (a *api) cluster(w http.ResponseWriter, r *http.Request) error {
 
 func (a *api) removeNode(w http.ResponseWriter, r *http.Request) error {
 	name := r.PathValue("name")
+	detailsOf(r.Context()).target = &audit.Target{Name: name}
 	if err := a.svc.RemoveNode(r.Context(), name); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -57,7 +58,10 @@ func (a *api) administrator() (Administer, error) {
 	if a.administer == nil {
 		return nil, problem("not_found", "core nodes answer this, once the cluster was founded")
 	}
-	return a.administer, nil
+	return func(ctx context.Context, ask trust.AdminAsk) (trust.AdminTold, error) {
+		_, detailsOf(ctx).target = audit.Administration(&ask)
+		return a.administer(ctx, ask)
+	}, nil
 }
 
 func (a *api) listNodes(w http.ResponseWriter, r *http.Request) error {

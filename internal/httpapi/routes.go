@@ -73,7 +73,7 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		if name := r.PathValue("rollout"); name != "" {
 			r.SetPathValue("session", rollout.Prefix+name)
 		}
-		r, call := a.traces.Call(r)
+		r, call := a.traces.Call(a.audit.begin(r))
 		r, err := a.authorized(r, rt.scope)
 		if err == nil && !rt.plain {
 			err = checkAccept(r)

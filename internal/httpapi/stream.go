@@ -17,6 +17,7 @@ import (
 
 	"github.com/lxzan/gws"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/inorder"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
@@ -146,7 +147,7 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 	}
 	s.done = true
 	ctx, stop := lifecycle.Both(context.WithoutCancel(r.Context()), s.api.hub.Requests())
-	s.ctx = withConn(ctx, s.conn)
+	s.ctx = withConn(context.WithValue(ctx, viaKey{}, audit.WebSocket), s.conn)
 	if !s.api.hub.Go(func() {
 		defer stop()
 		watched, unwatch, _ := s.api.watch(context.Background(), s.request)

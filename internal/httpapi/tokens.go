@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/token"
 )
 
@@ -164,6 +165,7 @@ func (a *api) replyToken(w http.ResponseWriter, r *http.Request, c token.Claims)
 	if err != nil {
 		return err
 	}
+	detailsOf(r.Context()).token = audit.Made(made.ID, &c, made.Here)
 	answer := tokenAnswer{Token: made.Text, ID: made.ID, Expires: c.Expires}
 	if made.Here {
 		answer.Node = a.identity.Node
@@ -262,6 +264,7 @@ func (a *api) revokeTokens(w http.ResponseWriter, r *http.Request) error {
 func (a *api) revoke(w http.ResponseWriter, r *http.Request, what token.Revocation) error {
 	by, _ := bearer(r) // tokenOwner has seen that there is one
 	here, err := a.tokens.Revoke(r.Context(), what, by)
+	detailsOf(r.Context()).token = &audit.Token{ID: what.ID, Subject: what.Subject, Local: here}
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/limits"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/redisapi"
 	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
@@ -61,6 +63,12 @@ func table() []section {
 		}},
 		{"Tokens and audit", []limit{
 			{"a token", size(token.MaxBytes), "`token_invalid`"},
+			{"tokens from which a token descends", count(token.MaxLineage), "`invalid_body`"},
+			{"new tokens, by the clients of one subject", count(node.TokensPerSecond) + " a second, " + count(node.TokensAtOnce) + " at once", "`rate_limited`"},
+			{"new tokens, by all descendants of one token", count(node.TokenFamilyShare) + " times as many", "`rate_limited`"},
+			{"a field of an audit line", size(audit.MaxFieldBytes) + "; a scope " + size(audit.MaxScopeBytes) + "; a list " + count(audit.MaxListItems) + " items", "is cut"},
+			{"audit lines about refusals in " + span(audit.RefusalWindow), count(audit.MaxRefusals) + "; of one address " + count(audit.MaxClientRefusals), "one line counts the rest"},
+			{"an audit file", size(audit.MaxFileBytes), "is [rotated](AUDIT.md#bounds)"},
 		}},
 	}
 }

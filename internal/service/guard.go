@@ -71,9 +71,13 @@ func (g *Guard) authorize(ctx context.Context, cmds ...*session.Command) error {
 	if err != nil {
 		return err
 	}
-	return Authorize(who, func(cmd *session.Command, id string) (session.Message, error) {
+	err = Authorize(who, func(cmd *session.Command, id string) (session.Message, error) {
 		return g.node.MessageByID(ctx, cmd.Space, cmd.Session, id)
 	}, cmds...)
+	if err == nil {
+		noteRemovals(ctx, who, cmds)
+	}
+	return err
 }
 
 // WriteRollout is [Service.Write] for the commands that the routes of rollouts make.

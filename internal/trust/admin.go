@@ -18,6 +18,8 @@ type AdminAsk struct {
 	Secure  bool       `json:"secure,omitempty"` // let in no node without a certificate any more
 	// Unseen shortens the list to nodes that nobody has seen for so long.
 	Unseen time.Duration `json:"unseen,omitempty"`
+	// By is the account that ran the command, for the audit log. Nothing proves it.
+	By string `json:"by,omitempty"`
 }
 
 // AdminTold answers an [AdminAsk].
