@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -238,12 +239,16 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	return replies, err
 }
 
-// begin returns a transaction of the connection; w is nil if it only reads.
+// begin returns a transaction of the connection; w is nil if it only reads. Commands get the store only behind its guard.
 func (c *conn) begin(r session.Reader, w loop.Writing) *txn {
-	s := c.server
+	s, who := c.server, c.present.Load().who
+	space := s.Spaces[c.space]
+	if r = service.GuardReader(who, space, r); w != nil {
+		w = service.GuardWriting(who, space, w)
+	}
 	return &txn{
-		Reader: r, w: w, space: s.Spaces[c.space], now: time.Now(), origin: s.Store.Origin(),
-		who: c.present.Load().who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
+		Reader: r, w: w, space: space, now: time.Now(), origin: s.Store.Origin(),
+		who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }
 

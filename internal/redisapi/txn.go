@@ -280,14 +280,8 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
-	cmd := session.Command{Space: t.space, Session: id, Do: do}
-	find := func(_ *session.Command, message string) (session.Message, error) {
-		return session.MessageByID(t, t.space, id, message)
-	}
-	if err = service.Authorize(t.who, find, &cmd); err == nil {
-		t.wrote = true
-		done, err = t.w.Write(cmd)
-	}
+	done, err = t.w.Write(session.Command{Space: t.space, Session: id, Do: do})
+	t.wrote = t.wrote || !lacksRight(err)
 	name, _ := session.NameOf(id)
 	switch {
 	case err == nil:
