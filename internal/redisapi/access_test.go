@@ -214,7 +214,7 @@ func TestAudit(t *testing.T) {
 		}
 	}})
 	run(t, &Server{Audit: log})("").begins("GET a", "-NOAUTH", "AUTH wrong", "-WRONGPASS",
-		"AUTH all", "+OK", "SET a 1", "+OK", "GET a", `"1"`, "GET a", `"1"`, "KEYS *", `["a"]`, "DEL a", ":1",
+		"AUTH all", "+OK", "SET a 1", "+OK", "GET a", `"1"`, "GET a", `"1"`, "KEYS *", `["a"]`, "EXPIRE a 60", ":1", "DEL a", ":1",
 		"AUTH ann", "+OK", "MGET b", "[nil]", "SET ann 1 EX 5", "-NOPERM", "PUBLISH c x", "-NOPERM", "SUBSCRIBE ann", `["subscribe"`)
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -227,9 +227,14 @@ func TestAudit(t *testing.T) {
 			t.Errorf("line %s: %v", one, err)
 		}
 		got = append(got, fmt.Sprintf("%s %s %s/%s %s", l.By, l.Call, l.Space, l.Session, l.Answer))
+		if l.Effect != "" {
+			got[len(got)-1] += fmt.Sprintf(" (%s %s)", l.Kind, l.Effect)
+		}
 	}
 	want := []string{
-		" get default/ token_needed", " auth / token_invalid", "all get default/a ok", "all keys default/ ok", "all del default/a ok",
+		" get default/ token_needed", " auth / token_invalid", "all get default/a ok", "all keys default/ ok",
+		"all expire default/a ok (removal expiry)",
+		"all del default/a ok (act clear)", "all del default/a ok (removal expiry)", // the empty session expires
 		"ann mget default/b scope_missing", "ann set default/ann scope_missing", "ann publish default/c scope_missing",
 		"ann subscribe default/ann ok",
 	}

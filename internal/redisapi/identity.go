@@ -157,7 +157,13 @@ func (c *conn) refuse(call, space, name string, err error) failure {
 type trail struct {
 	reads    map[string]string // a command that read each session; "" is the whole space
 	refusals map[event]error
-	erasures []event
+	removals []removal
+}
+
+// removal is what a command removed.
+type removal struct {
+	call string
+	service.Removal
 }
 
 // event is a command about a session.
@@ -174,7 +180,12 @@ func (c *conn) record(space string, t *trail, err error) {
 	for name, call := range t.reads {
 		c.server.Audit.Read(c.auditLine(call, space, name))
 	}
-	for _, e := range t.erasures {
-		c.server.Audit.Act(c.auditLine(e.call, space, e.session))
+	for _, r := range t.removals {
+		line := c.auditLine(r.call, space, r.Session)
+		if line.Effect, line.Message = r.Effect, r.Message; r.Erasing {
+			c.server.Audit.Act(line)
+		} else {
+			c.server.Audit.Removal(line)
+		}
 	}
 }

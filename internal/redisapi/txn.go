@@ -280,13 +280,15 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
-	done, err = t.w.Write(session.Command{Space: t.space, Session: id, Do: do})
+	cmd := session.Command{Space: t.space, Session: id, Do: do}
+	done, err = t.w.Write(cmd)
 	t.wrote = t.wrote || !lacksRight(err)
 	name, _ := session.NameOf(id)
 	switch {
 	case err == nil:
-		if t.changed = true; service.RightFor(do) == token.Erase {
-			t.trail.erasures = append(t.trail.erasures, event{call: t.call, session: name})
+		t.changed = true
+		if r, ok := service.RemovalOf(t.who, &cmd); ok {
+			t.trail.removals = append(t.trail.removals, removal{t.call, r})
 		}
 	case lacksRight(err):
 		t.noteRefusal(name, err)
