@@ -12,15 +12,14 @@ import (
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
 
-// maxFileBytes bounds a configuration file.
-const maxFileBytes = 1 << 20
+// MaxFileBytes bounds a configuration file.
+const MaxFileBytes = 1 << 20
 
 // Load reads the YAML file at path into the struct into, strictly. Keys that
 // the file lacks keep their values. The error joins one *FieldError per fault;
@@ -31,12 +30,12 @@ func Load[T any](path string, into *T) error {
 		return fmt.Errorf("read configuration: %w", err)
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
+	text, err := io.ReadAll(io.LimitReader(f, MaxFileBytes+1))
 	if err != nil {
 		return fmt.Errorf("read configuration: %w", err)
 	}
-	if len(text) > maxFileBytes {
-		return fmt.Errorf("read configuration %s: more than %d bytes", path, maxFileBytes)
+	if len(text) > MaxFileBytes {
+		return fmt.Errorf("read configuration %s: more than %d bytes", path, MaxFileBytes)
 	}
 	return Parse(filepath.Base(path), text, into)
 }
@@ -47,9 +46,9 @@ func Parse[T any](name string, text []byte, into *T) error {
 	if err != nil {
 		return err
 	}
-	file, err := parser.ParseBytes(text, 0)
+	file, err := Syntax(name, text)
 	if err != nil {
-		return SyntaxError(name, err)
+		return err
 	}
 	d := &decoder{name: name}
 	for i, doc := range file.Docs {

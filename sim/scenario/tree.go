@@ -54,9 +54,9 @@ func parse(name string, text []byte) (docs []*value, err error) {
 			docs, err = nil, &config.FieldError{At: name, Path: "yaml", Got: fmt.Sprint(p), Rule: "valid YAML"}
 		}
 	}()
-	file, err := parser.ParseBytes(text, 0, parser.AllowDuplicateMapKey())
+	file, err := config.Syntax(name, text, parser.AllowDuplicateMapKey())
 	if err != nil {
-		return nil, config.SyntaxError(name, err)
+		return nil, err
 	}
 	for _, doc := range file.Docs {
 		if doc.Body == nil {
