@@ -129,7 +129,10 @@ func (u *utf16Reader) unit() (rune, error) {
 	return rune(b[0]) | rune(b[1])<<8, nil
 }
 
-var errStop = errors.New("nobody wants more")
+var (
+	errStop    = errors.New("nobody wants more")
+	errTooLong = fmt.Errorf("a conversation may take %d bytes", MaxBytes)
+)
 
 type documents struct {
 	in    *bufio.Reader
@@ -171,7 +174,7 @@ func (d *documents) run() error {
 		var doc json.RawMessage
 		fault := json.Unmarshal(text, &doc)
 		if errors.Is(err, bufio.ErrTooLong) {
-			fault = fmt.Errorf("a conversation may take %d bytes", MaxBytes)
+			fault = errTooLong
 		} else if next, _ := d.in.Peek(1); fault != nil && !begun && len(next) > 0 && next[0] != '{' && text[0] == '{' {
 			d.line--
 			return d.stream(io.MultiReader(bytes.NewReader(line), d.in))
@@ -228,9 +231,13 @@ func (d *documents) stream(r io.Reader) error {
 	lines := lineCounter{in: r, line: d.line + 1}
 	dec := json.NewDecoder(&lines)
 	for {
+		lines.begin = dec.InputOffset()
 		err := d.value(dec, &lines)
 		if errors.Is(err, io.EOF) {
 			return nil
+		}
+		if errors.Is(err, errTooLong) {
+			return d.give(Document{Line: lines.at(lines.begin), Err: fmt.Errorf("%w; what is behind it was not read", err)})
 		}
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok || errors.Is(err, io.ErrUnexpectedEOF) {
 			at := lines.at(dec.InputOffset())
@@ -277,6 +284,7 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 		if err := give(doc); err != nil {
 			return err
 		}
+		lines.begin = dec.InputOffset()
 	}
 	if _, err := dec.Token(); err != nil {
 		return err
@@ -309,31 +317,36 @@ func firstByte(dec *json.Decoder) (byte, error) {
 	return text[0], nil
 }
 
-// lineCounter tells the line of an offset that was read.
+// lineCounter tells the line of an offset that was read, and reads no further than a
+// conversation may go.
 type lineCounter struct {
-	in   io.Reader
-	read int64
-	ends []int64 // offsets behind the ends of lines that were asked for last, and later ones
-	line int     // of the first byte before ends[0]
+	in    io.Reader
+	begin int64  // offset of the present conversation
+	read  int64  // offset behind rest
+	rest  []byte // what was read behind the offset that was asked for last
+	line  int    // of the first byte of rest
 }
 
 func (l *lineCounter) Read(p []byte) (int, error) {
-	n, err := l.in.Read(p)
-	for i, c := range p[:n] {
-		if c == '\n' {
-			l.ends = append(l.ends, l.read+int64(i)+1)
-		}
+	left := l.begin + MaxBytes + 1 - l.read // the decoder may need a byte to see the end
+	if left <= 0 {
+		return 0, errTooLong
 	}
-	l.read += int64(n)
+	p = p[:min(int64(len(p)), left)]
+	// After each read the decoder looks at all pending whitespace again, so large buffers are filled.
+	n, err := l.in.Read(p)
+	for err == nil && len(p) > 64<<10 && n < len(p) {
+		var more int
+		more, err = l.in.Read(p[n:])
+		n += more
+	}
+	l.rest, l.read = append(l.rest, p[:n]...), l.read+int64(n)
 	return n, err
 }
 
 func (l *lineCounter) at(offset int64) int {
-	passed := 0
-	for passed < len(l.ends) && l.ends[passed] <= offset {
-		passed++
-	}
-	l.ends = append(l.ends[:0], l.ends[passed:]...)
-	l.line += passed
+	passed := min(max(offset-(l.read-int64(len(l.rest))), 0), int64(len(l.rest)))
+	l.line += bytes.Count(l.rest[:passed], []byte("\n"))
+	l.rest = l.rest[passed:]
 	return l.line
 }

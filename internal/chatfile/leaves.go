@@ -7,6 +7,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // leaves are the values of a context by JSON pointer (RFC 6901): all but objects with
@@ -14,6 +16,15 @@ import (
 type leaves map[string]json.RawMessage
 
 var pointer = strings.NewReplacer("~", "~0", "/", "~1")
+
+// pathTo returns the path of a member. It refuses members below a path that no node takes: each
+// would repeat that path.
+func pathTo(parent, name string) (string, error) {
+	if len(parent) > session.MaxPathBytes {
+		return "", fmt.Errorf("context%.80s: a path may take %d bytes", parent, session.MaxPathBytes)
+	}
+	return parent + "/" + pointer.Replace(name), nil
+}
 
 // leavesOf takes an object apart.
 func leavesOf(object json.RawMessage) (leaves, error) {
@@ -30,7 +41,10 @@ func (l leaves) add(path string, object json.RawMessage) error {
 		return fmt.Errorf("context%s: %w", path, err)
 	}
 	for _, m := range list {
-		at := path + "/" + pointer.Replace(m.name)
+		at, err := pathTo(path, m.name)
+		if err != nil {
+			return err
+		}
 		if isObject(m.value) && !emptyObject(m.value) {
 			if err := l.add(at, m.value); err != nil {
 				return err
@@ -55,7 +69,8 @@ func emptyObject(b json.RawMessage) bool {
 // took away, what is there at the end.
 type patched struct {
 	values leaves
-	by     map[string]int // path to turn, also of what was taken away
+	by     map[string]int             // path to turn, also of what was taken away
+	inside map[string]map[string]bool // path of an object to the paths of its members that hold something
 }
 
 // patch applies a merge patch (RFC 7396) of a turn.
@@ -65,7 +80,10 @@ func (p *patched) patch(turn int, path string, patch json.RawMessage) error {
 		return fmt.Errorf("context_set%s: %w", path, err)
 	}
 	for _, m := range list {
-		at := path + "/" + pointer.Replace(m.name)
+		at, err := pathTo(path, m.name)
+		if err != nil {
+			return err
+		}
 		switch {
 		case string(m.value) == "null":
 			p.clear(turn, at, true)
@@ -88,33 +106,40 @@ func (p *patched) patch(turn int, path string, patch json.RawMessage) error {
 }
 
 // holds reports whether there is an object at a path.
-func (p *patched) holds(path string) bool {
-	for at, v := range p.values {
-		if at == path && isObject(v) || strings.HasPrefix(at, path+"/") {
-			return true
-		}
-	}
-	return false
-}
+func (p *patched) holds(path string) bool { return isObject(p.values[path]) || len(p.inside[path]) > 0 }
 
 // clear takes away what is at a path, and with deep what is below it.
 func (p *patched) clear(turn int, path string, deep bool) {
-	for at := range p.values {
-		if at == path || deep && strings.HasPrefix(at, path+"/") {
-			delete(p.values, at)
-			p.by[at] = turn
+	if deep {
+		for at := range p.inside[path] {
+			p.clear(turn, at, true)
 		}
+	}
+	if _, ok := p.values[path]; !ok {
+		return
+	}
+	delete(p.values, path)
+	p.by[path] = turn
+	for at := path; at != "" && len(p.inside[at]) == 0; at = parentOf(at) {
+		delete(p.inside[parentOf(at)], at)
 	}
 }
 
 func (p *patched) set(turn int, path string, value json.RawMessage) {
 	p.values[path], p.by[path] = value, turn
-	for i := strings.LastIndexByte(path, '/'); i > 0; i = strings.LastIndexByte(path[:i], '/') {
-		if _, ok := p.values[path[:i]]; ok { // an empty object, which has a member now
-			delete(p.values, path[:i])
-			p.by[path[:i]] = turn
+	for at := path; at != ""; at = parentOf(at) {
+		parent := parentOf(at)
+		if p.inside[parent] == nil {
+			p.inside[parent] = map[string]bool{}
+		}
+		p.inside[parent][at] = true
+		if _, ok := p.values[parent]; ok { // an empty object, which has a member now
+			delete(p.values, parent)
+			p.by[parent] = turn
 		}
 	}
 }
+
+func parentOf(path string) string { return path[:strings.LastIndexByte(path, '/')] }
 
 func sorted[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

@@ -6,7 +6,13 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/rawjson"
+	"github.com/causeway-sync/causeway/session"
 )
+
+// MaxDepth bounds the nesting of a conversation: twice what a node takes of a value.
+const MaxDepth = 2 * session.MaxJSONDepth
 
 // ErrForm says that a file holds no conversations in a form that is known.
 var ErrForm = errors.New("no conversation in a form that is known; docs/FORMAT.md lists them")
@@ -14,6 +20,9 @@ var ErrForm = errors.New("no conversation in a form that is known; docs/FORMAT.m
 // Parse reads one conversation: causeway's own, or one of the forms of others. name is
 // for those that have none.
 func Parse(doc json.RawMessage, name string) (Conversation, error) {
+	if rawjson.Depth(doc) > MaxDepth {
+		return Conversation{}, fmt.Errorf("a conversation may be nested %d deep", MaxDepth)
+	}
 	if !isObject(doc) {
 		var items []json.RawMessage
 		if err := json.Unmarshal(doc, &items); err != nil || !IsMessage(doc) {

@@ -319,7 +319,7 @@ func (c *Conversation) name() error {
 
 // patches gives what the turns set in the context, as it is at the end.
 func (c *Conversation) patches() ([]session.CopiedChange, error) {
-	p := patched{leaves{}, map[string]int{}}
+	p := patched{leaves{}, map[string]int{}, map[string]map[string]bool{}}
 	for i := range c.Turns {
 		if set := c.Turns[i].ContextSet; set != nil {
 			if err := p.patch(i, "", set); err != nil {
