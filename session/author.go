@@ -90,6 +90,9 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if err != nil {
 		return Written{}, err
 	}
+	if err := env.Contexts.admit(tx, cmd.Space, cmd.Session, m, ops); err != nil {
+		return Written{}, err
+	}
 	if written, err = emit(tx, env, ops, m.vector); err != nil {
 		return written, err
 	}

@@ -121,6 +121,8 @@ type Env struct {
 	Emit func(Op) error
 	// Texts keeps texts between edits; it may be nil.
 	Texts *Texts
+	// Contexts keeps contexts within [MaxContextBytes]; with nil they have no limit.
+	Contexts *ContextSizes
 }
 
 // Written tells what [Author] did.

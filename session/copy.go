@@ -183,6 +183,7 @@ func CopyOf(r Reader, space, session, after string, limit int) (Copy, error) {
 		return Copy{}, err
 	}
 	// Not the line: there a result may stand before the message that it follows.
+	c.allowance = &Allowance{Bytes: 2 * copyBytes} // more than is kept below
 	page, next, err := c.page(slot, Query{Limit: limit, Tree: true}, false)
 	if err != nil {
 		return Copy{}, err

@@ -191,6 +191,22 @@ type ListQuery struct {
 	Held *vclock.Vector
 	// Recent makes the first pages by activity cheap, and changes no answer. It may be nil.
 	Recent *Recent
+	// Allowance bounds the memory of the page; it may be nil.
+	Allowance *Allowance
+}
+
+// full reports whether a page takes no more sessions.
+func (q *ListQuery) full(docs []Document) bool {
+	return q.Limit > 0 && len(docs) == q.Limit || len(docs) > 0 && q.Allowance.Spent()
+}
+
+// view reads a session for the page.
+func (q *ListQuery) view(r Reader, space string, p *place) (Document, error) {
+	doc, err := viewOf(r, space, p.session, p.m)
+	if err != nil {
+		return Document{}, err
+	}
+	return doc, q.Allowance.take(doc.weight())
 }
 
 // List gives the sessions of a space that are neither erased nor expired, and the token
@@ -203,6 +219,7 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 		return nil, "", err
 	}
 	docs = []Document{}
+	q.Allowance.begin()
 	if q.ByName || after.named {
 		return listByName(r, space, q, after, docs)
 	}
@@ -226,13 +243,13 @@ func List(r Reader, space string, q ListQuery) (docs []Document, next string, er
 			if ok := p.matches(q); !ok {
 				continue
 			}
-			if q.Limit > 0 && len(docs) == q.Limit {
+			if q.full(docs) {
 				if q.Recent != nil && q.After == "" && len(bucket)-i > crowdedBucket {
 					q.Recent.Wanted = true
 				}
 				return docs, next, nil
 			}
-			doc, err := viewOf(r, space, p.session, p.m)
+			doc, err := q.view(r, space, &p)
 			if err != nil {
 				return nil, "", err
 			}

@@ -227,7 +227,7 @@ func (rd *reading) repairedPage(slot uint64, q Query, back bool) (page []Message
 		if err != nil {
 			return nil, "", err
 		}
-		if q.Limit > 0 && n >= q.Limit {
+		if q.Limit > 0 && n >= q.Limit || n > 0 && rd.allowance.Spent() {
 			next = edgeOf(parts[len(parts)-1], back)
 			break
 		}

@@ -158,6 +158,9 @@ func importCopy(tx Tx, env Env, cmd *Command, do *Import, m *meta) (Written, err
 			return Written{}, err
 		}
 	}
+	if err := env.Contexts.admit(tx, cmd.Space, cmd.Session, m, im.ops); err != nil {
+		return Written{}, err
+	}
 	written, err := emit(tx, env, im.ops, m.vector)
 	written.Imported = &im.done
 	return written, err

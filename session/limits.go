@@ -22,6 +22,12 @@ const (
 	MaxAdditions     = 4096 // live additions of one counter
 )
 
+// Bounds of a whole context. They hold for what this node writes, never for ops of other nodes.
+const (
+	MaxContextBytes   = 8 << 20 // paths and values together
+	ContextValueBytes = 64      // what each value counts beside its path and its bytes
+)
+
 // Bounds of [Recent].
 const (
 	recentSessions = 1024 // that it keeps, more than the largest page of the API; it has up to twice as many entries

@@ -110,10 +110,10 @@ func listByName(r Reader, space string, q ListQuery, after place, docs []Documen
 		if !p.m.visible() || !p.matches(q) || !p.held.IsEmpty() && p.held.Includes(p.m.vector) {
 			continue
 		}
-		if q.Limit > 0 && len(docs) == q.Limit {
+		if q.full(docs) {
 			return docs, last.token(), nil
 		}
-		doc, err := viewOf(r, space, p.session, p.m)
+		doc, err := q.view(r, space, &p)
 		if err != nil {
 			return nil, "", err
 		}

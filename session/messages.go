@@ -39,6 +39,8 @@ type Query struct {
 	// Files gives the files that messages name, to be put into messages of that form; nil: they
 	// are only named.
 	Files modelapi.Files
+	// Allowance bounds the memory of the page; it may be nil.
+	Allowance *Allowance
 }
 
 // pageRoom bounds the room that is made for a page before its messages are read.
@@ -62,7 +64,7 @@ func Messages(r Reader, space, session string, q Query) (page []Message, next st
 	if back {
 		mark = q.Before
 	}
-	rd := reading{r: r, space: space, session: session, m: m, tree: q.Tree}
+	rd := reading{r: r, space: space, session: session, m: m, tree: q.Tree, allowance: q.Allowance.begin()}
 	slot, err := rd.marked(mark)
 	if err != nil {
 		return nil, "", err
@@ -106,7 +108,7 @@ func (rd *reading) page(slot uint64, q Query, back bool) (page []Message, next s
 		if err != nil {
 			return nil, "", err
 		}
-		full := q.Limit > 0 && len(page) == q.Limit
+		full := q.Limit > 0 && len(page) == q.Limit || len(page) > 0 && rd.allowance.Spent()
 		msg, ok, err := rd.message(at, full)
 		if err != nil {
 			return nil, "", err
@@ -194,7 +196,7 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 			return Message{}, err
 		}
 	}
-	return msg, nil
+	return msg, rd.allowance.take(msg.weight())
 }
 
 func (rd *reading) children(slot uint64) ([]string, error) {

@@ -61,7 +61,7 @@ func (rd *reading) modelMessages(g group, marked bool) ([]modelMessage, error) {
 	}
 	if t.Role == modelapi.Tool {
 		list := []modelMessage{orphan(t.head, t.Results[0])}
-		return append(list, x.stray(0)...), nil
+		return rd.counted(append(list, x.stray(0)...))
 	}
 	if t.IDs, err = rd.callIDs(x.head.ID, t.Calls); err != nil {
 		return nil, err
@@ -78,7 +78,16 @@ func (rd *reading) modelMessages(g group, marked bool) ([]modelMessage, error) {
 	if !t.Empty() || len(t.Results) > 0 || t.Thinks() {
 		list = append(list, t)
 	}
-	return append(list, x.stray(len(t.Calls))...), nil
+	return rd.counted(append(list, x.stray(len(t.Calls))...))
+}
+
+// counted returns list, after it has counted its parts and calls against the allowance.
+func (rd *reading) counted(list []modelMessage) ([]modelMessage, error) {
+	n := 0
+	for i := range list {
+		n += list[i].weight()
+	}
+	return list, rd.allowance.take(n)
 }
 
 // stray gives the results of calls that the message does not have: it was put twice,
@@ -161,12 +170,14 @@ func orphan(m Message, r modelapi.Result) modelMessage {
 // session: by the id that its model gave it, where that is the first of its kind.
 func (rd *reading) callIDs(message string, calls []modelapi.Call) ([]string, error) {
 	ids := make([]string, len(calls))
+	seen := map[string]bool{}
 	for i := range calls {
 		ids[i] = calls[i].ID
-		if !plainID(ids[i]) || slices.Contains(ids[:i], ids[i]) {
+		if !plainID(ids[i]) || seen[ids[i]] {
 			ids[i] = callID(message, uint32(i))
 			continue
 		}
+		seen[ids[i]] = true
 		first, err := rd.firstWith(ids[i])
 		if err != nil {
 			return nil, err

@@ -44,7 +44,11 @@ func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 	if err != nil {
 		return ModelPage{}, err
 	}
-	v := modelView{q: q, reading: reading{r: r, space: space, session: session, m: m}}
+	v := modelView{q: q, reading: reading{r: r, space: space, session: session, m: m, allowance: q.Allowance.begin()}}
+	files := modelapi.Show(q.Files, q.Allowance.take)
+	if q.Files != nil {
+		v.q.Files = files
+	}
 	var before, after, through uint64
 	for mark, slot := range map[string]*uint64{q.Before: &before, q.After: &after, q.Branch: &through} {
 		if mark == "" {
@@ -66,7 +70,7 @@ func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 		return ModelPage{}, fmt.Errorf("turns of session %s: %w", session, err)
 	}
 	p := v.page(before == 0)
-	if q.Explain {
+	if err = files.Err(); err == nil && q.Explain {
 		err = v.explain(p.Messages)
 	}
 	return p, err
@@ -96,6 +100,7 @@ type modelView struct {
 	taken  extent // by both
 	next   string
 	left   int
+	gap    string // the message before which steps of the last turn were left out for the allowance
 }
 
 // walk reads the instructions, then as many turns as fit beside them.
@@ -142,11 +147,16 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		}
 		u := v.unit(held, place)
 		held = nil
-		if spoke && !u.speaks && !v.join(&now) {
+		if spoke && !u.speaks && v.gap == "" && !v.join(&now) {
 			return nil
 		}
 		if len(now) == 0 {
 			needs = extent{}
+		} else if v.overlong(now) && (spoke || !u.speaks) {
+			if spoke || ends {
+				break
+			}
+			continue // to the message that began the turn
 		}
 		spoke, now, needs = u.speaks, append(now, u), needs.plus(u.extent)
 		if v.next = v.oldest(); v.next != "" && !v.fits(needs) {
@@ -162,6 +172,17 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	v.next = ""
 	v.join(&now)
 	return nil
+}
+
+// overlong reports whether the last turn alone, of which now was read, has used up the allowance.
+// The page then has the last steps of the turn, and the message that began it.
+func (v *modelView) overlong(now []unit) bool {
+	if v.gap == "" && v.allowance.Spent() && v.oldest() == "" {
+		if v.gap = oldestOf(now); v.gap != "" {
+			v.allowance = nil // what is read from here on is not kept
+		}
+	}
+	return v.gap != ""
 }
 
 // maxHeld bounds how many messages are shown together for the sake of results that
@@ -277,6 +298,10 @@ func (v *modelView) instruction(g group) (bool, error) {
 	if !v.line.has(g.head.slot) {
 		return true, nil
 	}
+	if v.allowance.halfSpent() { // the other half is for the turns
+		v.left++
+		return true, nil
+	}
 	list, err := v.modelMessages(g, v.q.For == "")
 	if len(list) == 0 || err != nil {
 		return true, err
@@ -332,7 +357,7 @@ func (v *modelView) fits(more extent) bool {
 	if most == 0 && v.q.Tokens == 0 {
 		most = v.q.Limit
 	}
-	return (most == 0 || v.taken.count+more.count <= most) && v.affords(more)
+	return (most == 0 || v.taken.count+more.count <= most) && v.affords(more) && v.gap == "" && !v.allowance.Spent()
 }
 
 // affords reports whether more units leave the page within its tokens.
@@ -370,8 +395,10 @@ func (v *modelView) join(now *[]unit) bool {
 }
 
 // oldest gives the first message of what is kept, empty if nothing is shown of it.
-func (v *modelView) oldest() string {
-	for _, u := range slices.Backward(v.kept) {
+func (v *modelView) oldest() string { return oldestOf(v.kept) }
+
+func oldestOf(units []unit) string {
+	for _, u := range slices.Backward(units) {
 		if u.id != "" {
 			return u.id
 		}
@@ -439,7 +466,7 @@ func (v *modelView) dropInstructions() {
 func (v *modelView) page(toEnd bool) ModelPage {
 	units := slices.Concat(v.system, v.kept)
 	slices.SortStableFunc(units, func(a, b unit) int { return a.place.compare(b.place) })
-	p := ModelPage{Next: v.next, Left: v.left}
+	p := ModelPage{Next: cmp.Or(v.next, v.gap), Left: v.left}
 	var steps []modelapi.Step
 	var last *modelMessage
 	for i := range units {
@@ -449,11 +476,12 @@ func (v *modelView) page(toEnd bool) ModelPage {
 			if t.Role != modelapi.System {
 				last = t
 			}
-			step := t.Step
-			if v.q.Files != nil && v.q.For != "" {
-				step.Fill(v.q.Files)
-			}
-			steps = append(steps, step)
+			steps = append(steps, t.Step)
+		}
+	}
+	if v.q.Files != nil && v.q.For != "" {
+		for i := range slices.Backward(steps) { // if not all files fit, the latest are shown
+			steps[i].Fill(v.q.Files)
 		}
 	}
 	if last != nil {

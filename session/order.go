@@ -15,7 +15,8 @@ type reading struct {
 	r              Reader
 	space, session string
 	m              *meta
-	tree           bool // depth first, whatever the session's order
+	tree           bool       // depth first, whatever the session's order
+	allowance      *Allowance // counts the messages that are shown; may be nil
 
 	epoch uint64 // of the owner, whose beginning was read last
 	began conflict.Rank

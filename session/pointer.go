@@ -55,7 +55,7 @@ func parseObject(b []byte) (map[string]any, error) {
 	if !ok {
 		return nil, fmt.Errorf("not a JSON object: %w", ErrInvalid)
 	}
-	return object, nil
+	return object, checkPaths(object, 0, new(maxPathsBytes))
 }
 
 // mergePatch gives target after patch, which it does not share members with

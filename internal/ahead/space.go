@@ -57,7 +57,7 @@ func (s *Set) List(r session.Reader, node, space string, q session.ListQuery) (d
 				docs = append(docs, doc)
 			}
 		}
-		if q.After == "" || len(docs) == limit {
+		if q.After == "" || len(docs) == limit || len(docs) > 0 && q.Allowance.Spent() {
 			return docs, q.After, nil
 		}
 	}

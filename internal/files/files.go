@@ -24,6 +24,7 @@ var (
 	ErrUnknown  = errors.New("files: no such file")
 	ErrTooBig   = errors.New("files: file is too big")
 	ErrOffset   = errors.New("files: upload goes on elsewhere")
+	ErrTooMany  = errors.New("files: too many in one session")
 	ErrOtherSum = errors.New("files: content has another hash")
 )
 
@@ -108,6 +109,9 @@ func (s *Store) unlock(path string) {
 // Put stores a content of at most so many bytes; want is its name, if that is known.
 func (s *Store) Put(space, session string, from io.Reader, most int64, want string) (f protocol.File, size int64, err error) {
 	dir, err := s.enter(space, session)
+	if err == nil {
+		err = takesMore(dir)
+	}
 	if err != nil {
 		return f, 0, err
 	}
@@ -146,7 +150,7 @@ const roomEvery = 4 << 20
 
 // copy writes what comes, as long as there is room.
 func (s *Store) copy(to io.Writer, from io.Reader) error {
-	buffer := make([]byte, 4*blockBytes)
+	buffer := make([]byte, blockBytes)
 	for {
 		if err := s.Room(roomEvery); err != nil {
 			return err
@@ -302,6 +306,9 @@ func (s *Store) Begin(space, session string, size int64) (upload string, err err
 		return "", err
 	}
 	dir, err := s.enter(space, session)
+	if err == nil {
+		err = takesMore(dir)
+	}
 	if err != nil {
 		return "", err
 	}

@@ -50,7 +50,9 @@ func (a *api) admitted(w http.ResponseWriter, r *http.Request) (*http.Request, f
 		a.holdBack(r.Context())
 		return r, func() {}, err
 	}
-	return r.WithContext(ctx), leave, nil
+	own := accountOf(w)
+	own.leave = leave
+	return r.WithContext(ctx), own.leavePlace, nil
 }
 
 // holdBack waits before a refusal if there are many; see [intake.Refusals].

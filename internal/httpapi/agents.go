@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/refusal"
 )
 
@@ -28,8 +29,17 @@ type Caller func(ctx context.Context, method, path, key string, body []byte) (st
 func (a *api) agents(serve Agents) http.Handler {
 	tools := serve(MaxBodyBytes, a.as)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, err := a.authorized(r, toEnter); err != nil {
+		known, err := a.authorized(r, toEnter)
+		if err != nil {
 			a.refuse(w, r, err)
+			return
+		}
+		hold := a.budget.Hold(clientOf(known))
+		defer hold.Release()
+		own := &watchedWriter{ResponseWriter: w, account: account{hold: hold}}
+		body, err := receive(own, r)
+		if err != nil {
+			writeProblem(w, r, a.log, err)
 			return
 		}
 		// The tools' calls end with the request. The protocol's handler goes on for a moment,
@@ -41,7 +51,9 @@ func (a *api) agents(serve Agents) http.Handler {
 				end()
 			}
 		})()
-		tools.ServeHTTP(w, r.WithContext(context.WithValue(ctx, requestKey{}, r.Context())))
+		inner := r.WithContext(context.WithValue(context.WithValue(ctx, holdKey{}, hold), requestKey{}, r.Context()))
+		inner.Body = io.NopCloser(bytes.NewReader(body))
+		tools.ServeHTTP(w, inner)
 	})
 }
 
@@ -50,6 +62,9 @@ const resultPatience = 2 * time.Second
 
 // requestKey is where the context of the protocol's handler has the context of the request.
 type requestKey struct{}
+
+// holdKey is where that context has the memory that the request holds.
+type holdKey struct{}
 
 // as makes calls in the name of the client of a request, whose connection is used for something else.
 func (a *api) as(client *http.Request) Caller {
@@ -69,6 +84,15 @@ func (a *api) as(client *http.Request) Caller {
 			r.Header.Set(headerKey, key)
 		}
 		w := newRecorder()
+		w.hold, _ = client.Context().Value(holdKey{}).(*limits.Hold)
+		if method != http.MethodGet {
+			w.hold = nil // the answer to a change cannot be refused
+		}
+		defer func() {
+			if client.Context().Err() != nil { // the call has outlived the request, which releases the hold
+				w.hold.Release()
+			}
+		}()
 		a.routed.ServeHTTP(w, r)
 		return w.status, w.body.Bytes(), nil
 	}

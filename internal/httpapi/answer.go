@@ -148,6 +148,9 @@ func reply(w http.ResponseWriter, status int, v any) error {
 		e.buf.Reset()
 		return fmt.Errorf("encode answer: %w", err)
 	}
+	if err := keepAnswer(w, e.buf.Len()); err != nil {
+		return err
+	}
 	send(w, status, "application/json", e.buf.Bytes())
 	return nil
 }

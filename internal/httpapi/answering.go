@@ -74,6 +74,7 @@ type answerWatcher interface {
 // watchedWriter is the answerWatcher of a connection.
 type watchedWriter struct {
 	http.ResponseWriter
+	account
 	answered bool
 }
 
@@ -81,12 +82,14 @@ func (w *watchedWriter) begun() bool { return w.answered }
 
 // WriteHeader implements [http.ResponseWriter]. An interim status is not an answer.
 func (w *watchedWriter) WriteHeader(status int) {
+	w.leavePlace() // a client that reads slowly keeps no write out
 	w.answered = w.answered || status >= http.StatusOK || status == http.StatusSwitchingProtocols
 	w.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements [http.ResponseWriter].
 func (w *watchedWriter) Write(b []byte) (int, error) {
+	w.leavePlace()
 	w.answered = true
 	return w.ResponseWriter.Write(b)
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -29,37 +30,63 @@ const (
 	tusContentType = "application/offset+octet-stream"
 )
 
-// patience is how long nothing may come of a file, or be taken of it.
-const patience = 30 * time.Second
+// A file comes with at least SlowestBytes in each Patience. One that goes may stall for as long.
+const (
+	Patience     = 30 * time.Second
+	SlowestBytes = 8 << 10
+)
 
-// patient reads a body for as long as something comes.
+// pace puts the deadlines of a connection off for as long as a file moves fast enough.
+type pace struct {
+	control *http.ResponseController
+	moved   int       // bytes since the deadlines were put off
+	next    time.Time // before which they are not put off again; zero before the first time
+}
+
+// keep is called before more bytes move.
+func (p *pace) keep() error {
+	now := time.Now()
+	if !p.next.IsZero() && (p.moved < SlowestBytes || now.Before(p.next)) {
+		return nil
+	}
+	p.moved, p.next = 0, now.Add(Patience/10)
+	err := errors.Join(p.control.SetReadDeadline(now.Add(Patience)), p.control.SetWriteDeadline(now.Add(AnswerTimeout)))
+	if errors.Is(err, http.ErrNotSupported) {
+		return nil
+	}
+	return err
+}
+
+// patient reads a body for as long as it comes fast enough.
 type patient struct {
 	io.Reader
-	extend func(time.Time) error
-	next   time.Time // when the deadline is to be put off again
+	pace
 }
 
 func (p *patient) Read(b []byte) (int, error) {
-	if now := time.Now(); now.After(p.next) {
-		p.next = now.Add(patience / 10)
-		if err := p.extend(now.Add(patience)); err != nil && !errors.Is(err, http.ErrNotSupported) {
-			return 0, err
-		}
+	if err := p.keep(); err != nil {
+		return 0, err
 	}
 	n, err := p.Reader.Read(b)
-	if err != nil && !errors.Is(err, io.EOF) {
+	p.moved += n
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		err = problem("upload_broken", "fewer than %d bytes came in %v", SlowestBytes, Patience)
+	} else if err != nil && !errors.Is(err, io.EOF) {
 		err = problem("upload_broken", "%v", err)
 	}
 	return n, err
 }
 
 func body(w http.ResponseWriter, r *http.Request) io.Reader {
-	return &patient{Reader: r.Body, extend: http.NewResponseController(w).SetReadDeadline}
+	return &patient{Reader: r.Body, pace: pace{control: http.NewResponseController(w)}}
 }
 
 // enterFiles admits a file within the quotas. While the file comes, it takes no place from other writes.
 func (a *api) enterFiles(w http.ResponseWriter, r *http.Request) (space, id string, err error) {
 	if space, id, err = target(r); err != nil {
+		return "", "", err
+	}
+	if err := keepTransfer(w); err != nil {
 		return "", "", err
 	}
 	_, leave, err := a.admitted(w, r)
@@ -132,6 +159,9 @@ func (a *api) getFile(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if err := keepTransfer(w); err != nil {
+		return err
+	}
 	name := r.PathValue("file")
 	c, err := a.files.OpenFile(r.Context(), space, id, name)
 	if err != nil {
@@ -180,8 +210,8 @@ type served struct {
 
 func (s *served) Write(b []byte) (int, error) {
 	if now := time.Now(); now.After(s.next) {
-		s.next = now.Add(patience / 10)
-		if err := s.control.SetWriteDeadline(now.Add(patience)); err != nil && !errors.Is(err, http.ErrNotSupported) {
+		s.next = now.Add(Patience / 10)
+		if err := s.control.SetWriteDeadline(now.Add(Patience)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 			return 0, err
 		}
 	}

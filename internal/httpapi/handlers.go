@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/session"
@@ -26,6 +27,7 @@ type api struct {
 	log        *slog.Logger
 	mux        *http.ServeMux
 	routed     http.Handler     // mux within [Answering]; all requests go through it
+	budget     *limits.Budget   // nil: memory is not counted
 	gate       service.Admitter // nil: every write is admitted
 	host       service.Host     // nil: all spaces are here
 	guard      http.CrossOriginProtection
@@ -252,6 +254,7 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 	if k, _, ok := strings.Cut(lq.Label, "="); lq.Label != "" && (!ok || k == "") {
 		q.fail("label", "key=value")
 	}
+	lq.Allowance = a.allowance(w, pageCopies)
 	wanted := q.search()
 	if q.err != nil {
 		return q.err
@@ -311,9 +314,13 @@ func (a *api) listMessages(w http.ResponseWriter, r *http.Request) error {
 	if mq.Model {
 		return a.listForModel(w, r, space, id, mq, brief)
 	}
+	mq.Allowance = a.allowance(w, pageCopies)
 	msgs, next, err := a.svc.Messages(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
+	}
+	if wantsWholeTail(w, &mq, brief, len(msgs), next) {
+		return a.sendWholeTail(w, r, mq, msgs, next)
 	}
 	page := messagesPage{Next: next}
 	if page.Version, err = a.pageVersions(space, id, msgs, brief); err != nil {

@@ -136,6 +136,9 @@ func (rd reader) members(b []byte, path string, visit func(name string, value []
 		if seen[name] {
 			return problem("invalid_body", "%s stands twice", join(path, name)).at(join(path, name))
 		}
+		if len(seen) == MaxMembers {
+			return tooManyMembers(path)
+		}
 		seen[name] = true
 		if err := visit(name, b[i:end]); err != nil {
 			return err
@@ -146,14 +149,65 @@ func (rd reader) members(b []byte, path string, visit func(name string, value []
 }
 
 // unique refuses a value in which a member stands twice: which one counts is anybody's guess.
+// It takes one pass, and makes a path only for the member at fault.
 func (rd reader) unique(b []byte, path string) error {
-	switch b[0] {
-	case '{':
-		return rd.members(b, path, func(name string, v []byte) error { return rd.unique(v, join(path, name)) })
-	case '[':
-		return rd.elements(b, path, func(i int, v []byte) error { return rd.unique(v, path+"["+strconv.Itoa(i)+"]") })
+	type level struct {
+		names map[string]bool // nil in an array, and before the first member
+		name  string          // of the present member
+		index int             // of the present element; -1 in an object
+	}
+	var open []level
+	for i := 0; i < len(b); i++ {
+		switch b[i] {
+		case '{':
+			open = append(open, level{index: -1})
+		case '[':
+			open = append(open, level{})
+		case '}', ']':
+			open = open[:len(open)-1]
+		case ',':
+			if in := &open[len(open)-1]; in.index >= 0 {
+				in.index++
+			}
+		case '"':
+			begin, end := i, rawjson.StringEnd(b, i)
+			i = end - 1
+			if colon := rawjson.SkipSpace(b, end); colon == len(b) || b[colon] != ':' {
+				continue
+			}
+			name, err := unquote(b[begin:end])
+			if err != nil {
+				return err
+			}
+			in := &open[len(open)-1]
+			if in.name = name; !in.names[name] {
+				if len(in.names) == MaxMembers {
+					return tooManyMembers(path)
+				}
+				if in.names == nil {
+					in.names = map[string]bool{}
+				}
+				in.names[name] = true
+				continue
+			}
+			for _, l := range open {
+				if l.index < 0 {
+					path = join(path, clipped(l.name))
+				} else {
+					path += "[" + strconv.Itoa(l.index) + "]"
+				}
+			}
+			return problem("invalid_body", "%s stands twice", path).at(path)
+		}
 	}
 	return nil
+}
+
+// MaxMembers bounds the members of one object whose names are read. No op holds so many.
+const MaxMembers = 1 << 16
+
+func tooManyMembers(path string) error {
+	return problem("too_large", "an object has more than %d members", MaxMembers).at(path).limit(MaxMembers)
 }
 
 // elements calls visit with each element of the array b.

@@ -81,6 +81,7 @@ var kinds = []problemKind{
 	{404, "upload_not_found", "no such upload"},
 	{405, "method_not_allowed", "method is not allowed here"},
 	{406, "not_acceptable", "answers are JSON"},
+	{408, "too_slow", "the request came too slowly"},
 	{409, "node_needed", "core node cannot be removed now"},
 	{409, "session_exists", "session id exists already"},
 	{409, "message_exists", "message id exists already"},
@@ -108,6 +109,7 @@ var kinds = []problemKind{
 	{413, "batch_too_large", "too many messages in one call"},
 	{413, "too_large", "request is too large"},
 	{413, "file_too_large", "file is too large"},
+	{413, "too_many_files", "session takes no more files or uploads"},
 	{413, "text_full", "text takes no more edits"},
 	{415, "unsupported_media_type", "body must be JSON"},
 	{422, "bad_name", "not a valid name"},
@@ -145,7 +147,7 @@ func problem(code, format string, args ...any) *Problem {
 		if k.code == code {
 			return &Problem{
 				Type: "urn:causeway:problem:" + code, Title: k.title, Status: k.status, Code: code,
-				Detail: fmt.Sprintf(format, args...),
+				Detail: clipped(fmt.Sprintf(format, args...)),
 			}
 		}
 	}
@@ -153,8 +155,18 @@ func problem(code, format string, args ...any) *Problem {
 }
 
 func (p *Problem) at(field string) *Problem {
-	p.Field = field
+	p.Field = clipped(field)
 	return p
+}
+
+// maxDetailBytes bounds what a problem repeats of a request.
+const maxDetailBytes = 4 << 10
+
+func clipped(s string) string {
+	if len(s) <= maxDetailBytes {
+		return s
+	}
+	return strings.ToValidUTF8(s[:maxDetailBytes], "") + "…"
 }
 
 func (p *Problem) limit(n int) *Problem {

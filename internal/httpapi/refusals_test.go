@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/httpapi"
@@ -305,6 +306,10 @@ func stateRefusals() []badInput {
 		{"too many waiting requests", 503, "overloaded", failing(refusal.ErrOverloaded)},
 		{"too many requests in too little time", 429, "rate_limited", failing(&service.RateError{Scope: intake.OfClient, Wait: time.Second})},
 		{"a client with too much memory", 429, "memory_share", failing(refusal.ErrMemoryShare)},
+		{"a session with too many files", 413, "too_many_files", failing(refusal.ErrTooManyFiles)},
+		{"a body that does not come", 408, "too_slow", func(*fixture) *http.Request {
+			return httptest.NewRequest("POST", at("s-1", "messages"), iotest.ErrReader(os.ErrDeadlineExceeded))
+		}},
 		{"too little memory", 503, "memory_reserve", failing(refusal.ErrMemoryReserve)},
 		{"disk full", 507, "disk_reserve", failing(refusal.ErrDiskReserve)},
 	}

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base32"
-	"errors"
 	"io"
 	"net/http"
 	"net/url"
@@ -66,32 +65,13 @@ func target(r *http.Request) (space, id string, err error) {
 
 // readBody takes the body, at most MaxBodyBytes of it, and checks its type.
 func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+	if c := accountOf(w); c.read {
+		return c.body, c.bodyErr
+	}
 	if err := checkMediaType(r); err != nil {
 		return nil, err
 	}
-	tooLarge := func() error {
-		return problem("body_too_large", "a body may be %d bytes", MaxBodyBytes).limit(MaxBodyBytes)
-	}
-	if r.ContentLength > MaxBodyBytes {
-		w.Header().Set("Connection", "close") // rather than read what nobody wants
-		return nil, tooLarge()
-	}
-	if r.ContentLength >= 0 {
-		b := make([]byte, r.ContentLength)
-		if _, err := io.ReadFull(r.Body, b); err != nil {
-			return nil, problem("malformed_json", "the body ended early")
-		}
-		return b, nil
-	}
-	b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxBodyBytes))
-	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		w.Header().Set("Connection", "close") // the rest of the body is not read
-		return nil, tooLarge()
-	}
-	if err != nil {
-		return nil, problem("malformed_json", "the body ended early")
-	}
-	return b, nil
+	return receive(w, r)
 }
 
 func checkMediaType(r *http.Request) error {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/fedavg"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
@@ -240,7 +241,11 @@ func (a *api) learn(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Connection", "close")
 		return problem("file_too_large", "a model may be %d bytes", fedavg.MaxBytes).limit(fedavg.MaxBytes)
 	}
-	content, err := io.ReadAll(io.LimitReader(body(w, r), fedavg.MaxBytes+1))
+	content, err := readAll(io.LimitReader(body(w, r), fedavg.MaxBytes+1), r.ContentLength, accountOf(w).hold.Stretch)
+	if errors.Is(err, refusal.ErrMemoryShare) {
+		w.Header().Set("Connection", "close")
+		return err
+	}
 	if err != nil {
 		return problem("invalid_body", "the body ended early")
 	}

@@ -81,6 +81,10 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		if err == nil {
 			r, err = checkParams(w, r, rt.query)
 		}
+		defer a.openAccount(w, r).close()
+		if err == nil && rt.write {
+			readAhead(w, r)
+		}
 		stay, name := visit{}, r.PathValue("session")
 		if err == nil && rt.visits {
 			stay, err = a.visit(r.Context(), r.PathValue("space"), name)

@@ -25,6 +25,15 @@ const (
 	aroundFound     = 80    // bytes on each side of a word that is shown
 )
 
+// MaxSearchWords bounds the words of a search: each is looked for in every message.
+const MaxSearchWords = 64
+
+// Long messages count as several, and are read in smaller batches.
+const (
+	searchedSayBytes = 4 << 10
+	searchedBytes    = 1 << 20
+)
+
 // search says which sessions of a list are wanted.
 type search struct {
 	words     []string // in lower case
@@ -43,6 +52,9 @@ type foundMessage struct {
 func (q *query) search() *search {
 	s := &search{words: strings.Fields(strings.ToLower(q.str("words"))), from: q.time("from"), til: q.time("until"),
 		conflicts: q.oneOf("conflicts", "false", "true") == "true", pending: q.oneOf("pending", "false", "true") == "true"}
+	if len(s.words) > MaxSearchWords {
+		q.fail("words", fmt.Sprintf("at most %d words", MaxSearchWords))
+	}
 	if len(s.words) == 0 && s.from.IsZero() && s.til.IsZero() && !s.conflicts && !s.pending {
 		return nil
 	}
@@ -101,7 +113,7 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 			}
 		}
 		looked += len(docs)
-		if lq.After, page.Next = next, next; next == "" {
+		if lq.After, page.Next = next, next; next == "" || lq.Allowance.Spent() {
 			break
 		}
 	}
@@ -132,13 +144,14 @@ func (a *api) wants(ctx context.Context, s *search, doc *session.Document, said 
 	if s.stand(strings.Join(about, "\n")) {
 		return found, true, nil
 	}
-	q := service.MessageQuery{Limit: searchedAtOnce, Tail: true}
+	q := service.MessageQuery{Limit: searchedAtOnce, Tail: true, Allowance: &session.Allowance{Bytes: searchedBytes}}
 	for left := maxSearchedSays; ; {
 		list, next, err := a.svc.Messages(ctx, doc.Space, id, q)
 		if err != nil {
 			return found, false, gone(err)
 		}
 		for i := len(list) - 1; i >= 0; i-- {
+			*said += (len(list[i].Content) + len(list[i].ToolCalls)) / searchedSayBytes
 			if text := textOf(&list[i]); s.stand(text) {
 				return foundMessage{doc.ID, list[i].ID, s.around(text)}, true, nil
 			}

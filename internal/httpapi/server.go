@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/telemetry"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -25,11 +26,11 @@ const (
 	DefaultPage    = 100
 	MaxWait        = 5 * time.Minute // of a long poll; more is treated as this long
 
-	maxAddressBytes = 80 << 10 // of the address before them: with a version of as many nodes as a space may have
+	MaxAddressBytes = 80 << 10 // of the address before them: with a version of as many nodes as a space may have
 
-	headerTimeout = 5 * time.Second  // a client that dribbles its headers is cut off
-	bodyTimeout   = 30 * time.Second // whole request
-	answerTimeout = 60 * time.Second // from the end of the headers to the end of the answer
+	HeaderTimeout = 5 * time.Second  // a client that dribbles its headers is cut off
+	BodyTimeout   = 30 * time.Second // whole request
+	AnswerTimeout = 60 * time.Second // from the end of the headers to the end of the answer
 	idleTimeout   = 2 * time.Minute
 )
 
@@ -56,6 +57,8 @@ type Options struct {
 	// MaxClients may stay connected: by WebSockets, event streams and long polls
 	// together. 0: [service.MaxConns]. Half as many connections may be idle.
 	MaxClients int
+	// Budget is the memory for the requests and answers of clients; nil: they are not counted.
+	Budget *limits.Budget
 	// Agents serves agents at /mcp; nil: nothing is there.
 	Agents Agents
 	// Files keeps the files of sessions; nil: there are none.
@@ -87,11 +90,11 @@ func NewServer(svc service.Service, o Options) *Server {
 	a := newAPI(svc, o)
 	return &Server{Clients: a.hub, api: a, HTTP: &http.Server{
 		Handler:           shared(o.AllowOrigins, a.guarded()),
-		ReadHeaderTimeout: headerTimeout,
-		ReadTimeout:       bodyTimeout,
-		WriteTimeout:      answerTimeout,
+		ReadHeaderTimeout: HeaderTimeout,
+		ReadTimeout:       BodyTimeout,
+		WriteTimeout:      AnswerTimeout,
 		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    MaxHeaderBytes + maxAddressBytes,
+		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
 		ConnState:         newIdleConns(cmp.Or(o.MaxClients, service.MaxConns) / 2).note,
 	}}
@@ -110,7 +113,7 @@ func Handler(svc service.Service, log *slog.Logger) http.Handler {
 func newAPI(svc service.Service, o Options) *api {
 	a := &api{
 		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
-		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup),
+		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
 		digesting: make(chan struct{}, 1),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
@@ -206,7 +209,7 @@ func headerBytes(r *http.Request) (n int) {
 // recorder has no deadlines to extend.
 func extendDeadlines(w http.ResponseWriter, wait time.Duration) error {
 	rc := http.NewResponseController(w)
-	until := time.Now().Add(wait + answerTimeout)
+	until := time.Now().Add(wait + AnswerTimeout)
 	for _, set := range []func(time.Time) error{rc.SetReadDeadline, rc.SetWriteDeadline} {
 		if err := set(until); err != nil && !errors.Is(err, http.ErrNotSupported) {
 			return err

@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/inorder"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/tokenwatch"
 )
 
@@ -91,7 +92,7 @@ func (a *api) refuseHijacked(nc net.Conn, r *http.Request, err error) {
 	_ = w.header.Write(&b) // a builder takes everything
 	b.WriteString("\r\n")
 	b.Write(w.body.Bytes())
-	_ = nc.SetWriteDeadline(time.Now().Add(headerTimeout)) // then the write fails
+	_ = nc.SetWriteDeadline(time.Now().Add(HeaderTimeout)) // then the write fails
 	_, _ = io.WriteString(nc, b.String())                  // the client may have gone
 	_ = nc.Close()
 }
@@ -101,7 +102,7 @@ func (a *api) sockets() *gws.Upgrader {
 	return gws.NewUpgrader(&socketEvents{}, &gws.ServerOption{
 		ReadMaxPayloadSize: push.MaxMessageBytes, ReadBufferSize: readBuffer, CheckUtf8Enabled: true,
 		PermessageDeflate: gws.PermessageDeflate{Enabled: true, PoolSize: 2, Level: 1},
-		HandshakeTimeout:  headerTimeout,
+		HandshakeTimeout:  HeaderTimeout,
 	})
 }
 
@@ -116,10 +117,11 @@ type stream struct {
 	speaks  bool          // the same: the client offered our protocol by name
 	window  int           // the same: what was agreed, if the client asked for less than all
 
-	line  inorder.Line
-	calls sync.WaitGroup // writes under way
-	done  bool           // the handshake is over
-	ctx   context.Context
+	coming incoming
+	line   inorder.Line
+	calls  sync.WaitGroup // writes under way
+	done   bool           // the handshake is over
+	ctx    context.Context
 }
 
 // serve shakes hands and starts to read.
@@ -139,8 +141,10 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 	if 0 < window && window < push.FullWindow {
 		s.window = window
 	}
+	s.conn.CountIn(s.api.budget.Hold(clientOf(r)))
+	s.coming = incoming{from: from, conn: s.conn, hold: s.api.budget.Hold(clientOf(r))}
 	wire := &socketConn{Conn: s.net, stream: s}
-	socket, err := s.api.upgrader().UpgradeFromConn(wire, bufio.NewReaderSize(from, readBuffer), r)
+	socket, err := s.api.upgrader().UpgradeFromConn(wire, bufio.NewReaderSize(&s.coming, readBuffer), r)
 	if err != nil {
 		s.conn.Detach() // the reason was written
 		return nil
@@ -158,6 +162,7 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 			}
 		})()
 		socket.ReadLoop()
+		s.coming.hold.Release()
 		s.conn.Detach()
 		s.calls.Wait() // what was taken is carried out
 	}) {
@@ -165,6 +170,42 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 		s.conn.Detach()
 	}
 	return nil
+}
+
+// incoming counts the part of a message that has come against its client, until the message is whole.
+type incoming struct {
+	from    io.Reader
+	conn    *push.Conn
+	hold    *limits.Hold
+	pending int // bytes read since the last message
+	held    int // of those, bytes in hold
+}
+
+// controlFrame is what a ping or pong of a client takes beside its payload.
+const controlFrame = 6
+
+func (in *incoming) Read(p []byte) (int, error) {
+	if more := in.pending - readBuffer - in.held; more > 0 {
+		if err := in.hold.Grow(more); err != nil {
+			in.conn.End(push.CloseTryLater, asProblem(err).Code)
+			return 0, err
+		}
+		in.held += more
+	}
+	n, err := in.from.Read(p)
+	in.pending += n
+	return n, err
+}
+
+// control notes that a ping or pong has come, which is not kept.
+func (in *incoming) control(payload []byte) {
+	in.pending = max(0, in.pending-controlFrame-len(payload))
+}
+
+// whole notes that a message has come.
+func (in *incoming) whole() {
+	in.hold.Shrink(in.held)
+	in.pending, in.held = 0, 0
 }
 
 // overloaded tells why a client cannot be connected.
@@ -245,16 +286,22 @@ func streamOf(socket *gws.Conn) *stream { return socket.NetConn().(*socketConn).
 func (socketEvents) OnPing(socket *gws.Conn, payload []byte) {
 	s := streamOf(socket)
 	s.conn.Heard()
+	s.coming.control(payload)
 	s.conn.Pong(payload)
 }
 
 // OnPong is a sign of life.
-func (socketEvents) OnPong(socket *gws.Conn, _ []byte) { streamOf(socket).conn.Heard() }
+func (socketEvents) OnPong(socket *gws.Conn, payload []byte) {
+	s := streamOf(socket)
+	s.conn.Heard()
+	s.coming.control(payload)
+}
 
 // OnMessage takes a request.
 func (socketEvents) OnMessage(socket *gws.Conn, m *gws.Message) {
 	s := streamOf(socket)
 	s.conn.Heard()
+	s.coming.whole()
 	if m.Opcode != gws.OpcodeText {
 		s.conn.End(closeUnsupported, "messages are text")
 		_ = m.Close()

@@ -353,6 +353,7 @@ func (rd reader) duration(v []byte, at string) (time.Duration, error) {
 
 // recorder takes an answer that goes into a message.
 type recorder struct {
+	account
 	header http.Header
 	status int
 	body   bytes.Buffer

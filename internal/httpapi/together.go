@@ -12,8 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// maxTogether bounds the writes of one commit.
-const maxTogether = 64
+// MaxTogether bounds the writes of one commit.
+const MaxTogether = 64
 
 type (
 	writeSchema struct {
@@ -62,8 +62,8 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 			return unknownField(name)
 		}
 		return rd.elements(v, name, func(i int, v []byte) error {
-			if i == maxTogether {
-				return problem("too_large", "more than %d writes", maxTogether).at(name).limit(maxTogether)
+			if i == MaxTogether {
+				return problem("too_large", "more than %d writes", MaxTogether).at(name).limit(MaxTogether)
 			}
 			at := "writes[" + strconv.Itoa(i) + "]"
 			cmd := whole

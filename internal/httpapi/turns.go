@@ -26,6 +26,7 @@ type modelPage struct {
 
 // listForModel answers a call for view=model.
 func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq service.MessageQuery, brief bool) error {
+	mq.Allowance = a.allowance(w, viewCopies)
 	p, err := a.svc.ModelView(r.Context(), space, id, mq)
 	if err != nil {
 		return badPage(err)
@@ -51,7 +52,8 @@ func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := a.svc.ModelView(r.Context(), space, id, service.MessageQuery{Model: true, Repair: true, Last: 1})
+	last := service.MessageQuery{Model: true, Repair: true, Last: 1, Allowance: a.allowance(w, viewCopies)}
+	p, err := a.svc.ModelView(r.Context(), space, id, last)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ package limits
 
 import (
 	"fmt"
+	"math"
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/refusal"
@@ -43,6 +44,14 @@ func NewBudget(memory uint64) *Budget {
 	return &Budget{size: size, clients: make(map[string]int64)}
 }
 
+// Size returns the bytes that all clients together may hold; [DefaultBudget] for a nil Budget.
+func (b *Budget) Size() int {
+	if b == nil {
+		return DefaultBudget
+	}
+	return int(min(b.size, math.MaxInt32))
+}
+
 // Used returns the bytes that all clients hold.
 func (b *Budget) Used() int64 {
 	if b == nil {
@@ -76,20 +85,41 @@ type Hold struct {
 }
 
 // Grow reserves n more bytes, or none: then the error is [refusal.ErrMemoryShare].
-func (h *Hold) Grow(n int) error {
+func (h *Hold) Grow(n int) error { return h.grow(n, false) }
+
+// Stretch is [Hold.Grow] for what has to be served although it may be larger than a share, such as
+// data that is stored already. If the client holds little else and others leave a quarter of the
+// budget, the hold takes the client's whole share instead of being refused.
+func (h *Hold) Stretch(n int) error { return h.grow(n, true) }
+
+func (h *Hold) grow(n int, stretch bool) error {
 	if h == nil || n <= 0 {
 		return nil
 	}
 	b, more := h.budget, int64(n)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	held := b.clients[h.client]
-	if more > b.size || !withinShare(held+more, h.bytes+more, b.size-b.used-more) {
-		return fmt.Errorf("%w: it holds %d bytes and needs %d more; %d of %d are free",
-			refusal.ErrMemoryShare, held, more, b.size-b.used, b.size)
+	held, free := b.clients[h.client], b.size-b.used
+	switch {
+	case more <= b.size && withinShare(held+more, h.bytes+more, free-more):
+		h.add(more)
+	case stretch && held-h.bytes <= b.size/16 && free+h.bytes > b.size/4:
+		h.add(max(0, (free-held)/2))
+	default:
+		return fmt.Errorf("the client holds %d bytes and needs %d more; %d of %d are free: %w",
+			held, more, free, b.size, refusal.ErrMemoryShare)
 	}
-	h.add(more)
 	return nil
+}
+
+// Bytes returns what the hold has reserved.
+func (h *Hold) Bytes() int {
+	if h == nil {
+		return 0
+	}
+	h.budget.mu.Lock()
+	defer h.budget.mu.Unlock()
+	return int(h.bytes)
 }
 
 // Shrink gives n bytes back, or all if the hold has fewer.

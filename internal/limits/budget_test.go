@@ -61,3 +61,18 @@ func TestBudgetSizes(t *testing.T) {
 		t.Errorf("a nil budget refuses: %v", err)
 	}
 }
+
+func TestOneLargeAnswerAtATime(t *testing.T) {
+	t.Parallel()
+	b := limits.NewBudget(256 << 20)
+	first := b.Hold("ann")
+	if err := errors.Join(first.Stretch(100<<20), first.Stretch(1<<20)); err != nil || b.Used() != 32<<20 {
+		t.Errorf("an answer larger than the budget: %v; %d bytes are used, want the client's share", err, b.Used())
+	}
+	if err := b.Hold("ann").Stretch(1 << 20); !errors.Is(err, refusal.ErrMemoryShare) {
+		t.Errorf("a second answer for the same client: %v", err)
+	}
+	if err := b.Hold("bob").Grow(2 << 20); err != nil {
+		t.Errorf("another client: %v", err)
+	}
+}

@@ -30,12 +30,17 @@ type section struct {
 // table lists all limits. Each value comes from the constant that enforces it.
 func table() []section {
 	return []section{
-		{"Requests", []limit{
+		{"Requests", append([]limit{
 			{"a body", size(httpapi.MaxBodyBytes), "`body_too_large`"},
 			{"nesting of JSON", count(session.MaxJSONDepth) + " levels", "`too_deep`"},
 			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
 			{"a long poll", span(httpapi.MaxWait), "ends then"},
-		}},
+		}, requestLimits()...)},
+		{"Sessions", sessionLimits()},
+		{"Files", fileLimits()},
+		{"Live updates", liveLimits()},
+		{"Files that commands read", commandLimits()},
+		{"Between nodes", nodeLimits()},
 		{"Redis", []limit{
 			{"connections", count(redisapi.MaxClients) + ", and a quarter of the file descriptors", "`ERR max number of clients reached`"},
 			{"connections that have yet to show a token", count(redisapi.MaxGuests) + "; fewer with little memory or few descriptors",

@@ -144,10 +144,15 @@ func escaped(b []byte) int {
 
 // Whole gives JSON with U+FFFD in place of halves of surrogate pairs.
 func Whole(b []byte) []byte {
-	for i := Half(b); i >= 0; i = Half(b) {
-		b = append(append(append(make([]byte, 0, len(b)), b[:i]...), `\ufffd`...), b[i+6:]...)
+	i := Half(b)
+	if i < 0 {
+		return b
 	}
-	return b
+	out := make([]byte, 0, len(b))
+	for ; i >= 0; i = Half(b) {
+		out, b = append(append(out, b[:i]...), `\ufffd`...), b[i+6:]
+	}
+	return append(out, b...)
 }
 
 // Unescaped gives JSON with characters in place of their \u escapes, where JSON

@@ -17,6 +17,9 @@ type Kept struct {
 	Head []byte        // its beginning
 	Read func() []byte // all of it; nil if it cannot be read
 	URL  string        // where a model server may read it; empty: it is told the content
+
+	shown         *Shown // the request that it was found for; nil: none
+	width, height int    // in place of Head, with shown
 }
 
 // opaque reports whether it is neither a picture, a sound, a text nor a document: APIs refuse it, and
@@ -55,9 +58,6 @@ func (Named) Find(string) *Kept { return named }
 
 func (f *File) isKept() bool { return strings.HasPrefix(f.ID, "sha256-") }
 
-// mostInline is the biggest file that is put into a request; providers refuse bigger pictures.
-const mostInline = 5 << 20
-
 // Fill puts the content of kept files into a step, or a text where a model cannot have it.
 func (s *Step) Fill(files Files) {
 	s.Parts = filled(s.Parts, files, false)
@@ -95,6 +95,7 @@ func (f *File) filled(k *Kept) Part {
 	note := func(why string) Part {
 		return Part{Text: strings.TrimSuffix(shown.note(), "]") + ", " + why + "]"}
 	}
+	tooMuch := func() Part { return note(fmt.Sprintf("%.1f MB: too much to show", float64(k.Size)/1e6)) }
 	switch {
 	case k == nil:
 		return note("which has not come yet")
@@ -105,14 +106,17 @@ func (f *File) filled(k *Kept) Part {
 	out.Type, _, _ = strings.Cut(k.Type, ";")
 	switch {
 	case k.URL != "":
-	case k.Size > mostInline:
-		return note(fmt.Sprintf("%.1f MB: too much to show", float64(k.Size)/1e6))
+	case k.Size > MaxFileBytes || !k.shown.take(int(k.Size)):
+		return tooMuch()
 	default:
 		content := k.Read()
 		if content == nil {
 			return note("which cannot be read")
 		}
 		if out.Type == "text/plain" {
+			if !k.shown.take(escapes(content)) {
+				return tooMuch()
+			}
 			return Part{Text: shown.note() + "\n" + strings.ToValidUTF8(string(content), "\uFFFD")}
 		}
 		out.Data = base64.StdEncoding.EncodeToString(content)
@@ -146,7 +150,7 @@ func (p *Part) textTokens(files Files) int {
 	if p.Kind != Media || !p.Media.isKept() {
 		return 0
 	}
-	if k := files.Find(p.Media.ID); k != nil && strings.HasPrefix(k.Type, "text/") && k.Size <= mostInline {
+	if k := files.Find(p.Media.ID); k != nil && strings.HasPrefix(k.Type, "text/") && k.Size <= MaxFileBytes {
 		return Tokens(int(k.Size))
 	}
 	return 0
@@ -157,14 +161,17 @@ const noteTokens = 30 // of the text that stands for a file
 // tokens is what a file costs where its API counts it.
 func (k *Kept) tokens(api API, detail string) int {
 	switch {
-	case k == nil || k == named || k.opaque() || k.Size > mostInline && k.URL == "":
+	case k == nil || k == named || k.opaque() || k.Size > MaxFileBytes && k.URL == "":
 		return noteTokens
 	case strings.HasPrefix(k.Type, "text/"):
 		return Tokens(int(k.Size)) + noteTokens
 	case kindOf(k.Type) != "image":
-		return (&File{Kind: kindOf(k.Type), Data: strings.Repeat("A", int(min(k.Size, mostInline))*4/3)}).tokens()
+		return (&File{Kind: kindOf(k.Type)}).tokensOf(int(min(k.Size, MaxFileBytes)) * 4 / 3)
 	}
-	w, h := sizeOf(k.Head)
+	w, h := k.width, k.height
+	if k.shown == nil {
+		w, h = sizeOf(k.Head)
+	}
 	if w == 0 || h == 0 {
 		return pictureTokens
 	}

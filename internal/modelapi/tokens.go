@@ -14,8 +14,11 @@ const (
 // bytesOfToken is how much text counts as a token: fewer than most texts have.
 const bytesOfToken = 3
 
-func (f *File) tokens() int {
-	switch size := len(f.Data) / 4 * 3; f.Kind {
+func (f *File) tokens() int { return f.tokensOf(len(f.Data)) }
+
+// tokensOf is what the file costs if it has so many bytes in base64.
+func (f *File) tokensOf(encoded int) int {
+	switch size := encoded / 4 * 3; f.Kind {
 	case "image":
 		if f.Detail == "low" {
 			return sketchTokens

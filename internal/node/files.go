@@ -60,6 +60,7 @@ func newFileKeeper(n *Node) *fileKeeper {
 var fileErrors = []struct{ files, api error }{
 	{files.ErrUnknown, refusal.ErrNoFile},
 	{files.ErrTooBig, refusal.ErrFileTooBig},
+	{files.ErrTooMany, refusal.ErrTooManyFiles},
 	{files.ErrOffset, refusal.ErrUploadMoved},
 	{files.ErrOtherSum, refusal.ErrOtherHash},
 	{files.ErrDamaged, refusal.ErrFileDamaged},

@@ -208,6 +208,7 @@ func (n *Node) Sessions(ctx context.Context, space string, q service.ListQuery) 
 		}
 		docs, next, err = set.List(r, n.cfg.Name, space, session.ListQuery{
 			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName, Held: &held, Recent: &known,
+			Allowance: q.Allowance,
 		})
 		if err != nil {
 			return err

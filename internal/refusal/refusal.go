@@ -57,6 +57,8 @@ var (
 	ErrFileAway = errors.New("the file has not come yet")
 	// ErrFileTooBig says that a file is over the limit.
 	ErrFileTooBig = errors.New("file is too large")
+	// ErrTooManyFiles says that a session has as many files, or open uploads, as it may.
+	ErrTooManyFiles = errors.New("too many files")
 	// ErrFileDamaged says that a file is not what was stored, and no other node has it.
 	ErrFileDamaged = errors.New("file is damaged")
 	// ErrOtherHash says that a content is not what it was said to be.
@@ -88,6 +90,7 @@ var codes = []struct {
 	{ErrNoUpload, "upload_not_found"},
 	{ErrFileAway, "file_away"},
 	{ErrFileTooBig, "file_too_large"},
+	{ErrTooManyFiles, "too_many_files"},
 	{ErrFileDamaged, "file_damaged"},
 	{ErrOtherHash, "hash_mismatch"},
 	{ErrUploadMoved, "upload_moved"},

@@ -154,6 +154,8 @@ type ListQuery struct {
 	After string // token of the page before
 	// ByName lists by name instead of by activity.
 	ByName bool
+	// Allowance bounds the memory of the page; it may be nil.
+	Allowance *session.Allowance
 }
 
 // MessageQuery selects a page of messages.
@@ -167,7 +169,8 @@ type MessageQuery struct {
 	Model         bool
 	Last, Tokens  int
 	Branch, For   string
-	Files         modelapi.Files // nil: those of the service
+	Files         modelapi.Files     // nil: those of the service
+	Allowance     *session.Allowance // may be nil
 }
 
 // DigestQuery says whose state is hashed.

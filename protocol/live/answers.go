@@ -66,3 +66,6 @@ func (a *Answers) Ready() bool { return len(a.slots) > 0 && a.slots[0].ready }
 
 // Waiting counts the requests that are under way or whose answers wait.
 func (a *Answers) Waiting() int { return len(a.slots) }
+
+// Bytes is the size of those requests and answers.
+func (a *Answers) Bytes() int { return a.bytes }

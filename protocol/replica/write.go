@@ -22,6 +22,7 @@ type Replica struct {
 	origin vclock.Origin
 	clock  clocksync.Clock
 	texts  session.Texts
+	sizes  session.ContextSizes
 	before []former // oldest first; the commit that ended one may have failed
 
 	buffer [4 << 10]byte // in which most ops are encoded
@@ -127,7 +128,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 			return r.clock.After(after, now.Wall, now.Trust)
 		},
 		Emit:  a.append,
-		Texts: &r.texts,
+		Texts: &r.texts, Contexts: &r.sizes,
 	}, cmd)
 	if err != nil || written.Replayed {
 		return written, err

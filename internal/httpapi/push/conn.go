@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/vclock"
@@ -16,6 +17,7 @@ import (
 // Codes with which the node ends a WebSocket, beside those of RFC 6455.
 const (
 	CloseGoingAway = 1001 // the node is stopping
+	CloseTryLater  = 1013 // the client holds too much of the node's memory
 	CloseTooSlow   = 4008 // the client did not take what it was sent
 )
 
@@ -41,6 +43,9 @@ type Conn struct {
 	pong    []byte // the answer to the last ping, as a frame; it goes with them
 	last    []byte // the frame that ends the connection; nil while it goes on
 	answers live.Answers
+	hold    *limits.Hold // for answers and for what is being written; nil: they are not counted
+	held    int          // bytes that hold was asked for
+	sending int          // bytes of answers that are being written
 	pace    live.Pace
 	subs    map[name]*Follower
 	waiting int // of subs: those that wait
@@ -100,6 +105,8 @@ func (c *Conn) Detach() {
 	c.ended = true
 	subs := c.subs
 	c.subs, c.ready = nil, nil
+	c.hold.Release()
+	c.hold = nil
 	c.mu.Unlock()
 	for _, f := range subs {
 		if f.sub != nil {
@@ -155,6 +162,29 @@ func (c *Conn) end(frame []byte) {
 	}
 }
 
+// CountIn has the requests and answers that wait counted in a hold, which Detach releases.
+func (c *Conn) CountIn(hold *limits.Hold) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.hold = hold
+}
+
+// countStep is the unit in which a connection reserves memory. Less than one step belongs to what
+// every connection takes.
+const countStep = 16 << 10
+
+// count brings the hold up to date, and ends a connection that holds too much; c.mu is held.
+func (c *Conn) count() {
+	want := (c.answers.Bytes() + c.sending) / countStep * countStep
+	if want < c.held {
+		c.hold.Shrink(c.hold.Bytes() - want)
+	} else if err := c.hold.Stretch(want - c.held); err != nil {
+		c.end(appendClose(nil, CloseTryLater, "memory_share"))
+		return
+	}
+	c.held = want
+}
+
 // Heard notes a sign of life.
 func (c *Conn) Heard() {
 	at := c.hub.now()
@@ -183,6 +213,7 @@ func (c *Conn) Expect(size int) (uint64, bool) {
 		ended := c.ended || c.last != nil
 		if !ended && !c.answers.Full() {
 			n := c.answers.Expect(size)
+			c.count()
 			c.mu.Unlock()
 			return n, true
 		}
@@ -201,6 +232,7 @@ func (c *Conn) Answer(n uint64, text []byte) {
 	defer c.mu.Unlock()
 	if !c.ended {
 		c.answers.Answer(n, text)
+		c.count()
 		c.start()
 	}
 }

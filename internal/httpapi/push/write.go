@@ -55,6 +55,8 @@ func (c *Conn) send(b []byte) error {
 	_, err := c.net.Write(b)
 	c.mu.Lock()
 	c.pace.Ended()
+	c.sending = 0
+	c.count()
 	c.mu.Unlock()
 	return err
 }
@@ -129,6 +131,7 @@ func (c *Conn) front(b *[]byte) *Follower {
 			break
 		}
 		answered = true
+		c.sending += len(text)
 		if text != nil {
 			*b = appendText(*b, text, c.deflate)
 		}

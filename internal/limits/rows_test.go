@@ -1,0 +1,98 @@
+package limits_test
+
+import (
+	"github.com/causeway-sync/causeway/internal/chatfile"
+	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/fedavg"
+	"github.com/causeway-sync/causeway/internal/files"
+	"github.com/causeway-sync/causeway/internal/httpapi"
+	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+const tooLarge = "`too_large`"
+
+func requestLimits() []limit {
+	defaults := node.DefaultLimitsConfig()
+	return []limit{
+		{"headers", size(httpapi.MaxHeaderBytes), "`headers_too_large`"},
+		{"the address, beside the headers", size(httpapi.MaxAddressBytes), "status 431"},
+		{"time for the headers", span(httpapi.HeaderTimeout), "connection closed"},
+		{"time for a whole request", span(httpapi.BodyTimeout), "`too_slow`"},
+		{"time to read an answer", span(httpapi.AnswerTimeout), "connection closed"},
+		{"members of one object", count(httpapi.MaxMembers), tooLarge},
+		{"writes in one batch", count(httpapi.MaxTogether), tooLarge},
+		{"an idempotency key; an actor", size(session.MaxKeyBytes) + "; " + size(session.MaxActorBytes), "`bad_header`"},
+		{"nodes in a version", count(vclock.MaxWidth), "`bad_version`"},
+		{"words of a search", count(httpapi.MaxSearchWords), "`bad_query`"},
+		{"writes at a time; writes that wait (`limits.writes`, `limits.waiting`)",
+			count(defaults.Writes) + "; " + count(defaults.Waiting), "`overloaded`"},
+		{"writes a second (`limits.client_rate`, `space_rate`, `node_rate`)", "none unless set", "`rate_limited`"},
+	}
+}
+
+func sessionLimits() []limit {
+	return []limit{
+		{"name of a space or message", size(session.MaxNameBytes), "`bad_name`"},
+		{"labels", count(session.MaxLabels) + " of " + size(session.MaxLabelBytes), tooLarge},
+		{"a message", size(session.MaxMessageBytes) + ", less its names", "`message_too_large`"},
+		{"messages in one call", count(session.MaxBatchMessages) + ", " + size(session.MaxBatchBytes), "`batch_too_large`"},
+		{"a patch of the context", size(session.MaxOpBytes) + ", " + count(session.MaxLeaves) + " values", tooLarge},
+		{"a path in the context", size(session.MaxPathBytes), tooLarge},
+		{"a whole context", size(session.MaxContextBytes) + "; a value counts with its path and " +
+			size(session.ContextValueBytes) + " more", tooLarge + " for writes that add to it"},
+		{"elements of a set; additions to a counter", count(session.MaxSetElements) + "; " + count(session.MaxAdditions), tooLarge},
+		{"shared texts", count(session.MaxTexts), tooLarge},
+		{"characters ever inserted and deleted in a text", count(session.MaxTextEvents), "`text_full`"},
+		{"a page of messages or sessions", count(service.MaxPage) + " items, about " + size(httpapi.MaxPageBytes),
+			"[ends early](#pages), with `next`"},
+		{"files in a view for a model", size(modelapi.MaxFileBytes) + " each, " + size(modelapi.MaxFilesBytes) + " together",
+			"the model gets the name; the latest files come first"},
+	}
+}
+
+func fileLimits() []limit {
+	return []limit{
+		{"a file (`limits.file_bytes`)", size(int(node.DefaultLimitsConfig().FileBytes)), "`file_too_large`"},
+		{"files of a session; its open uploads", count(files.MaxFiles) + "; " + count(files.MaxUploads), "`too_many_files`"},
+		{"slowest upload", size(httpapi.SlowestBytes) + " in " + span(httpapi.Patience), "`upload_broken`"},
+		{"an update of a model", size(fedavg.MaxBytes), "`file_too_large`"},
+	}
+}
+
+func liveLimits() []limit {
+	return []limit{
+		{"clients that stay connected", count(service.MaxConns) + ", [fewer with little memory](#memory)", "`overloaded`"},
+		{"subscriptions of a WebSocket", count(push.MaxSubscriptions), "`overloaded`"},
+		{"a message over a WebSocket", size(push.MaxMessageBytes), "closed with 1009"},
+		{"its requests without an answer", count(live.MaxUnanswered) + ", " + size(live.MaxUnansweredBytes), "the node reads no further"},
+		{"a client that does not read", span(live.DefaultTimes().Stall), "closed with 4008"},
+		{"answers being said, in a session; at a node", count(live.MaxStreamsPerRoom) + "; " + count(live.MaxStreams), "`too_many_signals`"},
+	}
+}
+
+func commandLimits() []limit {
+	const refused = "an error with the line"
+	return []limit{
+		{"a conversation in an imported file", size(chatfile.MaxBytes) + ", " + count(chatfile.MaxDepth) + " levels", refused},
+		{"a configuration file", size(config.MaxFileBytes), "an error"},
+		{"YAML: nesting; keys that lead to a value", count(config.MaxDepth) + " levels; " + size(config.MaxPathBytes), refused},
+		{"YAML: keys of a mapping; empty entries; documents",
+			count(config.MaxKeys) + "; " + count(config.MaxEmpty) + "; " + count(config.MaxDocuments), refused},
+		{"YAML: anchors, aliases, tags", "none", refused},
+	}
+}
+
+func nodeLimits() []limit {
+	return []limit{
+		{"an op", size(protocol.MaxOpBytes), "not taken"},
+		{"a frame", count(protocol.MaxFrameOps) + " ops, " + size(protocol.MaxFrameBytes) + ", " +
+			size(protocol.MaxFrameRawBytes) + " unpacked", "not taken"},
+	}
+}
