@@ -70,7 +70,7 @@ func (s *Service) Sessions(_ context.Context, space string, q service.ListQuery)
 	err = s.view(func(r session.Reader) error {
 		docs, next, err = session.List(r, space, session.ListQuery{
 			Allowance: q.Allowance,
-			State: q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName,
+			State:     q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName,
 		})
 		return err
 	})
