@@ -58,7 +58,8 @@ func HandlerFor(nodes ...string) http.Handler {
 	})
 }
 
-// policy lets the page run what stands in it, and connect to the nodes.
+// policy lets the page run what stands in it, and connect to the nodes. The page itself forbids
+// turning strings into markup, so that this also holds on other web servers.
 func policy(nodes []string) string {
 	connect := []string{"'self'"}
 	for _, url := range nodes {

@@ -150,6 +150,17 @@ func (p *Page) Until(expression string) {
 	}
 }
 
+// RefusesMarkup fails the test unless the browser keeps the page's scripts from
+// parsing a string as HTML, also by way of a policy of their own.
+func (p *Page) RefusesMarkup() {
+	p.t.Helper()
+	for _, attempt := range []string{`document.createElement("p").innerHTML = "<b>"`, `trustedTypes.createPolicy("default", {})`} {
+		if got := p.Eval(`try { ` + attempt + `; "allowed" } catch (error) { error.name }`); got != "TypeError" {
+			p.t.Errorf("%s: %s, want a TypeError", attempt, got)
+		}
+	}
+}
+
 // Type types text where the focus is, as a person does.
 func (p *Page) Type(text string) {
 	p.t.Helper()

@@ -201,7 +201,8 @@ func (a *api) serveOpenAPI(w http.ResponseWriter, _ *http.Request) error {
 }
 
 func (a *api) serveDocs(w http.ResponseWriter, _ *http.Request) error {
-	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; script-src "+hashOf(pageScript))
+	w.Header().Set("Content-Security-Policy", "default-src 'none'; base-uri 'none'; form-action 'none'; "+
+		"require-trusted-types-for 'script'; trusted-types 'none'; style-src 'unsafe-inline'; script-src "+hashOf(pageScript))
 	send(w, http.StatusOK, "text/html; charset=utf-8", a.describe().html)
 	return nil
 }

@@ -16,6 +16,7 @@ func TestPage(t *testing.T) {
 	defer s.Close()
 	page := browsertest.Open(t, s.URL+"/docs", 390, 844)
 	page.Until("document.querySelectorAll('details').length > 100")
+	page.RefusesMarkup()
 	browsertest.Keep(t, "-phone", page.Picture())
 	page.Eval("document.querySelectorAll('details').forEach((d) => { d.open = true })")
 	if wide := page.Eval("String(document.documentElement.scrollWidth)"); wide != "390" {

@@ -33,6 +33,7 @@ type page struct {
 
 func (p *page) html() g.Node {
 	policy := "default-src 'none'; base-uri 'none'; form-action 'none'; " +
+		"require-trusted-types-for 'script'; trusted-types 'none'; " +
 		"style-src " + p.StyleHash + "; script-src " + p.ScriptHash
 	return h.Doctype(h.HTML(h.Lang("en"),
 		h.Head(

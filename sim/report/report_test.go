@@ -274,6 +274,9 @@ func TestPageLoadsNothing(t *testing.T) {
 	if !strings.Contains(page, "default-src &#39;none&#39;") && !strings.Contains(page, "default-src 'none'") {
 		t.Error("the page has no content security policy")
 	}
+	if !strings.Contains(page, "require-trusted-types-for &#39;script&#39;; trusted-types &#39;none&#39;") {
+		t.Error("the policy lets the script parse strings as markup")
+	}
 }
 
 func TestHeadline(t *testing.T) {

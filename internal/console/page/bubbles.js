@@ -65,7 +65,7 @@ export function drawMessage(message, results, talk) {
         h("details", {}, h("summary", {}, "exactly"), explain.detail),
       ),
     message.redacted ? h("p", { className: "soft" }, "removed") : parts(content, message, talk),
-    Array.isArray(calls) && calls.map((call) => drawCall(call, id, results.get(call.id), talk)),
+    Array.isArray(calls) && calls.map((call) => drawCall(call ?? {}, id, results.get(call?.id), talk)),
     message.overtaken && h("p", { className: "warn" }, "its author did not know that the person had moved on"),
   );
 }
@@ -88,18 +88,19 @@ function parts(content, message, talk) {
   return list
     .filter((part) => part !== "")
     .map((part) =>
-      part?.file?.file_id
+      typeof part?.file?.file_id === "string"
         ? drawFile(part.file, message, talk)
         : h("p", { className: "words" }, plain(part?.text ?? part)),
     );
 }
 
-function drawFile({ file_id: id, filename: name = "file", media_type: media }, { missing_files: missing }, talk) {
+function drawFile({ file_id: id, filename, media_type: media }, { missing_files: missing }, talk) {
+  const name = plain(filename ?? "file");
   if (missing?.includes(id)) return h("p", { className: "soft" }, `${name}: has not come to this node yet`);
   if (!talk.files.has(id)) talk.fetch(id);
   const address = talk.files.get(id);
   if (!address) return h("p", { className: "soft" }, `${name} …`);
-  if (media?.startsWith("image/")) return h("img", { src: address, alt: name });
+  if (typeof media === "string" && media.startsWith("image/")) return h("img", { src: address, alt: name });
   return h("p", {}, h("a", { href: address, download: name }, name));
 }
 

@@ -98,16 +98,16 @@ export class Sessions {
         " ",
         title,
       );
-    const words = {
-      name: "words",
-      type: "search",
-      placeholder: "Name, label, or words of a message",
-      ariaLabel: "Words",
-    };
     return h(
       "form",
       { className: "find", role: "search", onsubmit: submit },
-      h("input", { ...words, defaultValue: asked.words ?? "" }),
+      h("input", {
+        name: "words",
+        type: "search",
+        placeholder: "Name, label, or words of a message",
+        ariaLabel: "Words",
+        defaultValue: asked.words ?? "",
+      }),
       h("button", {}, "Find"),
       this.#spaces.length > 1 &&
         choice(

@@ -293,13 +293,10 @@ function line(past, least, say) {
     const n = past.get(first + i);
     if (n !== undefined) points.push(`${((i * WIDTH) / (KEPT - 1)).toFixed(1)},${y(n)}`);
   }
-  const about = {
-    role: "img",
-    "aria-label": most < 1 ? "none in the last hour" : `in the last hour at most ${say(most)}`,
-  };
+  const about = most < 1 ? "none in the last hour" : `in the last hour at most ${say(most)}`;
   return h(
     "svg",
-    { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, width: WIDTH, height: HEIGHT, ...about },
+    { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, width: WIDTH, height: HEIGHT, role: "img", "aria-label": about },
     h("path", { d: `M${points.join("L")}h2` }),
   );
 }

@@ -5,6 +5,7 @@ import { h, labels, moment, plain, plural, since, span } from "./ui.js";
 
 const PAGE = 60; // messages that are fetched at a time
 const MOST = 500; // that are fetched again after a change
+const RETRY = 5000; // ms until a file that did not come is asked for again
 
 const toEnd = () => scrollTo(0, document.body.scrollHeight);
 
@@ -144,7 +145,7 @@ export class Talk {
       .file(id)
       .then(
         (blob) => this.files.set(id, URL.createObjectURL(blob)),
-        () => this.files.delete(id),
+        () => setTimeout(() => this.files.delete(id), RETRY), // at once, each drawing would ask again
       )
       .then(() => this.#app.draw());
   }
@@ -210,7 +211,7 @@ export class Talk {
   /** The messages, results of tools with their calls. */
   #lines() {
     const calls = new Set(
-      this.#messages.flatMap(({ tool_calls: list }) => (Array.isArray(list) ? list : []).map(({ id }) => id)),
+      this.#messages.flatMap(({ tool_calls: list }) => (Array.isArray(list) ? list : []).map((call) => call?.id)),
     );
     const results = new Map(),
       lines = [],

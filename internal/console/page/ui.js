@@ -1,7 +1,22 @@
-// Elements, and how things are said to people. Text of others becomes text nodes, never markup.
+// Elements, and how things are said to people. Data becomes text, never an element, a style or an address that runs.
 
-/** Describes an element. Children are descriptions, texts, lists of these, or nothing. */
-export const h = (tag, props, ...children) => ({ tag, props: props ?? {}, children });
+/** An element to be. Only h makes one: JSON cannot produce an instance of a class. */
+class Description {
+  constructor(tag, props, children) {
+    this.tag = tag;
+    this.props = props;
+    this.children = children;
+  }
+}
+
+/**
+ * Describes an element. The tag and the names of props are literals, which eslint checks. Children are descriptions,
+ * lists of children, or nothing; any other value is shown as text.
+ */
+export const h = (tag, props, ...children) => new Description(tag, props, children);
+
+/** Any value as text. String(value) would throw on JSON such as {"toString": 1}. */
+export const plain = (value) => (typeof value === "string" ? value : JSON.stringify(value, null, 1));
 
 const drawn = new Set(["svg", "path", "title"]);
 const made = new WeakMap(); // descriptions of the elements that stand on the page
@@ -16,14 +31,15 @@ export function fill(parent, children) {
   }
   let at = parent.firstChild;
   for (const one of list) {
-    const key = one.props?.key,
+    const next = one instanceof Description ? one : undefined,
+      key = next?.props.key,
       there = key === undefined ? at : keyed.get(key),
       before = there && made.get(there);
     let child = there;
-    if (!there || before?.tag !== one.tag || before?.props.key !== key) child = create(one);
+    if (!there || before?.tag !== next?.tag || before?.props.key !== key) child = next ? create(next) : new Text();
     if (child !== at) parent.insertBefore(child, at);
-    if (one.tag) dress(child, one);
-    else if (child.data !== String(one)) child.data = one;
+    if (next) dress(child, next);
+    else if (child.data !== plain(one)) child.data = plain(one);
     at = child.nextSibling;
   }
   while (at) {
@@ -34,7 +50,6 @@ export function fill(parent, children) {
 }
 
 function create({ tag }) {
-  if (!tag) return new Text();
   return drawn.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
 }
 
@@ -43,13 +58,23 @@ function dress(element, next) {
     svg = drawn.has(next.tag);
   made.set(element, next);
   for (const name of Object.keys({ ...before, ...next.props })) {
-    const value = next.props[name];
-    if (name === "key" || value === before[name]) continue;
-    if (!svg && name in element) element[name] = value ?? (name.startsWith("on") ? null : "");
-    else if (value === undefined || value === null) element.removeAttribute(name);
+    if (name === "key" || next.props[name] === before[name]) continue;
+    const value = harmless(name, next.props[name]);
+    if (value === undefined && (svg || addresses.has(name) || !(name in element))) element.removeAttribute(name);
+    else if (!svg && name in element) element[name] = value ?? (name.startsWith("on") ? null : "");
     else element.setAttribute(name, value);
   }
   fill(element, next.children);
+}
+
+const addresses = new Set(["href", "src"]);
+
+/** The value that a prop may have: a function for a handler, an address that runs nothing, no object. */
+function harmless(name, value) {
+  if (value === undefined || value === null) return undefined;
+  if (name.startsWith("on")) return typeof value === "function" ? value : undefined;
+  if (addresses.has(name)) return /^(#|blob:|https?:\/\/)/.test(plain(value)) ? value : undefined;
+  return typeof value === "object" ? plain(value) : value;
 }
 
 export const plural = (n, one, more = one + "s") => `${n.toLocaleString("en")} ${n === 1 ? one : more}`;
@@ -84,7 +109,6 @@ export function moment(time) {
 export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? h("code", {}, part) : part));
 
 export const nodeOf = (origin) => origin?.split("~")[0];
-export const plain = (value) => (typeof value === "string" ? value : JSON.stringify(value, null, 1));
 
 export const labels = (all) =>
   Object.entries(all).map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
