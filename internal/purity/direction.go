@@ -94,6 +94,8 @@ var homes = map[string][]string{
 	"github.com/nats-io":              {"internal/link", "core", "internal/bench", "internal/feed"},
 	"github.com/lxzan/gws":            {"internal/httpapi"},
 	"github.com/golang-jwt/jwt":       {"internal/token"},
+	"github.com/go-jose":              {"internal/token"},
+	"github.com/hashicorp/vault":      {"internal/secret"},
 	"github.com/modelcontextprotocol": {"internal/mcpserver"},
 }
 

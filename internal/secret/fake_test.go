@@ -28,16 +28,31 @@ type fakeVault struct {
 	wrapped map[string]string // secret ids by wrapping token
 	keys    []*ecdsa.PrivateKey
 	count   int
+	mounts  map[string]string // the usual path of each engine and method, by the path where it was mounted
+	// namespace is the only one that the server lets anybody into.
+	namespace string
 }
 
 const fakeRole, fakeUnseal = "59d6d1ca-47bb-4e7e-a40b-8be3bc5a0ba8", "unseal"
 
-func newFake(t *testing.T) *server {
+func newFake(t *testing.T) *server { return newFakeIn(t, "") }
+
+func newFakeIn(t *testing.T, namespace string) *server {
 	f := &fakeVault{secrets: map[string]json.RawMessage{}, ids: map[string]bool{}, tokens: map[string]bool{rootToken: true},
-		wrapped: map[string]string{}}
+		wrapped: map[string]string{}, mounts: map[string]string{}, namespace: namespace}
 	s := httptest.NewServer(f)
 	t.Cleanup(s.Close)
-	return &server{address: s.URL, unseal: fakeUnseal}
+	return &server{address: s.URL, unseal: fakeUnseal, namespace: namespace}
+}
+
+// route gives the path that a call would have with the usual mounts; ok is false if nothing is mounted there.
+func (f *fakeVault) route(path string) (usual string, ok bool) {
+	for at, usual := range f.mounts {
+		if rest, ok := strings.CutPrefix(path, at+"/"); ok {
+			return usual + "/" + rest, true
+		}
+	}
+	return path, !strings.HasPrefix(path, "auth/approle/") && !strings.HasPrefix(path, "transit/")
 }
 
 type object = map[string]any
@@ -71,6 +86,11 @@ func (f *fakeVault) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.refuse(w, 503, "Vault is sealed")
 		return
 	}
+	path, mounted := f.route(path)
+	if !mounted || r.Header.Get("X-Vault-Namespace") != f.namespace {
+		f.refuse(w, 403, "permission denied")
+		return
+	}
 	switch path {
 	case "sys/unseal":
 		f.sealed = ask.Key != fakeUnseal
@@ -102,6 +122,12 @@ func (f *fakeVault) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case path == "sys/seal":
 		f.sealed = true
+		w.WriteHeader(204)
+	case strings.HasPrefix(path, "sys/auth/"):
+		f.mounts[strings.TrimPrefix(path, "sys/")] = "auth/approle"
+		w.WriteHeader(204)
+	case strings.HasPrefix(path, "sys/mounts/"):
+		f.mounts[strings.TrimPrefix(path, "sys/mounts/")] = "transit"
 		w.WriteHeader(204)
 	case path == "auth/token/revoke":
 		delete(f.tokens, ask.Token)

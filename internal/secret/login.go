@@ -14,6 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/vault/api"
+
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 )
@@ -40,11 +42,11 @@ func (v *Vault) login(ctx context.Context, stale string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	a, err := v.call(ctx, http.MethodPost, "auth/approle/login", "", map[string]string{"role_id": v.cfg.RoleID, "secret_id": id})
+	a, err := v.call(ctx, "auth/"+v.cfg.AppRoleMount+"/login", "", map[string]any{"role_id": v.cfg.RoleID, "secret_id": id})
 	if err != nil {
 		return "", fmt.Errorf("log in to Vault: %w", err)
 	}
-	if a.Auth == nil || a.Auth.Token == "" {
+	if a.Auth == nil || a.Auth.ClientToken == "" {
 		return "", errors.New("log in to Vault: no token in the answer")
 	}
 	v.take(a)
@@ -52,8 +54,8 @@ func (v *Vault) login(ctx context.Context, stale string) (string, error) {
 }
 
 // take remembers what a login or a renewal gave.
-func (v *Vault) take(a *answer) {
-	v.token, v.renewable, v.life = a.Auth.Token, a.Auth.Renewable, time.Duration(a.Auth.Lease)*time.Second
+func (v *Vault) take(a *api.Secret) {
+	v.token, v.renewable, v.life = a.Auth.ClientToken, a.Auth.Renewable, time.Duration(a.Auth.LeaseDuration)*time.Second
 }
 
 // keptFile holds the unwrapped secret id in the node's directory: a wrapped one opens only
@@ -86,7 +88,7 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 	if v.opened.Wrapped == wrapped {
 		return v.opened.ID, nil
 	}
-	a, err := v.call(ctx, http.MethodPost, "sys/wrapping/unwrap", id, nil)
+	a, err := v.call(ctx, "sys/wrapping/unwrap", id, map[string]any{})
 	if refused(err, http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound) {
 		return "", fmt.Errorf("%s: %w", v.cfg.ref().Key, ErrOpened)
 	}
@@ -94,9 +96,7 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("unwrap %s: %w", v.cfg.ref().Key, err)
 	}
 	found := openedID{Wrapped: wrapped}
-	if err := json.Unmarshal(a.Data, &struct {
-		ID *string `json:"secret_id"`
-	}{&found.ID}); err != nil || found.ID == "" {
+	if found.ID, _ = a.Data["secret_id"].(string); found.ID == "" {
 		return "", fmt.Errorf("%s: something else than a secret id was wrapped", v.cfg.ref().Key)
 	}
 	v.opened = found
@@ -190,12 +190,12 @@ func (v *Vault) renew(ctx context.Context) error {
 		return nil
 	}
 	if token != "" && renewable {
-		a, err := v.call(ctx, http.MethodPost, "auth/token/renew-self", token, struct{}{})
+		a, err := v.call(ctx, "auth/token/renew-self", token, map[string]any{})
 		if Away(err) {
 			return err
 		}
 		// Near the end of its longest life a token is renewed for less.
-		if err == nil && a.Auth != nil && time.Duration(a.Auth.Lease)*time.Second >= life {
+		if err == nil && a.Auth != nil && time.Duration(a.Auth.LeaseDuration)*time.Second >= life {
 			return nil
 		}
 	}

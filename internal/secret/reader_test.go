@@ -123,6 +123,10 @@ func TestVaultConfig(t *testing.T) {
 		{func(c *secret.VaultConfig) { c.Address = "http://vault.example:8200" }, "vault.address"},
 		{func(c *secret.VaultConfig) { c.Address = "vault.example" }, "vault.address"},
 		{func(c *secret.VaultConfig) { c.Address = "" }, "vault.address"},
+		{func(c *secret.VaultConfig) { c.Namespace, c.TransitMount = "admin/shop/", "keys" }, ""},
+		{func(c *secret.VaultConfig) { c.Namespace = "a\nb" }, "vault.namespace"},
+		{func(c *secret.VaultConfig) { c.AppRoleMount = "../sys" }, "vault.approle_mount"},
+		{func(c *secret.VaultConfig) { c.TransitMount = "/" }, "vault.transit_mount"},
 		{func(c *secret.VaultConfig) { c.RoleID = "" }, "vault.role_id"},
 		{func(c *secret.VaultConfig) { c.SecretID = "" }, "vault.secret_id"},
 		{func(c *secret.VaultConfig) { c.SecretID = "vault:secret/data/x#y" }, "vault.secret_id"},
@@ -163,7 +167,7 @@ func TestDocumented(t *testing.T) {
 		t.Errorf("Read = %q, %v", got, err)
 	}
 	want := []string{
-		"POST /v1/sys/wrapping/unwrap hvs.wrapping ",
+		"POST /v1/sys/wrapping/unwrap hvs.wrapping {}",
 		`POST /v1/auth/approle/login  {"role_id":"59d6d1ca-47bb-4e7e-a40b-8be3bc5a0ba8","secret_id":"84896a0c-1347-aa90-a4f6-aca8b7558780"}`,
 		"GET /v1/secret/data/my-secret 5b1a0318-679c-9c45-e5c6-d1b9a9035d49 ",
 	}

@@ -6,7 +6,6 @@ import (
 	"crypto/ecdsa"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -30,27 +29,23 @@ type transitKey struct {
 // signer finds the version of a key in Vault's transit engine that belongs to of, or the
 // latest one if that is nil.
 func (v *Vault) signer(ctx context.Context, name string, of crypto.PublicKey) (crypto.Signer, error) {
-	a, err := v.ask(ctx, http.MethodGet, "transit/keys/"+name, nil)
+	a, err := v.ask(ctx, v.cfg.TransitMount+"/keys/"+name, nil)
 	if refused(err, http.StatusNotFound) {
-		return nil, fmt.Errorf("Vault has no transit key %s; make it with the type %s", name, transitType)
+		return nil, fmt.Errorf("Vault has no transit key %s at the mount %s; make it with the type %s", name, v.cfg.TransitMount, transitType)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("transit key %s: %w", name, err)
 	}
-	var key struct {
-		Type   string                     `json:"type"`
-		Latest int                        `json:"latest_version"`
-		Keys   map[string]json.RawMessage `json:"keys"` // of other types they are numbers
+	if kind, _ := a.Data["type"].(string); kind != transitType {
+		return nil, fmt.Errorf("transit key %s: it has the type %q, want %s", name, kind, transitType)
 	}
-	if err := json.Unmarshal(a.Data, &key); err != nil || key.Type != transitType {
-		return nil, fmt.Errorf("transit key %s: it has the type %q, want %s", name, key.Type, transitType)
-	}
-	for version, text := range key.Keys {
+	versions, _ := a.Data["keys"].(map[string]any)
+	for version, about := range versions {
 		n, err := strconv.Atoi(version)
-		if err != nil || of == nil && n != key.Latest {
+		if err != nil || of == nil && version != fmt.Sprint(a.Data["latest_version"]) {
 			continue
 		}
-		public, err := transitPublic(text)
+		public, err := transitPublic(about)
 		if err != nil {
 			return nil, fmt.Errorf("transit key %s: %w", name, err)
 		}
@@ -61,14 +56,11 @@ func (v *Vault) signer(ctx context.Context, name string, of crypto.PublicKey) (c
 	return nil, fmt.Errorf("transit key %s: %w", name, errOther)
 }
 
-func transitPublic(text json.RawMessage) (*ecdsa.PublicKey, error) {
-	var version struct {
-		Public string `json:"public_key"`
-	}
-	if err := json.Unmarshal(text, &version); err != nil {
-		return nil, err
-	}
-	block, _ := pem.Decode([]byte(version.Public))
+// transitPublic reads the public key from Vault's description of one version of a key.
+func transitPublic(about any) (*ecdsa.PublicKey, error) {
+	fields, _ := about.(map[string]any)
+	text, _ := fields["public_key"].(string)
+	block, _ := pem.Decode([]byte(text))
 	if block == nil {
 		return nil, errors.New("no public key")
 	}
@@ -93,7 +85,7 @@ func (k *transitKey) Sign(_ io.Reader, digest []byte, opts crypto.SignerOpts) ([
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), vaultTimeout)
 	defer cancel()
-	a, err := k.vault.ask(ctx, http.MethodPost, "transit/sign/"+k.name, map[string]any{
+	a, err := k.vault.ask(ctx, k.vault.cfg.TransitMount+"/sign/"+k.name, map[string]any{
 		"input": base64.StdEncoding.EncodeToString(digest), "prehashed": true, "hash_algorithm": "sha2-256",
 		"marshaling_algorithm": "asn1", "key_version": k.version,
 	})
@@ -111,14 +103,9 @@ func (k *transitKey) Sign(_ io.Reader, digest []byte, opts crypto.SignerOpts) ([
 }
 
 // parseSignature reads vault:vVERSION:BASE64.
-func parseSignature(data json.RawMessage, version int) ([]byte, error) {
-	var signed struct {
-		Signature string `json:"signature"`
-	}
-	if err := json.Unmarshal(data, &signed); err != nil {
-		return nil, err
-	}
-	text, ok := strings.CutPrefix(signed.Signature, fmt.Sprintf("vault:v%d:", version))
+func parseSignature(data map[string]any, version int) ([]byte, error) {
+	signature, _ := data["signature"].(string)
+	text, ok := strings.CutPrefix(signature, fmt.Sprintf("vault:v%d:", version))
 	if !ok {
 		return nil, errors.New("no signature of the wanted version in the answer")
 	}

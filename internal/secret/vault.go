@@ -1,14 +1,13 @@
 package secret
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
@@ -18,6 +17,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/vault/api"
 
 	"github.com/causeway-sync/causeway/internal/config"
 )
@@ -29,6 +30,10 @@ type VaultConfig struct {
 	// SecretID may be wrapped: then it is unwrapped once.
 	SecretID string `yaml:"secret_id" help:"reference to the secret id of the AppRole, wrapped or not"`
 	CA       string `yaml:"ca" help:"file of the authorities that signed Vault's certificate; none: those of the system"`
+
+	Namespace    string `yaml:"namespace" help:"namespace in Vault, such as admin at HCP Vault; none: the root namespace"`
+	AppRoleMount string `yaml:"approle_mount" help:"path at which the AppRole method is mounted, without auth/; none: approle"`
+	TransitMount string `yaml:"transit_mount" help:"path at which the transit engine is mounted; none: transit"`
 }
 
 func (c VaultConfig) ref() Ref { return Ref{Key: "vault.secret_id", From: c.SecretID} }
@@ -51,7 +56,24 @@ func (c VaultConfig) Validate() error {
 			errs = append(errs, &config.FieldError{Path: f.path, Got: `""`, Rule: "that of the node's AppRole"})
 		}
 	}
+	for _, f := range []struct{ path, text string }{
+		{"vault.namespace", c.Namespace}, {"vault.approle_mount", c.AppRoleMount}, {"vault.transit_mount", c.TransitMount},
+	} {
+		if f.text != "" && !validPath(f.text) {
+			errs = append(errs, &config.FieldError{Path: f.path, Got: fmt.Sprintf("%q", f.text), Rule: "a path in Vault, such as team or team/shop"})
+		}
+	}
 	return errors.Join(errs...)
+}
+
+// validPath reports whether text is a list of names with slashes between them, and perhaps around them.
+func validPath(text string) bool {
+	for name := range strings.SplitSeq(strings.Trim(text, "/"), "/") {
+		if name == "" || name == "." || name == ".." || strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r == 0x7f }) {
+			return false
+		}
+	}
+	return true
 }
 
 // AwayError says that Vault does not answer now: it is sealed, has no leader, or cannot be reached.
@@ -78,7 +100,7 @@ type Vault struct {
 	cfg    VaultConfig
 	kept   string // file of the unwrapped secret id
 	log    *slog.Logger
-	client *http.Client
+	client *api.Client // has no token; each call uses a copy
 
 	mu        sync.Mutex // guards what follows; held while somebody logs in
 	token     string     // empty: nobody has logged in
@@ -105,28 +127,65 @@ func newVault(c VaultConfig, data string, log *slog.Logger) (*Vault, error) {
 		}
 	}
 	c.Address = strings.TrimSuffix(c.Address, "/")
-	return &Vault{cfg: c, kept: filepath.Join(data, keptFile), log: log,
-		client: &http.Client{Timeout: vaultTimeout, Transport: transport, CheckRedirect: toLeader}}, nil
-}
-
-// toLeader follows a standby server to the leader, but never out of TLS: the token goes along.
-func toLeader(r *http.Request, via []*http.Request) error {
-	if len(via) > 3 || via[0].URL.Scheme == "https" && r.URL.Scheme != "https" {
-		return errors.New("redirected elsewhere")
+	c.AppRoleMount = cmp.Or(strings.Trim(c.AppRoleMount, "/"), "approle")
+	c.TransitMount = cmp.Or(strings.Trim(c.TransitMount, "/"), "transit")
+	client, err := newClient(&api.Config{Address: c.Address, HttpClient: &http.Client{
+		Timeout: vaultTimeout, Transport: vaultTransport{transport},
+		// The library follows a standby server to the leader itself, and never from HTTPS to HTTP.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}})
+	if err != nil {
+		return nil, fmt.Errorf("set up the client of Vault: %w", err)
 	}
-	return nil
+	return &Vault{cfg: c, kept: filepath.Join(data, keptFile), log: log, client: client}, nil
 }
 
-// answer is what all answers of Vault have in common.
-type answer struct {
-	Data json.RawMessage `json:"data"`
-	Auth *struct {
-		Token     string `json:"client_token"`
-		Lease     int64  `json:"lease_duration"` // seconds
-		Renewable bool   `json:"renewable"`
-	} `json:"auth"`
-	Errors   []string `json:"errors"`
-	Warnings []string `json:"warnings"`
+// newClient makes a client on which the VAULT_* environment variables have no effect.
+func newClient(c *api.Config) (*api.Client, error) {
+	client, err := api.NewClient(c)
+	if err != nil {
+		client, err = newClientWithoutEnvironment(c)
+	}
+	if err != nil {
+		return nil, err
+	}
+	client.ClearToken()                                                  // VAULT_TOKEN
+	client.SetHeaders(http.Header{api.RequestHeaderName: {"true"}})      // VAULT_HEADERS, VAULT_NAMESPACE
+	client.SetWrappingLookupFunc(func(_, _ string) string { return "" }) // VAULT_WRAP_TTL
+	return client, nil
+}
+
+// newClientWithoutEnvironment hides the VAULT_* variables while it makes a client. The library
+// always parses them, and fails on a wrong one although it would not use the value.
+func newClientWithoutEnvironment(c *api.Config) (client *api.Client, err error) {
+	for _, entry := range os.Environ() {
+		name, value, _ := strings.Cut(entry, "=")
+		if !strings.HasPrefix(name, "VAULT_") {
+			continue
+		}
+		if err := os.Unsetenv(name); err != nil {
+			return nil, err
+		}
+		defer func() { err = errors.Join(err, os.Setenv(name, value)) }()
+	}
+	return api.NewClient(c)
+}
+
+// vaultTransport limits the size of answers, which the library reads whole. It also writes with
+// POST, as Vault's documents do: Vault treats the library's PUT the same, but a proxy may not.
+type vaultTransport struct{ next http.RoundTripper }
+
+// RoundTrip implements [http.RoundTripper].
+func (t vaultTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.Method == http.MethodPut {
+		r = r.Clone(r.Context())
+		r.Method = http.MethodPost
+	}
+	resp, err := t.next.RoundTrip(r)
+	if err == nil {
+		resp.Body = http.MaxBytesReader(nil, resp.Body, 2*maxBytes)
+	}
+	return resp, err
 }
 
 // refusedError is Vault's no.
@@ -143,65 +202,69 @@ func refused(err error, statuses ...int) bool {
 	return ok && slices.Contains(statuses, r.status)
 }
 
-// call makes one call. A token that is empty is not sent.
-func (v *Vault) call(ctx context.Context, method, path, token string, body any) (*answer, error) {
-	text, err := json.Marshal(body)
-	if err != nil {
-		return nil, err
-	}
+// call reads a path, or writes body to the path if body is not nil. An empty token is not sent.
+func (v *Vault) call(ctx context.Context, path, token string, body map[string]any) (*api.Secret, error) {
+	client := v.client.WithNamespace(v.cfg.Namespace)
+	client.SetToken(token)
+	var answer *api.Secret
+	var err error
 	if body == nil {
-		text = nil
+		answer, err = client.Logical().ReadWithContext(ctx, path)
+	} else {
+		answer, err = client.Logical().WriteWithContext(ctx, path, body)
 	}
-	r, err := http.NewRequestWithContext(ctx, method, v.cfg.Address+"/v1/"+path, bytes.NewReader(text))
-	if err != nil {
-		return nil, err
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return nil, ctx.Err()
+	case err != nil:
+		return nil, v.classify(err)
+	case answer == nil: // the library reports 404 to a read in this way
+		return nil, &refusedError{http.StatusNotFound, http.StatusText(http.StatusNotFound)}
+	case answer.Data == nil && answer.Auth == nil && len(answer.Warnings) > 0: // 404 with advice
+		return nil, &refusedError{http.StatusNotFound, oneLine(answer.Warnings)}
 	}
-	r.Header.Set("X-Vault-Request", "true") // agents may insist on it
-	if token != "" {
-		r.Header.Set("X-Vault-Token", token)
-	}
-	away := func(err error) error {
-		if ctx.Err() != nil {
-			return ctx.Err()
+	return answer, nil
+}
+
+// classify turns an error of the library into an [AwayError] or a refusal. It drops a body that
+// is not Vault's: that may be anything that another program answers.
+func (v *Vault) classify(err error) error {
+	if r, ok := errors.AsType[*api.ResponseError](err); ok {
+		says := oneLine(r.Errors)
+		if r.RawError || says == "" {
+			says = http.StatusText(r.StatusCode)
 		}
-		if u, ok := errors.AsType[*url.Error](err); ok {
-			err = u.Err
+		// 412 says that a write has not reached this server yet.
+		if r.StatusCode < 500 && r.StatusCode != http.StatusTooManyRequests && r.StatusCode != http.StatusPreconditionFailed {
+			return &refusedError{r.StatusCode, says}
 		}
-		return &AwayError{Address: v.cfg.Address, Err: err}
+		return &AwayError{Address: v.cfg.Address, Err: errors.New(says)}
 	}
-	resp, err := v.client.Do(r)
-	if err != nil {
-		return nil, away(err)
+	_, syntax := errors.AsType[*json.SyntaxError](err)
+	if _, shape := errors.AsType[*json.UnmarshalTypeError](err); syntax || shape {
+		return fmt.Errorf("%s answers with something else than Vault's JSON; is it Vault?", v.cfg.Address)
 	}
-	defer resp.Body.Close()
-	if text, err = io.ReadAll(io.LimitReader(resp.Body, 2*maxBytes)); err != nil {
-		return nil, away(err)
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return fmt.Errorf("the answer of Vault has more than %d bytes", 2*maxBytes)
 	}
-	var a answer
-	err = json.Unmarshal(text, &a) // its text is dropped: it may show what another program answers
-	// On one line, as logs are.
-	says := strings.Join(strings.Fields(strings.Join(append(a.Errors, a.Warnings...), "; ")), " ")
-	if says == "" {
-		says = http.StatusText(resp.StatusCode)
+	if u, ok := errors.AsType[*url.Error](err); ok {
+		err = u.Err
 	}
-	switch code := resp.StatusCode; {
-	case code >= 500, code == http.StatusTooManyRequests, code == http.StatusPreconditionFailed: // not replicated yet
-		return nil, away(errors.New(says))
-	case code >= 300:
-		return nil, &refusedError{code, says}
-	case err != nil && len(text) > 0:
-		return nil, &refusedError{code, "no JSON; is it Vault?"}
-	}
-	return &a, nil
+	return &AwayError{Address: v.cfg.Address, Err: err}
+}
+
+// oneLine joins Vault's messages for a log.
+func oneLine(messages []string) string {
+	return strings.Join(strings.Fields(strings.Join(messages, "; ")), " ")
 }
 
 // ask makes a call as the node's AppRole. A token that counts no more is replaced.
-func (v *Vault) ask(ctx context.Context, method, path string, body any) (*answer, error) {
+func (v *Vault) ask(ctx context.Context, path string, body map[string]any) (*api.Secret, error) {
 	token, err := v.login(ctx, "")
 	if err != nil {
 		return nil, err
 	}
-	a, err := v.call(ctx, method, path, token, body)
+	a, err := v.call(ctx, path, token, body)
 	if !refused(err, http.StatusForbidden) {
 		return a, err
 	}
@@ -209,23 +272,21 @@ func (v *Vault) ask(ctx context.Context, method, path string, body any) (*answer
 	if token, err = v.login(ctx, token); err != nil {
 		return nil, err
 	}
-	return v.call(ctx, method, path, token, body)
+	return v.call(ctx, path, token, body)
 }
 
 // field reads PATH#FIELD.
 func (v *Vault) field(ctx context.Context, place string) ([]byte, error) {
 	path, field, _ := strings.Cut(place, "#")
-	a, err := v.ask(ctx, http.MethodGet, (&url.URL{Path: strings.Trim(path, "/")}).EscapedPath(), nil)
+	a, err := v.ask(ctx, strings.Trim(path, "/"), nil)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	var kv struct {
-		Data map[string]any `json:"data"`
-	}
-	if err := json.Unmarshal(a.Data, &kv); err != nil || kv.Data == nil {
+	fields, ok := a.Data["data"].(map[string]any)
+	if !ok {
 		return nil, fmt.Errorf("%s: no secret of KV version 2; the path has data/ after that of the engine", path)
 	}
-	text, ok := kv.Data[field].(string)
+	text, ok := fields[field].(string)
 	if !ok || text == "" {
 		return nil, fmt.Errorf("%s: no text in the field %s", path, field)
 	}

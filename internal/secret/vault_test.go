@@ -3,6 +3,7 @@ package secret_test
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -28,7 +29,11 @@ import (
 const rootToken = "root"
 
 // server is a Vault in which a test is the administrator.
-type server struct{ address, unseal string }
+type server struct {
+	address, unseal  string
+	namespace        string
+	approle, transit string // mounts; empty: the usual ones
+}
 
 // newReal starts a development server of Vault, or of OpenBao, which answers the same calls.
 func newReal(t *testing.T) *server {
@@ -71,7 +76,7 @@ func newReal(t *testing.T) *server {
 				for lines.Scan() { // so that it can go on writing
 				}
 			}()
-			return &server{"http://" + address, key}
+			return &server{address: "http://" + address, unseal: key}
 		}
 	}
 	t.Fatalf("%s ended without an unseal key", name)
@@ -90,6 +95,9 @@ func (s *server) do(t *testing.T, method, path string, body any, wrap string) ma
 		t.Fatal(err)
 	}
 	r.Header.Set("X-Vault-Token", rootToken)
+	if s.namespace != "" {
+		r.Header.Set("X-Vault-Namespace", s.namespace)
+	}
 	if wrap != "" {
 		r.Header.Set("X-Vault-Wrap-TTL", wrap)
 	}
@@ -126,22 +134,24 @@ path "transit/sign/*" { capabilities = ["update"] }`
 // prepare makes what the tests want, and gives the configuration of a node whose secret id is in a file.
 func (s *server) prepare(t *testing.T, wrap string) secret.VaultConfig {
 	t.Helper()
-	s.do(t, "POST", "sys/auth/approle", map[string]string{"type": "approle"}, "")
-	s.do(t, "POST", "sys/mounts/transit", map[string]string{"type": "transit"}, "")
-	s.do(t, "POST", "sys/policies/acl/core", map[string]string{"policy": policy}, "")
-	s.do(t, "POST", "auth/approle/role/core", map[string]any{"token_policies": "core", "token_ttl": "20m"}, "")
+	approle, transit := cmp.Or(s.approle, "approle"), cmp.Or(s.transit, "transit")
+	s.do(t, "POST", "sys/auth/"+approle, map[string]string{"type": "approle"}, "")
+	s.do(t, "POST", "sys/mounts/"+transit, map[string]string{"type": "transit"}, "")
+	s.do(t, "POST", "sys/policies/acl/core", map[string]string{"policy": strings.ReplaceAll(policy, "transit", transit)}, "")
+	s.do(t, "POST", "auth/"+approle+"/role/core", map[string]any{"token_policies": "core", "token_ttl": "20m"}, "")
 	s.do(t, "POST", "secret/data/causeway/core", map[string]any{"data": map[string]any{"key": "from vault", "number": 7}}, "")
 	s.do(t, "POST", "secret/data/private", map[string]any{"data": map[string]any{"key": "not yours"}}, "")
-	s.do(t, "POST", "transit/keys/root", map[string]string{"type": "ecdsa-p256"}, "")
+	s.do(t, "POST", transit+"/keys/root", map[string]string{"type": "ecdsa-p256"}, "")
 	c := secret.VaultConfig{Address: s.address, SecretID: filepath.Join(t.TempDir(), "secret-id"),
-		RoleID: text(t, s.do(t, "GET", "auth/approle/role/core/role-id", nil, ""), "data", "role_id")}
+		Namespace: s.namespace, AppRoleMount: s.approle, TransitMount: s.transit,
+		RoleID: text(t, s.do(t, "GET", "auth/"+approle+"/role/core/role-id", nil, ""), "data", "role_id")}
 	s.giveID(t, c, wrap)
 	return c
 }
 
 func (s *server) giveID(t *testing.T, c secret.VaultConfig, wrap string) {
 	t.Helper()
-	a := s.do(t, "POST", "auth/approle/role/core/secret-id", nil, wrap)
+	a := s.do(t, "POST", "auth/"+cmp.Or(s.approle, "approle")+"/role/core/secret-id", nil, wrap)
 	var id string
 	if wrap == "" {
 		id = text(t, a, "data", "secret_id")
@@ -304,6 +314,132 @@ func TestRenewal(t *testing.T) {
 	for i, want := range []string{"approle/login", "token/renew-self", "token/renew-self", "approle/login"} {
 		if got := <-calls; got != want {
 			t.Errorf("call %d is %s, want %s", i+1, got, want)
+		}
+	}
+}
+
+// readsAndSigns logs in, reads a field and signs with the transit key.
+func readsAndSigns(t *testing.T, c secret.VaultConfig) {
+	t.Helper()
+	r := open(t, c, t.TempDir())
+	if got, err := r.Read(t.Context(), secret.Ref{Key: "k", From: "vault:secret/data/causeway/core#key"}); err != nil || string(got) != "from vault" {
+		t.Fatalf("Read = %q, %v", got, err)
+	}
+	key, err := r.Key(t.Context(), secret.Ref{Key: "root_key", From: "vault-transit:root"}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	digest := sha256.Sum256([]byte("x"))
+	if _, err := key.Sign(rand.Reader, digest[:], crypto256{}); err != nil { // Sign verifies the signature
+		t.Error(err)
+	}
+}
+
+// TestMounts: the AppRole method and the transit engine may be mounted anywhere.
+func TestMounts(t *testing.T) {
+	eachVault(t, func(t *testing.T, s *server) {
+		s.approle, s.transit = "machines/shop", "signing"
+		c := s.prepare(t, "")
+		readsAndSigns(t, c)
+		c.AppRoleMount = ""
+		if err := open(t, c, t.TempDir()).Vault.Login(t.Context()); err == nil || secret.Away(err) {
+			t.Errorf("login at the usual mount: %v", err)
+		}
+	})
+}
+
+// TestNamespace: every call names the namespace, also the one that unwraps the secret id. The free
+// edition of Vault has no namespaces, so only the fake is asked.
+func TestNamespace(t *testing.T) {
+	t.Parallel()
+	s := newFakeIn(t, "admin/shop")
+	c := s.prepare(t, "60s")
+	readsAndSigns(t, c)
+	s.giveID(t, c, "")
+	c.Namespace = ""
+	if err := open(t, c, t.TempDir()).Vault.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "permission denied") {
+		t.Errorf("login without the namespace: %v", err)
+	}
+}
+
+// loginAt logs in at a server that the test has written.
+func loginAt(t *testing.T, address string) error {
+	t.Helper()
+	id := filepath.Join(t.TempDir(), "id")
+	if err := os.WriteFile(id, []byte("id"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return open(t, secret.VaultConfig{Address: address, RoleID: "role", SecretID: id}, t.TempDir()).Vault.Login(t.Context())
+}
+
+const loggedIn = `{"auth": {"client_token": "t"}}`
+
+// TestEnvironment: the variables of Vault's own tools change nothing, whether they are valid or not.
+func TestEnvironment(t *testing.T) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for _, name := range []string{"X-Vault-Token", "X-Vault-Namespace", "X-Vault-Wrap-TTL", "X-Extra"} {
+			if value := r.Header.Get(name); value != "" {
+				t.Errorf("the login has %s: %s", name, value)
+			}
+		}
+		_, _ = w.Write([]byte(loggedIn))
+	})
+	plain, untrusted := httptest.NewServer(handler), httptest.NewTLSServer(handler)
+	defer plain.Close()
+	defer untrusted.Close()
+	other := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("%s went to an address from the environment", r.URL)
+	}))
+	defer other.Close()
+	for _, variables := range []map[string]string{
+		{"VAULT_ADDR": other.URL, "VAULT_AGENT_ADDR": other.URL, "VAULT_PROXY_ADDR": other.URL, "VAULT_TOKEN": "root",
+			"VAULT_NAMESPACE": "other", "VAULT_WRAP_TTL": "1m", "VAULT_HEADERS": `{"X-Extra": "1"}`, "VAULT_SKIP_VERIFY": "true"},
+		{"VAULT_CACERT": filepath.Join(t.TempDir(), "missing"), "VAULT_MAX_RETRIES": "many", "VAULT_HEADERS": "{"},
+	} {
+		for name, value := range variables {
+			t.Setenv(name, value)
+		}
+		if err := loginAt(t, plain.URL); err != nil {
+			t.Errorf("with %v: %v", variables, err)
+		}
+		if err := loginAt(t, untrusted.URL); err == nil || !strings.Contains(err.Error(), "certificate") {
+			t.Errorf("with %v, at a server with an unknown certificate: %v", variables, err)
+		}
+		for name, value := range variables {
+			if got := os.Getenv(name); got != value {
+				t.Errorf("%s is %q afterwards, want %q", name, got, value)
+			}
+		}
+	}
+}
+
+// TestOtherAnswers: a standby's redirect is followed, and what another program answers is not shown.
+func TestOtherAnswers(t *testing.T) {
+	t.Parallel()
+	serve := func(status int, location, body string) string {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Location", location+r.URL.Path)
+			w.WriteHeader(status)
+			_, _ = w.Write([]byte(body))
+		}))
+		t.Cleanup(s.Close)
+		return s.URL
+	}
+	if err := loginAt(t, serve(307, serve(200, "", loggedIn), "")); err != nil {
+		t.Errorf("at a standby: %v", err)
+	}
+	for _, c := range []struct {
+		status     int
+		body, want string
+		away       bool
+	}{
+		{200, "<p>private", "is it Vault?", false}, {403, "<p>private", "403: Forbidden", false},
+		{502, "<p>private", "Bad Gateway", true}, {429, `{"errors": ["slow\ndown"]}`, "slow down", true},
+		{200, strings.Repeat(" ", 3<<20), "more than", false},
+	} {
+		err := loginAt(t, serve(c.status, "", c.body))
+		if err == nil || secret.Away(err) != c.away || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "private") {
+			t.Errorf("%d %.20q: %v, want %s", c.status, c.body, err, c.want)
 		}
 	}
 }
