@@ -42,7 +42,7 @@ join: []
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/SECURITY.md, "Secrets".
+# Like all secrets they may lie elsewhere: see docs/SECRETS.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -114,7 +114,7 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/SECURITY.md, "Secrets"). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/SECRETS.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
@@ -128,18 +128,28 @@ tokens:
   #   - issuer: https://login.example
   #     keys: https://login.example/keys     # or a file
   #     audience: causeway
-  #     subject: email
-  #     scopes: {"shop-42-staff": "write:store-42"}
+  #     subject: email                       # the claim that names the person; default: sub
+  #     groups: realm_access.roles           # the claim with the groups; default: groups
+  #     scopes: {"shop-42-staff": "write:store-42"}       # rights by group
+  #     oauth_scopes: {"chats.read": "read:store-42"}     # by a word in scope or scp
+  #     subjects: {"ann@example.org": "status"}           # by subject
+  #     emails: {"*@example.org": "read:handbook"}        # by verified address
+  # See docs/IDENTITY.md.
   issuers: []
 
 # HashiCorp Vault, for references that begin with vault: its URL, the AppRole of this node
 # (secret_id refers to the secret id, wrapped or not), and the file of the authorities that signed
-# its certificate, if the system does not know them. See docs/SECURITY.md, "Secrets".
+# its certificate, if the system does not know them. See docs/SECRETS.md.
 vault:
   address: ""
   role_id: ""
   secret_id: ""
   ca: ""
+  # The namespace, such as admin at HCP Vault; empty: the root namespace.
+  namespace: ""
+  # Where the AppRole method and the transit engine are mounted; empty: approle and transit.
+  approle_mount: ""
+  transit_mount: ""
 
 # A reference to the key of the cluster's root, if that does not lie in trust/ of the data
 # directory, such as vault-transit:causeway-root. The node that has it lets core nodes in.

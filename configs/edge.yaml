@@ -36,7 +36,7 @@ gossip: ""
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/SECURITY.md, "Secrets".
+# Like all secrets they may lie elsewhere: see docs/SECRETS.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -119,7 +119,7 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/SECURITY.md, "Secrets"). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/SECRETS.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
@@ -133,8 +133,13 @@ tokens:
   #   - issuer: https://login.example
   #     keys: https://login.example/keys     # or a file
   #     audience: causeway
-  #     subject: email
-  #     scopes: {"shop-42-staff": "write:store-42"}
+  #     subject: email                       # the claim that names the person; default: sub
+  #     groups: realm_access.roles           # the claim with the groups; default: groups
+  #     scopes: {"shop-42-staff": "write:store-42"}       # rights by group
+  #     oauth_scopes: {"chats.read": "read:store-42"}     # by a word in scope or scp
+  #     subjects: {"ann@example.org": "status"}           # by subject
+  #     emails: {"*@example.org": "read:handbook"}        # by verified address
+  # See docs/IDENTITY.md.
   issuers: []
 
 # A file that gets a JSON line for each erasure, act of an administrator, new token, reader and

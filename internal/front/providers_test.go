@@ -83,8 +83,10 @@ func TestIdentityProvider(t *testing.T) {
 			t.Errorf("exchange of an exchanged token = %d %s", code, text)
 		}
 	}
-	bad := node.TokensConfig{Require: "never", Issuers: []node.ProviderConfig{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"}}}}
-	for _, want := range []string{"tokens.require", "issuers[0].issuer", "issuers[0].audience", "issuers[0].keys", "issuers[0].scopes.a"} {
+	bad := node.TokensConfig{Require: "never", Issuers: []node.ProviderConfig{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"},
+		OAuthScopes: map[string]string{"a": "b"}, Subjects: map[string]string{"a": "b"}, Emails: map[string]string{"*": "admin"}}}}
+	for _, want := range []string{"tokens.require", "issuers[0].issuer", "issuers[0].audience", "issuers[0].keys", "issuers[0].scopes.a",
+		"issuers[0].oauth_scopes.a", "issuers[0].subjects.a", "issuers[0].emails"} {
 		if err := bad.Validate(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Validate = %v, want %s in it", err, want)
 		}

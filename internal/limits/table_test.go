@@ -68,6 +68,11 @@ func table() []section {
 		}},
 		{"Tokens and audit", []limit{
 			{"a token", size(token.MaxBytes), "`token_invalid`"},
+			{"a token of an identity provider", size(token.MaxProviderBytes), "`token_invalid`"},
+			{"keys of an identity provider", size(node.ProviderKeysBytes), "the earlier keys stay"},
+			{"keys in a provider's set", count(token.MaxProviderKeys), "later ones are left out"},
+			{"fetches of keys for tokens with an unknown key", count(node.ProviderKeysBurst) + ", then one in " + span(node.ProviderKeysGap), "`token_invalid`"},
+			{"the wait for such a fetch", span(node.ProviderKeysWait), "`unavailable`"},
 			{"tokens from which a token descends", count(token.MaxLineage), "`invalid_body`"},
 			{"new tokens, by the clients of one subject", count(node.TokensPerSecond) + " a second, " + count(node.TokensAtOnce) + " at once", "`rate_limited`"},
 			{"new tokens, by all descendants of one token", count(node.TokenFamilyShare) + " times as many", "`rate_limited`"},

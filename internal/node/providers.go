@@ -2,17 +2,15 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	"net/http"
 	"net/url"
-	"os"
 	"strings"
-	"sync"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/token"
 )
 
@@ -21,17 +19,35 @@ type ProviderConfig struct {
 	Issuer   string `yaml:"issuer"`   // as its tokens name it, https://login.example
 	Keys     string `yaml:"keys"`     // file or URL of its public keys, a JWK Set
 	Audience string `yaml:"audience"` // as whom causeway is known there
-	Subject  string `yaml:"subject"`  // the claim that says who it is; empty: sub
-	Groups   string `yaml:"groups"`   // the claim with the groups of a person; empty: groups
+	Subject  string `yaml:"subject"`  // name or dotted path of the claim that says who it is; empty: sub
+	Groups   string `yaml:"groups"`   // name or dotted path of the claim with the groups of a person; empty: groups
 	// Scopes says what each group may do.
 	Scopes map[string]string `yaml:"scopes"`
+	// OAuthScopes says what each word in the claim scope or scp allows.
+	OAuthScopes map[string]string `yaml:"oauth_scopes"`
+	// Subjects says what each subject may do.
+	Subjects map[string]string `yaml:"subjects"`
+	// Emails says what each verified address may do; *@DOMAIN stands for all of a domain.
+	Emails map[string]string `yaml:"emails"`
 }
 
-const (
-	keysEvery   = 10 * time.Minute // between two looks at a provider's keys
-	keysTimeout = 10 * time.Second
-	keysBytes   = 1 << 20
-)
+// rules gives the provider without its keys, and the entries that are wrong.
+func (c *ProviderConfig) rules(path string) (p token.Provider, errs []error) {
+	parse := func(key string, entries map[string]string) map[string]token.Scope {
+		scopes := map[string]token.Scope{}
+		for name, text := range entries {
+			var err error
+			if scopes[name], err = token.ParseScope(text); err != nil {
+				errs = append(errs, &config.FieldError{Path: path + "." + key + "." + name, Got: fmt.Sprintf("%q", text), Rule: "a scope: " + err.Error()})
+			}
+		}
+		return scopes
+	}
+	p = token.Provider{Issuer: c.Issuer, Audience: c.Audience, Subject: c.Subject, Groups: c.Groups,
+		ByGroup: parse("scopes", c.Scopes), ByOAuthScope: parse("oauth_scopes", c.OAuthScopes),
+		BySubject: parse("subjects", c.Subjects), ByEmail: parse("emails", c.Emails)}
+	return p, errs
+}
 
 func (c *ProviderConfig) validate(path string) (errs []error) {
 	bad := func(key, got, rule string) {
@@ -46,12 +62,13 @@ func (c *ProviderConfig) validate(path string) (errs []error) {
 	if u, err := url.Parse(c.Keys); c.Keys == "" || err != nil || u.Scheme == "http" && config.CheckListen("", hostPort(u), false) != nil {
 		bad("keys", c.Keys, "a file, or an https URL")
 	}
-	for group, scope := range c.Scopes {
-		if _, err := token.ParseScope(scope); err != nil {
-			bad("scopes."+group, scope, "a scope: "+err.Error())
+	for entry := range c.Emails {
+		if name, domain, _ := strings.Cut(entry, "@"); name == "" || domain == "" || strings.Contains(strings.TrimPrefix(entry, "*@"), "*") {
+			bad("emails", entry, "an address, or *@DOMAIN")
 		}
 	}
-	return errs
+	_, wrong := c.rules(path)
+	return append(errs, wrong...)
 }
 
 func hostPort(u *url.URL) string {
@@ -61,85 +78,68 @@ func hostPort(u *url.URL) string {
 	return u.Host
 }
 
-// providers are those whose tokens are taken.
-type providers struct {
-	cfg    []ProviderConfig
-	log    *slog.Logger
-	client *http.Client
+// providers are those whose tokens are taken, by issuer.
+type providers map[string]*provider
 
-	mu    sync.Mutex                // guards what follows
-	known map[string]token.Provider // by issuer: those whose keys are here
+// provider checks the tokens of one identity provider.
+type provider struct {
+	rules token.Provider // without keys
+	keys  *providerKeys
 }
 
-func newProviders(cfg []ProviderConfig, log *slog.Logger) *providers {
-	return &providers{cfg: cfg, log: log, client: &http.Client{Timeout: keysTimeout}, known: map[string]token.Provider{}}
+// openProviders reads the keys that earlier runs have kept in dir.
+func openProviders(cfg []ProviderConfig, dir string, log *slog.Logger) (providers, error) {
+	all := providers{}
+	for i := range cfg {
+		rules, errs := cfg[i].rules(fmt.Sprintf("tokens.issuers[%d]", i))
+		if len(errs) > 0 {
+			return nil, errors.Join(errs...)
+		}
+		all[rules.Issuer] = &provider{rules, openProviderKeys(&cfg[i], dir, log)}
+	}
+	return all, nil
 }
 
 // of gives the provider that a token says it is from.
-func (p *providers) of(text string) (token.Provider, bool) {
-	if len(p.cfg) == 0 {
-		return token.Provider{}, false
+func (all providers) of(text string) (*provider, bool) {
+	if len(all) == 0 {
+		return nil, false
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	found, ok := p.known[token.IssuerOf(text)]
-	return found, ok
+	p, ok := all[token.IssuerOf(text)]
+	return p, ok
 }
 
-// Run reads the keys now and then: providers change them.
-func (p *providers) Run(ctx context.Context) error {
-	tick := time.NewTicker(keysEvery)
-	defer tick.Stop()
-	for {
-		for i := range p.cfg {
-			if err := p.read(ctx, &p.cfg[i]); err != nil && ctx.Err() == nil {
-				p.log.Warn("keys of an identity provider not read; those of before stay", slog.String("issuer", p.cfg[i].Issuer), slog.Any("error", err))
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+// Run keeps the keys of all providers up to date until ctx ends.
+func (all providers) Run(ctx context.Context) error {
+	var parts []lifecycle.Part
+	for issuer, p := range all {
+		parts = append(parts, lifecycle.Part{Name: "keys of " + issuer, Run: p.keys.Run})
 	}
+	return lifecycle.Run(ctx, parts...)
 }
 
-func (p *providers) read(ctx context.Context, c *ProviderConfig) error {
-	text, err := p.fetch(ctx, c.Keys)
-	if err != nil {
-		return err
+// Check reads a token of the provider. If no known key signed the token, Check waits up to
+// [ProviderKeysWait] for the current keys. Errors are those of [token.Provider.Check], and
+// [refusal.ErrUnavailable] if the node lacks the keys to decide.
+func (p *provider) Check(text, cluster string, now token.Clock) (token.Claims, error) {
+	rules := p.rules
+	rules.Keys, _ = p.keys.known()
+	c, err := rules.Check(text, cluster, now)
+	if !errors.Is(err, token.ErrUnknownKey) {
+		return c, err
 	}
-	found := token.Provider{Issuer: c.Issuer, Audience: c.Audience, Subject: c.Subject, Groups: c.Groups, Scopes: map[string]token.Scope{}}
-	if found.Keys, err = token.ParseKeys(text); err != nil {
-		return err
+	answered := p.keys.refresh()
+	keys, current := p.keys.known()
+	rules.Keys = keys
+	c, err = rules.Check(text, cluster, now)
+	switch {
+	case !errors.Is(err, token.ErrUnknownKey), answered && current:
+		return c, err
+	case len(keys) == 0:
+		return c, fmt.Errorf("this node has no keys of the identity provider %s, and cannot fetch them now: %w",
+			rules.Issuer, refusal.ErrUnavailable)
+	default:
+		return c, fmt.Errorf("this node does not have the key of this token, and cannot fetch the keys of the identity provider %s now: %w",
+			rules.Issuer, refusal.ErrUnavailable)
 	}
-	for group, text := range c.Scopes {
-		if found.Scopes[group], err = token.ParseScope(text); err != nil {
-			return err
-		}
-	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.known[c.Issuer] = found
-	return nil
-}
-
-// fetch reads a file, or what is at a URL.
-func (p *providers) fetch(ctx context.Context, from string) ([]byte, error) {
-	if !strings.HasPrefix(from, "https://") && !strings.HasPrefix(from, "http://") {
-		return os.ReadFile(from)
-	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, from, nil)
-	if err != nil {
-		return nil, err
-	}
-	resp, err := p.client.Do(r)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %s", from, resp.Status)
-	}
-	return io.ReadAll(io.LimitReader(resp.Body, keysBytes))
 }

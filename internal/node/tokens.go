@@ -52,7 +52,7 @@ type Tokens struct {
 	log     *slog.Logger
 	dir     string
 
-	providers *providers
+	providers providers
 	// share tells the cluster of a revocation; nil at an edge, where ask puts a
 	// [trust.RevokeAsk] to the core.
 	share func(context.Context, token.Revocation) error
@@ -87,8 +87,11 @@ type keptTokens struct {
 // OpenTokens reads what the node's data directory has about tokens.
 func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderConfig) (*Tokens, error) {
 	t := &Tokens{own: own, moment: n.clock.Now, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
-		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{},
-		providers: newProviders(issuers, n.cfg.Log)}
+		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{}}
+	var err error
+	if t.providers, err = openProviders(issuers, t.dir, n.cfg.Log); err != nil {
+		return nil, err
+	}
 	t.making = intake.NewBuckets(intake.Quotas{
 		intake.OfClient: {Rate: TokensPerSecond, Burst: TokensAtOnce},
 		intake.OfSpace:  {Rate: TokenFamilyShare * TokensPerSecond, Burst: TokenFamilyShare * TokensAtOnce}, // here a family

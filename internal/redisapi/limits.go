@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/limits"
+	"github.com/causeway-sync/causeway/internal/token"
 )
 
 // Limits of a command.
@@ -32,7 +33,7 @@ const (
 	MaxGuests       = 1024
 	GuestTime       = 10 * time.Second // to show the token
 	MaxGuestArgs    = 10
-	MaxGuestCommand = 16 << 10 // bytes
+	MaxGuestCommand = token.MaxProviderBytes + 8<<10 // bytes: the largest token, and the rest of HELLO
 )
 
 // Limits of a transaction.

@@ -131,8 +131,26 @@ func Check(text string, keys []crypto.PublicKey, cluster string, now Clock) (Cla
 
 // verify gives the members of a token that one of the keys signed.
 func verify(text string, keys []crypto.PublicKey) (members, error) {
-	if len(text) > MaxBytes {
-		return nil, invalid("it has %d bytes, want at most %d", len(text), MaxBytes)
+	return parse(text, MaxBytes, func(alg, id string) (fitting []jwt.VerificationKey) {
+		for _, key := range keys {
+			if method, err := algorithm(key); err == nil && method.Alg() == alg {
+				fitting = append(fitting, key)
+			}
+		}
+		if id != "" && len(fitting) > 1 { // it only says which one is tried first
+			if i := slices.IndexFunc(fitting, func(key jwt.VerificationKey) bool { return keyID(key) == id }); i > 0 {
+				fitting[0], fitting[i] = fitting[i], fitting[0]
+			}
+		}
+		return fitting
+	})
+}
+
+// parse gives the members of a token of at most limit bytes. The token must be signed by one of
+// the keys that choose gives for the algorithm and the key id in the token's header.
+func parse(text string, limit int, choose func(alg, id string) []jwt.VerificationKey) (members, error) {
+	if len(text) > limit {
+		return nil, invalid("it has %d bytes, want at most %d", len(text), limit)
 	}
 	parser := jwt.NewParser(jwt.WithoutClaimsValidation(), jwt.WithStrictDecoding())
 	var said members
@@ -140,18 +158,8 @@ func verify(text string, keys []crypto.PublicKey) (members, error) {
 		if err := checkHeader(t.Raw); err != nil {
 			return nil, err
 		}
-		var fitting jwt.VerificationKeySet
-		for _, key := range keys {
-			if method, err := algorithm(key); err == nil && method.Alg() == t.Method.Alg() {
-				fitting.Keys = append(fitting.Keys, key)
-			}
-		}
-		if id, ok := t.Header["kid"].(string); ok && len(fitting.Keys) > 1 { // it only says which one is tried first
-			if i := slices.IndexFunc(fitting.Keys, func(key jwt.VerificationKey) bool { return keyID(key) == id }); i > 0 {
-				fitting.Keys[0], fitting.Keys[i] = fitting.Keys[i], fitting.Keys[0]
-			}
-		}
-		return fitting, nil
+		id, _ := t.Header["kid"].(string)
+		return jwt.VerificationKeySet{Keys: choose(t.Method.Alg(), id)}, nil
 	})
 	if err != nil {
 		return nil, invalid("%w", err)
