@@ -37,13 +37,14 @@ type example struct {
 	line                 int
 	notRun               string // why: what stands in <!-- not run: … --> above it
 	until                string // it goes on until it is stopped, which is when its output has this: <!-- until: … -->
+	file                 string // it is this file of a program with several, which a test of its own runs: <!-- file: … -->
 }
 
 func (e *example) String() string { return fmt.Sprintf("%s:%d", e.page, e.line) }
 
 var (
 	opening = regexp.MustCompile("^```([a-z]*)$")
-	reason  = regexp.MustCompile(`^<!-- (not run|until): (.+) -->$`)
+	reason  = regexp.MustCompile(`^<!-- (not run|until|file): (.+) -->$`)
 )
 
 func examplesOf(t *testing.T, page string) (list []example) {
@@ -61,6 +62,8 @@ func examplesOf(t *testing.T, page string) (list []example) {
 		e := example{page: strings.TrimPrefix(page, "../../"), language: m[1], line: i + 1}
 		if why := reason.FindStringSubmatch(lines[max(i-1, 0)]); why != nil && why[1] == "until" {
 			e.until = why[2]
+		} else if why != nil && why[1] == "file" {
+			e.file = why[2]
 		} else if why != nil {
 			e.notRun = why[2]
 		}
@@ -105,6 +108,7 @@ func TestDocs(t *testing.T) {
 		for i, e := range examplesOf(t, page) {
 			all := examplesOf(t, page)
 			switch {
+			case e.file != "" && e.page == loginPage: // TestLoginExample runs it
 			case e.notRun != "":
 				left++
 				t.Logf("%s is not run: %s", &e, e.notRun)
