@@ -2,6 +2,7 @@ package permissions
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -147,9 +148,7 @@ func (s *scene) withID(w write) any {
 		return w.body
 	}
 	body := object{"id": s.address}
-	for name, value := range w.body.(object) {
-		body[name] = value
-	}
+	maps.Copy(body, w.body.(object))
 	return body
 }
 

@@ -286,14 +286,14 @@ func (s *scene) losses(now view) (list []effect) {
 func (s *scene) shownToRedis() (roles []string) {
 	conn := s.admin.dialRedis(shop)
 	defer conn.conn.Close()
-	lists := ""
+	var lists strings.Builder
 	for _, key := range []string{"message_store:" + s.name, "agents:session:" + s.name + ":messages", s.name} {
 		if a := conn.do("LRANGE", key, "0", "-1"); !strings.HasPrefix(a.text, "WRONGTYPE") { // SET replaces a list
 			s.admin.must(a, nil)
-			lists += a.text
+			lists.WriteString(a.text)
 		}
 	}
-	for element := range strings.Lines(lists) {
+	for element := range strings.Lines(lists.String()) {
 		if !strings.Contains(element, s.mark) || !strings.HasPrefix(element, "{") {
 			continue
 		}
