@@ -405,6 +405,34 @@ func TestTokenOverWebSocket(t *testing.T) {
 	})
 }
 
+// TestOneSubjectLeavesConnectionsToOthers: event streams and WebSockets of one subject never take the last places.
+func TestOneSubjectLeavesConnectionsToOthers(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		k := newTokens()
+		p := serveWith(t, newFixture(t).svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, MaxClients: 8})
+		ann, bob := "Bearer "+k.of("read:default"), "Bearer "+k.of("read:default", func(c *token.Claims) { c.Subject = "bob" })
+		follow := func(bearer string, want int) *feed {
+			t.Helper()
+			f := p.events(t, at("s-1", "events"), "Authorization", bearer)
+			if f.res.StatusCode != want {
+				t.Fatalf("status %d, want %d", f.res.StatusCode, want)
+			}
+			return f
+		}
+		p.socket(t, wsraw.Options{Header: http.Header{"Authorization": {ann}}})
+		first := follow(ann, http.StatusOK)
+		for range 4 {
+			follow(ann, http.StatusOK)
+		}
+		follow(ann, http.StatusServiceUnavailable)
+		first.stop()
+		synctest.Wait()
+		follow(ann, http.StatusOK)
+		follow(bob, http.StatusOK)
+	})
+}
+
 // TestEventsEndWithToken: events end when the token was revoked.
 func TestEventsEndWithToken(t *testing.T) {
 	t.Parallel()

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -73,11 +74,15 @@ func (a *api) holdBack(ctx context.Context) {
 
 // clientOf names the client: by the subject of the token, or the actor, or the address without one.
 func clientOf(r *http.Request) string {
-	name := r.Header.Get(headerActor)
-	if who := whoOf(r); who != nil && who.Subject != "" {
-		name = who.Subject
+	return intake.ClientOf(cmp.Or(subjectOf(r), r.Header.Get(headerActor)), r.RemoteAddr)
+}
+
+// subjectOf returns the subject of the request's token, or "" without one.
+func subjectOf(r *http.Request) string {
+	if who := whoOf(r); who != nil {
+		return who.Subject
 	}
-	return intake.ClientOf(name, r.RemoteAddr)
+	return ""
 }
 
 // tellQuotas sets the headers of draft-ietf-httpapi-ratelimit-headers-10.

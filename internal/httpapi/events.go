@@ -44,7 +44,7 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 	if q.err != nil {
 		return q.err
 	}
-	leave, err := a.enter(w)
+	leave, err := a.enter(w, r)
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,8 @@ func (a *api) events(w http.ResponseWriter, r *http.Request) error {
 
 // enter has the client of an event stream or a long poll counted until it leaves. The
 // connection of one that is refused would take memory too.
-func (a *api) enter(w http.ResponseWriter) (leave func(), err error) {
-	if leave, err = a.hub.Enter(); err != nil {
+func (a *api) enter(w http.ResponseWriter, r *http.Request) (leave func(), err error) {
+	if leave, err = a.hub.Enter(subjectOf(r)); err != nil {
 		w.Header().Set("Connection", "close")
 		return nil, overloaded(err)
 	}

@@ -340,7 +340,7 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 		return q.err
 	}
 	if wait > 0 {
-		leave, err := a.enter(w)
+		leave, err := a.enter(w, r)
 		if err != nil {
 			return err
 		}

@@ -125,7 +125,7 @@ func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
 	}
 	moved := make(chan struct{}, 1)
 	if wait > 0 {
-		leave, err := a.enter(w)
+		leave, err := a.enter(w, r)
 		if err != nil {
 			return err
 		}

@@ -128,7 +128,7 @@ type stream struct {
 func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 	offer, window := deflateOffer(r.Header)
 	var err error
-	if s.conn, err = s.api.hub.Attach(s.net, window); err != nil {
+	if s.conn, err = s.api.hub.Attach(s.net, window, subjectOf(r)); err != nil {
 		return overloaded(err)
 	}
 	from := io.Reader(s.net)

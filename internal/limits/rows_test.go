@@ -69,6 +69,7 @@ func fileLimits() []limit {
 func liveLimits() []limit {
 	return []limit{
 		{"clients that stay connected", count(service.MaxConns) + ", [fewer with little memory](#memory)", "`overloaded`"},
+		{"of these, for one subject of tokens", "three quarters of what others leave", "`overloaded`"},
 		{"subscriptions of a WebSocket", count(push.MaxSubscriptions), "`overloaded`"},
 		{"a message over a WebSocket", size(push.MaxMessageBytes), "closed with 1009"},
 		{"its requests without an answer", count(live.MaxUnanswered) + ", " + size(live.MaxUnansweredBytes), "the node reads no further"},

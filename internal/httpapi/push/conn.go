@@ -30,6 +30,7 @@ type Conn struct {
 	hub     *Hub
 	net     net.Conn
 	deflate int           // see Attach
+	subject string        // likewise
 	room    chan struct{} // has a value when answers were sent; closed by nobody
 	hungUp  chan struct{} // closed when nothing is written any more
 	gone    sync.Once     // guards the closing of hungUp
@@ -67,10 +68,10 @@ type Follower struct {
 
 // Attach begins to serve a client. The caller reads from the connection, and
 // calls Detach once when that has ended. deflate is how many bytes the client keeps for
-// messages that come compressed, up to [FullWindow]; 0: none does.
-func (h *Hub) Attach(nc net.Conn, deflate int) (*Conn, error) {
+// messages that come compressed, up to [FullWindow]; 0: none does. subject is as for [Hub.Enter].
+func (h *Hub) Attach(nc net.Conn, deflate int, subject string) (*Conn, error) {
 	c := &Conn{
-		hub: h, net: nc, deflate: deflate, room: make(chan struct{}, 1),
+		hub: h, net: nc, deflate: deflate, subject: subject, room: make(chan struct{}, 1),
 		pace: live.NewPace(h.now(), h.times), subs: map[name]*Follower{}, hungUp: make(chan struct{}),
 	}
 	h.mu.Lock()
@@ -78,7 +79,7 @@ func (h *Hub) Attach(nc net.Conn, deflate int) (*Conn, error) {
 	if h.Stopping() {
 		return nil, ErrClosed
 	}
-	if err := h.hasRoom(); err != nil {
+	if err := h.takePlace(subject); err != nil {
 		return nil, err
 	}
 	h.conns[c] = struct{}{}
@@ -115,6 +116,7 @@ func (c *Conn) Detach() {
 	}
 	c.hub.mu.Lock()
 	delete(c.hub.conns, c)
+	c.hub.freePlace(c.subject)
 	c.hub.mu.Unlock()
 	c.hub.attached.Done()
 }

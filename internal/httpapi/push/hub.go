@@ -50,7 +50,8 @@ type Hub struct {
 	mu     sync.Mutex // guards what follows; the source is never called under it
 	topics map[name]*topic
 	conns  map[*Conn]struct{}
-	others int // who stay connected in another way: see Enter
+	others int            // who stay connected in another way: see Enter
+	places map[string]int // connections, by the subject of their tokens
 }
 
 // NewHub returns a hub without clients. It needs [Hub.Run] for heartbeats and
@@ -59,7 +60,8 @@ func NewHub(source Source, o Options) *Hub {
 	h := &Hub{
 		source: source, times: o.Times, most: o.MaxConns, log: o.Log, traces: o.Traces, started: time.Now(),
 		loads: make(chan struct{}, maxLoads()), ending: make(chan struct{}),
-		topics: map[name]*topic{}, conns: map[*Conn]struct{}{}, workers: workers{jobs: make(chan func())},
+		topics: map[name]*topic{}, conns: map[*Conn]struct{}{}, places: map[string]int{},
+		workers: workers{jobs: make(chan func())},
 	}
 	if h.times == (live.Times{}) {
 		h.times = live.DefaultTimes()
@@ -76,11 +78,11 @@ func NewHub(source Source, o Options) *Hub {
 }
 
 // Enter counts a client that stays connected by an event stream or a long poll. It calls
-// leave once, when it goes. [ErrFull] refuses it.
-func (h *Hub) Enter() (leave func(), err error) {
+// leave once, when it goes. [ErrFull] refuses it. subject is that of its token, or empty.
+func (h *Hub) Enter(subject string) (leave func(), err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if err := h.hasRoom(); err != nil {
+	if err := h.takePlace(subject); err != nil {
 		return nil, err
 	}
 	h.others++
@@ -88,15 +90,31 @@ func (h *Hub) Enter() (leave func(), err error) {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.others--
+		h.freePlace(subject)
 	}, nil
 }
 
-// hasRoom needs mu.
-func (h *Hub) hasRoom() error {
-	if len(h.conns)+h.others >= h.most {
+// takePlace counts a connection for a subject, if there is room. A subject may have up to three times as many places
+// as are free: three quarters of all if it is alone, so that some are left for others. It needs mu.
+func (h *Hub) takePlace(subject string) error {
+	free := h.most - len(h.conns) - h.others
+	switch {
+	case free <= 0:
 		return fmt.Errorf("%d clients are connected: %w", h.most, ErrFull)
+	case subject == "":
+		return nil
+	case h.places[subject] >= 3*free:
+		return fmt.Errorf("%.60q has %d connections, and the last %d are for others: %w", subject, h.places[subject], free, ErrFull)
 	}
+	h.places[subject]++
 	return nil
+}
+
+// freePlace undoes takePlace. It needs mu.
+func (h *Hub) freePlace(subject string) {
+	if h.places[subject]--; h.places[subject] <= 0 {
+		delete(h.places, subject)
+	}
 }
 
 func (h *Hub) now() protocol.Instant { return protocol.Instant(time.Since(h.started)) }
