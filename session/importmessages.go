@@ -90,7 +90,7 @@ func (im *importer) put(msg *ImportedMessage, closing *callMatcher) error {
 	}
 	put.Epoch = im.epoch(&rec)
 	rec.Op = ""
-	stamp, err := im.date(&rec.Said, after)
+	stamp, err := im.date(&rec.Said, im.protectedAfter(after))
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/modelapi"
 )
@@ -167,6 +168,24 @@ func (w *author) checkHidden(replies map[uint64][]conflict.Run, first conflict.R
 		todo = append(todo, replies[run.To]...)
 	}
 	return nil
+}
+
+// protectedAfter returns the stamp that an imported message must follow; after is that of its parent. The messages
+// of a protected import follow all that the session has. A backdated one would sort before the reply that it replaces:
+// the conversation would go on below that reply, and all of it would be hidden.
+func (im *importer) protectedAfter(after clocksync.Stamp) clocksync.Stamp {
+	if im.cmd.Protect == nil {
+		return after
+	}
+	if im.m.messages > 0 {
+		after = later(after, im.m.latest)
+	}
+	for _, op := range slices.Backward(im.ops) {
+		if _, puts := op.Body.(Put); puts {
+			return later(after, op.Stamp)
+		}
+	}
+	return after
 }
 
 // checkProtectedImport refuses a protected import that would write what an ordinary command could not.

@@ -3,6 +3,7 @@ package session
 import (
 	"errors"
 	"testing"
+	"time"
 )
 
 func TestProtection(t *testing.T) {
@@ -57,5 +58,25 @@ func TestProtection(t *testing.T) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 		})
+	}
+}
+
+// A page replaces its own last message by an imported one with an old date. The model still gets what is written later.
+func TestProtectedImportIsNotBackdated(t *testing.T) {
+	t.Parallel()
+	r := newReplica(t, "a")
+	r.do("s", OpenSession{})
+	r.do("s", Append{Messages: []Draft{{ID: "rule", Role: "system", Content: []byte(`"rule"`)}}})
+	r.do("s", Append{Messages: []Draft{say("first")}})
+	old := ImportedMessage{
+		Draft:  Draft{ID: "new", Role: "user", Parent: new("rule"), Content: []byte(`"second"`)},
+		Record: MessageRecord{Said: Said{At: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}},
+	}
+	if _, err := r.try(Command{Session: "s", Do: Import{Messages: []ImportedMessage{old}}, Protect: &Protection{Roles: []string{"user"}}}); err != nil {
+		t.Fatal(err)
+	}
+	r.do("s", Append{Messages: []Draft{{Role: "system", Content: []byte(`"later"`)}}})
+	if got := contents(r.messages("s", Query{Model: true})); got != "rule second later" {
+		t.Errorf("the model gets %q", got)
 	}
 }
