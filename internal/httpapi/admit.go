@@ -40,10 +40,10 @@ func (a *api) admit(h http.Header, r *http.Request, space string) (ctx context.C
 	return service.Admitted(r.Context(), leave), leave, nil
 }
 
-// admitted is admit for a request over HTTP. One that came over a WebSocket was
+// admitted is admit for a request over HTTP or from MCP. One that came over a WebSocket was
 // admitted there, in its turn.
 func (a *api) admitted(w http.ResponseWriter, r *http.Request) (*http.Request, func(), error) {
-	if _, piped := w.(*recorder); piped {
+	if rec, piped := w.(*recorder); piped && rec.admitted {
 		return r, func() {}, nil
 	}
 	ctx, leave, err := a.admit(w.Header(), r, r.PathValue("space"))

@@ -119,7 +119,13 @@ func (e *eventStream) run() error {
 		}
 		e.buffer = push.AppendEvents(e.buffer, &batch)
 		if len(e.buffer) > 0 {
-			if e.flush() != nil {
+			hold := accountOf(e.w).hold
+			if err := hold.Stretch(push.HeldWhileSent(len(e.buffer))); err != nil {
+				e.buffer = nil
+				return e.fail(err)
+			}
+			err := e.flush()
+			if hold.Release(); err != nil {
 				return nil // the client has gone, or is too slow: it comes back with its last id
 			}
 			batch.Delivered()

@@ -112,15 +112,17 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		if told {
 			a.audit.note(r, rt.name, rt.scope, r.PathValue("space"), name, nil)
 		}
+		defer func() { // also if the handler breaks the connection off, after its write or a part of its answer
+			if err != nil || !told {
+				a.audit.note(r, rt.name, rt.scope, r.PathValue("space"), name, err)
+			}
+		}()
 		if err == nil {
 			err = stay.judge(rt.serve(w, stay.staying(r)))
 		}
 		if err = cutShort(r.Context(), err); err != nil {
 			status = asProblem(err).Status
 			writeProblem(w, r, a.log, err)
-		}
-		if err != nil || !told {
-			a.audit.note(r, rt.name, rt.scope, r.PathValue("space"), name, err)
 		}
 		count.done(status, time.Since(begun))
 		call.End(rt.method, rt.path, name, status)

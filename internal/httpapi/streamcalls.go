@@ -16,6 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -139,6 +141,14 @@ func (s *stream) begin(n uint64, m *gws.Message, msg *streamMessage) {
 	}
 	w := newRecorder()
 	w.brief = msg.brief
+	if service.Check(s.ctx, service.Enter{Right: token.Write, Space: msg.space}) != nil {
+		// The route refuses the call before it takes a place or uses up the space's quota.
+		s.api.routed.ServeHTTP(w, r)
+		s.conn.Answer(n, acknowledge(msg, w))
+		_ = m.Close()
+		return
+	}
+	w.admitted = true
 	if stay, err := s.api.visit(s.ctx, msg.space, msg.session); err == nil { // before it takes a place; what it fails for is told below
 		stay.leave()
 	}
@@ -358,6 +368,8 @@ type recorder struct {
 	status int
 	body   bytes.Buffer
 	brief  bool // the body of a good answer is not wanted
+
+	admitted bool // the call has its place among the writes
 }
 
 func newRecorder() *recorder { return &recorder{header: http.Header{}} }

@@ -443,7 +443,7 @@ func (k *fileKeeper) tidy(space, id string, all bool) {
 	if err == nil && len(entries) > 0 {
 		err = k.tidyAll(space, id, entries, all)
 	}
-	if err == nil && len(entries) > 0 {
+	if err == nil { // also without a finished file: abandoned uploads count against the session's limit
 		err = k.disk.Stale(space, id, filesGrace)
 	}
 	if err != nil {

@@ -14,6 +14,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -228,16 +230,27 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 		return err
 	}
 	space := c.server.Spaces[c.space]
-	if writes {
-		err = c.server.Store.Together(ctx, space, c.present.Load().client, func(w loop.Writing) error { return run(w, w) })
-	} else {
+	switch refused := service.Permit(c.present.Load().who, service.Enter{Right: token.Write, Space: space}); {
+	case !writes:
 		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, nil) })
+	case refused != nil: // without a place among the writes, which would use up the space's quota
+		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, noWriting{r, refused}) })
+	default:
+		err = c.server.Store.Together(ctx, space, c.present.Load().client, func(w loop.Writing) error { return run(w, w) })
 	}
 	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) {
 		c.record(space, &t.trail, err)
 	}
 	return replies, err
 }
+
+// noWriting is the transaction of a client that may write nowhere in the space.
+type noWriting struct {
+	session.Reader
+	why error
+}
+
+func (n noWriting) Write(session.Command) (drive.Answer, error) { return drive.Answer{}, n.why }
 
 // begin returns a transaction of the connection; w is nil if it only reads. Commands get the store only behind its guard.
 func (c *conn) begin(r session.Reader, w loop.Writing) *txn {

@@ -175,16 +175,17 @@ func (c *Conn) CountIn(hold *limits.Hold) {
 // every connection takes.
 const countStep = 16 << 10
 
-// count brings the hold up to date, and ends a connection that holds too much; c.mu is held.
-func (c *Conn) count() {
+// count brings the hold up to date. It ends a connection that holds too much, and reports false then; c.mu is held.
+func (c *Conn) count() bool {
 	want := (c.answers.Bytes() + c.sending) / countStep * countStep
 	if want < c.held {
 		c.hold.Shrink(c.hold.Bytes() - want)
 	} else if err := c.hold.Stretch(want - c.held); err != nil {
 		c.end(appendClose(nil, CloseTryLater, "memory_share"))
-		return
+		return false
 	}
 	c.held = want
+	return true
 }
 
 // Heard notes a sign of life.

@@ -28,6 +28,9 @@ func (c *Conn) write() {
 		if !more {
 			return
 		}
+		if !c.reserve(len(b)) {
+			b, last, c.sent = appendClose(nil, CloseTryLater, "memory_share"), true, nil
+		}
 		if err := c.send(b); err != nil || last {
 			c.hangUp(err == nil)
 			return
@@ -37,6 +40,22 @@ func (c *Conn) write() {
 		}
 		c.sent = nil
 	}
+}
+
+// HeldWhileSent returns how many bytes count against a client while n bytes of changes are written to it: the changes
+// are in memory as events, and once more in the buffer. A small write belongs to what every connection takes.
+func HeldWhileSent(n int) int { return 2 * n / countStep * countStep }
+
+// reserve counts a write of n bytes against the client until [Conn.send] ends. It reports whether the client has room.
+func (c *Conn) reserve(n int) bool {
+	held := HeldWhileSent(n)
+	if held == 0 {
+		return true
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sending = max(c.sending, held)
+	return c.count()
 }
 
 // awaitsAnswers reports whether the client has several requests under way.
