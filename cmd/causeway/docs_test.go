@@ -109,6 +109,7 @@ func TestDocs(t *testing.T) {
 			all := examplesOf(t, page)
 			switch {
 			case e.file != "" && e.page == loginPage: // TestLoginExample runs it
+			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
 			case e.notRun != "":
 				left++
 				t.Logf("%s is not run: %s", &e, e.notRun)
