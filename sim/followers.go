@@ -143,7 +143,11 @@ func (f *follower) judge(r session.Reader, n *node, c *session.Change, now repli
 		if err := f.judgeOnce(r, n, c, l.op); err != nil {
 			return err
 		}
-		f.judgeOrder(n, c, l.op, rec.Slot != 0, now)
+		lacking, err := f.lacking(r, n, l.op)
+		if err != nil {
+			return err
+		}
+		f.judgeOrder(n, c, l.op, lacking, rec.Slot != 0, now)
 	}
 	f.cursor = f.cursor.With(dot)
 	return nil
@@ -178,9 +182,32 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 	return nil
 }
 
+// lacking returns the causes of an op that the follower has not got. After a fork, a number that the author had seen may
+// name an op of another session, which a follower of one session never gets.
+func (f *follower) lacking(r session.Reader, n *node, op *session.Op) (vclock.Vector, error) {
+	lacking := op.Deps.Beyond(f.cursor)
+	if f.session == "" {
+		return lacking, nil
+	}
+	for origin, seq := range op.Deps.Beyond(f.cursor).All() {
+		rec, held, err := session.RecordAt(r, f.space, vclock.Dot{Origin: origin, Seq: seq})
+		if err != nil || !held || rec.Fold != nil {
+			return lacking, err
+		}
+		cause, err := n.w.listed(rec.Known())
+		if err != nil {
+			return lacking, err
+		}
+		if cause.op.Session != f.session {
+			lacking = lacking.Without(origin)
+		}
+	}
+	return lacking, nil
+}
+
 // judgeOrder looks for a change that comes before one of its causes. Such a change must be marked, and have a reason.
-func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, applied bool, now replica.Now) {
-	if f.cursor.Includes(op.Deps) || c.Type == "erase" || c.Type == session.ChangeRepeat {
+func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lacking vclock.Vector, applied bool, now replica.Now) {
+	if lacking.IsEmpty() || c.Type == "erase" || c.Type == session.ChangeRepeat {
 		return
 	}
 	var reason string
@@ -195,7 +222,7 @@ func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, applie
 		reason = "early_after_repair"
 	}
 	if reason == "" {
-		n.w.problem(followedInOrder, n.lane, "op %v of %s/%s is told before %v", op.Dot, f.space, op.Session, op.Deps.Beyond(f.cursor))
+		n.w.problem(followedInOrder, n.lane, "op %v of %s/%s is told before %v", op.Dot, f.space, op.Session, lacking)
 		return
 	}
 	n.w.facts[reason]++
