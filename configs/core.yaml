@@ -32,7 +32,7 @@ nodes: 0
 peers: []
 
 # Where other nodes ask who is there, HOST:PORT, UDP and TCP. None: nobody finds
-# this node by gossip. See docs/OPERATIONS.md, "Finding each other".
+# this node by gossip. See docs/operations/discovery.md.
 gossip: ""
 
 # Gossip addresses of any other core nodes; one is enough, and takes the place of
@@ -64,7 +64,7 @@ stream_bytes: 16GiB
 stream_age: 30d
 
 # Puts small frames of many edges into one message of a stream: for thousands of edges
-# that write at once. The same at all core nodes. See docs/OPERATIONS.md, "Many edges".
+# that write at once. The same at all core nodes. See docs/operations/load.md, "Many edges".
 pack_frames: false
 
 # Whether versions that name many origins are shortened: short, long or auto. Nodes of
@@ -76,7 +76,7 @@ versions: auto
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose
 # more than the longest time that an edge is away, and the same at all core nodes.
-# See docs/OPERATIONS.md, "Forgetting sessions".
+# See docs/operations/disk.md, "Forgetting sessions".
 retention: 0s
 
 # Idle time after which sessions expire that are opened at this node without a ttl
@@ -191,7 +191,7 @@ limits:
   memory: 0B
 
 # Where the node gets the time from. The system clock is read and never set;
-# stamps use a corrected time. See docs/OPERATIONS.md, "Clocks".
+# stamps use a corrected time. See docs/operations/clocks.md.
 clock:
   # NTP servers, HOST or HOST:PORT. One is believed, two only while they agree,
   # of three or more a minority may lie. None: chronyd and, at an edge, the core.

@@ -26,7 +26,7 @@ core:
   - nats://127.0.0.1:7201
 
 # Gossip addresses, HOST:PORT, of any other nodes; one is enough. The edge learns
-# there where the core nodes are. See docs/OPERATIONS.md, "Finding each other".
+# there where the core nodes are. See docs/operations/discovery.md.
 join: []
 
 # Where the other edges of the site find this one, HOST:PORT, UDP and TCP. None:
@@ -47,7 +47,7 @@ advertise: ""
 site: ""
 
 # Sync with the other edges of the site directly while the core cannot be reached;
-# whoever reaches it carries the others' ops there. See docs/OPERATIONS.md, "Neighbours".
+# whoever reaches it carries the others' ops there. See docs/operations/edges.md, "Neighbours".
 neighbours: false
 
 # Spaces that this edge carries.
@@ -65,7 +65,7 @@ guest_idle: 10m
 
 # How long the messages of a session that nobody uses are kept here. After that only
 # the core has their content, and it is fetched when somebody reads it. 0s keeps all.
-# See docs/OPERATIONS.md, "Less history at an edge".
+# See docs/operations/edges.md, "Less history at an edge".
 history: 0s
 
 # Whether versions that name many origins are shortened: short, long or auto. It counts only
@@ -178,7 +178,7 @@ limits:
   memory: 0B
 
 # Where the node gets the time from. The system clock is read and never set;
-# stamps use a corrected time. See docs/OPERATIONS.md, "Clocks".
+# stamps use a corrected time. See docs/operations/clocks.md.
 clock:
   # NTP servers, HOST or HOST:PORT. One is believed, two only while they agree,
   # of three or more a minority may lie. None: chronyd and, at an edge, the core.

@@ -81,6 +81,11 @@ func pages(t *testing.T) []string {
 	if err != nil || len(list) < 15 {
 		t.Fatalf("%d pages, %v", len(list), err)
 	}
+	tasks, err := filepath.Glob("../../docs/operations/*.md")
+	if err != nil || len(tasks) < 5 {
+		t.Fatalf("%d pages on operations, %v", len(tasks), err)
+	}
+	list = append(list, tasks...)
 	first := "../../docs/QUICKSTART.md" // others go on with its session
 	return append([]string{first}, append(slices.DeleteFunc(list, func(page string) bool { return page == first }),
 		"../../README.md", "../../CONTRIBUTING.md")...)
