@@ -1,7 +1,6 @@
 package core
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"crypto/x509"
@@ -9,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
 	"time"
 
@@ -57,19 +55,19 @@ func (c *Core) identities(ctx context.Context) error {
 	if err := c.introduce(); err != nil {
 		return err
 	}
+	if err := c.own.Reachable(c.cfg.Data, strings.TrimPrefix(c.NATS(), "nats://")); err != nil {
+		return err
+	}
 	<-ctx.Done()
 	return ctx.Err()
 }
 
 // introduce tells the other core nodes of this one: its issuer, and where edges reach it.
 func (c *Core) introduce() error {
-	if err := c.own.Reachable(c.cfg.Data, strings.TrimPrefix(c.NATS(), "nats://")); err != nil {
-		return err
-	}
 	me := trust.Coring{Issuer: c.own.Issuer.Certificate.Raw, Node: c.own.Chain[0].Raw, Cores: c.addresses()}
-	var last trust.Coring
-	c.ledger.Read(func(b *trust.Ledger) { last, me.Turn = b.Core(c.cfg.Node), b.Turn(c.cfg.Node) })
-	if bytes.Equal(last.Node, me.Node) && slices.Equal(last.Cores, me.Cores) {
+	known := false
+	c.ledger.Read(func(b *trust.Ledger) { known, me.Turn = b.Introduced(c.cfg.Node, me), b.Turn(c.cfg.Node) })
+	if known {
 		return nil
 	}
 	_, err := c.ledger.note(trust.CoreRecord(c.cfg.Node, me), me)
@@ -184,6 +182,7 @@ func (c *Core) certify(ctx context.Context, now time.Time, who trust.Identity, a
 		return nil, err
 	}
 	if who.Role == peers.Edge {
+		c.ledger.Read(func(b *trust.Ledger) { now = b.NotBefore(who.Name, now) })
 		return trust.NewNode(rand.Reader, now, c.own.Issuer, who, key)
 	}
 	root, err := c.rootKey(ctx)
@@ -220,6 +219,9 @@ func (c *Core) answerAdmin(ctx context.Context, _ string, data []byte) any {
 
 // administer carries out what an administrator wants.
 func (c *Core) administer(ctx context.Context, ask trust.AdminAsk) (told trust.AdminTold, err error) {
+	if err := c.ledger.recordStrangers(); err != nil { // the question may be about one of them
+		c.log.Warn("record of a node not written", slog.Any("error", err))
+	}
 	switch {
 	case ask.Invite != nil:
 		told.Invitations, err = c.invite(ctx, *ask.Invite, ask.At)
@@ -233,7 +235,7 @@ func (c *Core) administer(ctx context.Context, ask trust.AdminAsk) (told trust.A
 	case ask.Grant != nil:
 		told, err = c.grant(ctx, *ask.Grant)
 	case ask.Revoke != "":
-		return c.revoke(ctx, ask.Revoke)
+		return c.revoke(ctx, ask.Revoke, ask.Unknown)
 	case ask.Retire != "":
 		return c.retire(ctx, ask.Retire)
 	case ask.Secure:
@@ -274,29 +276,30 @@ func (c *Core) invite(ctx context.Context, i trust.Invited, at []string) ([]stri
 	return []string{text}, c.ledger.announce(ctx, record, i)
 }
 
-// revoke takes a node out of the cluster.
-func (c *Core) revoke(ctx context.Context, name string) (trust.AdminTold, error) {
-	return c.dismiss(ctx, name, (*trust.Ledger).Revocations)
+// revoke takes a node out of the cluster; with unknown also an edge of which there is no record.
+func (c *Core) revoke(ctx context.Context, name string, unknown bool) (trust.AdminTold, error) {
+	return c.dismiss(ctx, name, func(b *trust.Ledger) ([]string, trust.Revoked, error) { return b.Revoke(name, time.Now(), unknown) })
 }
 
 // retire has a node take no more writes, and revokes it when it has sent what it wrote before.
 func (c *Core) retire(ctx context.Context, name string) (trust.AdminTold, error) {
-	return c.dismiss(ctx, name, (*trust.Ledger).Retirements)
+	return c.dismiss(ctx, name, func(b *trust.Ledger) ([]string, trust.Revoked, error) { return b.Retire(name, time.Now()) })
 }
 
 // dismiss writes records about all certificates of a node.
-func (c *Core) dismiss(ctx context.Context, name string, records func(*trust.Ledger, string) ([]string, error)) (
+func (c *Core) dismiss(ctx context.Context, name string, records func(*trust.Ledger) ([]string, trust.Revoked, error)) (
 	told trust.AdminTold, err error,
 ) {
 	if name == c.cfg.Node {
 		return told, fmt.Errorf("%s is this node; ask another core node: %w", name, trust.ErrInvalid)
 	}
 	var list []string
-	c.ledger.Read(func(b *trust.Ledger) { list, err = records(b, name) })
+	var body trust.Revoked
+	c.ledger.Read(func(b *trust.Ledger) { list, body, err = records(b) })
 	if err != nil {
 		return told, err
 	}
-	if told.Known, err = c.tellAll(ctx, list, trust.Revoked{Node: name, At: time.Now()}); err != nil {
+	if told.Known, err = c.tellAll(ctx, list, body); err != nil {
 		return told, err
 	}
 	c.ledger.Read(func(b *trust.Ledger) {

@@ -97,6 +97,7 @@ func (g *gate) admit(c server.ClientAuthentication, chain []*x509.Certificate) *
 		return permissions([]string{trust.DismissalSubject(me, id)}, []string{trust.DismissalInbox(id) + ".>"})
 	}
 	v := visitor{who, chain[0], chain[1]}
+	g.ledger.meet(chain)
 	g.keep(v, c.GetID())
 	if !g.stays(v) { // asked last: from now on recordsMoved ends the connection
 		return nil

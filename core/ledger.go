@@ -41,14 +41,21 @@ type ledger struct {
 	once    sync.Once     // closes there
 	stream  StreamID      // that was read last; owned by Run, as is next
 	next    uint64        // number in the stream
+	due     chan struct{} // has a value when Run has something to do; closed by nobody
+	// introduce writes the record of this node, unless that counts already.
+	introduce func() error
+	warned    map[string]bool // edges whose records were refused; owned by [Core.passOn]
 
 	mu     sync.Mutex      // guards what follows
 	stored map[string]bool // records that the stream has
+	// strangers are the chains of edges that have connected and have no record, by the name of the record to write.
+	strangers map[string][]*x509.Certificate
 }
 
 // openLedger reads the records that the node keeps.
 func openLedger(data string, own *credentials.Set, log *slog.Logger) (*ledger, error) {
-	l := &ledger{own: own, log: log, seen: openSightings(data, log), stored: make(map[string]bool), changed: func() {}, there: make(chan struct{})}
+	l := &ledger{own: own, log: log, seen: openSightings(data, log), stored: make(map[string]bool), changed: func() {}, there: make(chan struct{}),
+		due: make(chan struct{}, 1), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
 	var err error
 	l.Records, err = own.OpenRecords(data, func(err error) {
 		log.Warn("record of a node not read; the other core nodes have it", slog.Any("error", err))
@@ -96,13 +103,9 @@ func (l *ledger) secured() (yes bool) {
 
 // Run keeps the copy and the stream equal until ctx ends.
 func (l *ledger) Run(ctx context.Context) error {
-	heard := make(chan struct{}, 1) // has a value when somebody writes a record; closed by nobody
 	stop, err := l.bus.Subscribe(trustSubject+">", func(_, _ string, data []byte) {
 		l.hear(data)
-		select {
-		case heard <- struct{}{}:
-		default:
-		}
+		l.wake()
 	})
 	if err != nil {
 		return err
@@ -125,12 +128,20 @@ func (l *ledger) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
-		case <-heard: // and the stream has it in a moment
+		case <-l.due: // and the stream has it in a moment
 			select {
 			case <-ctx.Done():
 			case <-time.After(storedWithin):
 			}
 		}
+	}
+}
+
+// wake has Run compare the copy and the stream soon. It does not wait.
+func (l *ledger) wake() {
+	select {
+	case l.due <- struct{}{}:
+	default:
 	}
 }
 
@@ -164,6 +175,9 @@ func (l *ledger) catchUp(ctx context.Context) error {
 		if err := l.readAt(ctx, s, l.next); err != nil {
 			return err
 		}
+	}
+	if err := errors.Join(l.introduce(), l.recordStrangers()); err != nil {
+		l.log.Warn("record of a node not written", slog.Any("error", err))
 	}
 	return l.tell(ctx)
 }

@@ -123,7 +123,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		return err
 	}
 	if c.ledger != nil {
-		c.ledger.bus, c.ledger.changed = c.bus, c.recordsMoved
+		c.ledger.bus, c.ledger.changed, c.ledger.introduce = c.bus, c.recordsMoved, c.introduce
 		c.bus.out = c.ledger.revokedCores()
 		c.access.ShareRevocations(c.shareRevocation)
 	}

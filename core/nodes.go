@@ -113,7 +113,7 @@ func (c *Core) watchNodes(ctx context.Context) error {
 			c.keepSightings()
 			return ctx.Err()
 		case name := <-c.leaving:
-			_, err := c.revoke(ctx, name)
+			_, err := c.revoke(ctx, name, false)
 			c.access.Audit().Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
 				Answer: audit.Answer(err)})
 			if err != nil && ctx.Err() == nil {

@@ -74,6 +74,10 @@ func (c *Core) tellNews(to visitor, m *nats.Msg) error {
 	if err := json.Unmarshal(m.Data, &ask); err != nil {
 		return fmt.Errorf("question for news: %w", err)
 	}
+	if len(ask.Records) > 0 {
+		c.takeBack(to, ask.Records)
+		return c.bus.Publish(m.Reply, []byte("{}"))
+	}
 	var told trust.NewsTold
 	c.ledger.Read(func(b *trust.Ledger) {
 		told = b.News(ask)

@@ -15,6 +15,7 @@ import (
 
 // news keeps what the edge knows of the cluster's nodes: which core nodes may sign, where they
 // are, and which nodes were revoked. Neighbours and clients are judged by it while the core is away.
+// A core that was restored from a backup gets these records back from its edges.
 type news struct {
 	records *credentials.Records
 	ask     func(ctx context.Context, subject string, data []byte) ([]byte, error)
@@ -70,51 +71,68 @@ func (n *news) Run(ctx context.Context) error {
 	}
 }
 
+// fetch takes the records of the core, and sends back those that the core lacks.
 func (n *news) fetch(ctx context.Context) error {
 	var ask trust.NewsAsk
-	n.records.Read(func(b *trust.Ledger) { ask.Sum = b.Sum() })
-	for more := true; more; {
-		question, err := json.Marshal(ask)
+	n.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
+	listed := make(map[string]bool)
+	for {
+		told, err := n.question(ctx, ask)
 		if err != nil {
 			return err
 		}
-		answer, err := n.question(ctx, question)
-		if err != nil {
-			return err
-		}
-		var told trust.NewsTold
-		if err := json.Unmarshal(answer, &told); err != nil {
-			return err
-		}
-		added, err := n.records.Add(told.Records...)
+		added, err := n.records.Add(told.All()...)
 		if added > 0 {
 			n.moved()
 		}
-		if err != nil {
-			return err
+		for _, r := range told.All() {
+			listed[r.Name] = true
 		}
-		if more = told.More && len(told.Records) > 0; more {
+		if err == nil && told.More && len(told.Records) > 0 {
 			ask.After = told.Records[len(told.Records)-1].Name
-		} else if len(told.Certificate) > 0 {
+			continue
+		}
+		if err == nil && len(told.Certificate) > 0 {
 			n.certified(told.Certificate, told.Issuer)
+		}
+		if told.Wants && !told.More { // also when this edge's disk is full
+			err = errors.Join(err, n.sendBack(ctx, listed))
+		}
+		return err
+	}
+}
+
+// sendBack gives the core the records that it has not listed.
+func (n *news) sendBack(ctx context.Context, listed map[string]bool) error {
+	var asks []trust.NewsAsk
+	n.records.Read(func(b *trust.Ledger) { asks = b.Lacking(listed) })
+	for _, ask := range asks {
+		if _, err := n.question(ctx, ask); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-func (n *news) question(ctx context.Context, data []byte) ([]byte, error) {
+func (n *news) question(ctx context.Context, ask trust.NewsAsk) (told trust.NewsTold, err error) {
+	question, err := json.Marshal(ask)
+	if err != nil {
+		return told, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, newsTimeout)
 	defer cancel()
-	return n.ask(ctx, trust.NewsSubject, data)
+	answer, err := n.ask(ctx, trust.NewsSubject, question)
+	if err == nil {
+		err = json.Unmarshal(answer, &told)
+	}
+	return told, err
 }
 
 // tellSent says that the core has all that this edge wrote, which was retired.
 func (n *news) tellSent(ctx context.Context) error {
-	ask := trust.NewsAsk{Sent: true}
-	n.records.Read(func(b *trust.Ledger) { ask.Sum = b.Sum() })
-	question, err := json.Marshal(ask)
-	if err == nil {
-		_, err = n.question(ctx, question)
-	}
+	var ask trust.NewsAsk
+	n.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
+	ask.Sent = true
+	_, err := n.question(ctx, ask)
 	return err
 }

@@ -344,11 +344,15 @@ func clusterGrant(ctx context.Context, args []string, std streams) error {
 func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster revoke", "[flags] NAME", std)
 	data := bindData(fs, core.DefaultConfig().Data)
+	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}
-	told, err := administer(ctx, *data, trust.AdminAsk{Revoke: names[0]})
+	told, err := administer(ctx, *data, trust.AdminAsk{Revoke: names[0], Unknown: *unknown})
+	if err != nil && !*unknown && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
+		return fmt.Errorf("%w. If the core was restored from a backup that is older than this edge, add --unknown", err)
+	}
 	if err != nil {
 		return err
 	}

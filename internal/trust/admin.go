@@ -14,8 +14,10 @@ type AdminAsk struct {
 	Approve *Approving `json:"approve,omitempty"`
 	Grant   *Granting  `json:"grant,omitempty"`
 	Revoke  string     `json:"revoke,omitempty"`
-	Retire  string     `json:"retire,omitempty"` // revoke it when the core has what it wrote
-	Secure  bool       `json:"secure,omitempty"` // let in no node without a certificate any more
+	// Unknown has Revoke take out an edge of which the core has no record.
+	Unknown bool   `json:"unknown,omitempty"`
+	Retire  string `json:"retire,omitempty"` // revoke it when the core has what it wrote
+	Secure  bool   `json:"secure,omitempty"` // let in no node without a certificate any more
 	// Unseen shortens the list to nodes that nobody has seen for so long.
 	Unseen time.Duration `json:"unseen,omitempty"`
 	// By is the account that ran the command, for the audit log. Nothing proves it.

@@ -39,7 +39,7 @@ func (l *Ledger) Out(id string) bool {
 	if _, out := l.revoked[id]; out {
 		return true
 	}
-	j, known := l.since[id]
+	j, known := l.certificate(id)
 	return known && l.InForce(j.Identity, j.Certificate) != nil
 }
 

@@ -16,27 +16,37 @@ type Granting struct {
 }
 
 // Grant says who a node is that gets more spaces, and under which name of a record its new
-// certificate is to be kept; there is none if it has these rights already. The certificate is
-// for the key of have. Errors are [ErrUnknownNode], [ErrRevoked] and [ErrInvalid].
+// certificate is to be kept; there is none if it has these rights already, by a record other than a
+// [Showing]. The certificate is for the key of have. Errors are [ErrUnknownNode], [ErrRevoked] and [ErrInvalid].
 //
 // No space can be taken away like this: what the node wrote there and has not sent would count
 // nowhere else.
 func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Certificate, err error) {
-	last, ok := l.last[g.Node]
+	last, ok := l.current(g.Node)
 	if !ok {
 		return who, "", nil, fmt.Errorf("%.80q: %w", g.Node, ErrUnknownNode)
 	}
 	who, have = last.Identity, last.Certificate
-	if _, out := l.revoked[hashOf(have)]; out || l.Retired(have) {
+	if l.isRevoked(have) || l.Retired(have) {
 		return who, "", nil, fmt.Errorf("%s: %w", g.Node, ErrRevoked)
 	}
 	if who.Role != peers.Edge {
 		return who, "", nil, fmt.Errorf("%s is a core node, and has all spaces: %w", g.Node, ErrInvalid)
 	}
-	if who.Spaces, err = joinGrants(who.Spaces, g.Spaces); err != nil || slices.Equal(who.Spaces, last.Spaces) {
+	if who.Spaces, err = joinGrants(who.Spaces, g.Spaces); err != nil {
 		return who, "", have, err
 	}
-	return who, grantRecord + g.Node + "." + strconv.Itoa(last.turn+1), have, nil
+	for _, j := range l.onlyShown(g.Node) { // what was granted after the backup from which the core was restored
+		if sameKey(j.Certificate, have) {
+			if who.Spaces, err = joinGrants(who.Spaces, j.Spaces); err != nil {
+				return who, "", have, err
+			}
+		}
+	}
+	if last.shownWith == nil && slices.Equal(who.Spaces, last.Spaces) {
+		return who, "", have, nil
+	}
+	return who, grantRecord + g.Node + "." + strconv.Itoa(l.Turn(g.Node)), have, nil
 }
 
 // joinGrants gives the rights of both lists.
@@ -58,10 +68,14 @@ func joinGrants(have, more []Grant) ([]Grant, error) {
 }
 
 // Newest gives the last certificate that was made for the key of c, with that of its
-// issuer; nil if that is c, or if c is not known.
+// issuer; nil if that is c, or if it lacks a right of c.
 func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byte) {
-	last, ok := l.last[who.Name]
-	if _, known := l.since[hashOf(c)]; !ok || !known || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) {
+	last, ok := l.current(who.Name)
+	shown, err := parseNames(namesOf(c))
+	if !ok || err != nil || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) || !last.covers(shown) {
+		return nil, nil
+	}
+	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
 		return nil, nil
 	}
 	return last.Certificate.Raw, last.issuer
@@ -70,7 +84,8 @@ func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byt
 // Rights gives who a node is by the last certificate for its key.
 func (l *Ledger) Rights(who Identity, c *x509.Certificate) Identity {
 	if newest, _ := l.Newest(who, c); newest != nil {
-		return l.last[who.Name].Identity
+		last, _ := l.current(who.Name)
+		return last.Identity
 	}
 	return who
 }

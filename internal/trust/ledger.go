@@ -1,11 +1,11 @@
 package trust
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,12 +50,6 @@ type Coring struct {
 	Turn   int      `json:"turn"`  // see [Ledger.Turn]
 }
 
-// Revoked takes a certificate out of force.
-type Revoked struct {
-	Node string    `json:"node"`
-	At   time.Time `json:"at"`
-}
-
 // Node is a node of the cluster, for people.
 type Node struct {
 	Identity
@@ -77,6 +71,12 @@ type Ledger struct {
 	revoked map[string]Revoked // by hash of the certificate
 	retired map[string]Revoked // likewise
 	asked   map[string]Asked   // by invitation and hash of the key
+
+	shown   map[string]joined   // by hash of the certificate; see [Showing]
+	shownBy map[string][]joined // the same by name of the node, oldest first
+
+	revokedBefore map[string]time.Time // by name of the node; see [Revoked.Before]
+	retiredBefore map[string]time.Time // likewise
 }
 
 type joined struct {
@@ -84,6 +84,8 @@ type joined struct {
 	turn    int
 	granted bool   // for a key that had joined
 	issuer  []byte // certificate of its issuer
+	// shownWith is that certificate too, if the record is a [Showing]; else nil.
+	shownWith *x509.Certificate
 }
 
 // NewLedger begins without a record.
@@ -91,7 +93,9 @@ func NewLedger(root *x509.Certificate) *Ledger {
 	return &Ledger{root: root, records: make(map[string]Record), invited: make(map[string]Invited),
 		joined: make(map[string]joined), last: make(map[string]joined), since: make(map[string]joined),
 		cores: make(map[string]Coring), revoked: make(map[string]Revoked),
-		retired: make(map[string]Revoked), asked: make(map[string]Asked)}
+		retired: make(map[string]Revoked), asked: make(map[string]Asked),
+		shown: make(map[string]joined), shownBy: make(map[string][]joined),
+		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time)}
 }
 
 // Add takes a record, and reports whether it is new. Of two with one name the first counts.
@@ -121,9 +125,11 @@ func (l *Ledger) Add(r Record) (bool, error) {
 			err = l.addNode(r, Joined{Node: l.cores[rest].Node, Turn: l.cores[rest].Turn})
 		}
 	case revokedRecord:
-		err = take(l.revoked, rest, r.Body)
+		err = addOut(l.revoked, l.revokedBefore, rest, r.Body)
 	case retiredRecord:
-		err = take(l.retired, rest, r.Body)
+		err = addOut(l.retired, l.retiredBefore, rest, r.Body)
+	case shownRecord:
+		err = l.addShown(r.Body)
 	case askedRecord:
 		err = take(l.asked, rest, r.Body)
 	} // what a later version writes is kept
@@ -195,11 +201,15 @@ func hashOfDER(der []byte) string {
 // InForce reports whether a certificate still counts. Of two edges of one name the one that
 // joined last does: that is how a node is replaced.
 func (l *Ledger) InForce(who Identity, c *x509.Certificate) error {
-	if _, out := l.revoked[hashOf(c)]; out {
+	if l.isRevoked(c) {
 		return fmt.Errorf("%s, key %s: %w", who.Name, KeyID(c), ErrRevoked)
 	}
-	this, known := l.since[hashOf(c)] // else its record is still on the way
-	if last, ok := l.last[who.Name]; ok && known && who.Role == peers.Edge && this.before(last) && !sameKey(last.Certificate, c) {
+	last, ok := l.current(who.Name)
+	if !ok || who.Role != peers.Edge || sameKey(last.Certificate, c) {
+		return nil
+	}
+	// A later key without a record is in force: its record is on the way, or was lost.
+	if _, known := l.certificate(hashOf(c)); known || c.NotBefore.Before(last.Certificate.NotBefore) {
 		return fmt.Errorf("%s has joined again with another key: %w", who.Name, ErrRevoked)
 	}
 	return nil
@@ -222,9 +232,15 @@ func (l *Ledger) Turn(name string) int { return l.last[name].turn + 1 }
 // Nodes lists the nodes of the cluster by name, revoked ones too: of each name the last.
 func (l *Ledger) Nodes() []Node {
 	var list []Node
-	for _, name := range slices.Sorted(maps.Keys(l.last)) {
-		n := l.last[name].Node
-		_, n.Revoked = l.revoked[hashOf(n.Certificate)]
+	names := slices.AppendSeq(slices.Collect(maps.Keys(l.last)), maps.Keys(l.shownBy))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		last, ok := l.current(name)
+		if !ok {
+			continue
+		}
+		n := last.Node
+		n.Revoked = l.isRevoked(n.Certificate)
 		n.Retired = l.Retired(n.Certificate)
 		list = append(list, n)
 	}
@@ -233,12 +249,25 @@ func (l *Ledger) Nodes() []Node {
 
 // Core is what a core node said last of itself; zero if it said nothing.
 func (l *Ledger) Core(name string) (last Coring) {
-	for record, c := range l.cores {
-		if core, _, _ := strings.Cut(record, "."); core == name && c.Turn > last.Turn {
-			last = c
+	for _, record := range slices.Sorted(maps.Keys(l.cores)) {
+		if core, _, _ := strings.Cut(record, "."); core == name && l.cores[record].Turn > last.Turn {
+			last = l.cores[record]
 		}
 	}
 	return last
+}
+
+// Introduced reports whether me is what counts of a core node, whatever its turn. If not, the node has to tell of itself again:
+// it has moved, or it was restored and has learned of records that it wrote after the backup.
+func (l *Ledger) Introduced(name string, me Coring) bool {
+	last := l.Core(name).Turn
+	for record, c := range l.cores {
+		core, _, _ := strings.Cut(record, ".")
+		if core == name && c.Turn == last && (!bytes.Equal(c.Node, me.Node) || !slices.Equal(c.Cores, me.Cores)) {
+			return false
+		}
+	}
+	return last > 0
 }
 
 // Cores gives the addresses of core nodes for edges, and the issuers' certificates.
@@ -283,7 +312,7 @@ func (l *Ledger) Join(now time.Time, id string, a JoinAsk) (who Identity, record
 			return who, record, j.Certificate, nil
 		}
 	}
-	switch _, taken := l.last[name]; {
+	switch _, taken := l.current(name); {
 	case free == "":
 		return who, "", nil, ErrUsed
 	case !i.Approve && now.After(i.Until):
@@ -306,55 +335,9 @@ func (i Invited) Invite(id string) (record string, err error) {
 	return invitationRecord + id, i.Check()
 }
 
-// Revocations gives the names of the records that take a node out, with every key that it
-// had and that is still in force. It returns [ErrUnknownNode] if there is none.
-func (l *Ledger) Revocations(name string) ([]string, error) {
-	return l.about(name, revokedRecord, l.revoked)
+// CoreRecord gives the name of the record in which a core node tells of itself. The name ends with a hash of the content,
+// because a restored core node uses a turn again that edges may know with other addresses.
+func CoreRecord(core string, c Coring) string {
+	content := slices.Concat(c.Node, []byte(strings.Join(c.Cores, ",")))
+	return coreRecord + core + "." + strconv.Itoa(c.Turn) + "." + hashOfDER(content)[:8]
 }
-
-// Retirements gives those that have it take no more writes; see [Ledger.Retired].
-func (l *Ledger) Retirements(name string) ([]string, error) {
-	if l.last[name].Role == peers.Core {
-		return nil, fmt.Errorf("%s is a core node, which can be removed when it has stopped: %w", name, ErrInvalid)
-	}
-	return l.about(name, retiredRecord, l.retired)
-}
-
-// about names the records of a kind for all certificates of a node that were not revoked and
-// have none.
-func (l *Ledger) about(name, kind string, have map[string]Revoked) ([]string, error) {
-	var names []string
-	known := false
-	for _, record := range slices.Sorted(maps.Keys(l.joined)) {
-		j := l.joined[record]
-		if j.Name != name {
-			continue
-		}
-		known = true
-		hash := hashOf(j.Certificate)
-		_, out := l.revoked[hash]
-		if _, has := have[hash]; !out && !has {
-			names = append(names, kind+hash)
-		}
-	}
-	if !known {
-		return nil, fmt.Errorf("%.80q: %w", name, ErrUnknownNode)
-	}
-	return names, nil
-}
-
-// Revoked counts the certificates that were revoked.
-func (l *Ledger) Revoked() int { return len(l.revoked) }
-
-// Retired reports whether a node is to go: it takes no more writes, and is revoked when the core
-// has what it wrote before.
-func (l *Ledger) Retired(c *x509.Certificate) bool {
-	_, yes := l.retired[hashOf(c)]
-	return yes
-}
-
-// ErrUnknownNode says that no node of this name has joined.
-var ErrUnknownNode = errors.New("no such node")
-
-// CoreRecord gives the name of the record in which a core node tells of itself.
-func CoreRecord(core string, c Coring) string { return coreRecord + core + "." + strconv.Itoa(c.Turn) }

@@ -2,6 +2,9 @@ package trust
 
 import (
 	"crypto/sha256"
+	"crypto/x509"
+	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -18,12 +21,20 @@ type NewsAsk struct {
 	Sum   []byte `json:"sum"`             // of those that the edge has, see [Ledger.News]
 	After string `json:"after,omitempty"` // only those with later names
 	Sent  bool   `json:"sent,omitempty"`  // the edge was retired, and the core has all that it wrote
+	// Secured says that the edge has the [SecuredRecord]. That record is not part of Sum, which earlier versions calculate without it.
+	Secured bool `json:"secured,omitempty"`
+	// Records are those that the edge has and the core lacks; see [NewsTold.Wants]. The answer to them is empty.
+	Records []Record `json:"records,omitempty"`
 }
 
 // NewsTold answers a [NewsAsk]: no record if both sides have the same.
 type NewsTold struct {
 	Records []Record `json:"records,omitempty"`
-	More    bool     `json:"more,omitempty"` // there are some with later names
+	More    bool     `json:"more,omitempty"`    // there are some with later names
+	Secured *Record  `json:"secured,omitempty"` // the [SecuredRecord], if there is one
+	// Wants says that the two sides differ, and that the answers list all that the core has. The edge then sends what the core
+	// lacks: the core may have been restored from a backup.
+	Wants bool `json:"wants,omitempty"`
 	// Certificate is for the edge itself, if it has another one than it showed, with more
 	// rights. Issuer is the certificate of its issuer.
 	Certificate []byte `json:"certificate,omitempty"`
@@ -48,22 +59,78 @@ func (l *Ledger) Sum() []byte {
 	return sum.Sum(nil)
 }
 
+// Ask returns the question with which an edge begins.
+func (l *Ledger) Ask() NewsAsk { return NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord)} }
+
 // News answers an edge.
 func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
-	if ask.After == "" && string(ask.Sum) == string(l.Sum()) {
-		return told
+	secured, isSecured := l.records[SecuredRecord]
+	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured
+	if isSecured && (told.Wants || !ask.Secured) {
+		told.Secured = &secured
 	}
-	size := 0
-	for _, r := range l.Records() {
-		if !forEdges(r.Name) || r.Name <= ask.After {
-			continue
-		}
-		if size > maxNews {
-			told.More = true
-			break
-		}
-		told.Records = append(told.Records, r)
-		size += len(r.Name) + len(r.Body) + len(r.Issuer) + len(r.Signature)
+	if told.Wants {
+		later := slices.DeleteFunc(l.Records(), func(r Record) bool { return !forEdges(r.Name) || r.Name <= ask.After })
+		told.Records = firstPage(later)
+		told.More = len(told.Records) < len(later)
 	}
 	return told
+}
+
+// firstPage returns as many of the records as fit into one message.
+func firstPage(records []Record) []Record {
+	size := 0
+	for i, r := range records {
+		if size > maxNews {
+			return records[:i]
+		}
+		size += len(r.Name) + len(r.Body) + len(r.Issuer) + len(r.Signature)
+	}
+	return records
+}
+
+// All returns the records in an answer.
+func (t NewsTold) All() []Record {
+	if t.Secured == nil {
+		return t.Records
+	}
+	return append(slices.Clone(t.Records), *t.Secured)
+}
+
+// Lacking returns the messages with which an edge sends back its records, apart from those that the core has listed.
+func (l *Ledger) Lacking(listed map[string]bool) (asks []NewsAsk) {
+	rest := slices.DeleteFunc(l.Records(), func(r Record) bool { return listed[r.Name] || !fromEdges(r.Name) })
+	for len(rest) > 0 {
+		ask := l.Ask()
+		ask.Records = firstPage(rest)
+		asks, rest = append(asks, ask), rest[len(ask.Records):]
+	}
+	return asks
+}
+
+// fromEdges reports whether a core node takes a record from an edge. No such record lets an edge in or gives it a right.
+func fromEdges(name string) bool { return forEdges(name) || name == SecuredRecord }
+
+// Returned picks the records that a core node may take from those that an edge has sent back, and gives a reason if it leaves
+// out any that are new. An edge is not trusted: a record counts only with the signature of a core node that is not revoked,
+// since whoever has the keys of a revoked one can sign anything, with any date. Errors are [ErrRecord].
+func (l *Ledger) Returned(records []Record) (good []Record, refused error) {
+	for _, r := range records {
+		if l.Has(r.Name) {
+			continue
+		}
+		issuer, err := x509.ParseCertificate(r.Issuer)
+		if err == nil && l.IssuerOut(issuer) { // an honest edge has such records too, from before the revocation
+			refused = fmt.Errorf("record %.80q is signed by a revoked core node: %w", r.Name, ErrRecord)
+			continue
+		}
+		if !fromEdges(r.Name) {
+			return good, fmt.Errorf("record %.80q is not taken from an edge: %w", r.Name, ErrRecord)
+		}
+		if _, err := r.Check(l.root); err != nil {
+			return good, err // no more signatures are checked for this sender
+		}
+		good = append(good, r)
+	}
+	return good, refused
 }
