@@ -79,7 +79,7 @@ func commands() []command {
 		{"core", "run a core node", node(runCore)},
 		{"session", "create, show, list and change sessions", runSession},
 		{"rollout", "give a new prompt, price list or model to a share of the edges first", runRollout},
-		{"feed", "pass the changes of a space on to a web address or a NATS subject", runFeed},
+		{"feed", "pass the changes of a space on to a webhook, NATS or Kafka", runFeed},
 		{"mcp", "give an agent the conversations of a node as tools (Model Context Protocol)", runMCP},
 		{"import", "write recorded conversations into a node", runImport},
 		{"export", "write a node's conversations into a file", runExport},

@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/feed"
+	"github.com/causeway-sync/causeway/internal/feed/feedtest"
 	"github.com/causeway-sync/causeway/internal/porttest"
 )
 
@@ -29,6 +30,8 @@ type broker struct {
 	dir     string
 	address string
 	guarded string // where clients must say who they are
+	secure  string // where clients need TLS and a certificate
+	certs   feedtest.Certificates
 	process *exec.Cmd
 }
 
@@ -41,14 +44,20 @@ func java(ctx context.Context, dir, class string, args ...string) *exec.Cmd {
 func newBroker(t *testing.T) *broker {
 	t.Helper()
 	b := &broker{t: t, dir: t.TempDir(), address: porttest.Address(t), guarded: porttest.Address(t)}
+	b.secure, b.certs = porttest.Address(t), feedtest.NewCertificates(t)
 	controller := porttest.Address(t)
 	settings := fmt.Sprintf(`process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@%[2]s
-listeners=PLAINTEXT://%[1]s,CONTROLLER://%[2]s,GUARDED://%[4]s
-advertised.listeners=PLAINTEXT://%[1]s,GUARDED://%[4]s
+listeners=PLAINTEXT://%[1]s,CONTROLLER://%[2]s,GUARDED://%[4]s,SSL://%[5]s
+advertised.listeners=PLAINTEXT://%[1]s,GUARDED://%[4]s,SSL://%[5]s
 inter.broker.listener.name=PLAINTEXT
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,GUARDED:SASL_PLAINTEXT
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,GUARDED:SASL_PLAINTEXT,SSL:SSL
+ssl.client.auth=required
+ssl.keystore.type=PEM
+ssl.keystore.location=%[6]s
+ssl.truststore.type=PEM
+ssl.truststore.location=%[7]s
 listener.name.guarded.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
 listener.name.guarded.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="tr\u00f6t";
 listener.name.guarded.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
@@ -58,7 +67,7 @@ log.dirs=%[3]s
 num.partitions=3
 offsets.topic.replication.factor=1
 group.initial.rebalance.delay.ms=0
-`, b.address, controller, filepath.Join(b.dir, "logs"), b.guarded)
+`, b.address, controller, filepath.Join(b.dir, "logs"), b.guarded, b.secure, b.certs.Both, b.certs.CA)
 	if err := os.WriteFile(b.settings(), []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -135,7 +144,7 @@ func TestLogin(t *testing.T) {
 	for _, mechanism := range []string{"plain", "scram-sha-256", "scram-sha-512"} {
 		for _, password := range []string{"wrong", "tröt"} {
 			t.Setenv("CAUSEWAY_KAFKA_PASSWORD", password)
-			sink, err := feed.Open("kafka://ann@" + b.guarded + "/login?sasl=" + mechanism + "&password=env:CAUSEWAY_KAFKA_PASSWORD")
+			sink, err := feed.Open(t.Context(), "kafka://ann@"+b.guarded+"/login?sasl="+mechanism+"&password=env:CAUSEWAY_KAFKA_PASSWORD", feed.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -180,7 +189,7 @@ func TestChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	begin := func() (end func()) {
-		sink, err := feed.Open("kafka://" + b.address + "/turns")
+		sink, err := feed.Open(t.Context(), "kafka://"+b.address+"/turns", feed.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

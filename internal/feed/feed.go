@@ -1,10 +1,11 @@
 // Package feed passes the changes of a space on to other systems: each change at least once, those
-// of one session in their order. The place where it stopped is kept in the space itself, so that any
-// machine can go on.
+// of one session in their order. A feed's position is stored in the space itself, so that any machine
+// can continue the feed.
 package feed
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -23,16 +24,10 @@ type API interface {
 	Do(ctx context.Context, call client.Call, answer any) error
 }
 
-// Change is one change as the API has it.
-type Change struct {
-	Session string // whose order counts
-	Op      string // unique: who gets it twice can tell
-	JSON    []byte
-}
-
-// Sink is the other system.
+// Sink is the system that receives the changes.
 type Sink interface {
-	// Send returns when the system has taken all changes, in their order.
+	// Send returns nil when the system has taken all changes, in their order. After an error
+	// the feed sends them again, unless the error is a [failure] that says otherwise.
 	Send(ctx context.Context, changes []Change) error
 	Close()
 }
@@ -41,59 +36,127 @@ type Sink interface {
 type Feed struct {
 	API   API
 	Space string
-	Name  string // one place to go on from for each
+	Name  string // each name has its own position
 	Sink  Sink
 	Log   *slog.Logger
 
-	feeds map[string]bool // by session whose name looks like that of a feed's place: whether it is one
+	feeds   map[string]bool // for sessions that are named like a feed's position: whether they hold one
+	batches batches
+	pause   time.Duration // replaces every pause in tests
 }
 
-// Pauses between tries.
 const (
-	firstPause   = 100 * time.Millisecond
-	longestPause = 30 * time.Second
-	waitFor      = "30s" // for changes
-	pageSize     = 200
+	waitFor  = "20s" // for changes; less than the time after which the client takes a node for dead
+	pageSize = 200
 )
 
-// session is where a feed notes how far it came.
+// session returns the name of the session that holds the feed's position.
 func (f *Feed) session() string { return "feed " + f.Name }
 
-// Run goes on where the feed of the name stopped, or at the beginning of the space, until ctx ends.
+// Run continues at the feed's position, or starts at the beginning of the space. It returns when ctx
+// ends, or when the node or the sink refuses something for good. The position never moves past a change
+// that the sink has not taken.
 func (f *Feed) Run(ctx context.Context) error {
 	defer f.Sink.Close()
 	since, err := f.begin(ctx)
-	for pause := firstPause; err == nil; {
+	for err == nil {
 		var list []Change
-		var next string
-		if list, next, err = f.page(ctx, since); err != nil {
-			break
-		}
-		if len(list) == 0 {
-			since = next
-			continue
-		}
-		for {
-			if err = f.Sink.Send(ctx, list); err == nil {
-				break
-			}
-			f.Log.Warn("changes not taken; they are sent again", slog.Int("changes", len(list)), slog.Duration("in", pause), slog.Any("error", err))
-			select {
-			case <-ctx.Done():
-				return context.Cause(ctx)
-			case <-time.After(pause):
-			}
-			pause = min(2*pause, longestPause)
-		}
-		pause = firstPause
-		if err = f.note(ctx, next); err == nil {
-			since = next
+		if list, since, err = f.page(ctx, since); err == nil {
+			err = f.deliver(ctx, list, since)
 		}
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
+	f.Log.Error("the feed cannot continue; it has skipped nothing", slog.String("space", f.Space), slog.String("feed", f.Name), slog.Any("error", err))
 	return err
+}
+
+// deliver sends a page in as many batches as the sink needs, and stores the position after each batch.
+// end is the position after the page.
+func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
+	for len(list) > 0 {
+		n, err := f.send(ctx, list)
+		if err != nil {
+			return err
+		}
+		position := end
+		if n < len(list) {
+			position = list[n-1].version
+		}
+		if err := f.note(ctx, position); err != nil {
+			return err
+		}
+		list = list[n:]
+	}
+	return nil
+}
+
+// send tries until the sink has taken some changes from the start of the list, and returns how many.
+func (f *Feed) send(ctx context.Context, list []Change) (int, error) {
+	var tries retries
+	for {
+		batch := f.batches.next(list)
+		err := f.Sink.Send(ctx, batch)
+		if ctx.Err() != nil && err != nil {
+			return 0, context.Cause(ctx)
+		}
+		if err == nil {
+			f.batches.taken()
+			if tries.failures > 0 {
+				f.Log.Info("the receiver takes changes again")
+			}
+			return len(batch), nil
+		}
+		why := failureOf(err)
+		if why.taken > 0 {
+			return why.taken, nil // the next batch begins with the change that failed
+		}
+		switch step, pause := tries.after(why, len(batch)); step {
+		case split:
+			f.batches.halve(batch)
+			f.Log.Warn("changes not taken; they are sent again in smaller batches", slog.Int("changes", len(batch)), slog.Any("error", err))
+		case giveUp:
+			return 0, fmt.Errorf("the receiver refuses %s: %w", describe(batch), err)
+		case repeat:
+			f.Log.Warn("changes not taken; they are sent again", slog.Int("changes", len(batch)), slog.Duration("in", pause), slog.Any("error", err))
+			if err := f.sleep(ctx, pause); err != nil {
+				return 0, err
+			}
+		}
+	}
+}
+
+// call makes a call to the node. While the node is away or has a fault of its own, call logs that and tries again.
+func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
+	if call.Method != http.MethodGet {
+		call.Key = rand.Text() // all tries are one write
+	}
+	for failures := 1; ; failures++ {
+		err := f.API.Do(ctx, call, answer)
+		p, answered := errors.AsType[*client.Problem](err)
+		passing := errors.Is(err, client.ErrUnreachable) || answered && (p.Status >= 500 || p.Status == http.StatusTooManyRequests)
+		if !passing || ctx.Err() != nil {
+			return err
+		}
+		pause := backoff(failures)
+		f.Log.Warn("the node does not serve the feed; it is asked again", slog.Duration("in", pause), slog.Any("error", err))
+		if err := f.sleep(ctx, pause); err != nil {
+			return err
+		}
+	}
+}
+
+func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
+	if f.pause != 0 {
+		d = f.pause
+	}
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(d):
+		return nil
+	}
 }
 
 // place is the session in which a feed notes how far it came.
@@ -107,13 +170,13 @@ type place struct {
 // begin finds out where to go on.
 func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	var at place
-	err = f.API.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, f.session(), "")}, &at)
+	err = f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, f.session(), "")}, &at)
 	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Code == "session_not_found" || p.Code == "session_erased") {
 		body, err := json.Marshal(map[string]any{"id": f.session(), "labels": map[string]string{"kind": "feed"}})
 		if err != nil {
 			return "", fmt.Errorf("begin the feed: %w", err)
 		}
-		err = f.API.Do(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
+		err = f.call(ctx, client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/sessions"), Body: body}, nil)
 		if err != nil {
 			return "", fmt.Errorf("begin the feed: %w", err)
 		}
@@ -122,7 +185,7 @@ func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	}
 	// A node with a session_ttl would have it expire while nothing changes.
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, f.session(), "/expiry"), Body: []byte(`{"never":true}`)}
-	if err := f.API.Do(ctx, call, nil); err != nil {
+	if err := f.call(ctx, call, nil); err != nil {
 		return "", fmt.Errorf("keep the feed's place: %w", err)
 	}
 	return at.Context.Since, nil
@@ -132,7 +195,7 @@ func (f *Feed) note(ctx context.Context, since string) error {
 	body, err := json.Marshal(map[string]string{"since": since})
 	if err == nil {
 		call := client.Call{Method: http.MethodPatch, Path: client.Path(f.Space, f.session(), "/context"), Body: body}
-		err = f.API.Do(ctx, call, nil)
+		err = f.call(ctx, call, nil)
 	}
 	if err != nil {
 		return fmt.Errorf("note how far the feed came: %w", err)
@@ -152,24 +215,20 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		return nil, "", fmt.Errorf("ask for changes: %w", err)
 	}
 	call := client.Call{Method: http.MethodPost, Path: client.Path(f.Space, "", "/changes?"+query.Encode()), Body: body}
-	if err := f.API.Do(ctx, call, &page); err != nil {
+	if err := f.call(ctx, call, &page); err != nil {
 		return nil, "", fmt.Errorf("ask for changes: %w", err)
 	}
 	for _, raw := range page.Changes {
-		var c struct {
-			Type    string `json:"type"`
-			Session string `json:"session"`
-			Op      string `json:"op"`
-		}
-		if err := json.Unmarshal(raw, &c); err != nil {
-			return nil, "", fmt.Errorf("read a change: %w", err)
+		c, err := readChange(f.Space, raw)
+		if err != nil {
+			return nil, "", err
 		}
 		of, err := f.isFeed(ctx, c.Session)
 		if err != nil {
 			return nil, "", err
 		}
-		if !of && c.Type != session.ChangeRepeat {
-			list = append(list, Change{c.Session, c.Op, raw})
+		if !of && c.kind != session.ChangeRepeat {
+			list = append(list, c)
 		}
 	}
 	return list, page.Next, nil
@@ -184,7 +243,7 @@ func (f *Feed) isFeed(ctx context.Context, session string) (bool, error) {
 		return of, nil
 	}
 	var at place
-	err := f.API.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, session, "")}, &at)
+	err := f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, session, "")}, &at)
 	if _, refused := errors.AsType[*client.Problem](err); err != nil && !refused {
 		return false, fmt.Errorf("look at session %s: %w", session, err)
 	}

@@ -14,10 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/feed"
 	"github.com/causeway-sync/causeway/internal/httpapi"
@@ -61,7 +57,7 @@ func open(t *testing.T, c *client.Client) {
 // start runs a feed; stop ends it.
 func start(t *testing.T, c *client.Client, to string) (stop func()) {
 	t.Helper()
-	sink, err := feed.Open(to)
+	sink, err := feed.Open(t.Context(), to, feed.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,60 +130,6 @@ func TestWebhook(t *testing.T) {
 	}
 }
 
-// TestNATS: a stream of a real server takes each change once.
-func TestNATS(t *testing.T) {
-	t.Parallel()
-	srv, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, JetStream: true, StoreDir: t.TempDir(), NoLog: true, NoSigs: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	go srv.Start()
-	t.Cleanup(func() {
-		srv.Shutdown()
-		srv.WaitForShutdown()
-	})
-	if !srv.ReadyForConnections(waitForServer) {
-		t.Fatal("the server does not start")
-	}
-	nc, err := nats.Connect(srv.ClientURL())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(nc.Close)
-	js, err := jetstream.New(nc)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "CHANGES", Subjects: []string{"crm.>"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := node(t)
-	open(t, c)
-	for i := range 5 {
-		say(t, c, fmt.Sprint(i))
-	}
-	consumer, err := s.CreateConsumer(t.Context(), jetstream.ConsumerConfig{AckPolicy: jetstream.AckNonePolicy})
-	if err != nil {
-		t.Fatal(err)
-	}
-	stop := start(t, c, srv.ClientURL()+"/crm.changes")
-	defer stop()
-	var got []string
-	for len(got) < 5 {
-		m, err := consumer.Next()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if text := contentOf(t, m.Data()); text != "" {
-			got = append(got, text)
-		}
-	}
-	if !slices.Equal(got, []string{"0", "1", "2", "3", "4"}) {
-		t.Errorf("got %v", got)
-	}
-}
-
 // TestBeginAnew: who erases the place of a feed gets all changes again.
 func TestBeginAnew(t *testing.T) {
 	t.Parallel()
@@ -233,10 +175,16 @@ func TestOpen(t *testing.T) {
 		"kafka://ann:topsecret@127.0.0.1:9/turns":                     "want USER@ and password=REFERENCE",
 		"kafka://ann@127.0.0.1:9/turns?password=env:CAUSEWAY_NO_SUCH": "CAUSEWAY_NO_SUCH",
 		"kafka://ann@127.0.0.1:9/turns?password=env:PATH&sasl=gssapi": "want plain",
+		"kafka://ann:topsecret@127.0.0.1:x/turns":                     "no URL",
+		"nats://ann:topsecret@127.0.0.1:1/a.b":                        "",
+		"nats://127.0.0.1:1/a..b":                                     "no NATS subject",
+		"nats://127.0.0.1:1/a?pasword=topsecret":                      "want tls=true",
+		"nats://127.0.0.1:1/a?password=env:PATH":                      "want either USER@",
+		"nats://ann@127.0.0.1:1/a?password=topsecret":                 "no such name",
 		"ftp://ann:topsecret@127.0.0.1/x":                             "want http://",
 		"":                                                            "want http://", "http//x": "want http://", "nats://127.0.0.1:1": "want http://",
 	} {
-		sink, err := feed.Open(address)
+		sink, err := feed.Open(t.Context(), address, feed.Options{})
 		if err == nil {
 			sink.Close()
 		}

@@ -1,169 +1,179 @@
 package feed
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"maps"
+	"net"
 	"net/url"
-	"slices"
 	"strings"
+	"sync/atomic"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
-
-	"github.com/causeway-sync/causeway/internal/secret"
 )
 
-const batchBytes = 900 << 10 // less than brokers take by default
-
-// topic is a Kafka topic. The session is the key of each message, so that the changes of one
+// topic writes each change to a Kafka topic. The session is the record's key, so that the changes of one
 // session are in one partition.
 type topic struct {
 	name    string
-	brokers brokers
-	leaders []string // address of each partition's; nil: not known
+	options []kgo.Opt
+
+	client *kgo.Client // nil before the first Send, and after a failure
+	dials  *dials      // of that client
 }
 
-// toTopic reads kafka://USER@HOST:PORT,HOST:PORT/TOPIC?tls=true&sasl=MECHANISM&password=REFERENCE.
-func toTopic(u *url.URL) (Sink, error) {
-	t := &topic{name: strings.Trim(u.Path, "/"), brokers: brokers{first: strings.Split(u.Host, ",")}}
+// partitioner hashes keys as Kafka's own producer does, with MurmurHash2. It must never change: a session
+// that moves to another partition loses its order.
+var partitioner = kgo.StickyKeyPartitioner(nil)
+
+// openTopic reads kafka://USER@HOST:PORT,HOST:PORT/TOPIC?tls=true&sasl=MECHANISM&password=REFERENCE.
+func openTopic(ctx context.Context, u *url.URL, secure *tls.Config, secrets secrets) (Sink, error) {
+	t := &topic{name: strings.Trim(u.Path, "/")}
 	if t.name == "" || strings.Contains(t.name, "/") || u.Host == "" {
-		return nil, fmt.Errorf("address %.200q: want kafka://HOST:PORT/TOPIC", u.Redacted())
+		return nil, fmt.Errorf("address %.200q: want kafka://HOST:PORT/TOPIC", shown(u))
 	}
-	query := u.Query()
-	for option := range query {
-		value := query.Get(option)
-		switch {
-		case option == "tls" && value == "true":
-			t.brokers.tls = &tls.Config{MinVersion: tls.VersionTLS12}
-		case option == "sasl", option == "password":
-		default:
-			return nil, fmt.Errorf("address: option %.40s=%.40s: want tls=true, sasl=… or password=…", option, value)
+	query, secure, err := brokerOptions(u, secure, "sasl", "password")
+	if err != nil {
+		return nil, err
+	}
+	t.options = []kgo.Opt{
+		kgo.SeedBrokers(strings.Split(u.Host, ",")...), kgo.ClientID("causeway feed"), kgo.DisableClientMetrics(),
+		kgo.DefaultProduceTopic(t.name), kgo.AllowAutoTopicCreation(), kgo.RecordPartitioner(partitioner),
+		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProduceRequestTimeout(sendTimeout),
+		// One request at a time keeps the order. Idempotent writes would need a further permission before Kafka 3.0,
+		// and would not prevent duplicates after a restart of the feed.
+		kgo.DisableIdempotentWrite(), kgo.MaxProduceRequestsInflightPerBroker(1), kgo.ManualFlushing(),
+		// Only the broker judges sizes. If the client refused one record, it would still send the records after it.
+		kgo.ProducerBatchMaxBytes(64 << 20), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		// The client soon hands a failure to the feed, which logs it and tries again.
+		kgo.RecordRetries(3), kgo.RequestRetries(1), kgo.MetadataMinAge(500*time.Millisecond),
+	}
+	if secure != nil {
+		t.options = append(t.options, kgo.DialTLSConfig(secure))
+	}
+	if u.User != nil || query.Get("sasl") != "" || query.Get("password") != "" {
+		mechanism, err := login(ctx, u.User, query, secrets)
+		if err != nil {
+			return nil, fmt.Errorf("address: %w", err)
 		}
+		t.options = append(t.options, kgo.SASL(mechanism))
 	}
-	var err error
-	if t.brokers.login, err = login(u.User, query.Get("sasl"), query.Get("password")); err != nil {
+	if err := kgo.ValidateOpts(t.options...); err != nil {
 		return nil, fmt.Errorf("address: %w", err)
 	}
 	return t, nil
 }
 
-// login gives how the feed says who it is; nil if it does not.
-func login(user *url.Userinfo, mechanism, reference string) (sasl.Mechanism, error) {
-	if user == nil && mechanism == "" && reference == "" {
-		return nil, nil
-	}
-	if _, shown := user.Password(); shown || user.Username() == "" || reference == "" {
+// login returns the SASL mechanism that an address asks for.
+func login(ctx context.Context, user *url.Userinfo, query url.Values, secrets secrets) (sasl.Mechanism, error) {
+	if _, inAddress := user.Password(); inAddress || user.Username() == "" || query.Get("password") == "" {
 		return nil, errors.New("want USER@ and password=REFERENCE, such as password=file:kafka.password")
 	}
-	var secrets secret.Reader
-	text, err := secrets.Read(context.Background(), secret.Ref{Key: "password", From: reference})
+	password, err := secrets.read(ctx, "password", query.Get("password"))
 	if err != nil {
 		return nil, err
 	}
-	name, password := user.Username(), strings.TrimRight(string(text), "\r\n")
-	switch mechanism {
+	switch query.Get("sasl") {
 	case "", "plain":
-		return plain.Auth{User: name, Pass: password}.AsMechanism(), nil
+		return plain.Auth{User: user.Username(), Pass: password}.AsMechanism(), nil
 	case "scram-sha-256":
-		return scram.Auth{User: name, Pass: password}.AsSha256Mechanism(), nil
+		return scram.Auth{User: user.Username(), Pass: password}.AsSha256Mechanism(), nil
 	case "scram-sha-512":
-		return scram.Auth{User: name, Pass: password}.AsSha512Mechanism(), nil
+		return scram.Auth{User: user.Username(), Pass: password}.AsSha512Mechanism(), nil
 	}
-	return nil, fmt.Errorf("sasl is %.40q, want plain, scram-sha-256 or scram-sha-512", mechanism)
+	return nil, fmt.Errorf("sasl is %.40q, want plain, scram-sha-256 or scram-sha-512", query.Get("sasl"))
 }
 
-// Send waits for each batch, so that none overtakes another one.
+// dials remembers why the latest connection to a broker failed. Without it, a record may only say that it ran out of time.
+type dials struct{ failed atomic.Pointer[error] }
+
+// OnBrokerConnect implements [kgo.HookBrokerConnect].
+func (d *dials) OnBrokerConnect(broker kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
+	if err == nil {
+		d.failed.Store(nil)
+		return
+	}
+	d.failed.Store(new(fmt.Errorf("connect to %s:%d: %w", broker.Host, broker.Port, err)))
+}
+
 func (t *topic) Send(ctx context.Context, changes []Change) error {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	for len(changes) > 0 {
-		n, size := 0, 0
-		for n < len(changes) && (n == 0 || size+len(changes[n].JSON) <= batchBytes) {
-			size += len(changes[n].JSON)
-			n++
+	if t.client == nil {
+		t.dials = &dials{}
+		client, err := kgo.NewClient(append(t.options, kgo.WithHooks(t.dials))...)
+		if err != nil {
+			return failure{error: err, lasting: true}
 		}
-		if err := t.send(ctx, changes[:n]); err != nil {
-			t.leaders = nil // another broker may lead
-			t.brokers.close()
-			return fmt.Errorf("write to topic %s: %w", t.name, err)
+		t.client = client
+		// Until a client knows the partitions it cannot hold a whole batch back, and the end of a batch could be written
+		// although its beginning was refused. So the first change goes alone.
+		if err := t.produce(ctx, changes[:1]); err != nil {
+			return t.fail(err)
 		}
-		changes = changes[n:]
+		changes = changes[1:]
+	}
+	if err := t.produce(ctx, changes); err != nil {
+		return t.fail(err)
 	}
 	return nil
 }
 
-// send gives each partition its changes, by way of its leader.
-func (t *topic) send(ctx context.Context, changes []Change) error {
-	if t.leaders == nil {
-		if err := t.findLeaders(ctx); err != nil {
-			return err
-		}
-	}
-	parts := make(map[int][]Change)
+// produce buffers all changes before it sends any. When a record fails, the client also fails the records that are
+// buffered behind it in its partition, so none overtakes another.
+func (t *topic) produce(ctx context.Context, changes []Change) error {
+	results := make(chan error, len(changes))
 	for _, c := range changes {
-		p := partitionOf(c.Session, len(t.leaders))
-		parts[p] = append(parts[p], c)
+		t.client.Produce(ctx, record(c), func(_ *kgo.Record, err error) { results <- err })
 	}
-	for _, p := range slices.Sorted(maps.Keys(parts)) {
-		r := kmsg.NewPtrProduceRequest()
-		r.Acks, r.TimeoutMillis = -1, int32(sendTimeout.Milliseconds()) // -1: all replicas in sync
-		r.Topics = []kmsg.ProduceRequestTopic{{Topic: t.name,
-			Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: int32(p), Records: recordBatch(parts[p])}}}}
-		var answer *kmsg.ProduceResponse
-		if err := ask(ctx, &t.brokers, t.leaders[p], r, produceVersion, &answer); err != nil {
-			return err
-		}
-		if len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != 1 {
-			return errors.New("the broker's answer is about something else")
-		}
-		if err := kerr.ErrorForCode(answer.Topics[0].Partitions[0].ErrorCode); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// findLeaders asks who leads each partition. A topic that is not there is made, if the brokers do
-// that; the answer is an error then.
-func (t *topic) findLeaders(ctx context.Context) error {
-	r := kmsg.NewPtrMetadataRequest()
-	r.AllowAutoTopicCreation = true
-	r.Topics = []kmsg.MetadataRequestTopic{{Topic: new(t.name)}}
-	var answer *kmsg.MetadataResponse
-	if err := ask(ctx, &t.brokers, "", r, metadataVersion, &answer); err != nil {
+	if err := t.client.Flush(ctx); err != nil {
 		return err
 	}
-	if len(answer.Topics) != 1 {
-		return errors.New("the broker's answer is about something else")
-	}
-	is := &answer.Topics[0]
-	if err := kerr.ErrorForCode(is.ErrorCode); err != nil {
-		return err
-	}
-	at := make(map[int32]string)
-	for _, b := range answer.Brokers {
-		at[b.NodeID] = hostPort(b.Host, b.Port)
-	}
-	slices.SortStableFunc(is.Partitions, func(a, b kmsg.MetadataResponseTopicPartition) int { return cmp.Compare(a.Partition, b.Partition) })
-	leaders := make([]string, len(is.Partitions))
-	for i := range is.Partitions {
-		p := &is.Partitions[i]
-		if leaders[i] = at[p.Leader]; int(p.Partition) != i || leaders[i] == "" {
-			return fmt.Errorf("partition %d has no leader", i)
+	var first error
+	for range changes {
+		if err := <-results; first == nil {
+			first = err
 		}
 	}
-	if len(leaders) == 0 {
-		return errors.New("the topic has no partitions")
-	}
-	t.leaders = leaders
-	return nil
+	return first
 }
 
-func (t *topic) Close() { t.brokers.close() }
+// record returns the record of a change. A change without a session has an empty key, which is hashed like any other.
+func record(c Change) *kgo.Record {
+	return &kgo.Record{Key: []byte(c.Session), Value: c.JSON, Headers: []kgo.RecordHeader{{Key: "Causeway-Id", Value: []byte(c.ID)}}}
+}
+
+// fail classifies an error. Unless the batch was only too large, it closes the client, so that nothing of the batch stays buffered.
+func (t *topic) fail(err error) failure {
+	if isAny(err, kerr.MessageTooLarge, kerr.RecordListTooLarge) {
+		return tooLarge(fmt.Errorf("write to topic %s: %w; the limit is the topic's max.message.bytes", t.name, err))
+	}
+	f := failure{smaller: mayHelp}
+	_, answered := errors.AsType[*kerr.Error](err)
+	if dial := t.dials.failed.Load(); dial != nil && !answered {
+		err, f.smaller = *dial, noHelp
+	}
+	t.Close()
+	f.error, f.lasting = fmt.Errorf("write to topic %s: %w", t.name, err), refusedTLS(err)
+	if code, ok := errors.AsType[*kerr.Error](err); ok {
+		// The client has waited for a missing topic to be created.
+		f.lasting = !code.Retriable && code != kerr.UnknownServerError || code == kerr.UnknownTopicOrPartition
+		if code != kerr.InvalidRecord && code != kerr.RequestTimedOut {
+			f.smaller = noHelp
+		}
+	}
+	return f
+}
+
+func (t *topic) Close() {
+	if t.client != nil {
+		t.client.Close()
+		t.client = nil
+	}
+}

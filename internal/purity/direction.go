@@ -97,6 +97,8 @@ var homes = map[string][]string{
 	"github.com/go-jose":              {"internal/token"},
 	"github.com/hashicorp/vault":      {"internal/secret"},
 	"github.com/modelcontextprotocol": {"internal/mcpserver"},
+	"github.com/twmb":                 {"internal/feed"},
+	"github.com/standard-webhooks":    {"internal/feed"},
 }
 
 // waysIn are the packages that speak to clients. Only they and what is above internal/node may import them, so the
