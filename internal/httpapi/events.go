@@ -153,7 +153,6 @@ func (e *eventStream) fail(err error) error {
 	if e.out == nil && !(e.resumes && passes) {
 		return err
 	}
-	allowRefusal(e.w)
 	e.buffer = push.AppendProblemEvent(e.buffer, encode(asProblem(cutShort(ctx, visitOf(e.r).judge(err)))))
 	_ = e.flush() // the client may have gone
 	return nil
@@ -176,6 +175,7 @@ func (e *eventStream) begin() {
 		e.out, e.zip = zip, zip
 	}
 	e.w.WriteHeader(http.StatusOK)
+	checksToken(e.w)
 }
 
 // end writes what a compressed stream ends with, without which it counts as cut off.

@@ -146,8 +146,9 @@ func (h *held) FlushError() error {
 // Unwrap lets [http.ResponseController] set deadlines and take over the connection.
 func (h *held) Unwrap() http.ResponseWriter { return h.ResponseWriter }
 
-// allowRefusal lets a stream that has begun tell its client that the token has ended. The caller writes nothing else.
-func allowRefusal(w http.ResponseWriter) {
+// checksToken says that the handler of a stream checks the token itself before each event. Its writes then pass, so
+// the stream ends with a whole event that says why, wherever the end of the token falls.
+func checksToken(w http.ResponseWriter) {
 	for {
 		switch outer := w.(type) {
 		case *held:
