@@ -220,6 +220,11 @@ func (s *Session) OpenFile(ctx context.Context, id string) (io.ReadCloser, error
 // command causeway restore takes. It is for administrators.
 func (c *Client) Backup(ctx context.Context) (io.ReadCloser, error) { return c.open(ctx, "/v1/backup") }
 
+// PartialBackup is [Client.Backup], also of a core node that has yet to get data from the other core nodes.
+func (c *Client) PartialBackup(ctx context.Context) (io.ReadCloser, error) {
+	return c.open(ctx, "/v1/backup?partial=true")
+}
+
 // isFile reports whether an answer can be a file from a node: that has a media type, and never HTML.
 func isFile(h http.Header) bool {
 	media := h.Get("Content-Type")

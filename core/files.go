@@ -2,56 +2,67 @@ package core
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// peersEvery is the pause between looks at which other core nodes there are.
+// peersEvery is the pause between looks at which other core nodes there are, once they are known.
 const peersEvery = 10 * time.Second
 
-// carryFiles takes files from edges and brings them to the other core nodes, until ctx ends.
+// carryFiles takes files from edges, brings them to the other core nodes, and gets theirs, until ctx ends.
 func (c *Core) carryFiles(ctx context.Context) error {
-	subject := protocol.FileSubject(c.cfg.Node)
-	cancel, err := c.bus.Subscribe(subject, func(_, reply string, data []byte) { c.node.AnswerFile(data, reply, c.bus.Publish) })
-	if err != nil {
-		return fmt.Errorf("listen on %s: %w", subject, err)
+	// The list first: a node that answers about files and not for the list is taken for one of an earlier release.
+	for _, subject := range []string{protocol.FileListSubject(c.cfg.Node), protocol.FileSubject(c.cfg.Node)} {
+		cancel, err := c.bus.Subscribe(subject, func(_, reply string, data []byte) { c.node.AnswerFile(data, reply, c.bus.Publish) })
+		if err != nil {
+			return fmt.Errorf("listen on %s: %w", subject, err)
+		}
+		defer cancel()
 	}
-	defer cancel()
 	if !c.hasPeers() {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	var bringing sync.WaitGroup
-	defer bringing.Wait()
-	var known sync.Map // names of core nodes that files are brought to
-	c.node.FetchFiles(c.fileWay(""), func() (names []string) {
-		known.Range(func(name, _ any) bool { names = append(names, name.(string)); return true })
-		return names
-	})
-	for {
-		names, err := c.bus.PeerNames(ctx)
-		if err != nil {
+	var carrying sync.WaitGroup
+	defer carrying.Wait()
+	var peers atomic.Pointer[[]string]
+	peers.Store(new([]string))
+	c.node.FetchFiles(c.fileWay(""), func() []string { return *peers.Load() })
+	carrying.Go(func() { _ = c.node.RefillFiles(ctx) }) // it ends with ctx
+	bringing := make(map[string]bool)
+	for pause := meetRetry; ; {
+		if names, err := c.bus.PeerNames(ctx); err != nil {
 			c.log.Debug("other core nodes not known", slog.Any("error", err))
+		} else if slices.Sort(names); !slices.Equal(names, *peers.Load()) {
+			peers.Store(&names)
+			c.node.Inventory().Refill()
+			pause = peersEvery
 		}
-		for _, name := range c.node.OtherCores(names) {
-			if _, there := known.LoadOrStore(name, true); !there {
-				bringing.Go(func() { _ = c.node.BringFiles(ctx, c.fileWay(name)) }) // it ends with ctx
+		for _, name := range *peers.Load() {
+			if !bringing[name] {
+				bringing[name] = true
+				carrying.Go(func() { _ = c.node.BringFiles(ctx, c.fileWay(name)) }) // it ends with ctx
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(peersEvery):
+		case <-time.After(pause):
 		}
 	}
 }
 
 // fileWay leads to one other core node.
 func (c *Core) fileWay(name string) node.FileWay {
-	return node.FileWay{Ask: c.link.Ask, Core: func() string { return name }, Busy: func() bool { return false }}
+	return node.FileWay{Ask: c.link.Ask, Core: func() string { return name }, Busy: func() bool { return false },
+		Absent: func(err error) bool { return errors.Is(err, link.ErrNoResponder) }}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/gossip"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
@@ -93,7 +94,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if c.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return err
 	}
-	opts := store.CoreOptions(filepath.Join(cfg.Data, "store"))
+	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
 	opts.Log = log
 	opts.ReserveBytes = uint64(cfg.Reserve)
 	policy, err := node.ParsePolicy(cfg.Durability)
@@ -102,7 +103,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	}
 	c.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
-		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, SweepGrace: drive.CoreSweepGrace, Log: log,
+		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, SweepGrace: drive.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Retention: time.Duration(cfg.Retention),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
 	})
@@ -128,6 +129,8 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		c.access.ShareRevocations(c.shareRevocation)
 	}
 	c.node.RemoveThrough(c.bus.Remove)
+	c.node.TellEdgesThrough(c.bus.Publish)
+	c.node.ServesWhile(c.serves)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}
@@ -439,6 +442,17 @@ func (c *Core) meetPeers(ctx context.Context) error {
 	}
 }
 
+// serves returns an error if edges cannot attach here, or what they send cannot reach level core.
+func (c *Core) serves() error {
+	switch {
+	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():
+		return errors.New("no quorum: " + noQuorum)
+	case !c.admits(""):
+		return errors.New("the node has not read its streams yet, or has not asked the other core nodes")
+	}
+	return nil
+}
+
 // admits reports whether a node's attach may be granted now.
 func (c *Core) admits(node string) bool {
 	return c.caughtUp() && (!c.hasPeers() || c.sync.Admits(node))
@@ -527,7 +541,7 @@ func (c *Core) report(st *service.Status) {
 			Applied: c.ingests[s.Partition].applied.Load()}
 		cs.Streams = append(cs.Streams, info)
 	}
-	cs.Ready = cs.Quorum && c.admits("")
+	cs.Ready = c.node.Serving() == nil
 	st.Core = cs
 	c.shared.Report(st, time.Now())
 	if c.ring != nil {

@@ -145,7 +145,7 @@ func (r *reports) status(self string, attached map[string]bool, now time.Time) [
 	for _, name := range slices.Sorted(maps.Keys(r.heard)) { // sorting what is listed takes 20 KB of code
 		h := r.heard[name]
 		e := service.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
-			Backlog: h.Backlog, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
+			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
 		if e.Attached {
 			e.Heard, e.Core = now.UTC(), self
 		} else if h.Core != self && now.Sub(e.Heard) < drive.ReportAnyway+time.Minute {

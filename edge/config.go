@@ -60,6 +60,9 @@ type Config struct {
 	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
 	// Zero: the edge keeps everything.
 	History config.Duration `yaml:"history" help:"how long the messages of an idle session are kept here, not only at the core; 0 for ever"`
+	// FileCache caps the bytes of files that the edge keeps. Above it the edge removes files that the core has, the least
+	// recently used first. Zero: the edge does so only when its disk runs short.
+	FileCache config.Bytes `yaml:"file_cache" help:"bytes of files above which those that the core has are removed here; 0: only when the disk runs short"`
 	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of

@@ -81,7 +81,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Near: cfg.Neighbours, Alone: !cfg.hasCore(),
-		SessionTTL: time.Duration(cfg.SessionTTL), History: time.Duration(cfg.History), Rights: e.rights(), Versions: cfg.Versions,
+		SessionTTL: time.Duration(cfg.SessionTTL), FileCache: uint64(cfg.FileCache), History: time.Duration(cfg.History), Rights: e.rights(), Versions: cfg.Versions,
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
@@ -228,6 +228,7 @@ func (e *Edge) Run(ctx context.Context) error {
 			lifecycle.Part{Name: "signals", Run: e.signals.Run},
 			lifecycle.Part{Name: "report", Run: e.tellCore},
 			lifecycle.Part{Name: "files up", Run: func(ctx context.Context) error { return e.node.BringFiles(ctx, e.fileWay()) }},
+			lifecycle.Part{Name: "offered files", Run: e.node.OfferFiles},
 			lifecycle.Part{Name: "sync", Run: e.sync.Run})
 	}
 	if e.news != nil && e.link != nil {
@@ -376,7 +377,7 @@ func (e *Edge) onFact(f protocol.Fact) {
 			e.setState(service.LinkStatus{State: "connecting", Core: f.Core})
 		}
 	case protocol.StoreReplaced:
-		e.node.OfferFiles()
+		e.node.Inventory().Refill()
 	case protocol.CloneSuspected:
 		e.shared.Note(f.Node, time.Now(), e.log)
 	case protocol.AttachFailed:

@@ -61,7 +61,8 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *drive.Repor
 
 // reportOf sums a status up.
 func reportOf(st *service.Status, site string) protocol.NodeReport {
-	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree}
+	r := protocol.NodeReport{Node: st.Node, Version: short(st.Version), Site: short(site), BytesFree: st.Store.BytesFree,
+		Files: uint64(st.Files.Waiting)}
 	for i := range st.Spaces {
 		s := &st.Spaces[i]
 		r.Backlog += s.Backlog

@@ -58,6 +58,10 @@ func check(m Message) error {
 		return checkFile(&m.File)
 	case FileAsk:
 		return checkFileAsk(m)
+	case FileListAsk:
+		return most(len(m.After), MaxNameBytes, "bytes of the page's name")
+	case FileList:
+		return checkFileList(m)
 	case SessionAsk:
 		return first(name(m.Space, "space"), name(m.Session, "session"), need(m.Bytes >= 0, "bytes"),
 			most(m.Bytes, FrameBytesBudget, "bytes"))

@@ -26,7 +26,7 @@ var codecs = byNumber(codecOf[Upload](), codecOf[Receipts](), codecOf[Attach](),
 	codecOf[ClockTold](), codecOf[ClaimAsk](), codecOf[ClaimTold](), codecOf[Signal](), codecOf[SignalAsk](),
 	codecOf[NodeReport](), codecOf[FilePart](), codecOf[FileHeld](), codecOf[FileAsk](),
 	codecOf[SessionAsk](), codecOf[SessionOps](), codecOf[ResumeAsk](), codecOf[ResumeTold](), codecOf[Pack](),
-	codecOf[ContentsAsk](), codecOf[Contents]())
+	codecOf[ContentsAsk](), codecOf[Contents](), codecOf[FileListAsk](), codecOf[FileList]())
 
 func codecOf[T Message, P interface {
 	*T
@@ -227,6 +227,7 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	wire.List(c, 8, &m.Degraded, MaxModes, (*Mode).fields)
 	wire.Text(c, 9, &m.Core, MaxNameBytes)
 	wire.List(c, 10, &m.Rollouts, MaxRollouts, (*RolloutUse).fields)
+	wire.Uint(c, 11, &m.Files, MaxSeq)
 }
 
 // fileFields are the first three of a message about a file.
@@ -254,6 +255,19 @@ func (m *FileAsk) fields(c *wire.Codec) {
 	fileFields(c, &m.File)
 	wire.Uint(c, 4, &m.At, MaxFileBytes)
 	wire.Uint(c, 5, &m.Most, MaxFilePart)
+}
+
+func (m *FileListAsk) fields(c *wire.Codec) { wire.Text(c, 1, &m.After, MaxNameBytes) }
+
+func (m *FileList) fields(c *wire.Codec) {
+	wire.List(c, 1, &m.Files, MaxFilesListed, (*FileListed).fields)
+	wire.Text(c, 2, &m.Next, MaxNameBytes)
+}
+
+func (m *FileListed) fields(c *wire.Codec) {
+	fileFields(c, &m.File)
+	wire.Uint(c, 4, &m.Since, maxTold)
+	c.Bool(5, &m.Waits)
 }
 
 func (m *SessionAsk) fields(c *wire.Codec) {

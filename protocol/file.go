@@ -15,7 +15,8 @@ type FilePart struct {
 	Data []byte // at most MaxFilePart
 }
 
-// FileHeld says how much of a file a core node holds from its beginning on.
+// FileHeld says how much of a file a core node holds from its beginning on. A core node also sends it
+// unasked, with Held 0, to edges that may have a file which it has lost.
 type FileHeld struct {
 	File
 	Held  uint64
@@ -28,6 +29,24 @@ type FileAsk struct {
 	File
 	At   uint64
 	Most int // bytes, at least 1
+}
+
+// FileListAsk asks another core node which files it has. The answer is a [FileList].
+type FileListAsk struct {
+	After string // [FileList.Next] of the page before; empty for the first
+}
+
+// FileList is a page of the files that a core node has.
+type FileList struct {
+	Files []FileListed // at most MaxFilesListed
+	Next  string       // where the next page begins; empty: this is the last
+}
+
+// FileListed is a file in a [FileList].
+type FileListed struct {
+	File
+	Since uint64 // when the core node stored it, in milliseconds since 1970
+	Waits bool   // the core node is still bringing it to others
 }
 
 const fileIDPrefix = "sha256-"
@@ -61,4 +80,12 @@ func checkFilePart(m FilePart) error {
 func checkFileAsk(m FileAsk) error {
 	return first(checkFile(&m.File), need(m.At <= MaxFileBytes, "place in the file"),
 		need(m.Most >= 1, "bytes of a file"), most(m.Most, MaxFilePart, "bytes of a file"))
+}
+
+func checkFileList(m FileList) error {
+	err := first(most(len(m.Files), MaxFilesListed, "files"), most(len(m.Next), MaxNameBytes, "bytes of the next page's name"))
+	for i := range m.Files {
+		err = first(err, checkFile(&m.Files[i].File))
+	}
+	return err
 }

@@ -36,6 +36,7 @@ const (
 	MaxSessionOps     = 2048                 // ops in one SessionOps
 	MaxFilePart       = 256 << 10            // bytes of a file in one message
 	MaxFileBytes      = 1 << 40              // a file
+	MaxFilesListed    = 1024                 // files in one FileList
 	MaxModes          = 64                   // degraded modes in one NodeReport
 	MaxRollouts       = 64                   // rollouts in one NodeReport
 	MaxDigests        = 256                  // sessions in one Digest

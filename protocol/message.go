@@ -13,7 +13,7 @@ import (
 // [Receipts], [Attach], [Attached], [Refused], [Deliver], [Credit],
 // [Heartbeat], [Want], [HeadsAsk], [OpAsk], [ClockAsk],
 // [ClockTold], [ClaimAsk], [ClaimTold], [Signal], [SignalAsk], [ChainsAsk],
-// [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk],
+// [Chains], [Detach], [DigestAsk], [Digest], [NodeReport], [FilePart], [FileHeld], [FileAsk], [FileListAsk], [FileList],
 // [SessionAsk], [SessionOps], [ResumeAsk], [ResumeTold], [Pack], [ContentsAsk] and [Contents].
 type Message interface{ number() protowire.Number }
 
@@ -213,3 +213,5 @@ func (ResumeTold) number() protowire.Number  { return 34 }
 func (Pack) number() protowire.Number        { return 35 }
 func (ContentsAsk) number() protowire.Number { return 36 }
 func (Contents) number() protowire.Number    { return 37 }
+func (FileListAsk) number() protowire.Number { return 38 }
+func (FileList) number() protowire.Number    { return 39 }

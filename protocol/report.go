@@ -13,6 +13,7 @@ type NodeReport struct {
 	Degraded     []Mode       // at most MaxModes
 	Core         string       // core node to which it is attached; empty: of an earlier version
 	Rollouts     []RolloutUse // at most MaxRollouts
+	Files        uint64       // stored there that too few core nodes hold
 }
 
 // RolloutUse says which version of a rollout the applications of an edge use, and what they said of it.

@@ -88,6 +88,9 @@ const LeftSubject = "cw.left"
 // FileSubject is where a core node hears [FilePart] and [FileAsk].
 func FileSubject(core string) string { return "cw.file." + Token(core) }
 
+// FileListSubject is where a core node hears [FileListAsk], from other core nodes only.
+func FileListSubject(core string) string { return "cw.files." + Token(core) }
+
 // CreditSubject is where a core node hears a node's credit and keepalive.
 func CreditSubject(core, node string) string { return "cw.crd." + Token(core) + "." + Token(node) }
 

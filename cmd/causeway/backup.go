@@ -20,6 +20,7 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	var node nodeFlags
 	fs := newFlags("backup", "[flags] FILE", std)
 	node.bind(fs)
+	partial := fs.Bool("partial", false, "also copy a core node that is incomplete, such as the only survivor of a cluster")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -29,14 +30,18 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	stream, err := api.Backup(ctx)
+	open := api.Backup
+	if *partial {
+		open = api.PartialBackup
+	}
+	stream, err := open(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = stream.Close() }() // everything wanted is read by then
 	look := &looking{}
 	err = writeFileFor(rest[0], 0o600, func(w io.Writer) error {
-		look.Counts, err = backup.Read(io.TeeReader(bufio.NewReaderSize(stream, 1<<20), w), look)
+		look.End, err = backup.Read(io.TeeReader(bufio.NewReaderSize(stream, 1<<20), w), look)
 		return err
 	})
 	if err != nil {
@@ -48,7 +53,7 @@ func runBackup(ctx context.Context, args []string, std streams) error {
 // looking reads a backup for what it says of itself; its checksums are compared on the way.
 type looking struct {
 	backup.Head
-	backup.Counts
+	backup.End
 	Beyond []beyond `json:"beyond,omitempty"`
 }
 
@@ -67,9 +72,19 @@ func (l *looking) print(out io.Writer, done string, asJSON bool) error {
 	}
 	_, err := fmt.Fprintf(out, "%s %s %s of %s as of %s: %s, %s, %s\n", done, l.Role, plain(l.Node), plain(l.Cluster),
 		printTime(l.At), plural(len(l.Spaces), "space"), plural(int(l.Entries), "record"), plural(int(l.Files), "file"))
+	var notes []string
+	if l.Partial != "" {
+		notes = append(notes, "PARTIAL: "+l.Partial)
+	}
+	for _, what := range l.LeftOut {
+		notes = append(notes, "LEFT OUT: "+what)
+	}
 	for _, b := range l.Beyond {
+		notes = append(notes, b.describe(l.Node))
+	}
+	for _, note := range notes {
 		if err == nil {
-			_, err = fmt.Fprintln(out, plain(b.describe(l.Node)))
+			_, err = fmt.Fprintln(out, plain(note))
 		}
 	}
 	return err
@@ -115,10 +130,10 @@ func restore(args []string, newNode bool) (look *looking, done string, err error
 		}
 	}
 	if len(args) == 1 {
-		look.Counts, err = backup.Read(plain, look)
+		look.End, err = backup.Read(plain, look)
 		return look, "checked", err
 	}
-	look.Head, look.Counts, err = backup.Restore(plain, args[1], newNode)
+	look.Head, look.End, err = backup.Restore(plain, args[1], newNode)
 	return look, "restored", err
 }
 

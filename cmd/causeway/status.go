@@ -63,7 +63,7 @@ func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 		return nil
 	}
 	fmt.Fprintln(out)
-	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "SESSIONS", "FREE", "DEGRADED")
+	t := newTable(out, "EDGE", "SITE", "VERSION", "HEARD", "BACKLOG", "SINCE", "UNSENT FILES", "SESSIONS", "FREE", "DEGRADED")
 	for i := range edges {
 		e := &edges[i]
 		since := "-"
@@ -74,7 +74,7 @@ func printEdges(out io.Writer, edges []service.EdgeStatus) error {
 		for _, d := range e.Degraded {
 			modes = append(modes, d.Name)
 		}
-		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Heard)), fmt.Sprint(e.Backlog), since, fmt.Sprint(e.Sessions),
+		t.row(e.Node, orDash(e.Site), orDash(e.Version), howLong(time.Since(e.Heard)), fmt.Sprint(e.Backlog), since, fmt.Sprint(e.Files), fmt.Sprint(e.Sessions),
 			fmt.Sprintf("%.1f GB", float64(e.BytesFree)/1e9), orDash(strings.Join(modes, ", ")))
 	}
 	return t.flush()
@@ -130,6 +130,14 @@ func printStatus(out io.Writer, s *service.Status) error {
 		row("link", "%s", describeLink(l))
 	}
 	row("backlog", "%s", describeBacklog(s))
+	if len(s.Inventory) > 0 {
+		row("holds", "%s", describeInventory(s))
+	}
+	for _, stock := range s.Inventory {
+		if stock.Lacks != "" {
+			row("incomplete", "%s: %s", stock.Kind, stock.Lacks)
+		}
+	}
 	if s.Files.Waiting > 0 {
 		row("files", "%d are not at the core yet, %.1f MB, the oldest since %s", s.Files.Waiting, float64(s.Files.Bytes)/1e6, printSince(*s.Files.Since))
 	}

@@ -18,17 +18,20 @@ type verified struct {
 	With   string      `json:"with"`
 	Equal  bool        `json:"equal"` // in the end
 	Spaces []*compared `json:"spaces"`
+
+	Inventory []service.Checked `json:"inventory,omitempty"` // what the node found in its own data, by kind
+	Unchecked string            `json:"unchecked,omitempty"` // why the node did not check its own data
 }
 
 // runVerify compares what a node shows with another node, by default with the
-// core node that it is attached to.
+// core node that it is attached to. Then it has the node check all that it stores.
 func runVerify(ctx context.Context, args []string, std streams) error {
 	var node, with nodeFlags
 	fs := newFlags("verify", "[flags]", std)
 	node.bind(fs)
 	fs.StringVar(&with.node, "with", "",
 		"address of the API of the node to compare with (default the core, over the node's link)")
-	fs.StringVar(&node.space, "space", "", "space (default all that the node carries)")
+	fs.StringVar(&node.space, "space", "", "compare only the sessions of this space (default all spaces, and check all that the node stores)")
 	wait := fs.Duration("wait", 10*time.Second, "how long to wait for ops that one of them lacks")
 	dry := fs.Bool("dry-run", false, "compare only, repair nothing")
 	asJSON := fs.Bool("json", false, "print JSON")
@@ -53,6 +56,14 @@ func runVerify(ctx context.Context, args []string, std streams) error {
 	})
 	if err != nil {
 		return err
+	}
+	if node.space == "" {
+		if err := out.checkInventory(ctx, c.node.c, *dry); err != nil {
+			return err
+		}
+		if !*asJSON {
+			out.printInventory(std.out)
+		}
 	}
 	if *asJSON {
 		if err := printJSON(std.out, out); err != nil {

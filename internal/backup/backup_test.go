@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/backup"
 	"github.com/causeway-sync/causeway/internal/files"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -57,7 +58,24 @@ func write(t *testing.T, s *store.Store, disk *files.Store) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	err := s.View(func(r session.Reader) error {
-		return backup.Write(t.Context(), &b, backup.Head{Node: "till-7", Role: "edge"}, r, disk)
+		return backup.Write(t.Context(), &b, backup.Head{Node: "till-7", Role: "edge"}, func(_ context.Context, to inventory.Backup) error {
+			if err := backup.SaveStore(r, to); err != nil {
+				return err
+			}
+			for f, err := range disk.All("") {
+				var content *files.Content
+				if err == nil {
+					content, err = disk.Open(f.File())
+				}
+				if err == nil {
+					err = errors.Join(to.File(f.File(), content), content.Close())
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	})
 	if err != nil {
 		t.Fatal(err)

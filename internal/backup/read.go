@@ -18,7 +18,7 @@ type Target interface {
 
 // Read gives all that a backup holds to the target, checked. Only when it returns
 // without an error was the backup whole. It returns [ErrDamaged].
-func Read(from io.Reader, to Target) (c Counts, err error) {
+func Read(from io.Reader, to Target) (c End, err error) {
 	r := &reader{from: from}
 	k, key, value, err := r.next()
 	if err != nil || k != aHead || string(key) != magic {
@@ -43,9 +43,9 @@ func Read(from io.Reader, to Target) (c Counts, err error) {
 			err = to.Entry(key, value)
 		case aFile:
 			c.Files++
-			err = r.file(string(key), to, &c)
+			err = r.file(string(key), to, &c.Counts)
 		case anEnd:
-			return c, ended(value, c)
+			return ended(value, c.Counts)
 		case anErr:
 			err = fmt.Errorf("the node could not finish the backup: %s", value)
 		default:
@@ -64,12 +64,12 @@ func orDamaged(err error) error {
 	return err
 }
 
-func ended(value []byte, c Counts) error {
-	var want Counts
-	if err := json.Unmarshal(value, &want); err != nil || want != c {
-		return fmt.Errorf("%w: it has %+v and should have %+v", ErrDamaged, c, want)
+// ended reads the last record, and compares it with what was read.
+func ended(value []byte, read Counts) (end End, err error) {
+	if err := json.Unmarshal(value, &end); err != nil || end.Counts != read {
+		return End{Counts: read}, fmt.Errorf("%w: it has %+v and should have %+v", ErrDamaged, read, end.Counts)
 	}
-	return nil
+	return end, nil
 }
 
 func (r *reader) file(name string, to Target, c *Counts) error {

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/files"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -23,7 +23,7 @@ var ErrOccupied = errors.New("there is a store already; move the directory aside
 // Restore makes a data directory of a backup, or fills one that has no store. What else is
 // there stays. A store appears only when the backup was read to its end and found whole. For a
 // new node of the cluster it leaves out what is about the old one.
-func Restore(from io.Reader, dir string, newNode bool) (h Head, c Counts, err error) {
+func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
 	t := &restoring{dir: dir, newNode: newNode}
 	defer func() {
 		if t.db != nil {
@@ -54,7 +54,7 @@ type restoring struct {
 func (t *restoring) Begin(h Head) (err error) {
 	t.head, t.place = h, t.dir
 	if h.Role == "core" {
-		t.place = filepath.Join(t.dir, "store")
+		t.place = filepath.Join(t.dir, inventory.CoreStore)
 	}
 	for _, name := range []string{"db", "highwater", "journal-1", identity} {
 		if _, err := os.Lstat(filepath.Join(t.place, name)); !errors.Is(err, os.ErrNotExist) {
@@ -79,18 +79,13 @@ func (t *restoring) Begin(h Head) (err error) {
 	return err
 }
 
-const (
-	identity    = "identity"  // a store without it counts as copied
-	streamState = "n/stream/" // how far a core node has read streams, which are not in the backup
-)
-
-// personal begins the records that are about the node itself, and of no use to another one.
-var personal = []string{string(replica.OriginKey), "n/near", "n/guest/", "n/rollout/"}
+// identity is the file without which a store counts as copied.
+const identity = "identity"
 
 // leaves reports whether a record is not restored.
 func (t *restoring) leaves(key string) bool {
-	begins := func(prefix string) bool { return strings.HasPrefix(key, prefix) }
-	return begins(streamState) || t.newNode && slices.ContainsFunc(personal, begins)
+	kind, _ := inventory.OfKey(key) // a record of a later release comes back with the ops
+	return kind.Fate != inventory.Restored && (kind.Fate != inventory.Personal || t.newNode)
 }
 
 // Entry takes an entry of the store.

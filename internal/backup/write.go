@@ -10,11 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/files"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Head says what a backup is of.
@@ -24,7 +21,8 @@ type Head struct {
 	Cluster string            `json:"cluster"`
 	Program string            `json:"program"` // version that wrote it
 	At      time.Time         `json:"at"`
-	Spaces  map[string]string `json:"spaces"` // the version of each: what the backup holds of it
+	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
+	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete
 }
 
 // Counts are of what came after the head.
@@ -34,56 +32,37 @@ type Counts struct {
 	Bytes   int64 `json:"bytes"` // of both
 }
 
-// Write writes all that r shows, and the files on disk, of which those that are
-// removed meanwhile are left out. If it fails the stream says so.
-func Write(ctx context.Context, to io.Writer, h Head, r session.Reader, disk *files.Store) error {
-	w := writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}}
-	err := w.all(ctx, h, r, disk)
-	if err != nil {
+// End is the last record of a backup.
+type End struct {
+	Counts
+	LeftOut []string `json:"left_out,omitempty"` // what was damaged at the node, and could not be fetched again
+}
+
+// maxLeftOut bounds how many things an [End] names.
+const maxLeftOut = 1000
+
+// Write writes a backup of all that save gives it. If that fails, the stream says so.
+func Write(ctx context.Context, to io.Writer, h Head, save func(context.Context, inventory.Backup) error) error {
+	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h}
+	err := save(ctx, w)
+	if w.unnamed > 0 {
+		w.end.LeftOut = append(w.end.LeftOut, fmt.Sprintf("%d more", w.unnamed))
+	}
+	if err == nil {
+		err = w.json(anEnd, "", w.end)
+	} else {
 		err = errors.Join(err, w.put(anErr, nil, []byte(err.Error())))
 	}
 	return errors.Join(err, w.to.Flush())
 }
 
+// writer implements [inventory.Backup].
 type writer struct {
 	recorder
-	Counts
-}
-
-func (w *writer) all(ctx context.Context, h Head, r session.Reader, disk *files.Store) error {
-	spaces, err := replica.Spaces(r)
-	if err != nil {
-		return err
-	}
-	h.Spaces = make(map[string]string, len(spaces))
-	for _, name := range spaces {
-		at, err := replica.Vector(r, name)
-		if err != nil {
-			return err
-		}
-		h.Spaces[name] = at.String()
-	}
-	if err := w.json(aHead, magic, h); err != nil {
-		return err
-	}
-	for e, err := range r.Scan(nil, nil, false) {
-		if err = errors.Join(err, ctx.Err()); err != nil {
-			return err
-		}
-		if store.Own(e.Key) {
-			continue
-		}
-		if err := w.put(anItem, e.Key, e.Value); err != nil {
-			return err
-		}
-		w.Entries++
-		w.Bytes += int64(len(e.Key) + len(e.Value))
-	}
-	err = disk.Each(func(space, session string) error { return w.filesOf(ctx, disk, space, session) })
-	if err != nil {
-		return err
-	}
-	return w.json(anEnd, "", w.Counts)
+	ctx     context.Context
+	head    Head
+	end     End
+	unnamed int // things that were left out beyond maxLeftOut
 }
 
 func (w *writer) json(k kind, key string, v any) error {
@@ -94,38 +73,38 @@ func (w *writer) json(k kind, key string, v any) error {
 	return w.put(k, []byte(key), text)
 }
 
-func (w *writer) filesOf(ctx context.Context, disk *files.Store, space, session string) error {
-	list, err := disk.List(space, session)
-	if err != nil {
-		return err
-	}
-	for _, e := range list {
-		err := w.file(ctx, disk, protocol.File{Space: space, Session: session, ID: e.ID})
-		if err != nil && !errors.Is(err, files.ErrUnknown) {
-			return fmt.Errorf("file %s: %w", e.ID, err)
-		}
-	}
-	return nil
+func (w *writer) Begin(spaces map[string]string) error {
+	w.head.Spaces = spaces
+	return w.json(aHead, magic, w.head)
 }
 
-func (w *writer) file(ctx context.Context, disk *files.Store, f protocol.File) (err error) {
-	content, err := disk.Open(f)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, content.Close()) }()
+func (w *writer) Entry(key, value []byte) error {
+	w.end.Entries++
+	w.end.Bytes += int64(len(key) + len(value))
+	return errors.Join(w.ctx.Err(), w.put(anItem, key, value))
+}
+
+func (w *writer) File(f protocol.File, content io.Reader) error {
 	if err := w.put(aFile, []byte(strings.Join([]string{f.Space, f.Session, f.ID}, "\x00")), nil); err != nil {
 		return err
 	}
-	w.Files++
+	w.end.Files++
 	for part := make([]byte, partSize); ; {
 		n, err := io.ReadFull(content, part)
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
 			return err
 		}
-		if err := errors.Join(ctx.Err(), w.put(aPart, nil, part[:n])); err != nil || n == 0 {
+		if err := errors.Join(w.ctx.Err(), w.put(aPart, nil, part[:n])); err != nil || n == 0 {
 			return err
 		}
-		w.Bytes += int64(n)
+		w.end.Bytes += int64(n)
 	}
+}
+
+func (w *writer) LeftOut(what string) {
+	if len(w.end.LeftOut) == maxLeftOut {
+		w.unnamed++
+		return
+	}
+	w.end.LeftOut = append(w.end.LeftOut, what)
 }

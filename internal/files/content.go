@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"io/fs"
 	"os"
+	"syscall"
 )
 
 // ErrDamaged says that a file is not what was written.
@@ -20,20 +22,26 @@ type Content struct {
 	at    int64
 	block []byte // that was read last
 	first int64  // where it begins; -1: none was read
+
+	damaged func(why error) error // takes the file out of use
 }
 
-func open(path string) (c *Content, err error) {
-	file, err := os.Open(path)
+// open opens a file. Whenever damage is found, now or in a later read, the error goes through damaged.
+func open(path string, damaged func(opened fs.FileInfo, why error) error) (c *Content, err error) {
+	file, err := openQuietly(path)
 	if err != nil {
 		return nil, err
 	}
+	var info fs.FileInfo
 	defer func() {
+		if errors.Is(err, ErrDamaged) {
+			err = damaged(info, err)
+		}
 		if err != nil {
 			err = errors.Join(err, file.Close())
 		}
 	}()
-	info, err := file.Stat()
-	if err != nil {
+	if info, err = file.Stat(); err != nil {
 		return nil, err
 	}
 	var footer [footerBytes]byte
@@ -49,9 +57,9 @@ func open(path string) (c *Content, err error) {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	if crc32.Checksum(table, castagnoli) != binary.LittleEndian.Uint32(footer[:]) {
-		return nil, fmt.Errorf("%w: its checksums are", ErrDamaged)
+		return nil, fmt.Errorf("%w: its checksums do not match", ErrDamaged)
 	}
-	return &Content{file: file, size: size, table: table, first: -1}, nil
+	return &Content{file: file, size: size, table: table, first: -1, damaged: func(why error) error { return damaged(info, why) }}, nil
 }
 
 // Size is that of the content.
@@ -115,11 +123,13 @@ func (c *Content) load() error {
 		c.block = make([]byte, blockBytes)
 	}
 	c.block = c.block[:min(blockBytes, c.size-first)]
-	if _, err := c.file.ReadAt(c.block, first); err != nil {
+	if _, err := c.file.ReadAt(c.block, first); errors.Is(err, syscall.EIO) { // a bad sector
+		return c.damaged(fmt.Errorf("%w: %w", ErrDamaged, err))
+	} else if err != nil {
 		return fmt.Errorf("read file: %w", err)
 	}
 	if crc32.Checksum(c.block, castagnoli) != binary.LittleEndian.Uint32(c.table[first/blockBytes*4:]) {
-		return fmt.Errorf("%w at byte %d", ErrDamaged, first)
+		return c.damaged(fmt.Errorf("%w at byte %d", ErrDamaged, first))
 	}
 	c.first = first
 	return nil

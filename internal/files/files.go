@@ -33,6 +33,11 @@ type Store struct {
 	Dir string
 	// Room says whether so many more bytes may be written. Its error is passed on.
 	Room func(bytes int64) error
+	// Damaged is told of each file that is found damaged, whoever reads it. The file is out of use then. It may be nil.
+	Damaged func(f protocol.File, why error)
+
+	naming sync.Mutex // is held while a whole file comes or goes; it guards tally
+	tally  tally
 
 	mu   sync.Mutex      // guards busy
 	busy map[string]bool // paths that somebody writes to
@@ -50,7 +55,7 @@ func (s *Store) path(f protocol.File) string { return filepath.Join(s.place(f.Sp
 func (s *Store) enter(space, session string) (string, error) {
 	dir := s.place(space, session)
 	label := filepath.Join(dir, labelName)
-	if _, err := os.Stat(label); err == nil {
+	if text, err := os.ReadFile(label); err == nil && string(text) == space+"\n"+session {
 		return dir, nil
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -136,8 +141,7 @@ func (s *Store) Put(space, session string, from io.Reader, most int64, want stri
 }
 
 const (
-	labelName     = "session" // says which session the directory is of
-	waitingSuffix = ".waits"  // marks a file that too few core nodes have
+	labelName = "session" // says which session the directory is of
 
 	// Names of files that are not whole yet.
 	newPrefix  = "new-"
@@ -181,12 +185,7 @@ func (s *Store) finish(file *os.File, made *sums, f protocol.File, waits bool) (
 	if err := file.Sync(); err != nil {
 		return f, err
 	}
-	if waits {
-		if err := os.WriteFile(s.path(f)+waitingSuffix, nil, 0o600); err != nil {
-			return f, err
-		}
-	}
-	if err := os.Rename(file.Name(), s.path(f)); err != nil {
+	if err := s.install(file.Name(), f, made.size, waits); err != nil {
 		return f, err
 	}
 	return f, errors.Join(syncDir(filepath.Dir(file.Name())), file.Close())
@@ -194,7 +193,7 @@ func (s *Store) finish(file *os.File, made *sums, f protocol.File, waits bool) (
 
 // Open opens a file; [ErrUnknown] if it is not here.
 func (s *Store) Open(f protocol.File) (*Content, error) {
-	c, err := open(s.path(f))
+	c, err := open(s.path(f), func(opened fs.FileInfo, why error) error { return s.setAside(f, opened, why) })
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: %w", f.ID, ErrUnknown)
 	}
@@ -231,7 +230,7 @@ func (s *Store) Held(f protocol.File) (held int64, whole bool, err error) {
 	if err == nil {
 		return size, true, nil
 	}
-	if !errors.Is(err, ErrUnknown) {
+	if !errors.Is(err, ErrUnknown) && !errors.Is(err, ErrDamaged) {
 		return 0, false, err
 	}
 	info, err := os.Stat(s.path(f) + partSuffix)
@@ -394,25 +393,3 @@ func (s *Store) Cancel(space, session, upload string) error {
 	}
 	return nil
 }
-
-// Settle notes that enough core nodes have a file.
-func (s *Store) Settle(f protocol.File) error {
-	if err := os.Remove(s.path(f) + waitingSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return nil
-}
-
-// Drop removes a file, also a part of it.
-func (s *Store) Drop(f protocol.File) error {
-	var errs []error
-	for _, suffix := range []string{"", partSuffix, waitingSuffix} {
-		if err := os.Remove(s.path(f) + suffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			errs = append(errs, err)
-		}
-	}
-	return errors.Join(errs...)
-}
-
-// DropAll removes all that a session has.
-func (s *Store) DropAll(space, session string) error { return os.RemoveAll(s.place(space, session)) }

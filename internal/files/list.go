@@ -4,11 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -18,19 +22,31 @@ type Entry struct {
 	ID    string
 	Size  int64
 	Since time.Time // when it was stored here
+	Used  time.Time // when a client last read it; see [Store.Touch]
 	Waits bool      // too few core nodes are known to have it
 }
 
 // List gives the files of a session by name.
-func (s *Store) List(space, session string) ([]Entry, error) {
-	list, err := list(s.place(space, session))
+func (s *Store) List(space, session string) ([]Entry, error) { return s.listOf(space, session, "") }
+
+// Has reports whether anything is stored for a session: files, parts of files, or notes about them.
+func (s *Store) Has(space, session string) bool { return exists(s.place(space, session)) }
+
+// ListDamaged gives the files of a session that were found damaged, and are not replaced yet.
+func (s *Store) ListDamaged(space, session string) ([]Entry, error) {
+	return s.listOf(space, session, damagedSuffix)
+}
+
+func (s *Store) listOf(space, session, suffix string) ([]Entry, error) {
+	list, err := list(s.place(space, session), suffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	return list, err
 }
 
-func list(dir string) ([]Entry, error) {
+// list gives the files of a directory whose names are an id and the suffix.
+func list(dir, suffix string) ([]Entry, error) {
 	found, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
@@ -41,17 +57,19 @@ func list(dir string) ([]Entry, error) {
 		if id, ok := strings.CutSuffix(e.Name(), waitingSuffix); ok {
 			waits[id] = true
 		}
-		if !protocol.ValidFileID(e.Name()) {
+		id, ok := strings.CutSuffix(e.Name(), suffix)
+		if !ok || !protocol.ValidFileID(id) {
 			continue
 		}
-		info, err := e.Info()
+		var st unix.Stat_t
+		err := unix.Lstat(filepath.Join(dir, e.Name()), &st)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s: %w", e.Name(), err)
 		}
-		all = append(all, Entry{ID: e.Name(), Size: sizeOf(info.Size()), Since: info.ModTime()})
+		all = append(all, Entry{ID: id, Size: sizeOf(st.Size), Since: time.Unix(st.Mtim.Unix()), Used: time.Unix(st.Atim.Unix())})
 	}
 	for i := range all {
 		all[i].Waits = waits[all[i].ID]
@@ -95,32 +113,88 @@ func sizeOf(stored int64) int64 {
 	return stored - footerBytes - 4*blocks
 }
 
-// Each calls visit for each session that has files, or had some, until that returns an error.
-func (s *Store) Each(visit func(space, session string) error) error {
+// places gives the names of the sessions' directories in order, from a name on.
+func (s *Store) places(from string) ([]string, error) {
 	dirs, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return nil, nil
 	}
-	if err != nil {
-		return err
-	}
+	var names []string
 	for _, d := range dirs {
-		label, err := os.ReadFile(filepath.Join(s.Dir, d.Name(), labelName))
-		if errors.Is(err, fs.ErrNotExist) {
-			continue // it is being made
-		}
-		if err != nil {
-			return err
-		}
-		space, session, _ := strings.Cut(string(label), "\n")
-		if filepath.Base(s.place(space, session)) != d.Name() {
-			return fmt.Errorf("%w: label of %s", ErrDamaged, d.Name())
-		}
-		if err := visit(space, session); err != nil {
-			return err
+		if d.IsDir() && d.Name() >= from {
+			names = append(names, d.Name())
 		}
 	}
-	return nil
+	return names, err
+}
+
+// Session names a session that has files, or had some.
+type Session struct{ Space, ID string }
+
+// Sessions yields the sessions that have files, or had some. For a directory whose label is damaged it yields
+// [ErrDamaged], and goes on. After any other error it stops.
+func (s *Store) Sessions() iter.Seq2[Session, error] { return s.sessionsFrom("") }
+
+func (s *Store) sessionsFrom(from string) iter.Seq2[Session, error] {
+	return func(yield func(Session, error) bool) {
+		names, err := s.places(from)
+		if err != nil {
+			yield(Session{}, err)
+			return
+		}
+		for _, name := range names {
+			label, err := os.ReadFile(filepath.Join(s.Dir, name, labelName))
+			if errors.Is(err, fs.ErrNotExist) {
+				continue // it is being made
+			}
+			var at Session
+			at.Space, at.ID, _ = strings.Cut(string(label), "\n")
+			if errors.Is(err, syscall.EIO) || err == nil && filepath.Base(s.place(at.Space, at.ID)) != name {
+				err = fmt.Errorf("%w: the label of directory %s, which names its session", ErrDamaged, name)
+			}
+			if !yield(at, err) || err != nil && !errors.Is(err, ErrDamaged) {
+				return
+			}
+		}
+	}
+}
+
+// Stored is a whole file and its session.
+type Stored struct {
+	Session
+	Entry
+}
+
+// File names the file.
+func (f Stored) File() protocol.File {
+	return protocol.File{Space: f.Space, Session: f.Session.ID, ID: f.Entry.ID}
+}
+
+// Cursor says where a file stands in the order of [Store.All].
+func (s *Store) Cursor(f protocol.File) string {
+	return filepath.Base(s.place(f.Space, f.Session)) + "/" + f.ID
+}
+
+// All yields the whole files of all sessions, behind a [Store.Cursor]; empty: from the first. Errors are as for
+// [Store.Sessions].
+func (s *Store) All(after string) iter.Seq2[Stored, error] {
+	return func(yield func(Stored, error) bool) {
+		from, _, _ := strings.Cut(after, "/")
+		for at, err := range s.sessionsFrom(from) {
+			var entries []Entry
+			if err == nil {
+				entries, err = s.List(at.Space, at.ID)
+			}
+			if err != nil && (!yield(Stored{}, err) || !errors.Is(err, ErrDamaged)) {
+				return
+			}
+			for _, e := range entries {
+				if f := (Stored{at, e}); s.Cursor(f.File()) > after && !yield(f, nil) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // Stale removes what is left of uploads and parts that nobody has gone on with for so long.

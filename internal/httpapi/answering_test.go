@@ -109,7 +109,7 @@ func runs(t *testing.T, run func(context.Context, *pipes) error) *pipes {
 func serveStuck(t *testing.T) *pipes {
 	s := newStuck(t)
 	server := httpapi.NewServer(s, httpapi.Options{Files: s, Rollouts: s, Agents: mcpserver.Handler,
-		Backup: func(ctx context.Context, to io.Writer) error {
+		Backup: func(ctx context.Context, to io.Writer, _ bool) error {
 			_, err := to.Write(make([]byte, 64<<10))
 			return errors.Join(err, ended(ctx))
 		}})

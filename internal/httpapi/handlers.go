@@ -3,7 +3,6 @@ package httpapi
 import (
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -36,7 +35,9 @@ type api struct {
 	tokens     service.Tokens // likewise
 	entry      Entry          // likewise
 	administer Administer     // likewise
-	copies     func(ctx context.Context, to io.Writer) error
+	copies     service.Backup
+	verifies   func(context.Context, service.CheckAsk) (service.Checked, error)
+	serves     func() error
 	files      service.FileStore
 	rollouts   service.Rollouts
 	audit      auditor
@@ -482,7 +483,16 @@ func (a *api) health(w http.ResponseWriter, _ *http.Request) error {
 }
 
 func (a *api) ready(w http.ResponseWriter, r *http.Request) error {
-	if err := a.svc.Ready(r.Context()); err != nil {
+	q := newQuery(r)
+	local := q.oneOf("durability", "core", "local") == "local"
+	if q.err != nil {
+		return q.err
+	}
+	err := a.svc.Ready(r.Context())
+	if err == nil && !local && a.serves != nil {
+		err = a.serves()
+	}
+	if err != nil {
 		return problem("not_ready", "%v", err)
 	}
 	return reply(w, http.StatusOK, &healthAnswer{"ready"})

@@ -87,7 +87,7 @@ func TestDownloadEndsWithToken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				backup := func(_ context.Context, to io.Writer) error {
+				backup := func(_ context.Context, to io.Writer, _ bool) error {
 					if begins {
 						_, _ = to.Write(make([]byte, 64<<10))
 					}
@@ -112,7 +112,7 @@ func TestSlowReaderEndsWithToken(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		written := make(chan error, 1)
-		backup := func(_ context.Context, to io.Writer) error {
+		backup := func(_ context.Context, to io.Writer, _ bool) error {
 			_, err := to.Write(make([]byte, 1<<20))
 			written <- err
 			return err

@@ -168,6 +168,7 @@ func writeStatusMetrics(b *strings.Builder, s *service.Status) {
 	gauge(b, "causeway_messages_dropped", "Messages of peers that were damaged, malformed or refused.", s.Dropped)
 	gauge(b, "causeway_files_waiting", "Files of sessions that too few core nodes are known to have.", s.Files.Waiting)
 	gauge(b, "causeway_files_waiting_bytes", "Their size.", uint64(s.Files.Bytes))
+	writeInventoryMetrics(b, s)
 	if s.Retention != nil {
 		gauge(b, "causeway_sessions_forgotten", "Sessions that this node had forgotten.", s.Retention.Forgotten)
 		gauge(b, "causeway_late_writes", "Writes that came to forgotten sessions, and are kept.", s.Retention.Late)
@@ -181,6 +182,18 @@ func writeStatusMetrics(b *strings.Builder, s *service.Status) {
 	gauge(b, "go_memstats_sys_bytes", "Memory taken from the system.", mem.Sys)
 }
 
+// writeInventoryMetrics tells what the node stores, by kind.
+func writeInventoryMetrics(b *strings.Builder, s *service.Status) {
+	head(b, "causeway_stored_items", "gauge", "Ops, files and trust records that the node holds.")
+	for _, stock := range s.Inventory {
+		fmt.Fprintf(b, "causeway_stored_items{kind=%q} %d\n", stock.Kind, stock.Items)
+	}
+	head(b, "causeway_stored_bytes", "gauge", "Disk space that each kind of stored data takes.")
+	for _, kind := range slices.Sorted(maps.Keys(s.Disk)) {
+		fmt.Fprintf(b, "causeway_stored_bytes{kind=%q} %d\n", kind, s.Disk[kind])
+	}
+}
+
 // writeEdgeMetrics tells how edges are. The lag is the age of the oldest op that the core lacks.
 func writeEdgeMetrics(b *strings.Builder, edges []service.EdgeStatus, now time.Time) {
 	for _, m := range []struct {
@@ -191,7 +204,9 @@ func writeEdgeMetrics(b *strings.Builder, edges []service.EdgeStatus, now time.T
 			func(e *service.EdgeStatus) float64 { return max(now.Sub(e.Heard).Seconds(), 0) }},
 		{"causeway_edge_backlog_ops", "Ops written at an edge that too few core stores hold.",
 			func(e *service.EdgeStatus) float64 { return float64(e.Backlog) }},
-		{"causeway_edge_lag_seconds", "Age of the oldest of them.", func(e *service.EdgeStatus) float64 {
+		{"causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold.",
+			func(e *service.EdgeStatus) float64 { return float64(e.Files) }},
+		{"causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold.", func(e *service.EdgeStatus) float64 {
 			if e.BacklogSince == nil {
 				return 0
 			}

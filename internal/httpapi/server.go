@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -68,7 +67,11 @@ type Options struct {
 	// Traces tells of calls, and of what reaches readers; nil: nobody asked for it.
 	Traces *telemetry.Tracer
 	// Backup writes a copy of the whole node, as of one commit.
-	Backup func(ctx context.Context, to io.Writer) error
+	Backup service.Backup
+	// Verify checks a part of the node's stored data; nil: the node does not.
+	Verify func(context.Context, service.CheckAsk) (service.Checked, error)
+	// Serving returns an error if the node is a core node that has no quorum, or is incomplete. It may be nil.
+	Serving func() error
 }
 
 // Server serves the API. Both of its parts run together: HTTP serves, and
@@ -114,6 +117,7 @@ func newAPI(svc service.Service, o Options) *api {
 	a := &api{
 		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
 		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
+		verifies: service.ForAdministrators(o.Verify), serves: o.Serving,
 		digesting: make(chan struct{}, 1),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})

@@ -27,7 +27,7 @@ func (n *Node) IsAhead(space, id string) bool { return n.ahead.Load().Of(space, 
 
 // TidyFiles removes the files of a session that are not needed, and counts the others.
 func (n *Node) TidyFiles(space, id string) (int, error) {
-	n.files.tidy(space, id, false)
+	n.files.tidy(space, id)
 	list, err := n.files.disk.List(space, id)
 	return len(list), err
 }

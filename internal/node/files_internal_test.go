@@ -169,7 +169,7 @@ func TestFilesGoWithTheirSession(t *testing.T) {
 	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"id":"m2","role":"user","content":"`+idOf("redacted")+`"}`)
 	f.call("DELETE", "/v1/spaces/default/sessions/s/messages/m2", "")
 	count := func() int {
-		f.files.tidy("default", "s", false)
+		f.files.tidy("default", "s")
 		list, err := f.files.disk.List("default", "s")
 		if err != nil {
 			t.Fatal(err)

@@ -2,6 +2,8 @@ package node
 
 import (
 	"bytes"
+	"context"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -12,6 +14,27 @@ import (
 type keptFiles struct {
 	*fileKeeper
 	space, session string
+	wanted         map[protocol.File]bool // files that were here, and that a view has missed
+}
+
+// refetchWait is how long a model's view waits for files that were evicted or damaged.
+const refetchWait = 5 * time.Second
+
+// refetch fetches the files that a view has missed, and reports whether any came. Those that take too long are fetched
+// in the background.
+func (k keptFiles) refetch(ctx context.Context) (came bool) {
+	if len(k.wanted) == 0 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, refetchWait)
+	defer cancel()
+	for f := range k.wanted {
+		came = k.get(ctx, f) == nil || came // the view names a file that has not come
+	}
+	if ctx.Err() != nil {
+		k.want(k.space, k.session)
+	}
+	return came
 }
 
 // headBytes is how much of a file is read to know what it is: photos begin with what the camera notes.
@@ -25,6 +48,9 @@ func (k keptFiles) Find(name string) *modelapi.Kept {
 	f := protocol.File{Space: k.space, Session: k.session, ID: name}
 	head, size, err := k.disk.ReadPart(f, 0, headBytes)
 	if err != nil {
+		if k.disk.Wanted(f) {
+			k.wanted[f] = true
+		}
 		return nil
 	}
 	media, err := service.MediaType(bytes.NewReader(head))
@@ -36,6 +62,7 @@ func (k keptFiles) Find(name string) *modelapi.Kept {
 		if err != nil {
 			return nil
 		}
+		k.used(f)
 		return content
 	}}
 }

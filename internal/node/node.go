@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
@@ -36,7 +37,10 @@ type Config struct {
 	Cluster string
 	Version string // of the program, for the status
 	Spaces  []string
+	Data    string // the data directory; empty: that of the store
 	Store   store.Options
+	// FileCache is how many bytes of files an edge keeps, as far as the core has the others; zero: no limit.
+	FileCache uint64
 	// CoreTimeout is how long a write at level core waits for the quorum before
 	// it is answered as local and degraded.
 	CoreTimeout time.Duration
@@ -122,6 +126,11 @@ type Node struct {
 	remove     func(ctx context.Context, name string) error // a core node; nil at an edge
 	wire       service.Wire                                 // to the signals of other nodes; nil without a link
 
+	inventory inventory.Inventory
+	diskUse   diskUse
+	serves    func() error                                            // nil at an edge; see [Node.ServesWhile]
+	tellEdge  atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
+
 	files    *fileKeeper
 	rollouts *rollouts
 	live     atomic.Pointer[settings]
@@ -163,12 +172,14 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Limits = DefaultLimitsConfig()
 	}
 	n.admission, n.guard = newAdmission(cfg.Limits), n.newGuard()
-	n.files = newFileKeeper(n)
 	n.live.Store(configured(&cfg))
 	n.clockAhead.Store(true) // an earlier run may have had a wrong clock
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	n.files = newFileKeeper(n) // after settle, which may give the store a new identity
+	n.inventory.Hold(inventory.Ops, opsHolding{n})
+	n.inventory.Hold(inventory.Files, n.files)
 	if n.rollouts, err = newRollouts(n); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -220,6 +231,8 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "files", Run: n.keepFiles},
 		lifecycle.Part{Name: "wanted files", Run: n.fetchWanted},
+		lifecycle.Part{Name: "damaged files", Run: n.mendFiles},
+		lifecycle.Part{Name: "room for files", Run: n.keepRoom},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.watch},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -41,26 +42,20 @@ func (n *Node) Retire() bool {
 		return false
 	}
 	n.Degrade("retired", "the node was taken out of the cluster: it takes no more writes, and sends what it has")
+	n.inventory.Refill() // its disk will be wiped, so what the core confirmed long ago is not enough
 	return true
 }
 
 // Retired reports whether [Node.Retire] was called.
 func (n *Node) Retired() bool { return n.retired.Load() }
 
-// AllSent reports whether enough core stores hold everything that was written at a node that was
+// AllSent reports whether enough core nodes hold everything that was stored at a node that was
 // retired.
 func (n *Node) AllSent(ctx context.Context) (bool, error) {
 	st, err := n.Status(ctx) // first: who was let in before the node was retired may still write
 	if err != nil || st.Intake.Inside+st.Intake.Waiting > 0 {
 		return false, err
 	}
-	if st, err = n.Status(ctx); err != nil {
-		return false, err
-	}
-	for i := range st.Spaces {
-		if st.Spaces[i].Backlog > 0 {
-			return false, nil
-		}
-	}
-	return true, nil
+	st, err = n.Status(ctx)
+	return err == nil && inventory.AllSent(st.Inventory), err
 }

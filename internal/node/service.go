@@ -244,13 +244,17 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 	if err := n.carried(space); err != nil {
 		return p, err
 	}
+	kept := keptFiles{n.files, space, id, map[protocol.File]bool{}}
 	if q.Files == nil {
-		q.Files = keptFiles{n.files, space, id}
+		q.Files = kept
 	}
-	err = n.show(ctx, func(r session.Reader) error {
+	view := func(r session.Reader) (err error) {
 		p, err = session.ModelView(r, space, id, session.Query(q))
 		return err
-	})
+	}
+	if err = n.show(ctx, view); err == nil && kept.refetch(ctx) {
+		err = n.show(ctx, view)
+	}
 	for i := range p.Messages {
 		p.Messages[i].Durability = n.durability(space, p.Messages[i].Dot)
 	}
@@ -322,24 +326,15 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		Store: service.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
 			Problems: []string{}},
 	}
-	spaces, err := n.Spaces(ctx)
-	if err != nil {
-		return st, err
-	}
 	if stats.Failed != nil {
 		n.problems.set("store_failed", fmt.Sprintf(
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed), n.wall())
 	}
 	st.Intake, st.Guard, st.Retention = n.admission.status(), n.coreStatus(), n.retention()
-	st.Spaces = []service.SpaceStatus{}
-	for _, space := range spaces {
-		s, err := n.spaceStatus(space)
-		if err != nil {
-			return st, err
-		}
-		st.Spaces = append(st.Spaces, s)
+	st.Disk = n.diskBytes()
+	if err := n.inventory.Report(ctx, &st); err != nil {
+		return st, err
 	}
-	n.files.status(&st)
 	st.Degraded = n.problems.all()
 	n.mu.Lock()
 	report := n.report

@@ -137,8 +137,12 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 		s.node.cfg.Log.Warn("message dropped", slog.Int("bytes", len(data)), slog.Any("error", err))
 		return
 	}
-	if _, ok := m.(protocol.Receipts); ok {
+	switch m := m.(type) {
+	case protocol.Receipts:
 		s.node.Receipted()
+	case protocol.FileHeld:
+		s.node.files.lostAtCore(m.File)
+		return
 	}
 	s.Input(ctx, protocol.Received{Message: m})
 }

@@ -65,6 +65,10 @@ var (
 	ErrOtherHash = errors.New("content has another hash")
 	// ErrUploadMoved says that an upload does not go on there.
 	ErrUploadMoved = errors.New("the upload goes on elsewhere")
+	// ErrIncomplete says that a core node has yet to get data from the other core nodes.
+	ErrIncomplete = errors.New("the node is incomplete")
+	// ErrNoKind says that a node holds no such kind of data.
+	ErrNoKind = errors.New("the node holds no such kind of data")
 	// ErrBadCursor says that a page token was not made by this API.
 	ErrBadCursor = errors.New("bad page token")
 )
@@ -85,6 +89,8 @@ var codes = []struct {
 	{ErrSessionAway, "session_away"},
 	{session.ErrHistoryAway, "history_away"},
 	{session.ErrNoCheckpoint, "version_away"},
+	{ErrIncomplete, "not_ready"},
+	{ErrNoKind, "not_found"},
 	{ErrBadCursor, "bad_query"},
 	{ErrNoFile, "file_not_found"},
 	{ErrNoUpload, "upload_not_found"},

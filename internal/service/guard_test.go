@@ -77,7 +77,7 @@ func TestActsOfAdministrators(t *testing.T) {
 	t.Parallel()
 	errReached := errors.New("reached")
 	act := ForAdministrators(func(context.Context, int) (int, error) { return 0, errReached })
-	backup := GuardBackup(func(context.Context, io.Writer) error { return errReached })
+	backup := GuardBackup(func(context.Context, io.Writer, bool) error { return errReached })
 	for want, ctx := range map[error]context.Context{
 		token.ErrNeeded: t.Context(),
 		token.ErrMore:   WithClient(t.Context(), claims(t, "erase:* status")),
@@ -86,7 +86,7 @@ func TestActsOfAdministrators(t *testing.T) {
 		if _, err := act(ctx, 0); !errors.Is(err, want) {
 			t.Errorf("act: got %v, want %v", err, want)
 		}
-		if err := backup(ctx, io.Discard); !errors.Is(err, want) {
+		if err := backup(ctx, io.Discard, false); !errors.Is(err, want) {
 			t.Errorf("backup: got %v, want %v", err, want)
 		}
 	}

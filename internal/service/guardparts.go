@@ -182,15 +182,18 @@ func ForAdministrators[In, Out any](act func(context.Context, In) (Out, error)) 
 	}
 }
 
+// Backup writes a copy of a node. It refuses a core node that is incomplete, before it writes anything, unless partial is set.
+type Backup func(ctx context.Context, to io.Writer, partial bool) error
+
 // GuardBackup is [ForAdministrators] for a function that copies the node.
-func GuardBackup(backup func(context.Context, io.Writer) error) func(context.Context, io.Writer) error {
+func GuardBackup(backup Backup) Backup {
 	if backup == nil {
 		return nil
 	}
-	return func(ctx context.Context, to io.Writer) error {
+	return func(ctx context.Context, to io.Writer, partial bool) error {
 		if err := Check(ctx, Administer{}); err != nil {
 			return err
 		}
-		return backup(ctx, to)
+		return backup(ctx, to, partial)
 	}
 }

@@ -262,6 +262,9 @@ type Status struct {
 
 	Files     FilesStatus      `json:"files" doc:"that too few core nodes are known to have"`
 	Retention *RetentionStatus `json:"retention,omitempty"`
+
+	Inventory []Stock           `json:"inventory" doc:"what the node holds of each kind of data that other nodes hold too"`
+	Disk      map[string]uint64 `json:"disk_bytes" doc:"what each kind of stored data takes on the disk"`
 }
 
 // TrustStatus says who the node is in a founded cluster, and what it knows of others.
@@ -305,6 +308,7 @@ type EdgeStatus struct {
 	Attached     bool         `json:"attached" doc:"to this core node"`
 	Backlog      uint64       `json:"backlog" doc:"ops written there that too few core nodes hold"`
 	BacklogSince *time.Time   `json:"backlog_since,omitempty" doc:"when the oldest of them was written"`
+	Files        uint64       `json:"unsent_files" doc:"files stored there that too few core nodes hold"`
 	Sessions     uint64       `json:"sessions"`
 	BytesFree    uint64       `json:"bytes_free"`
 	Degraded     []EdgeMode   `json:"degraded"` // never nil
@@ -392,7 +396,7 @@ type CoreStatus struct {
 	Stores         int          `json:"stores"`
 	StoresRequired int          `json:"stores_required"`
 	Quorum         bool         `json:"quorum"`
-	Ready          bool         `json:"ready" doc:"there is a quorum, the streams were read since the start, and edges may attach"`
+	Ready          bool         `json:"ready" doc:"there is a quorum, and the node is complete: it has the ops and files of the other core nodes"`
 	Attached       []string     `json:"attached"` // names of attached nodes
 	Streams        []StreamInfo `json:"streams"`
 }

@@ -46,6 +46,13 @@ func (g *gauge) bytes() (uint64, error) {
 	return g.left, g.err
 }
 
+// Remeasure has the free space measured anew at the next question, after files were written or removed.
+func (s *Store) Remeasure() {
+	s.space.mu.Lock()
+	defer s.space.mu.Unlock()
+	s.space.at = time.Time{}
+}
+
 // admit is nil if the class may write. A disk that cannot be asked admits.
 func (g *gauge) admit(class Class) error {
 	need := g.reserve

@@ -127,7 +127,7 @@ function summary(status, { members, edges = [], link, core, role, node }, clock)
 }
 
 /** An edge as it says of itself. */
-function itself({ node, spaces, version, degraded }, link) {
+function itself({ node, spaces, files, version, degraded }, link) {
   const backlog = spaces.reduce((n, space) => n + space.backlog, 0);
   const [oldest] = spaces
     .map((space) => space.backlog_since)
@@ -140,6 +140,7 @@ function itself({ node, spaces, version, degraded }, link) {
     away: link?.since,
     backlog,
     backlog_since: oldest,
+    unsent_files: files.waiting,
     version,
     degraded,
   };
@@ -247,7 +248,7 @@ function table(edges, pasts, self) {
       clockOf(clock),
       version,
     ];
-    const bad = [up === false, backlog > 0, lag >= 1, clock?.alarm];
+    const bad = [up === false, backlog > 0 || edge.unsent_files > 0, lag >= 1, clock?.alarm];
     return h(
       "tr",
       { key: node },
@@ -277,10 +278,11 @@ function table(edges, pasts, self) {
 
 const linkOf = ({ up, core, away }) => (up ? core : `cut off for ${span(since(away))}`);
 
-function waiting({ node, backlog, up, backlog_since: oldest }, self) {
-  if (node === self && backlog) return h("a", { href: "#sessions?pending=true" }, plural(backlog, "change"));
-  if (!backlog) return up === false && node !== self ? "not known" : "nothing";
-  return [plural(backlog, "change"), up === false && " when last heard", oldest && [", oldest ", moment(oldest)]];
+function waiting({ node, backlog, unsent_files: files, up, backlog_since: oldest }, self) {
+  if (!backlog && !files) return up === false && node !== self ? "not known" : "nothing";
+  const unsent = [backlog && plural(backlog, "change"), files && plural(files, "file")].filter(Boolean).join(", ");
+  if (node === self) return backlog ? h("a", { href: "#sessions?pending=true" }, unsent) : unsent;
+  return [unsent, up === false && " when last heard", oldest && [", oldest ", moment(oldest)]];
 }
 
 /** The last hour as a line, the present at the right. least is what the height stands for if there was no more. */

@@ -1,0 +1,103 @@
+package inventory
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// Fate says what a backup does with a kind of data.
+type Fate uint8
+
+const (
+	// Restored data is in a backup, and comes back with it.
+	Restored Fate = iota + 1
+	// Personal data is about the node itself. It comes back when that node is restored, but not for a new node.
+	Personal
+	// Remade data does not come back: the node makes it again, or gets it from the cluster.
+	Remade
+	// Secret data is never in a backup, which is not encrypted.
+	Secret
+)
+
+// Kind is one kind of data that a node stores.
+type Kind struct {
+	Name string
+	Fate Fate
+	// Paths are patterns, as for [path.Match], of the files and directories of this kind. They are relative to the data
+	// directory. A core node has its store in the subdirectory [CoreStore], which the patterns leave out.
+	Paths []string
+	// Keys are prefixes of the records of this kind in the store. Records that no kind names belong to [Ops].
+	Keys []string
+}
+
+// Names of the kinds that other nodes hold too. A running node has a [Holding] for each.
+const (
+	// Ops are the ops, and all that is built from them. Rollouts and the positions of change feeds are sessions, so
+	// they are ops too.
+	Ops = "ops"
+	// Files are the files of sessions.
+	Files = "files"
+	// Trust are the signed records of which nodes and tokens count. Only a cluster with certificates has them.
+	Trust = "trust"
+)
+
+// CoreStore is the subdirectory in which a core node has its store.
+const CoreStore = "store"
+
+// NodeKeys begins the keys of all records that are about the node and not about a space. Each must be listed in [Kinds].
+const NodeKeys = "n/"
+
+// Kinds lists everything that a node stores. A path or a key belongs to the first kind that names it.
+var Kinds = []Kind{
+	{Name: Ops, Fate: Restored, Paths: []string{"db", "journal-*", "highwater"},
+		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/kinds", "n/labels", "n/names", "n/part", "n/report/",
+			"n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
+	{Name: Files, Fate: Restored, Paths: []string{"files"}},
+	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json"}},
+	// What the node has written under, which neighbours and guests it has, and what its applications said of rollouts.
+	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/guest/", "n/rollout/"}},
+	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
+	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
+	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},
+	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
+	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal"},
+		Paths: []string{"identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json"}},
+}
+
+// OfKey returns the kind of a record of the store. It reports false for a record under [NodeKeys] that no kind lists;
+// such a record is treated like [Ops].
+func OfKey(key string) (kind Kind, listed bool) {
+	if !strings.HasPrefix(key, NodeKeys) {
+		return Kinds[0], true
+	}
+	for _, k := range Kinds {
+		if slices.ContainsFunc(k.Keys, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {
+			return k, true
+		}
+	}
+	return Kinds[0], false
+}
+
+// OfPath returns the kind of a file or directory, which is named with slashes and relative to the data directory.
+func OfPath(name string) (kind Kind, listed bool) {
+	name = strings.TrimPrefix(name, CoreStore+"/")
+	for _, k := range Kinds {
+		for _, pattern := range k.Paths {
+			if within(pattern, name) {
+				return k, true
+			}
+		}
+	}
+	return Kind{}, false
+}
+
+// within reports whether name, or a directory above it, matches the pattern.
+func within(pattern, name string) bool {
+	for ; name != "." && name != "/"; name = path.Dir(name) {
+		if matches, err := path.Match(pattern, name); err == nil && matches {
+			return true
+		}
+	}
+	return false
+}

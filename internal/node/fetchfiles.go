@@ -1,0 +1,239 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// FetchFiles says how files are fetched that are not here: from one of these core nodes.
+func (n *Node) FetchFiles(way FileWay, cores func() []string) {
+	n.files.mu.Lock()
+	defer n.files.mu.Unlock()
+	n.files.way, n.files.others = &way, cores
+}
+
+// wayToCore returns nil if the node has no core, or is the only core node.
+func (k *fileKeeper) wayToCore() *FileWay {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.way
+}
+
+// get fetches a file from the core, for fetchWait at most.
+func (k *fileKeeper) get(ctx context.Context, f protocol.File) error {
+	if k.wayToCore() == nil {
+		if k.disk.Wanted(f) && !k.node.cfg.Alone { // an edge may bring it
+			return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
+		}
+		return fmt.Errorf("%s: %w", f.ID, refusal.ErrNoFile)
+	}
+	ctx, cancel := context.WithTimeout(ctx, fetchWait)
+	defer cancel()
+	return k.fetchOnce(ctx, f, k.reachable())
+}
+
+// fetchOnce tries each of the core nodes for a file, or waits for whoever does so already.
+func (k *fileKeeper) fetchOnce(ctx context.Context, f protocol.File, cores []string) error {
+	if !k.enter(f) {
+		return k.await(ctx, f)
+	}
+	defer k.leave(f)
+	for _, core := range cores {
+		err := k.fetchFrom(ctx, *k.wayToCore(), core, f)
+		if err == nil {
+			k.changed(f.Space, f.Session) // the session may have been erased meanwhile
+			return nil
+		}
+		if err := k.told(err); errors.Is(err, refusal.ErrDiskReserve) {
+			return fmt.Errorf("%s cannot be fetched: %w", f.ID, err)
+		}
+	}
+	return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
+}
+
+// want has the files of a session fetched for somebody who is about to come.
+func (k *fileKeeper) want(space, id string) {
+	select {
+	case k.wanted <- [2]string{space, id}:
+	default: // too many at once: each is fetched when somebody looks
+	}
+}
+
+// fetchWanted fetches the files of sessions that are wanted, until ctx ends.
+func (n *Node) fetchWanted(ctx context.Context) error {
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case at := <-n.files.wanted:
+			n.awaitSession(ctx, at[0], at[1], fetchWait)
+			if err := n.files.fetchAll(ctx, at[0], at[1]); err != nil && ctx.Err() == nil {
+				n.cfg.Log.Info("files not fetched beforehand", slog.String("space", at[0]), slog.String("session", at[1]), slog.Any("error", err))
+			}
+		}
+	}
+}
+
+func (k *fileKeeper) fetchAll(ctx context.Context, space, id string) error {
+	var named map[string]bool
+	err := k.node.show(ctx, func(r session.Reader) (err error) {
+		named, _, err = session.FilesNamed(r, space, id)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, name := range k.missing(space, id, slices.Sorted(maps.Keys(named))) {
+		err = errors.Join(err, k.fetchWhole(ctx, protocol.File{Space: space, Session: id, ID: name}))
+	}
+	return err
+}
+
+// fetchWhole fetches a file in as many tries as bring it further.
+func (k *fileKeeper) fetchWhole(ctx context.Context, f protocol.File) error {
+	for before := int64(0); ; {
+		err := k.get(ctx, f)
+		if err == nil {
+			return nil
+		}
+		held, _, fault := k.disk.Held(f)
+		if fault != nil || held <= before || ctx.Err() != nil {
+			return errors.Join(err, fault)
+		}
+		before = held
+	}
+}
+
+// enter says that somebody fetches a file; false: somebody does already.
+func (k *fileKeeper) enter(f protocol.File) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.fetching[f] != nil {
+		return false
+	}
+	k.fetching[f] = make(chan struct{})
+	return true
+}
+
+func (k *fileKeeper) leave(f protocol.File) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	close(k.fetching[f])
+	delete(k.fetching, f)
+}
+
+// await waits until somebody else has fetched a file.
+func (k *fileKeeper) await(ctx context.Context, f protocol.File) error {
+	k.mu.Lock()
+	done := k.fetching[f]
+	k.mu.Unlock()
+	if done != nil {
+		select {
+		case <-done:
+		case <-ctx.Done():
+		}
+	}
+	if _, whole, err := k.disk.Held(f); err != nil || !whole {
+		return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
+	}
+	return nil
+}
+
+var errNotThere = errors.New("the core node does not have it")
+
+func (k *fileKeeper) fetchFrom(ctx context.Context, way FileWay, core string, f protocol.File) error {
+	ctx, cancel := context.WithCancel(ctx) // ends the answers that come after the fetch is over
+	defer cancel()
+	done := make(chan error, 1)
+	calls := make(chan func())
+	fetch := loop.Fetch{Host: &fetchHost{k, way, ctx, calls, core}, File: f}
+	fetch.Do(func(err error) { done <- err })
+	for {
+		select {
+		case err := <-done:
+			return err
+		case call := <-calls:
+			call()
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// fetchHost implements [loop.FetchHost].
+type fetchHost struct {
+	k     *fileKeeper
+	way   FileWay
+	ctx   context.Context
+	calls chan func() // closed by nobody
+	core  string
+}
+
+func (h *fetchHost) Now() protocol.Instant { return h.k.node.running() }
+
+func (h *fetchHost) Held(f protocol.File) (int64, error) {
+	held, _, err := h.k.disk.Held(f)
+	return held, err
+}
+
+func (h *fetchHost) Ask(ask protocol.FileAsk, then func(*protocol.FilePart, error)) {
+	answered := func(data []byte, err error) {
+		var part *protocol.FilePart
+		var m protocol.Message
+		if err == nil {
+			m, err = protocol.DecodeMessage(data)
+		}
+		if got, ok := m.(protocol.FilePart); ok && got.File == ask.File {
+			part = &got
+		} else if err == nil {
+			err = errNotThere
+		}
+		select {
+		case h.calls <- func() { then(part, err) }:
+		case <-h.ctx.Done():
+		}
+	}
+	data, err := protocol.AppendMessage(nil, ask)
+	if err != nil {
+		go answered(nil, err)
+		return
+	}
+	h.way.Ask(protocol.FileSubject(h.core), data, fileAnswer, answered)
+}
+
+func (h *fetchHost) Add(part protocol.FilePart) (int64, bool, error) {
+	return h.k.disk.Add(part, false)
+}
+
+// awaitSession waits for a session that may still be on its way.
+func (n *Node) awaitSession(ctx context.Context, space, id string, left time.Duration) {
+	if id == "" || left <= 0 {
+		return
+	}
+	woken, wake := waker()
+	defer n.hub.watch(topic{space, id}, wake)()
+	timer := time.NewTimer(left)
+	defer timer.Stop()
+	for {
+		if at, err := n.Held(space, id); err != nil || !at.IsEmpty() {
+			return // whoever reads the session reports a fault
+		}
+		select {
+		case <-woken:
+		case <-timer.C:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}

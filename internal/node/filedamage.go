@@ -1,0 +1,137 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// askEdgesEvery is the pause between two calls to the edges for a damaged file that no core node has.
+const askEdgesEvery = time.Minute
+
+// foundDamaged is told of a file that was taken out of use.
+func (k *fileKeeper) foundDamaged(f protocol.File, why error) {
+	k.node.cfg.Log.Error("file is damaged, and is fetched again", fileAttrs(f), slog.Any("error", why))
+	k.forget(f)
+	k.noteDamaged(f)
+}
+
+func (k *fileKeeper) noteDamaged(f protocol.File) {
+	k.mu.Lock()
+	k.damaged[f] = time.Time{}
+	k.mu.Unlock()
+	k.stillDamaged()
+	nudge(k.mending)
+}
+
+// stillDamaged returns the damaged files that are neither replaced nor removed yet, and keeps their degraded mode.
+func (k *fileKeeper) stillDamaged() []protocol.File {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for f := range k.damaged {
+		if !k.disk.Wanted(f) {
+			delete(k.damaged, f)
+		}
+	}
+	list := slices.SortedFunc(maps.Keys(k.damaged), func(a, b protocol.File) int { return compareFiles(fileWaiting{File: a}, b) })
+	example := ""
+	if len(list) > 0 {
+		example = describeFile(list[0])
+	}
+	k.node.named("file_damaged", len(list) > 0, "%d files are damaged, and no good copy has come yet; one is %s", len(list), example)
+	return list
+}
+
+// mendFiles replaces damaged files with good copies from other nodes, until ctx ends.
+func (n *Node) mendFiles(ctx context.Context) error {
+	k := n.files
+	tick := time.NewTicker(filesLook)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		case <-k.mending:
+		}
+		for _, f := range k.stillDamaged() {
+			if err := k.fetchWhole(ctx, f); err != nil {
+				n.cfg.Log.Debug("damaged file not fetched", fileAttrs(f), slog.Any("error", err))
+				k.askEdges(f)
+			}
+		}
+		k.stillDamaged()
+	}
+}
+
+// edgesAnswer is how long a backup or a check waits for an edge to bring a file.
+const edgesAnswer = 3 * time.Second
+
+// mendNow waits for a good copy of a damaged file for a short while, and reports whether one is here.
+func (k *fileKeeper) mendNow(ctx context.Context, f protocol.File) bool {
+	if k.fetchWhole(ctx, f) == nil {
+		return true
+	}
+	if k.node.tellEdge.Load() == nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, edgesAnswer) // mendFiles has asked them
+	defer cancel()
+	tick := time.NewTicker(edgesAnswer / 30)
+	defer tick.Stop()
+	for k.disk.Wanted(f) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-tick.C:
+		}
+	}
+	return true
+}
+
+// TellEdgesThrough sets how a core node sends a message to an edge.
+func (n *Node) TellEdgesThrough(publish func(subject string, data []byte) error) {
+	n.tellEdge.Store(&publish)
+}
+
+// askEdges tells the nodes that wrote in a file's session that this core node has lost the file. An edge that has only
+// read the file offers it within a day.
+func (k *fileKeeper) askEdges(f protocol.File) {
+	publish := k.node.tellEdge.Load()
+	k.mu.Lock()
+	asked, damaged := k.damaged[f]
+	due := publish != nil && damaged && time.Since(asked) >= askEdgesEvery
+	if due {
+		k.damaged[f] = time.Now()
+	}
+	k.mu.Unlock()
+	if !due {
+		return
+	}
+	data, err := protocol.AppendMessage(nil, protocol.FileHeld{File: f})
+	writers, unread := k.node.Held(f.Space, f.Session)
+	if err = errors.Join(err, unread); err == nil {
+		told := map[string]bool{k.node.cfg.Name: true}
+		for origin := range writers.All() {
+			if name := origin.Node(); !told[name] {
+				told[name] = true
+				err = errors.Join(err, (*publish)(protocol.DeliverSubject(name), data))
+			}
+		}
+	}
+	if err != nil {
+		k.node.cfg.Log.Warn("edges not asked for a damaged file", fileAttrs(f), slog.Any("error", err))
+	}
+}
+
+// lostAtCore acts on a core node's word that it has lost a file.
+func (k *fileKeeper) lostAtCore(f protocol.File) {
+	if _, err := k.sendAgain(f); err != nil {
+		k.node.cfg.Log.Warn("file that the core has lost is not marked", fileAttrs(f), slog.Any("error", err))
+	}
+}

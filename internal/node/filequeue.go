@@ -1,0 +1,134 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/files"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// fileWaiting is a file that too few core nodes are known to have.
+type fileWaiting struct {
+	protocol.File
+	size  int64
+	since time.Time
+	cores []string // that have it
+}
+
+// stored notes a file that is to go to core nodes.
+func (k *fileKeeper) stored(f protocol.File, size int64) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.node.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
+		return // its mark stays: there may be a core one day
+	}
+	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
+	if !known {
+		k.waiting = slices.Insert(k.waiting, at, fileWaiting{File: f, size: size, since: k.node.wall()})
+	}
+	for come := range k.come {
+		nudge(come)
+	}
+}
+
+func compareFiles(w fileWaiting, f protocol.File) int {
+	return cmp.Or(cmp.Compare(w.Space, f.Space), cmp.Compare(w.Session, f.Session), cmp.Compare(w.ID, f.ID))
+}
+
+// behind gives the next file that a core node is to get.
+func (k *fileKeeper) behind(core string, f protocol.File) (next protocol.File, size int64, ok bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
+	if known {
+		at++
+	}
+	for _, w := range k.waiting[at:] {
+		if k.enough == AllCores && slices.Contains(w.cores, core) {
+			continue
+		}
+		return w.File, w.size, true
+	}
+	return next, 0, false
+}
+
+// AllCores, for [Node.EnoughCores], is what a core node uses: it brings a file to each of the others itself.
+const AllCores = 0
+
+// held notes that a core node has a file, as others may: so many in all.
+func (k *fileKeeper) held(core string, f protocol.File, cores int) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
+	if !known {
+		return
+	}
+	w := &k.waiting[at]
+	if !slices.Contains(w.cores, core) {
+		w.cores = append(w.cores, core)
+	}
+	done := k.enough != AllCores && cores >= k.enough || k.enough == AllCores && len(w.cores) >= k.peers()
+	if !done {
+		return
+	}
+	k.waiting = slices.Delete(k.waiting, at, at+1)
+	if err := k.disk.Settle(f); err != nil {
+		k.node.cfg.Log.Warn("file is brought to the core again after a restart", slog.Any("error", err))
+	}
+}
+
+// peers is how many other core nodes there are; at a core node.
+func (k *fileKeeper) peers() int { return k.node.cfg.Cores - 1 }
+
+// cores is how many core nodes are known to have a file that this core node has.
+func (k *fileKeeper) cores(f protocol.File) int {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if at, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits {
+		return 1 + len(k.waiting[at].cores)
+	}
+	if !k.scanned.Load() && k.disk.Waits(f) { // since an earlier run
+		return 1
+	}
+	return 1 + k.peers()
+}
+
+// status says what is not at the core yet.
+func (k *fileKeeper) status(st *service.Status) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for i := range k.waiting {
+		w := &k.waiting[i]
+		st.Files.Waiting++
+		st.Files.Bytes += w.size
+		if st.Files.Since == nil || w.since.Before(*st.Files.Since) {
+			st.Files.Since = new(w.since.UTC())
+		}
+	}
+}
+
+// forget has a file brought nowhere.
+func (k *fileKeeper) forget(f protocol.File) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if at, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits {
+		k.waiting = slices.Delete(k.waiting, at, at+1)
+	}
+}
+
+// sendAgain has a file brought to core nodes again, because one of them has lost it. It reports false if the file is
+// not here.
+func (k *fileKeeper) sendAgain(f protocol.File) (bool, error) {
+	k.forget(f) // with what was known of who has it
+	size, err := k.disk.Unsettle(f)
+	if errors.Is(err, files.ErrUnknown) {
+		return false, nil
+	}
+	k.stored(f, size) // also without the mark, as on a full disk
+	return true, err
+}

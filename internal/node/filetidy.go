@@ -1,0 +1,184 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/files"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+const (
+	filesLook  = 10 * time.Second // between looks at sessions that have changed
+	filesGrace = 24 * time.Hour   // for a file that no message names, and for an upload that stopped
+	filesFirst = time.Hour        // after the start until all sessions with files are read, which a start should not do
+)
+
+// keepFiles removes files that are not needed, until ctx ends. It looks at all sessions each day, and at those that
+// have changed in between.
+func (n *Node) keepFiles(ctx context.Context) error {
+	k := n.files
+	all := time.Now().Add(filesFirst)
+	tick := time.NewTicker(filesLook)
+	defer tick.Stop()
+	for {
+		var err error
+		switch {
+		case !k.scanned.Load():
+			err = errors.Join(k.disk.Count(), k.eachSession(ctx, k.recall))
+			k.scanned.Store(err == nil)
+		case time.Now().After(all):
+			all = time.Now().Add(filesGrace)
+			err = k.eachSession(ctx, func(space, id string) error { k.tidy(space, id); return nil })
+		}
+		if err != nil && ctx.Err() == nil {
+			n.cfg.Log.Warn("files not looked through", slog.Any("error", err))
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		k.mu.Lock()
+		touched := k.touched
+		k.touched = make(map[[2]string]bool)
+		clear(k.sought)
+		k.mu.Unlock()
+		for at := range touched {
+			k.tidy(at[0], at[1])
+		}
+	}
+}
+
+// eachSession calls visit for each session that has files. A damaged label is logged, and stops nothing.
+func (k *fileKeeper) eachSession(ctx context.Context, visit func(space, id string) error) error {
+	for s, err := range k.disk.Sessions() {
+		if errors.Is(err, files.ErrDamaged) {
+			k.node.cfg.Log.Error("files of a session are passed over", slog.Any("error", err))
+			continue
+		}
+		if err == nil {
+			err = visit(s.Space, s.ID)
+		}
+		if err = errors.Join(err, ctx.Err()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recall takes up what an earlier run left to do for a session: files to remove, to send or to fetch again.
+func (k *fileKeeper) recall(space, id string) error {
+	if k.erased(space, id) {
+		k.tidy(space, id)
+		return nil
+	}
+	entries, err := k.disk.List(space, id)
+	for _, e := range entries {
+		if e.Waits {
+			k.stored(protocol.File{Space: space, Session: id, ID: e.ID}, e.Size)
+		}
+	}
+	damaged, other := k.disk.ListDamaged(space, id)
+	for _, e := range damaged {
+		k.noteDamaged(protocol.File{Space: space, Session: id, ID: e.ID})
+	}
+	return errors.Join(err, other)
+}
+
+// changed notes sessions whose files may have to go.
+func (k *fileKeeper) changed(space string, sessions ...string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, id := range sessions {
+		k.touched[[2]string{space, id}] = true
+	}
+}
+
+// tidy removes the files of a session that are not needed.
+func (k *fileKeeper) tidy(space, id string) {
+	// Stale also without a finished file: abandoned uploads count against the session's limit.
+	if err := errors.Join(k.dropUnneeded(space, id), k.disk.Stale(space, id, filesGrace)); err != nil {
+		k.node.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
+	}
+}
+
+func (k *fileKeeper) dropUnneeded(space, id string) error {
+	if !k.disk.Has(space, id) {
+		return nil
+	}
+	entries, err := k.disk.List(space, id)
+	damaged, other := k.disk.ListDamaged(space, id)
+	if err := errors.Join(err, other); err != nil {
+		return err
+	}
+	entries = append(entries, damaged...)
+	old := func(e files.Entry) bool { return time.Since(e.Since) > filesGrace }
+	if !slices.ContainsFunc(entries, old) && !k.erased(space, id) {
+		return nil // no need to read the messages
+	}
+	need, err := k.needOf(space, id)
+	if err != nil {
+		return err
+	}
+	for _, e := range entries {
+		if f := (protocol.File{Space: space, Session: id, ID: e.ID}); !need.keeps(e.ID, time.Since(e.Since)) {
+			k.forget(f)
+			if err := k.disk.Drop(f); err != nil {
+				return err
+			}
+		}
+	}
+	if len(damaged) > 0 {
+		nudge(k.mending)
+	}
+	if need.gone {
+		return k.disk.DropAll(space, id)
+	}
+	return nil
+}
+
+// erased reports whether a session is known to be erased or forgotten.
+func (k *fileKeeper) erased(space, id string) bool {
+	return errors.Is(k.node.View(func(r session.Reader) error {
+		_, err := session.View(r, space, id)
+		return err
+	}), session.ErrSessionErased)
+}
+
+// fileNeed says which files a session needs.
+type fileNeed struct {
+	gone  bool            // the session was erased or forgotten
+	known bool            // named is all that the session names
+	named map[string]bool // by id
+}
+
+// keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
+func (n fileNeed) keeps(id string, age time.Duration) bool {
+	return !n.gone && (!n.known || n.named[id] || age <= filesGrace)
+}
+
+func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
+	err = k.node.View(func(r session.Reader) (err error) {
+		need.named, need.gone, err = session.FilesNamed(r, space, id)
+		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
+			return nil
+		}
+		own := func(o vclock.Origin) bool { return o.Node() == k.node.cfg.Name }
+		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones
+		need.known = !waits
+		return errors.Join(err, bad)
+	})
+	if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionExpired) {
+		return fileNeed{}, nil // it may come; and one that expired is erased when it is forgotten
+	}
+	// A core node that is being filled may have the session, and lack the message that names a file.
+	need.known = need.known && !k.node.coreFills()
+	return need, err
+}

@@ -1,0 +1,71 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"log/slog"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/backup"
+	"github.com/causeway-sync/causeway/internal/inventory"
+)
+
+// Inventory returns what the node holds. Whoever keeps a further kind of data for the node adds its holding.
+func (n *Node) Inventory() *inventory.Inventory { return &n.inventory }
+
+// Backup implements [service.Backup]. Others read and write meanwhile.
+func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
+	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Program: n.cfg.Version, At: n.wall().UTC()}
+	if err := n.inventory.Complete(); err != nil {
+		if !partial {
+			return err
+		}
+		head.Partial = err.Error()
+	}
+	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))
+	return backup.Write(ctx, to, head, n.inventory.Save)
+}
+
+// ServesWhile sets what else a core node needs, beside being complete, to be of use to edges. Call it before the API
+// is served.
+func (n *Node) ServesWhile(check func() error) { n.serves = check }
+
+// Serving returns an error if the node is a core node that has no quorum, or is incomplete.
+func (n *Node) Serving() error {
+	if n.serves != nil {
+		if err := n.serves(); err != nil {
+			return err
+		}
+	}
+	return n.inventory.Complete()
+}
+
+// measureEvery is how long the measured sizes of directories are used.
+const measureEvery = 10 * time.Second
+
+// diskUse remembers what the kinds of data took on the disk.
+type diskUse struct {
+	mu    sync.Mutex // guards what follows
+	at    time.Time
+	bytes map[string]uint64
+}
+
+// diskBytes says what each kind of data takes on the disk. A status does not fail for lack of that.
+func (n *Node) diskBytes() map[string]uint64 {
+	u := &n.diskUse
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if time.Since(u.at) > measureEvery {
+		var err error
+		if u.bytes, err = inventory.Measure(cmp.Or(n.cfg.Data, n.cfg.Store.Dir)); err != nil {
+			n.cfg.Log.Warn("size of the data directory not known", slog.Any("error", err))
+		}
+		u.at = time.Now()
+	}
+	bytes := make(map[string]uint64, len(u.bytes)+1)
+	maps.Copy(bytes, u.bytes)
+	return bytes
+}
