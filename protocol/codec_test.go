@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello")},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart},
@@ -90,6 +90,8 @@ func samples() []Message {
 		ResumeAsk{"till-7~abcdefgh", 3, "i1"},
 		Pack{[]Frame{NewFrame(Feed{"s1", "edge-1~a"}, Head{}, [][]byte{[]byte("op")}), NewFrame(Feed{"s2", "edge-2~a"}, Head{}, [][]byte{[]byte("x")})}},
 		ResumeTold{ResumeAsk{"till-7~abcdefgh", 3, "i1"}, "core-1", 3, 2, true},
+		FileListAsk{"0f/" + fileID},
+		FileList{[]FileListed{{File{"default", "s", fileID}, 1_767_366_245_678, true}}, "0f/" + fileID},
 	}
 }
 
@@ -103,6 +105,7 @@ func moreSamples() []Message {
 		SessionAsk{Space: "s1", Session: "s", Bytes: FrameBytesBudget},
 		DigestAsk{Node: "edge-1", Space: "s1", Brief: true},
 		Heartbeat{Attachment: 3, N: 1, Elected: 4, CutOff: true},
+		NodeReport{Node: "edge-1", Files: 3},
 	}
 }
 

@@ -87,7 +87,7 @@ func (p *process) host() string { return strings.TrimPrefix(p.url, "http://") }
 // ready waits until the node takes writes.
 func (p *process) ready(ctx context.Context) error {
 	return until(ctx, 30*time.Second, func() (bool, error) {
-		res, err := http.Get(p.url + "/readyz")
+		res, err := http.Get(p.url + "/readyz?durability=local")
 		if err != nil {
 			return false, nil
 		}

@@ -50,6 +50,7 @@ var layers = map[string]int{
 	"internal/credentials":         53, // follows trust
 	"internal/secret":              55, // follows credentials
 	"internal/service":             57, // follows loop and intake
+	"internal/inventory":           58, // follows service
 	"internal/telemetry":           50,
 	"internal/redislist":           25, // follows session; the permission check reads it too
 	"internal/rollout":             30, // follows session

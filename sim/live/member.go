@@ -135,7 +135,7 @@ func (m *member) ready(ctx context.Context, c *child) error {
 		if !c.alive() {
 			return &startError{m.lane, lastWords(c.said())}
 		}
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.url()+"/readyz", nil)
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.url()+"/readyz?durability=local", nil)
 		if err != nil {
 			return fmt.Errorf("%s: %w", m.lane, err)
 		}
