@@ -15,6 +15,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/audit"
 	"github.com/causeway-sync/causeway/internal/gossip"
+	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -246,11 +247,33 @@ func (c *Core) administer(ctx context.Context, ask trust.AdminAsk) (told trust.A
 	return told, err
 }
 
-// invite makes an invitation that leads to this core node, and to others if at names none.
+// invitationAddresses gives the addresses for an invitation: this node's first, then those of the
+// other core nodes. A new core node is sent to this node alone, which has the root key.
+func (c *Core) invitationAddresses(role string) []string {
+	addrs := c.addresses()
+	if role == peers.Core {
+		return addrs
+	}
+	var all []string
+	c.ledger.Read(func(b *trust.Ledger) { all, _ = b.Cores() })
+	for _, addr := range all {
+		if !slices.Contains(addrs, addr) && len(addrs) < trust.MaxCores {
+			addrs = append(addrs, addr)
+		}
+	}
+	return addrs
+}
+
+// invite makes an invitation that leads to the addresses of at, or else to the core nodes.
 func (c *Core) invite(ctx context.Context, i trust.Invited, at []string) ([]string, error) {
+	for _, addr := range at {
+		if err := link.CheckAddress(addr); err != nil {
+			return nil, fmt.Errorf("%w: %w", err, trust.ErrInvalid)
+		}
+	}
 	line := trust.Invitation{Cores: at, Core: i.Role == peers.Core}
 	if len(at) == 0 {
-		line.Cores = c.addresses()
+		line.Cores = c.invitationAddresses(i.Role)
 	}
 	line.Of(trust.Fingerprint(c.own.Root))
 	if _, err := rand.Read(line.ID[:]); err != nil {

@@ -30,6 +30,9 @@ type Config struct {
 	API string `yaml:"api" help:"where the HTTP API listens, HOST:PORT"`
 	// NATS is where edges connect, HOST:PORT.
 	NATS string `yaml:"nats" help:"where edges connect, HOST:PORT"`
+	// WebSocket is where edges connect by WebSocket, HOST:PORT: plain HTTP, for a server in front
+	// of the core such as nginx. It needs a cluster with certificates. Empty: nowhere.
+	WebSocket string `yaml:"websocket" help:"where edges connect by WebSocket, behind nginx or an ingress, HOST:PORT"`
 	// Cluster is where the other core nodes connect, HOST:PORT. Not used by a
 	// core of one node.
 	Cluster string `yaml:"cluster" help:"where the other core nodes connect, HOST:PORT"`
@@ -149,7 +152,7 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize(), node.CheckVersions(c.Versions))
+	errs = append(errs, c.checkSize(), c.checkWebSocket(), node.CheckVersions(c.Versions))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))
@@ -163,6 +166,16 @@ func (c Config) Validate() error {
 
 // RootKeyRef is the reference to the key of the cluster's root.
 func (c Config) RootKeyRef() secret.Ref { return secret.Ref{Key: "root_key", From: c.RootKey} }
+
+// checkWebSocket refuses the listener without certificates, also on loopback and with Insecure: the
+// server in front of it opens it to the world.
+func (c Config) checkWebSocket() error {
+	if c.WebSocket != "" && !credentials.Exist(c.Data) {
+		return &config.FieldError{Path: "websocket", Got: fmt.Sprintf("%q", c.WebSocket),
+			Rule: "none until the cluster has certificates (causeway cluster found)"}
+	}
+	return config.CheckListenOrNone("websocket", c.WebSocket, true)
+}
 
 func (c Config) checkSize() error {
 	n, named := c.Nodes(), c.named()

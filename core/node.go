@@ -44,6 +44,7 @@ type Core struct {
 	ring     *gossip.Ring // nil without gossip
 	shared   node.SharedNames
 	listener net.Listener
+	sockets  net.Listener // for edges that come by WebSocket; nil: none
 	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
 	ledger   *ledger          // nil likewise
@@ -93,6 +94,11 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	}
 	if c.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return err
+	}
+	if cfg.WebSocket != "" {
+		if c.sockets, err = front.ListenLater(ctx, "websocket", cfg.WebSocket, log); err != nil {
+			return err
+		}
 	}
 	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
 	opts.Log = log
@@ -232,6 +238,9 @@ func (c *Core) close() error {
 	if c.node != nil {
 		errs = append(errs, c.node.Close())
 	}
+	if c.sockets != nil {
+		errs = append(errs, c.sockets.Close())
+	}
 	if c.listener != nil {
 		errs = append(errs, c.listener.Close())
 	}
@@ -288,6 +297,9 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.passOn},
 			lifecycle.Part{Name: "identities", Run: c.identities}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
 			lifecycle.Part{Name: "nodes", Run: c.watchNodes})
+	}
+	if c.sockets != nil {
+		parts = append(parts, lifecycle.Part{Name: "websocket", Run: c.serveWebSocket})
 	}
 	if c.cfg.PackFrames {
 		parts = append(parts, lifecycle.Part{Name: "packing", Run: c.packFrames})

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/gossip"
+	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/secret"
 	"github.com/causeway-sync/causeway/protocol"
@@ -28,9 +29,9 @@ type Config struct {
 	Data string `yaml:"data" help:"directory of the store"`
 	// API is where the HTTP API listens, HOST:PORT.
 	API string `yaml:"api" help:"where the HTTP API listens, HOST:PORT"`
-	// Core lists NATS addresses of core nodes, nats://HOST:PORT; any of them
+	// Core lists addresses of core nodes, nats://HOST:PORT or wss://HOST/PATH; any of them
 	// will do. Empty: those that gossip tells of; without Join the edge works alone.
-	Core []string `yaml:"core" help:"NATS addresses of core nodes, nats://HOST:PORT with commas; none: those found by --join"`
+	Core []string `yaml:"core" help:"addresses of core nodes, nats://HOST:PORT or wss://HOST/PATH with commas; none: those found by --join"`
 	// Gossip is where the other edges of the site reach this one, HOST:PORT, UDP
 	// and TCP. Empty: the edge calls others and nobody calls it.
 	Gossip string `yaml:"gossip" help:"where the edges of the site find each other, HOST:PORT, UDP and TCP"`
@@ -154,9 +155,9 @@ func (c Config) Validate() error {
 		errs = append(errs, &config.FieldError{Path: "data", Got: `""`, Rule: "a directory"})
 	}
 	for i, addr := range c.Core {
-		if !strings.HasPrefix(addr, "nats://") {
+		if !strings.HasPrefix(addr, "nats://") && (!link.IsWebSocket(addr) || link.CheckAddress(addr) != nil) {
 			errs = append(errs, &config.FieldError{
-				Path: fmt.Sprintf("core[%d]", i), Got: fmt.Sprintf("%q", addr), Rule: "nats://HOST:PORT"})
+				Path: fmt.Sprintf("core[%d]", i), Got: fmt.Sprintf("%q", addr), Rule: "nats://HOST:PORT or wss://HOST[:PORT]/PATH"})
 		}
 	}
 	if c.Bandwidth != 0 && (c.Bandwidth < leastBandwidth || c.Bandwidth > 1<<30) {

@@ -83,7 +83,7 @@ func (e *Edge) askDismissal(ctx context.Context, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, dismissalTimeout)
 	defer cancel()
 	id := trust.DismissalID(e.own.Certificate())
-	answer, err := link.Ask(ctx, link.Question{Addr: addr, TLS: e.own.ToCore(), Token: trust.DismissalToken,
+	answer, err := link.Ask(ctx, link.Question{Addr: addr, TLS: e.own.ToCore(), Proxy: e.proxy, Token: trust.DismissalToken,
 		Inbox: trust.DismissalInbox(id), Subject: func(core string) string { return trust.DismissalSubject(core, id) }})
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
@@ -19,6 +20,10 @@ import (
 func (e *Edge) identify() error {
 	own, err := credentials.Load(e.cfg.Data)
 	if errors.Is(err, credentials.ErrNone) {
+		if i := slices.IndexFunc(e.cfg.Core, link.IsWebSocket); i >= 0 {
+			return &config.FieldError{Path: fmt.Sprintf("core[%d]", i), Got: fmt.Sprintf("%q", e.cfg.Core[i]),
+				Rule: "nats://HOST:PORT until the edge has joined a cluster: WebSocket needs the cluster's certificates"}
+		}
 		return nil
 	}
 	switch {
@@ -36,20 +41,9 @@ func (e *Edge) identify() error {
 	e.own, e.news = own, &news{records: records, log: e.log, due: make(chan struct{}, 1)}
 	usual := DefaultConfig()
 	e.cfg.ClusterName = own.ClusterName(e.cfg.ClusterName, usual.ClusterName)
-	// Where the invitation led may be another way to the same core nodes: by a public address, say.
-	cores := slices.Clone(own.Settings.Cores)
-	records.Read(func(b *trust.Ledger) {
-		told, _ := b.Cores()
-		for _, addr := range told {
-			if !slices.Contains(cores, addr) {
-				cores = append(cores, addr)
-			}
-		}
-	})
-	if slices.Equal(e.cfg.Core, usual.Core) && len(cores) > 0 {
-		e.cfg.Core = nil
-		for _, addr := range cores {
-			e.cfg.Core = append(e.cfg.Core, "nats://"+addr)
+	if e.learnsCores = slices.Equal(e.cfg.Core, usual.Core); e.learnsCores {
+		if cores := e.knownCores(); len(cores) > 0 {
+			e.cfg.Core = cores
 		}
 	}
 	if slices.Equal(e.cfg.Spaces, usual.Spaces) {
@@ -59,6 +53,28 @@ func (e *Edge) identify() error {
 		}
 	}
 	return within(own.Who, e.cfg.Spaces)
+}
+
+// knownCores gives the URLs of the invitation and of all core nodes that the edge has heard of. The
+// invitation's stay, because they may be the only way to the core: a public address, or a server in
+// front of it.
+func (e *Edge) knownCores() []string {
+	var told, urls []string
+	e.news.records.Read(func(b *trust.Ledger) { told, _ = b.Cores() })
+	for _, addr := range slices.Concat(e.own.Settings.Cores, told) {
+		if url := link.URL(addr); !slices.Contains(urls, url) {
+			urls = append(urls, url)
+		}
+	}
+	return urls
+}
+
+// followCores gives the link the core nodes that were added since the edge started. An edge whose
+// configuration names core nodes dials only these.
+func (e *Edge) followCores() {
+	if e.learnsCores && e.pilot != nil {
+		e.pilot.SetFixed(e.knownCores())
+	}
 }
 
 // within checks that the certificate names all spaces that are to be carried.

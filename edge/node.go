@@ -29,27 +29,29 @@ import (
 
 // Edge is an edge node. Open it, then Run it.
 type Edge struct {
-	cfg       Config
-	log       *slog.Logger
-	node      *node.Node
-	ring      *gossip.Ring     // nil without gossip
-	pilot     *link.Pilot      // nil when there is nothing to choose
-	link      *link.Link       // nil when no core is configured and no gossip
-	signals   *link.SignalWire // nil likewise
-	sync      *node.Sync       // nil likewise
-	near      *near            // nil unless neighbours are synced with
-	listener  net.Listener
-	access    *front.Access
-	own       *credentials.Set             // nil: the cluster has no identities
-	news      *news                        // nil likewise
-	dismissal atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
-	follows   bool                         // the edge carries what its certificate names
-	mover     drive.Mover                  // owned by the sync loop
-	shared    node.SharedNames             // this node's, if another one has it too
-	notReady  time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
-	started   time.Time
-	secrets   *secret.Reader
-	instance  string // of this run, for the core
+	cfg         Config
+	log         *slog.Logger
+	node        *node.Node
+	ring        *gossip.Ring     // nil without gossip
+	pilot       *link.Pilot      // nil when there will never be a choice
+	link        *link.Link       // nil when no core is configured and no gossip
+	signals     *link.SignalWire // nil likewise
+	sync        *node.Sync       // nil likewise
+	near        *near            // nil unless neighbours are synced with
+	listener    net.Listener
+	access      *front.Access
+	own         *credentials.Set             // nil: the cluster has no identities
+	news        *news                        // nil likewise
+	dismissal   atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
+	follows     bool                         // the edge carries what its certificate names
+	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
+	proxy       *link.Proxy                  // nil: the environment names none
+	mover       drive.Mover                  // owned by the sync loop
+	shared      node.SharedNames             // this node's, if another one has it too
+	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
+	started     time.Time
+	secrets     *secret.Reader
+	instance    string // of this run, for the core
 
 	mu    sync.Mutex // guards what follows
 	state service.LinkStatus
@@ -119,7 +121,7 @@ func (e *Edge) openWays(ctx context.Context) (err error) {
 	if e.near != nil {
 		e.near.ring = e.ring
 	}
-	if e.ring != nil || len(e.cfg.Core) > 1 {
+	if e.ring != nil || len(e.cfg.Core) > 1 || e.own != nil {
 		e.pilot = link.NewPilot(e.link, e.ring, e.cfg.Core, e.attachedTo, e.log)
 	} else {
 		e.link.SetServers(e.cfg.Core)
@@ -161,6 +163,8 @@ func (e *Edge) openLink() error {
 	lc := link.DefaultConfig()
 	lc.Node, lc.Log, lc.Bandwidth = e.cfg.Node, e.log, int(e.cfg.Bandwidth)
 	lc.Notice = time.Duration(e.cfg.LinkTimeout)
+	e.proxy = link.ProxyFromEnvironment()
+	lc.Proxy = e.proxy
 	lc.OnUp, lc.OnDown = e.linkUp, e.linkDown
 	if e.own != nil {
 		lc.TLS = e.own.ToCore()
@@ -469,6 +473,9 @@ func (e *Edge) report(st *service.Status) {
 	e.mu.Unlock()
 	if rtt := e.link.Trip(); rtt > 0 && state.State != "down" {
 		state.RTT = rtt.Round(10 * time.Microsecond).String()
+	}
+	if state.State == "down" {
+		state.Failure = e.link.Failure()
 	}
 	st.Link = &state
 	e.shared.Report(st, time.Now())

@@ -15,6 +15,7 @@ const retireEvery = 2 * time.Second
 func (e *Edge) recordsMoved() {
 	e.access.RecordsMoved()
 	e.applyDismissal()
+	e.followCores()
 	retired := false
 	e.news.records.Read(func(b *trust.Ledger) { retired = b.Retired(e.own.Certificate()) })
 	if retired && e.node.Retire() {

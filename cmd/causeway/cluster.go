@@ -162,7 +162,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	within := config.Duration(time.Hour)
 	fs.TextVar(&within, "for", within, "how long the line holds")
 	approve := fs.Bool("approve", false, "let each node in only after causeway cluster approve")
-	at := fs.String("at", "", "addresses of core nodes for the new node, HOST:PORT with commas, if not the one that this node listens on")
+	at := fs.String("at", "", "addresses of core nodes for the new node, HOST:PORT or wss://HOST/PATH with commas, if not those that they listen on")
 	names, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err

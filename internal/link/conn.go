@@ -10,48 +10,56 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// linkDialer dials until its context ends, and closes what it dialled then, so
-// that a handshake with a silent peer does not outlive Run.
+// linkDialer opens the connections of a link for the NATS client.
 type linkDialer struct {
-	ctx     context.Context // of Run
-	timeout time.Duration
-	write   time.Duration                       // for one piece
-	rate    int                                 // bytes a second, each way; zero: no limit
-	now     *atomic.Pointer[linkConn]           // is given the latest connection
-	calling *atomic.Pointer[context.CancelFunc] // is given what ends the call under way
-	outcome func(addr string, err error)        // is told of each call
+	dialer // its life is that of Run
+	link   *Link
 }
 
 // Dial implements the interface that NATS asks for.
-func (d linkDialer) Dial(network, addr string) (net.Conn, error) {
-	nd := net.Dialer{Timeout: d.timeout, KeepAlive: -1} // the link looks after it, at its own pace
-	ctx, hangUp := context.WithCancel(d.ctx)
+func (d linkDialer) Dial(_, addr string) (net.Conn, error) {
+	server := serverOf("nats://" + addr)
+	ctx, hangUp := context.WithCancel(d.life)
 	defer hangUp()
-	d.calling.Store(&hangUp)
-	c, err := nd.DialContext(ctx, network, addr)
-	if ctx.Err() == nil {
-		d.outcome(addr, err)
-	}
+	d.link.dialling.Store(&hangUp)
+	c, err := d.dial(ctx, server)
 	if err != nil {
+		if ctx.Err() == nil {
+			d.link.tried.failed(time.Now(), server, err, d.link.log)
+		}
 		return nil, err
 	}
-	lc := &linkConn{Conn: c, ctx: d.ctx, timeout: d.write}
+	if c.bypassed != nil {
+		d.link.tried.bypassed(time.Now(), server, c.bypassed, d.link.log)
+	}
+	d.link.answered.Store(&server)
+	d.link.conn.Store(c.wire)
+	return c.Conn, nil
+}
+
+// SkipTLSHandshake tells NATS that Dial has done the handshake.
+func (d linkDialer) SkipTLSHandshake() bool { return d.tls != nil }
+
+// watch counts and limits what goes over a TCP connection. It closes the connection when the
+// dialer's life ends, so that a handshake with a silent peer does not outlive it.
+func (d dialer) watch(c net.Conn) *linkConn {
+	lc := &linkConn{Conn: c, ctx: d.life, timeout: d.write}
 	if d.rate > 0 {
 		lc.in = rate.NewLimiter(rate.Limit(d.rate), writePiece)
 		lc.out = rate.NewLimiter(rate.Limit(d.rate), writePiece)
 	}
-	lc.stop = context.AfterFunc(d.ctx, func() {
+	lc.stop = context.AfterFunc(d.life, func() {
 		_ = c.Close() // the reader gets the error
 	})
-	d.now.Store(lc)
-	return lc, nil
+	return lc
 }
 
-// linkConn is a connection that knows how much went over it.
+// linkConn is a TCP connection that knows how much went over it.
 type linkConn struct {
 	net.Conn
 	ctx           context.Context // of Run
 	timeout       time.Duration   // of a write of one piece
+	relayed       bool            // it passes a proxy or a server in front of the core
 	stop          func() bool
 	in, out       *rate.Limiter // nil: no limit
 	read, written atomic.Int64

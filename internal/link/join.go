@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
@@ -13,7 +15,8 @@ import (
 )
 
 // Join makes the node whose data directory this is a member of the cluster that made the
-// invitation; name may be empty. Core nodes that do not answer are passed over.
+// invitation; name may be empty. It asks the core node that answers first, and the next one if
+// that node cannot decide. It uses the proxy that the environment names.
 func Join(ctx context.Context, data, invitation, name string) (*credentials.Set, error) {
 	i, err := trust.DecodeInvitation(invitation)
 	if err != nil {
@@ -34,24 +37,58 @@ func Join(ctx context.Context, data, invitation, name string) (*credentials.Set,
 	if err != nil {
 		return nil, err
 	}
+	var root atomic.Pointer[x509.Certificate] // the same at all core nodes: the invitation has its fingerprint
+	d := newDialer(ctx, credentials.ToJoin(i, root.Store), ProxyFromEnvironment())
 	var failed error
-	for _, addr := range i.Cores {
-		answer, err := Ask(ctx, Question{
-			Addr: addr, TLS: credentials.ToJoin(i, func(root *x509.Certificate) { j.Root = root }), Token: i.IDText(),
-			Inbox: trust.JoinInbox(i.IDText()), Data: question,
-			Subject: func(core string) string { return trust.JoinSubject(core, i.IDText()) },
-		})
-		if err != nil {
-			failed = errors.Join(failed, err)
-			continue
+	for left := i.Cores; len(left) > 0; {
+		c, won, errs := firstOf(ctx, left, addressHeadStart, func(ctx context.Context, addr string) (*dialled, error) {
+			c, err := d.dial(ctx, addr)
+			if err != nil {
+				return nil, connectError(addr, err)
+			}
+			return c, nil
+		}, (*dialled).discard)
+		if won < 0 {
+			return nil, errors.Join(failed, errors.Join(errs...))
 		}
-		var told trust.JoinTold
-		if err := json.Unmarshal(answer, &told); err != nil {
-			return nil, fmt.Errorf("answer of %s: %w", addr, err)
+		addr := left[won]
+		left = slices.Delete(slices.Clone(left), won, won+1) // attempts that lost may still read the old one
+		told, err := askToJoin(ctx, c, addr, i, question, len(left) > 0)
+		if err == nil {
+			j.Root = root.Load()
+			return j.Take(told)
 		}
-		return j.Take(told)
+		failed = errors.Join(failed, err)
 	}
 	return nil, failed
+}
+
+// joinPatience is how long one core node may take to answer while others are left to ask.
+const joinPatience = 7 * time.Second
+
+// askToJoin asks one core node. Its answer is an error if another core node may know better: this
+// one has no quorum, or has not heard of the invitation yet. Asking again is safe, because the
+// same key gets the same certificate.
+func askToJoin(ctx context.Context, c *dialled, addr string, i trust.Invitation, question []byte, others bool) (told trust.JoinTold, err error) {
+	if others {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, joinPatience)
+		defer cancel()
+	}
+	answer, err := Question{
+		Addr: addr, Token: i.IDText(), Inbox: trust.JoinInbox(i.IDText()), Data: question,
+		Subject: func(core string) string { return trust.JoinSubject(core, i.IDText()) },
+	}.askOver(ctx, c)
+	if err != nil {
+		return told, err
+	}
+	if err := json.Unmarshal(answer, &told); err != nil {
+		return told, fmt.Errorf("answer of %s: %w", addr, err)
+	}
+	if err := told.Err(); err != nil && (trust.JoinCode(err) == "" || errors.Is(err, trust.ErrUnknownInvitation)) {
+		return told, fmt.Errorf("core node at %s: %w", addr, err)
+	}
+	return told, nil
 }
 
 // A core node that is about to start is waited for.

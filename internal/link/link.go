@@ -43,7 +43,7 @@ var (
 type Config struct {
 	// Node is the name of the node at this end; its inbox carries it.
 	Node string
-	// Servers are nats:// URLs of core nodes, the best first. Nothing but these,
+	// Servers are nats://, ws:// or wss:// URLs of core nodes, the best first. Nothing but these,
 	// or those that [Link.SetServers] puts in their place, is ever dialled. If
 	// there are none, Run waits for them.
 	Servers []string
@@ -54,7 +54,9 @@ type Config struct {
 	// TLS, when not nil, has the link show the node's certificate and check that of the core
 	// node; then all that it says goes to that core node, see [trust.ViaSubject].
 	TLS *tls.Config
-	// DialTimeout bounds connecting and the handshake.
+	// Proxy, when not nil, is the HTTP proxy through which core nodes are reached.
+	Proxy *Proxy
+	// DialTimeout bounds connecting, and each handshake.
 	DialTimeout time.Duration
 	// PingInterval and MaxPingsOut tell a dead link: no answer to the last
 	// MaxPingsOut pings when the next is due, though nothing else is on its way. A
@@ -135,12 +137,14 @@ type Link struct {
 	tries      atomic.Int64           // to connect again since the link was up
 	last       atomic.Pointer[string] // URL at which the link was up last
 	answered   atomic.Pointer[string] // URL at which somebody answered last
-	trying     atomic.Pointer[string] // URL that is called, or was
 	tried      tried
 	refusals   chan string                        // see Refusals
 	given      chan struct{}                      // holds a token when there are servers
 	conn       atomic.Pointer[linkConn]           // the latest; nil in process
 	dialling   atomic.Pointer[context.CancelFunc] // ends the latest call
+
+	heardMu sync.Mutex      // guards heard; not mu, because NATS calls next with its own lock held
+	heard   map[string]bool // servers that have answered a pilot's measurement at some time
 
 	mu       sync.Mutex // guards what follows
 	servers  []string
@@ -169,6 +173,7 @@ func New(cfg Config) (*Link, error) {
 		log:      cfg.Log,
 		given:    make(chan struct{}, 1),
 		refusals: make(chan string, 1),
+		heard:    make(map[string]bool),
 		subs:     make(map[uint64]*subscription),
 		inflight: make(map[uint64]context.CancelCauseFunc),
 	}
@@ -221,7 +226,7 @@ func (l *Link) Run(ctx context.Context) error {
 				continue
 			}
 			if c != watched {
-				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle()}, c
+				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle(c.relayed)}, c
 			}
 			if c.unanswered.Load() {
 				keepalive.Unanswered()
@@ -248,9 +253,19 @@ func (l *Link) Run(ctx context.Context) error {
 	}
 }
 
+// relayedIdle is the longest silence on a connection that passes a proxy or a server in front of
+// the core. These cut idle connections: nginx after 60 s, some load balancers after 30 s.
+const relayedIdle = 20 * time.Second
+
 // idle is how many intervals an idle link goes without a ping, so that its loss is
 // noticed in time.
-func (c Config) idle() int { return int(c.Notice/c.PingInterval) - c.MaxPingsOut - 2 }
+func (c Config) idle(relayed bool) int {
+	idle := int(c.Notice/c.PingInterval) - c.MaxPingsOut - 2
+	if relayed {
+		return min(idle, int(relayedIdle/c.PingInterval))
+	}
+	return idle
+}
 
 // pings is how often the NATS client pings by itself: only in this process, where
 // nothing else does.
@@ -261,22 +276,9 @@ func (l *Link) pings() time.Duration {
 	return 0
 }
 
-// called notes what became of a call to an address.
-func (l *Link) called(addr string, err error) {
-	if at := l.trying.Load(); at != nil { // a name may stand for several
-		addr = *at
-	} else {
-		addr = "nats://" + addr
-	}
-	if err != nil {
-		l.tried.failed(time.Now(), addr, err, l.log)
-		return
-	}
-	l.answered.Store(&addr)
-}
-
 // Failure says at which address the last failed attempt was, and why it failed; empty once the link was up.
-func (l *Link) Failure() string { return l.tried.latest() }
+// It adds the refusal of a proxy on the way to another address, which says more than most failures.
+func (l *Link) Failure() string { return l.tried.summary() }
 
 // NotLetIn reports whether the core node that was tried last refuses this node.
 func (l *Link) NotLetIn() bool { return strings.HasSuffix(l.tried.latest(), errNotLetIn.Error()) }
@@ -313,11 +315,11 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		}
 	}
 	up := func(nc *nats.Conn) {
-		l.last.Store(new(nc.ConnectedUrl()))
+		l.last.Store(new(serverOf(nc.ConnectedUrl())))
 		l.tries.Store(0)
 		tell(linkEvent{up: true, server: nc.ConnectedServerName()})
 	}
-	url := strings.Join(l.Servers(), ",")
+	url := strings.Join(poolURLs(l.Servers()), ",")
 	opts := []nats.Option{
 		nats.Name(l.cfg.Node),
 		nats.NoEcho(),
@@ -327,6 +329,7 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		nats.DontRandomize(),
 		nats.ReconnectToServer(l.next),
 		nats.IgnoreDiscoveredServers(),
+		nats.SkipHostLookup(), // the dialer does it, or a proxy
 		nats.IgnoreAuthErrorAbort(),
 		nats.Timeout(l.cfg.DialTimeout),
 		nats.PingInterval(l.pings()),
@@ -341,8 +344,8 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		nats.ClosedHandler(func(nc *nats.Conn) { tell(linkEvent{closed: true, err: nc.LastError()}) }),
 		nats.ErrorHandler(l.asyncError),
 		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
-			op, _ := errors.AsType[*net.OpError](err)
-			call := op != nil && op.Op == "dial" || errors.Is(err, nats.ErrNoServers) // that was told
+			_, dialling := errors.AsType[*dialError](err)
+			call := dialling || errors.Is(err, nats.ErrNoServers) // that was told
 			if strings.Contains(strings.ToLower(err.Error()), nats.ErrAuthorization.Error()) {
 				err = errNotLetIn
 			}
@@ -355,8 +358,8 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 		url = ""
 		opts = append(opts, nats.InProcessServer(l.cfg.InProcess))
 	} else {
-		opts = append(opts, nats.SetCustomDialer(linkDialer{ctx: ctx, timeout: l.cfg.DialTimeout, write: l.cfg.WriteTimeout,
-			rate: l.cfg.Bandwidth, now: &l.conn, calling: &l.dialling, outcome: l.called}))
+		opts = append(opts, nats.SetCustomDialer(linkDialer{link: l, dialer: dialer{life: ctx, timeout: l.cfg.DialTimeout,
+			write: l.cfg.WriteTimeout, rate: l.cfg.Bandwidth, tls: l.cfg.TLS, proxy: l.cfg.Proxy}}))
 	}
 	if l.cfg.TLS != nil {
 		opts = append(opts, nats.Secure(l.cfg.TLS), nats.TLSHandshakeFirst())

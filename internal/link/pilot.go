@@ -6,12 +6,10 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"math/rand/v2"
-	"net"
-	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -33,15 +31,37 @@ type Pilot struct {
 	Through func(addr string) string
 	lost    chan struct{} // holds a token when the link has gone down
 	useless chan string   // holds the name of a core node that is to be left
+	given   chan struct{} // holds a token when fixed has changed
 
 	mu    sync.Mutex // guards what follows
+	fixed []string   // URLs that are known without gossip
 	guide *peers.Guide
 }
 
+// NewPilot makes a pilot that chooses among the URLs of fixed and those that ring tells of; ring
+// may be nil. at names the core node that the edge is attached to.
 func NewPilot(link *Link, ring *gossip.Ring, fixed []string, at func() string, log *slog.Logger) *Pilot {
-	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
 	return &Pilot{link: link, ring: ring, at: at, log: log, lost: make(chan struct{}, 1), useless: make(chan string, 1),
-		guide: peers.NewGuide(fixed, rng)}
+		given: make(chan struct{}, 1), fixed: slices.Clone(fixed), guide: newGuide(fixed)}
+}
+
+func newGuide(fixed []string) *peers.Guide {
+	return peers.NewGuide(fixed, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
+}
+
+// SetFixed replaces the URLs that are known without gossip; none changes nothing. The link stays
+// where it is. SetFixed does not wait.
+func (p *Pilot) SetFixed(urls []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(urls) == 0 || slices.Equal(urls, p.fixed) {
+		return
+	}
+	p.fixed, p.guide = slices.Clone(urls), newGuide(urls)
+	select {
+	case p.given <- struct{}{}:
+	default:
+	}
 }
 
 // Limits of a measurement. The first round is short: the link waits for it.
@@ -87,9 +107,12 @@ func (p *Pilot) Run(ctx context.Context) error {
 			t.Reset(lostEvery/4 + rand.N(lostEvery))
 			continue
 		case core := <-p.useless:
-			if p.look(ctx, longestTrip); p.leave(core) {
+			if p.survey(ctx, longestTrip); p.leave(core) {
 				calm = 0
 			}
+		case <-p.given:
+			p.look(ctx, patience)
+			calm = 0
 		case <-changed:
 			p.look(ctx, patience)
 			calm = 0
@@ -108,8 +131,18 @@ func (p *Pilot) Run(ctx context.Context) error {
 	}
 }
 
-// look learns who is there and has the link call the best.
+// look has the link call the best core node. With a single address there is nothing to choose,
+// and measuring would only cost traffic.
 func (p *Pilot) look(ctx context.Context, patience time.Duration) {
+	if only := p.order(); p.ring == nil && len(only) == 1 {
+		p.link.SetServers(only)
+		return
+	}
+	p.survey(ctx, patience)
+}
+
+// survey learns who is there, measures, and gives the link the addresses in their new order.
+func (p *Pilot) survey(ctx context.Context, patience time.Duration) {
 	p.learn()
 	answered := p.measure(ctx, patience)
 	p.link.SetServers(p.order())
@@ -185,10 +218,11 @@ func (p *Pilot) measure(ctx context.Context, patience time.Duration) bool {
 	var asking sync.WaitGroup
 	for _, addr := range ways {
 		asking.Go(func() {
-			node, trip, err := greet(ctx, addr, p.link.cfg.TLS)
+			node, trip, err := greet(ctx, addr, p.link.cfg.TLS, p.link.cfg.Proxy)
 			switch {
 			case err == nil:
 				answered.Store(true)
+				p.link.heardFrom(addr)
 				if down {
 					first.Do(func() { time.AfterFunc(4*trip+firstTrip/10, func() { enough.Store(true); cancel() }) })
 				}
@@ -213,29 +247,16 @@ func (p *Pilot) Trips() map[string]time.Duration {
 	return p.guide.Trips()
 }
 
-// greet connects to a NATS server and reads who it is, which takes two round
-// trips, and one more with TLS; it says nothing itself. An error comes with a trip of zero.
-func greet(ctx context.Context, server string, secure *tls.Config) (node string, trip time.Duration, err error) {
-	u, err := url.Parse(server)
+// greet connects to a NATS server and reads who it is; it says nothing itself. The trip is the
+// mean of the round trips that this takes. An error comes with a trip of zero.
+func greet(ctx context.Context, server string, secure *tls.Config, proxy *Proxy) (node string, trip time.Duration, err error) {
+	c, err := newDialer(ctx, secure, proxy).dial(ctx, server)
 	if err != nil {
 		return "", 0, err
 	}
-	began := time.Now()
-	var d net.Dialer
-	conn, err := d.DialContext(ctx, "tcp", u.Host)
-	if err != nil {
-		return "", 0, err
-	}
-	defer conn.Close()
-	defer context.AfterFunc(ctx, func() {
-		_ = conn.Close() // the reader gets the error
-	})()
-	from, trips := io.Reader(conn), 2
-	if secure != nil {
-		from, trips = tls.Client(conn, secure), 3
-	}
-	line, err := bufio.NewReader(io.LimitReader(from, maxInfoBytes)).ReadString('\n')
-	took := time.Since(began)
+	defer c.Close()
+	line, err := bufio.NewReader(io.LimitReader(c, maxInfoBytes)).ReadString('\n')
+	took := time.Since(c.began)
 	if err != nil {
 		return "", 0, errors.Join(err, ctx.Err())
 	}
@@ -244,7 +265,7 @@ func greet(ctx context.Context, server string, secure *tls.Config) (node string,
 		Name string `json:"server_name"`
 	}
 	if !ok || json.Unmarshal([]byte(text), &info) != nil || info.Name == "" {
-		return "", 0, fmt.Errorf("%s is no core node", u.Host)
+		return "", 0, errors.New("this is no core node")
 	}
-	return info.Name, max(took/time.Duration(trips), 1), nil
+	return info.Name, max(took/time.Duration(c.trips), 1), nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/linkproxy"
+	"github.com/causeway-sync/causeway/internal/porttest"
 )
 
 // TestPilotTakesTheNearest: of two core nodes that answer the link takes the nearer
@@ -73,7 +74,8 @@ func TestPilotHurries(t *testing.T) {
 	proxy := runProxy(t, startNATS(t).Addr().String())
 	proxy.Set(linkproxy.State{})
 	l := newTestLink(t, func(c *Config) { c.RetryMin, c.RetryMax = time.Hour, time.Hour })
-	p := NewPilot(l.Link, nil, []string{"nats://" + proxy.Addr()}, func() string { return "" }, slog.New(slog.DiscardHandler))
+	p := NewPilot(l.Link, nil, []string{"nats://" + proxy.Addr(), "nats://" + porttest.Address(t)}, func() string { return "" },
+		slog.New(slog.DiscardHandler))
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- p.Run(ctx) }()
@@ -102,12 +104,12 @@ func TestGreet(t *testing.T) {
 			}
 		}()
 		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-		if node, trip, err := greet(ctx, "nats://"+l.Addr().String(), nil); err == nil || trip != 0 {
+		if node, trip, err := greet(ctx, "nats://"+l.Addr().String(), nil, nil); err == nil || trip != 0 {
 			t.Errorf("greet of %s = %q, %v, want an error", what, node, trip)
 		}
 		cancel()
 	}
-	if node, trip, err := greet(t.Context(), startNATS(t).ClientURL(), nil); err != nil || node != "core-1" || trip <= 0 {
+	if node, trip, err := greet(t.Context(), startNATS(t).ClientURL(), nil, nil); err != nil || node != "core-1" || trip <= 0 {
 		t.Errorf("greet = %q, %v, %v, want core-1", node, trip, err)
 	}
 }

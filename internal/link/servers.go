@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -42,7 +43,7 @@ func (l *Link) takeServers(nc *nats.Conn) {
 	if l.cfg.InProcess != nil {
 		return
 	}
-	if err := nc.SetServerPool(l.Servers()); err != nil && !errors.Is(err, nats.ErrConnectionClosed) {
+	if err := nc.SetServerPool(poolURLs(l.Servers())); err != nil && !errors.Is(err, nats.ErrConnectionClosed) {
 		l.log.Warn("link: addresses not taken", slog.Any("error", err))
 	}
 }
@@ -60,26 +61,39 @@ func (l *Link) awaitServers(ctx context.Context) error {
 	}
 }
 
-// next says whom to try next, and after which pause: the servers in their order,
-// the one that was lost last. Each round of them is spread over a random time up
+// heardFrom notes that a server has answered a measurement.
+func (l *Link) heardFrom(server string) {
+	l.heardMu.Lock()
+	defer l.heardMu.Unlock()
+	l.heard[server] = true
+}
+
+// next says whom to try next, and after which pause: the servers in their order, then
+// the one that was lost last, then those that have never answered a measurement. An edge
+// behind a firewall knows addresses that it cannot reach, and each would cost a timeout.
+// Each round of them is spread over a random time up
 // to RetryMin for each, doubled with every round up to RetryMax, so that the
 // nodes that lost the same core node at the same time do not come together.
 func (l *Link) next(pool []nats.Server, _ nats.ServerInfo) (*nats.Server, time.Duration) {
 	try := int(l.tries.Add(1)) - 1
-	if last := l.last.Load(); last != nil {
-		i := slices.IndexFunc(pool, func(s nats.Server) bool { return s.URL.String() == *last })
-		if i >= 0 {
-			lost := pool[i]
-			pool = append(slices.Delete(pool, i, i+1), lost)
+	last := l.last.Load()
+	rank := func(s nats.Server) int {
+		switch server := serverOf(s.URL.String()); {
+		case last != nil && server == *last:
+			return 1
+		case len(l.heard) > 0 && !l.heard[server]:
+			return 2
 		}
+		return 0
 	}
+	l.heardMu.Lock()
+	slices.SortStableFunc(pool, func(a, b nats.Server) int { return cmp.Compare(rank(a), rank(b)) })
+	l.heardMu.Unlock()
 	limit := l.cfg.RetryMin
 	for round := try / len(pool); round > 0 && limit < l.cfg.RetryMax; round-- {
 		limit *= 2
 	}
-	chosen := &pool[try%len(pool)]
-	l.trying.Store(new(chosen.URL.String()))
-	return chosen, rand.N(min(limit, l.cfg.RetryMax)) + time.Millisecond
+	return &pool[try%len(pool)], rand.N(min(limit, l.cfg.RetryMax)) + time.Millisecond
 }
 
 // Hurry has a link that is down try its best server at once: somebody answers there.
@@ -92,6 +106,7 @@ func (l *Link) Hurry() {
 		return
 	}
 	l.tries.Store(0)
+	l.last.Store(nil) // the best server may be the one that was lost
 	if hangUp := l.dialling.Load(); hangUp != nil {
 		(*hangUp)()
 	}
@@ -104,10 +119,11 @@ func (l *Link) Hurry() {
 
 // MoveOn leaves the core node for the best other one of the servers; it does not
 // wait. It is for a core node whose NATS server answers and which is of no use
-// otherwise, or less than another one.
+// otherwise, or less than another one. A single WebSocket address is dialled again, because
+// the server in front of the core may choose another node.
 func (l *Link) MoveOn() {
 	l.mu.Lock()
-	nc, up, others := l.nc, l.up, len(l.servers) > 1
+	nc, up, others := l.nc, l.up, len(l.servers) > 1 || slices.ContainsFunc(l.servers, IsWebSocket)
 	if last := l.last.Load(); last != nil {
 		// It goes to the end, or two that are of no use would take turns.
 		if i := slices.Index(l.servers, *last); i >= 0 {

@@ -389,6 +389,7 @@ type LinkStatus struct {
 	Since    time.Time  `json:"since"`
 	LastSeen *time.Time `json:"last_seen,omitempty"`
 	Refused  string     `json:"refused,omitempty"` // why the core refused the node the last time
+	Failure  string     `json:"failure,omitempty"` // while down: the address that was tried last, and why it failed
 }
 
 // CoreStatus is the state of a core node.

@@ -19,12 +19,14 @@ var (
 	ErrNewer = errors.New("the invitation needs a later version of causeway")
 )
 
+// MaxCores is how many addresses an invitation has at most.
+const MaxCores = 16
+
 // Sizes in an invitation.
 const (
 	rootBytes      = 16 // of the fingerprint of the root's certificate
 	idBytes        = 8
 	secretBytes    = 16
-	maxCores       = 16
 	maxAddress     = 255
 	invitationMark = "cwi_"
 
@@ -38,7 +40,7 @@ type Invitation struct {
 	Root   [rootBytes]byte // of the cluster, see [Invitation.Of]
 	ID     [idBytes]byte
 	Secret [secretBytes]byte
-	Cores  []string // HOST:PORT of core nodes, at least one
+	Cores  []string // HOST:PORT or WebSocket URLs of core nodes, at least one
 	Core   bool     // it is for a core node
 }
 
@@ -57,8 +59,8 @@ func (i Invitation) Encode() (string, error) {
 		b[0] = kindCore
 	}
 	b = append(append(b, i.ID[:]...), i.Secret[:]...)
-	if len(i.Cores) < 1 || len(i.Cores) > maxCores {
-		return "", fmt.Errorf("an invitation with %d addresses, want 1 to %d: %w", len(i.Cores), maxCores, ErrInvalid)
+	if len(i.Cores) < 1 || len(i.Cores) > MaxCores {
+		return "", fmt.Errorf("an invitation with %d addresses, want 1 to %d: %w", len(i.Cores), MaxCores, ErrInvalid)
 	}
 	for _, addr := range i.Cores {
 		if addr == "" || len(addr) > maxAddress {
@@ -101,7 +103,7 @@ func DecodeInvitation(line string) (Invitation, error) {
 	}
 	for len(b) > 0 {
 		n := int(b[0])
-		if n == 0 || len(b) < 1+n || len(i.Cores) == maxCores {
+		if n == 0 || len(b) < 1+n || len(i.Cores) == MaxCores {
 			return i, ErrMistyped
 		}
 		i.Cores = append(i.Cores, string(b[1:1+n]))
