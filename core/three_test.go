@@ -52,7 +52,11 @@ func TestThreeWithIdentities(t *testing.T) {
 		await(t, c.cfg.Node+" can be administered", func() bool { _, err := credentials.AddressOf(c.data); return err == nil })
 	}
 
-	data, till := cores[1].join(t, "till-7") // and leads to that core node
+	await(t, "an invitation leads to all core nodes, first to the one that made it", func() bool {
+		i, err := trust.DecodeInvitation(cores[1].inviteAt(t, "till-6"))
+		return err == nil && slices.Equal(i.Cores, []string{cores[1].addr, cores[0].addr, cores[2].addr})
+	})
+	data, till := cores[1].join(t, "till-7")
 	e, _ := startEdge(t, data, "till-7")
 	at, err := client.New("http://" + e.Addr())
 	if err != nil {

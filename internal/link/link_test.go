@@ -479,7 +479,7 @@ func TestLinkConfigReportsAll(t *testing.T) {
 // TestWatchedAllTheTime: without a Notice the link is asked for a sign of life all the time.
 func TestWatchedAllTheTime(t *testing.T) {
 	t.Parallel()
-	if idle := DefaultConfig().idle(); idle > 1 {
+	if idle := DefaultConfig().idle(false); idle > 1 {
 		t.Errorf("a link without a time goes %d intervals without a question", idle)
 	}
 }

@@ -1,0 +1,122 @@
+package core
+
+import (
+	"context"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/link"
+	"github.com/causeway-sync/causeway/internal/linkproxy"
+	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+func tryInviteAt(ctx context.Context, data, name string, at ...string) (trust.AdminTold, error) {
+	i := trust.Invited{Node: name, Role: peers.Edge, Uses: 1, Spaces: tillSpaces, Until: time.Now().Add(time.Hour)}
+	return link.Administer(ctx, data, trust.AdminAsk{Invite: &i, At: at})
+}
+
+func (f *founded) inviteAt(t *testing.T, name string, at ...string) string {
+	t.Helper()
+	told, err := tryInviteAt(t.Context(), f.data, name, at...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return told.Invitations[0]
+}
+
+// wayTo is another address of the core node, which can be cut.
+func (f *founded) wayTo(t *testing.T) *linkproxy.Proxy {
+	t.Helper()
+	p := linkproxy.New("127.0.0.1:0", f.addr, 1)
+	if err := p.Listen(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	p.Set(linkproxy.State{Up: true})
+	running(t, p.Run)
+	return p
+}
+
+// announceAt has the core node tell the cluster that edges reach it at addr.
+func (f *founded) announceAt(t *testing.T, addr string) {
+	t.Helper()
+	var me trust.Coring
+	await(t, "the core node has introduced itself", func() bool {
+		f.ledger.Read(func(b *trust.Ledger) { me = b.Core(f.cfg.Node) })
+		return me.Turn > 0
+	})
+	f.ledger.Read(func(b *trust.Ledger) { me.Cores, me.Turn = []string{addr}, b.Turn(f.cfg.Node) })
+	if err := f.ledger.announce(t.Context(), trust.CoreRecord(f.cfg.Node, me), me); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// TestRunningEdgeUsesNewAddresses: it goes to an address that it heard of after its start, and
+// back to that of its invitation.
+func TestRunningEdgeUsesNewAddresses(t *testing.T) {
+	t.Parallel()
+	ctx, f, data := t.Context(), startFounded(t), t.TempDir()
+	first, later := f.wayTo(t), f.wayTo(t)
+	f.announceAt(t, first.Addr())
+	if _, err := link.Join(ctx, data, f.inviteAt(t, "till-7", first.Addr()), ""); err != nil {
+		t.Fatal(err)
+	}
+	e, _ := startEdge(t, data, "till-7")
+	here, there := sessionAt(t, e.Addr()), sessionAt(t, f.Addr())
+	if _, err := here.Open(ctx, client.Opening{}); err != nil {
+		t.Fatal(err)
+	}
+	f.announceAt(t, later.Addr())
+	await(t, "the edge has heard of the new address", func() bool {
+		own, err := credentials.Load(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var told []string
+		if records, err := own.OpenRecords(data, func(error) {}); err == nil { // else one is being written
+			records.Read(func(b *trust.Ledger) { told, _ = b.Cores() })
+		}
+		return slices.Contains(told, later.Addr())
+	})
+	for i, way := range [][2]*linkproxy.Proxy{{first, later}, {later, first}} {
+		way[0].Set(linkproxy.State{})
+		way[1].Set(linkproxy.State{Up: true})
+		if _, err := here.Append(ctx, client.Draft{Role: "user", Text: "hello"}); err != nil {
+			t.Fatal(err)
+		}
+		await(t, "the message arrives by the other address", func() bool { m, err := there.Tail(ctx, 9); return err == nil && len(m) == i+1 })
+	}
+}
+
+// TestJoinPassesOverCoreNodes: those that are down, that say nothing, and that have not heard of the invitation.
+func TestJoinPassesOverCoreNodes(t *testing.T) {
+	t.Parallel()
+	data, twin := filepath.Join(t.TempDir(), "core"), filepath.Join(t.TempDir(), "twin")
+	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.CopyFS(twin, os.DirFS(data)); err != nil {
+		t.Fatal(err)
+	}
+	f, _ := startCore(t, data, "127.0.0.1:0")
+	unaware, _ := startCore(t, twin, "127.0.0.1:0")
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	line := f.inviteAt(t, "till-7", unaware.addr, porttest.Address(t), silent.Addr().String(), f.addr)
+	if _, err := link.Join(t.Context(), t.TempDir(), line, ""); err != nil {
+		t.Error(err)
+	}
+	if _, err := tryInviteAt(t.Context(), data, "till-8", "https://core.example"); err == nil {
+		t.Error("an invitation with an address that no edge can dial")
+	}
+}
