@@ -20,6 +20,10 @@ api: 127.0.0.1:7001
 # Where edges connect.
 nats: 127.0.0.1:7201
 
+# Where edges connect by WebSocket, behind nginx or an ingress that has port 443,
+# such as 0.0.0.0:7202. It needs a founded cluster. See docs/NETWORK.md.
+websocket: ""
+
 # Where the other core nodes connect. A core of one node does not listen here.
 cluster: 127.0.0.1:7301
 

@@ -21,7 +21,8 @@ api: 127.0.0.1:7101
 
 # Addresses of core nodes, any of which will do; the nearest is taken. None
 # (core: []): those that are found by join. Without that the edge works alone and
-# keeps everything until there is a core.
+# keeps everything until there is a core. An edge that has joined a cluster also
+# takes wss://HOST/PATH. For that and for HTTPS_PROXY, see docs/NETWORK.md.
 core:
   - nats://127.0.0.1:7201
 
