@@ -121,6 +121,7 @@ type stream struct {
 	line   inorder.Line
 	calls  sync.WaitGroup // writes under way
 	done   bool           // the handshake is over
+	taking bool           // a message is being handled
 	ctx    context.Context
 }
 
@@ -161,7 +162,7 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 				s.conn.End(closeToken, asProblem(why).Code)
 			}
 		})()
-		socket.ReadLoop()
+		s.read(socket)
 		s.coming.hold.Release()
 		s.conn.Detach()
 		s.calls.Wait() // what was taken is carried out
@@ -170,6 +171,18 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 		s.conn.Detach()
 	}
 	return nil
+}
+
+// read reads frames until the connection ends. The library panics on a frame whose length is
+// negative as an int; that must end the connection, not the node. A panic while a message is
+// handled is a fault of the node, and is not caught.
+func (s *stream) read(socket *gws.Conn) {
+	defer func() {
+		if !s.taking && recover() != nil {
+			s.conn.End(closeTooBig, "message too large")
+		}
+	}()
+	socket.ReadLoop()
 }
 
 // incoming counts the part of a message that has come against its client, until the message is whole.
@@ -307,5 +320,7 @@ func (socketEvents) OnMessage(socket *gws.Conn, m *gws.Message) {
 		_ = m.Close()
 		return
 	}
+	s.taking = true
 	s.take(m)
+	s.taking = false
 }
