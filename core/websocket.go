@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"golang.org/x/net/netutil"
 
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/link"
 	"github.com/causeway-sync/causeway/internal/node"
 )
@@ -45,7 +45,7 @@ func (c *Core) serveWebSocket(ctx context.Context) error {
 		return ctx.Err() // the server has stopped, and the bus says why
 	}
 	r := socketRelay{nats: own.String(), patience: tlsTimeout, stall: socketStall, log: c.log,
-		most: min(max(int(node.ClientDescriptors()/socketShare), 1), server.DEFAULT_MAX_CONNECTIONS)}
+		most: min(int(node.ClientDescriptors()/socketShare), server.DEFAULT_MAX_CONNECTIONS)}
 	return r.serve(ctx, c.sockets)
 }
 
@@ -66,7 +66,7 @@ func (r socketRelay) serve(ctx context.Context, l net.Listener) error {
 	}
 	srv.SetKeepAlivesEnabled(false)
 	defer context.AfterFunc(ctx, func() { _ = srv.Close() })() // Serve returns then
-	if err := srv.Serve(netutil.LimitListener(l, r.most)); ctx.Err() == nil {
+	if err := srv.Serve(front.Limit(l, r.most)); ctx.Err() == nil {
 		return fmt.Errorf("serve WebSocket at %s: %w", l.Addr(), err)
 	}
 	return ctx.Err()

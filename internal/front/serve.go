@@ -81,9 +81,12 @@ func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 	return err
 }
 
+// Limit has l hold at most so many connections at a time. Further ones wait in its queue.
+func Limit(l net.Listener, most int) net.Listener { return netutil.LimitListener(l, max(most, 1)) }
+
 // forClients bounds the connections of clients, and has others wait. The node needs some
 // file descriptors by itself: a store that cannot open its next file takes no more
 // writes. Another listener has so many of the descriptors for clients.
 func forClients(l net.Listener, others int) net.Listener {
-	return netutil.LimitListener(l, max(int(node.ClientDescriptors())-others, 1))
+	return Limit(l, int(node.ClientDescriptors())-others)
 }
