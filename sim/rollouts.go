@@ -99,6 +99,7 @@ func (n *node) useVersion() {
 	if err != nil {
 		return // nothing was started, as far as is known here, or a record is damaged
 	}
+	own.Review(list)
 	v := rollout.Using(placing, n.name, list, own.Has)
 	moved := own.Give(v)
 	if v != nil {

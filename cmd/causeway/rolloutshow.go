@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
@@ -14,16 +16,19 @@ import (
 // rolloutState is what is shown of a rollout.
 type rolloutState struct {
 	Name     string
-	Versions []struct {
-		ID, State, Why string
-		Share          int
-		Since          time.Time
-		Count          *struct{ Edges, Good, Refused int }
-	}
-	Edges []struct {
+	Versions []rolloutVersion
+	Edges    []struct {
 		Node, Version, Refused, Why string
 		Here, OK                    bool
 	}
+}
+
+type rolloutVersion struct {
+	ID, State, Why string
+	Share          int
+	Since          time.Time
+	Count          *struct{ Edges, Good, Refused int }
+	Behind         []string
 }
 
 func rolloutStatus(ctx context.Context, args []string, std streams) error {
@@ -94,7 +99,11 @@ func listRollouts(ctx context.Context, c *client.Client, space string, asJSON bo
 	}
 	for i := range all.Rollouts {
 		r := &all.Rollouts[i]
-		r.Versions, r.Edges = r.Versions[:min(len(r.Versions), 1)], nil
+		r.Edges = nil
+		if len(r.Versions) > 1 { // the newest, and the one that edges are behind
+			older := slices.DeleteFunc(r.Versions[1:], func(v rolloutVersion) bool { return len(v.Behind) == 0 })
+			r.Versions = r.Versions[:1+len(older)]
+		}
 		if err := r.show(out); err != nil {
 			return err
 		}
@@ -112,6 +121,15 @@ func showRollout(ctx context.Context, c *client.Client, call client.Call, std st
 	return at.show(std.out)
 }
 
+// someNames lists the first few names, and counts the rest.
+func someNames(names []string) string {
+	const most = 5
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
+
 // show writes a line for each version and each edge.
 func (r *rolloutState) show(out io.Writer) error {
 	for _, v := range r.Versions {
@@ -121,6 +139,9 @@ func (r *rolloutState) show(out io.Writer) error {
 		}
 		if v.Count != nil && v.Share > 0 {
 			line += fmt.Sprintf("; %d edges: %d good, %d refused", v.Count.Edges, v.Count.Good, v.Count.Refused)
+		}
+		if len(v.Behind) > 0 {
+			line += "; not in use at " + someNames(v.Behind)
 		}
 		if v.Why != "" {
 			line += ": " + v.Why

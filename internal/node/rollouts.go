@@ -109,11 +109,12 @@ func (r *rollouts) UseVersion(ctx context.Context, space, id string) (*session.M
 		return nil, err
 	}
 	r.mu.Lock()
+	reviewed := use.own.Review(use.list)
 	v := rollout.Using(at.name(), r.place(), use.list, use.own.Has)
-	moved, own := use.own.Give(v), use.own
+	moved := use.own.Give(v)
 	r.mu.Unlock()
-	if moved {
-		if err := r.keep(ctx, at, &own); err != nil {
+	if moved || reviewed {
+		if err := r.keep(ctx, at); err != nil {
 			return nil, err
 		}
 	}
@@ -125,12 +126,23 @@ func (r *rollouts) UseVersion(ctx context.Context, space, id string) (*session.M
 }
 
 // keep writes down what is remembered of a rollout, and has the core told.
-func (r *rollouts) keep(ctx context.Context, at topic, own *rollout.Own) error {
+func (r *rollouts) keep(ctx context.Context, at topic) error {
 	select {
 	case r.moved <- struct{}{}:
 	default: // it will hear of this too
 	}
-	return r.node.Update(ctx, func(tx session.Tx) error { return own.Keep(tx, at.space, at.session) })
+	return r.save(ctx, at)
+}
+
+// save writes down what is remembered of a rollout. It reads that inside the commit, so that an older state cannot
+// overwrite a newer one.
+func (r *rollouts) save(ctx context.Context, at topic) error {
+	return r.node.Update(ctx, func(tx session.Tx) error {
+		r.mu.Lock()
+		own := r.used[at].own
+		r.mu.Unlock()
+		return own.Keep(tx, at.space, at.session)
+	})
 }
 
 // JudgeVersion implements [service.Rollouts].
@@ -139,9 +151,8 @@ func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j service
 	r.mu.Lock()
 	use := r.used[at]
 	counts := use != nil && use.own.Judge(j.Version, j.OK, shorten(j.Why))
-	var own rollout.Own
 	if counts {
-		own, use.asked = use.own, time.Now()
+		use.asked = time.Now()
 	}
 	r.mu.Unlock()
 	if !counts {
@@ -152,7 +163,7 @@ func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j service
 			slog.String("version", j.Version), slog.String("why", j.Why))
 	}
 	defer r.node.hub.notify(space, id) // another version may be used from now on
-	return true, r.keep(ctx, at, &own)
+	return true, r.keep(ctx, at)
 }
 
 func shorten(s string) string { return strings.ToValidUTF8(s[:min(len(s), protocol.MaxNameBytes)], "") }
@@ -190,15 +201,15 @@ const waitsSaved = time.Minute
 
 func (r *rollouts) saveWaits(ctx context.Context) {
 	r.mu.Lock()
-	open := map[topic]rollout.Own{}
+	var open []topic
 	for at, use := range r.used {
 		if use.own.Version != "" && !use.own.Good && !use.asked.IsZero() {
-			open[at] = use.own
+			open = append(open, at)
 		}
 	}
 	r.mu.Unlock()
-	for at, own := range open {
-		if err := r.node.Update(ctx, func(tx session.Tx) error { return own.Keep(tx, at.space, at.session) }); err != nil && ctx.Err() == nil {
+	for _, at := range open {
+		if err := r.save(ctx, at); err != nil && ctx.Err() == nil {
 			r.node.cfg.Log.Warn("what applications use is not kept", slog.Any("error", err))
 		}
 	}
@@ -275,6 +286,8 @@ func (r *rollouts) Rollout(ctx context.Context, space, id string) (service.Rollo
 	var edges []rollout.Edge
 	if r.edges != nil {
 		edges = r.edgesOf(at, r.edges())
+	} else {
+		edges = r.edgesOf(at, []service.EdgeStatus{{Node: r.node.cfg.Name, Heard: r.node.wall(), Rollouts: r.node.Rollouts()}})
 	}
 	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.edges != nil), nil
 }

@@ -41,6 +41,28 @@ type Edge struct {
 	Why     string
 }
 
+// Behind gives the newest version that all edges are to use, and the edges that use neither it nor a newer one that is
+// still spreading. The version is nil if none has come so far.
+func Behind(list []Version, edges []Edge) (complete *Version, nodes []string) {
+	newest := len(list) - 1
+	for i := newest; i >= 0 && complete == nil; i-- {
+		if list[i].Complete() || i < newest && list[i].Everywhere() {
+			complete = &list[i]
+		}
+	}
+	if complete == nil {
+		return nil, nil
+	}
+	for i := range edges {
+		e := &edges[i]
+		tries := list[newest].Running() && e.Version == list[newest].ID
+		if !tries && (e.Version != complete.ID || e.Refused == complete.ID) {
+			nodes = append(nodes, e.Node)
+		}
+	}
+	return complete, nodes
+}
+
 // Tally counts the edges of a version's share that are here.
 type Tally struct {
 	Edges   int `json:"edges" doc:"to which the version has come, and that are attached or were some minutes ago"`

@@ -39,7 +39,7 @@ type Judgement struct {
 type Rollout struct {
 	Name     string           `json:"name"`
 	Versions []RolloutVersion `json:"versions" doc:"the newest first, back to the last complete one"`
-	Edges    []RolloutEdge    `json:"edges,omitempty" doc:"that use the rollout; told by core nodes"`
+	Edges    []RolloutEdge    `json:"edges,omitempty" doc:"that use the rollout; an edge tells only of itself"`
 }
 
 // RolloutVersion is a version and how far it went.
@@ -51,6 +51,8 @@ type RolloutVersion struct {
 	Why   string         `json:"why,omitempty" doc:"it was taken back"`
 	Plan  rollout.Plan   `json:"plan"`
 	Count *rollout.Tally `json:"count,omitempty" doc:"told by core nodes"`
+
+	Behind []string `json:"behind,omitempty" doc:"of the newest complete version: edges that have refused it, or use neither it nor a newer one that is spreading"`
 
 	Learned *rollout.Learned `json:"learned,omitempty" doc:"the version is the mean of what edges learned"`
 }
@@ -68,6 +70,7 @@ type RolloutEdge struct {
 // RolloutOf describes a rollout; count says that all edges are known. place is by which the rollout places nodes.
 func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge, count bool) Rollout {
 	out := Rollout{Name: name, Versions: []RolloutVersion{}}
+	complete, behind := rollout.Behind(list, edges)
 	for i := range slices.Backward(list) {
 		v := &list[i]
 		shown := RolloutVersion{ID: v.ID, State: "running", Plan: v.Plan, Why: v.Back, Learned: v.Learned}
@@ -91,6 +94,9 @@ func RolloutOf(place, name string, list []rollout.Version, edges []rollout.Edge,
 		}
 		if count && i == len(list)-1 {
 			shown.Count = new(v.Count(place, edges))
+		}
+		if v == complete {
+			shown.Behind = behind
 		}
 		out.Versions = append(out.Versions, shown)
 	}
