@@ -247,7 +247,7 @@ func (n *Node) Rollouts() []protocol.RolloutUse {
 		if n := len(use.own.Refused); n > 0 {
 			told.Refused = use.own.Refused[n-1]
 		}
-		if n := len(use.list); n > 0 && use.own.Has(use.list[n-1].ID) { // the core decides about the newest
+		if n := len(use.list); n > 0 && use.list[n-1].Back == "" && use.own.Has(use.list[n-1].ID) { // the core decides about the newest
 			told.Refused = use.list[n-1].ID
 		}
 		list = append(list, told)
