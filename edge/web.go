@@ -20,18 +20,24 @@ const (
 func (e *Edge) runWeb(ctx context.Context) error {
 	tick := time.NewTicker(lookAtWeb)
 	defer tick.Stop()
-	var failed time.Time
+	var failed time.Time // when the last question without an answer was put
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
 		}
-		if e.attachedTo() == "" || time.Since(failed) < webPause || !e.access.WantsWeb() {
+		e.mu.Lock()
+		state := e.state
+		e.mu.Unlock()
+		// A new address often ends the connection, and the question with it. The next connection need not wait.
+		paused := time.Since(failed) < webPause && state.Since.Before(failed)
+		if state.State != "attached" || paused || !e.access.WantsWeb() {
 			continue
 		}
+		asked := time.Now()
 		if err := e.askWeb(ctx); err != nil {
-			failed = time.Now()
+			failed = asked
 			e.log.Warn("no web certificate from the core", slog.Any("error", err))
 		}
 	}

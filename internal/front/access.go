@@ -68,7 +68,7 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 	if a.tokens, err = n.OpenTokens(a.own, c.Data, c.Tokens.Issuers); err != nil {
 		return nil, err
 	}
-	if a.beyond() && !c.Insecure {
+	if c.https() {
 		if a.web, err = newWebCertificate(ctx, n, c); err != nil {
 			return nil, err
 		}
@@ -82,6 +82,9 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 func (a *Access) beyond() bool { return a.cfg.beyond() }
 
 func (c *AccessConfig) beyond() bool { return config.CheckListen("api", c.API, false) != nil }
+
+// https reports whether the API is to speak HTTPS.
+func (c *AccessConfig) https() bool { return c.Own != nil && c.beyond() && !c.Insecure }
 
 // Secure reports whether the API speaks HTTPS.
 func (a *Access) Secure() bool { return a.web != nil }

@@ -227,7 +227,7 @@ func TestCertificateFiles(t *testing.T) {
 	files := node.TLSConfig{Certificate: filepath.Join(data, "web.crt"), Key: filepath.Join(data, "web.key")}
 	n := openNode(t)
 	pair := func() (certificate, key []byte) {
-		w := &webCertificate{own: own, node: n}
+		w := &webCertificate{own: own, node: n, addresses: newAddresses("")}
 		if err := w.make(); err != nil {
 			t.Fatal(err)
 		}

@@ -27,8 +27,8 @@ func AwaitVault(ctx context.Context, c AccessConfig, log *slog.Logger, try func(
 	if failed != nil {
 		return failed
 	}
-	if c.Own != nil && c.beyond() && !c.Insecure {
-		made, err := makeWeb(time.Now(), c.Own)
+	if c.https() {
+		made, err := makeWeb(time.Now(), c.Own, newAddresses(c.API).next(nil))
 		if err != nil {
 			return errors.Join(err, l.Close())
 		}

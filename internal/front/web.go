@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,11 +25,13 @@ import (
 )
 
 const (
-	lookAtFiles  = 10 * time.Second    // between two looks at the certificate's files
-	renewWeb     = 30 * 24 * time.Hour // age at which an own certificate is made anew
-	webEndsSoon  = 14 * 24 * time.Hour // before the end, an operator is told
-	webPatience  = 30 * time.Second    // for the first certificate of an edge, which attaches before
-	webCondition = "web_certificate"   // the degraded mode
+	lookAtFiles     = 10 * time.Second    // between two looks at the certificate's files
+	lookAtAddresses = 2 * time.Second     // between two looks at the machine's addresses
+	addressPatience = 10 * time.Second    // for a certificate that names a new address
+	renewWeb        = 30 * 24 * time.Hour // age at which an own certificate is made anew
+	webEndsSoon     = 14 * 24 * time.Hour // before the end, an operator is told
+	webPatience     = 30 * time.Second    // for the first certificate of an edge, which attaches before
+	webCondition    = "web_certificate"   // the degraded mode
 )
 
 // webCertificate is what clients are shown.
@@ -43,6 +44,9 @@ type webCertificate struct {
 	since time.Time                       // the node runs
 	now   atomic.Pointer[tls.Certificate] // nil at an edge for which the core has not made one yet
 	read  [2]fileState                    // the files as they were read last
+
+	addresses *addresses
+	unfit     time.Time // since when the certificate lacks an address; zero: it does not. Owned by Run
 }
 
 // fileState tells whether a file changed.
@@ -52,7 +56,7 @@ type fileState struct {
 }
 
 func newWebCertificate(ctx context.Context, n *node.Node, c AccessConfig) (*webCertificate, error) {
-	w := &webCertificate{data: c.Data, files: c.TLS, keys: c.Secrets, own: c.Own, node: n, since: time.Now()}
+	w := &webCertificate{data: c.Data, files: c.TLS, keys: c.Secrets, own: c.Own, node: n, since: time.Now(), addresses: newAddresses(c.API)}
 	return w, w.renew(ctx)
 }
 
@@ -65,21 +69,38 @@ func (w *webCertificate) renew(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	certificate, err := os.ReadFile(w.files.Certificate)
-	if err != nil {
-		return fmt.Errorf("web certificate: %w", err)
-	}
-	key, err := w.keys.Read(ctx, w.files.KeyRef())
+	pair, err := readPair(ctx, w.files, w.keys)
 	if err != nil {
 		return err
 	}
+	w.read = state
+	w.now.Store(pair)
+	return nil
+}
+
+// readPair reads the operator's own certificate and its key.
+func readPair(ctx context.Context, files node.TLSConfig, keys *secret.Reader) (*tls.Certificate, error) {
+	certificate, err := readCertificate(files)
+	if err != nil {
+		return nil, err
+	}
+	key, err := keys.Read(ctx, files.KeyRef())
+	if err != nil {
+		return nil, err
+	}
 	pair, err := tls.X509KeyPair(certificate, key)
 	if err != nil {
-		return fmt.Errorf("web certificate: %w", err)
+		return nil, fmt.Errorf("web certificate: %w", err)
 	}
-	w.read = state
-	w.now.Store(&pair)
-	return nil
+	return &pair, nil
+}
+
+func readCertificate(files node.TLSConfig) ([]byte, error) {
+	certificate, err := os.ReadFile(files.Certificate)
+	if err != nil {
+		return nil, fmt.Errorf("web certificate: %w", err)
+	}
+	return certificate, nil
 }
 
 func (w *webCertificate) look() (state [2]fileState, err error) {
@@ -102,7 +123,7 @@ func (w *webCertificate) make() error {
 	if w.own.Issuer.Key == nil {
 		return w.load()
 	}
-	made, err := makeWeb(w.node.Wall(), w.own)
+	made, err := makeWeb(w.node.Wall(), w.own, w.addresses.next(w.leaf()))
 	if err == nil {
 		w.now.Store(made)
 	}
@@ -110,12 +131,12 @@ func (w *webCertificate) make() error {
 }
 
 // makeWeb makes a certificate by the issuer of a core node for its own API.
-func makeWeb(now time.Time, own *credentials.Set) (*tls.Certificate, error) {
+func makeWeb(now time.Time, own *credentials.Set, addrs [][]byte) (*tls.Certificate, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader) // browsers take no Ed25519
 	if err != nil {
 		return nil, fmt.Errorf("web certificate: %w", err)
 	}
-	c, err := trust.NewWeb(rand.Reader, now, own.Issuer, own.Who.Name, ownAddresses(), key.Public())
+	c, err := trust.NewWeb(rand.Reader, now, own.Issuer, own.Who.Name, addrs, key.Public())
 	if err != nil {
 		return nil, fmt.Errorf("web certificate: %w", err)
 	}
@@ -142,10 +163,23 @@ func (w *webCertificate) load() error {
 	return nil
 }
 
-// wanted reports whether the core is to make a certificate: there is none, or an old one.
+// wanted reports whether the core is to make a certificate.
 func (w *webCertificate) wanted() bool {
-	have := w.now.Load()
-	return w.files.Certificate == "" && w.own.Issuer.Key == nil && (have == nil || w.node.Wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb)
+	return w.files.Certificate == "" && w.own.Issuer.Key == nil && w.outdated()
+}
+
+// outdated reports whether the cluster's certificate is missing or old, or lacks an address of the machine.
+func (w *webCertificate) outdated() bool {
+	have := w.leaf()
+	return have == nil || w.node.Wall().Sub(have.NotBefore).Abs() > renewWeb || w.addresses.due(have)
+}
+
+// leaf gives the certificate that clients are shown; nil if there is none.
+func (w *webCertificate) leaf() *x509.Certificate {
+	if have := w.now.Load(); have != nil {
+		return have.Leaf
+	}
+	return nil
 }
 
 // ask makes a key, and gives what takes the certificate for it.
@@ -158,7 +192,7 @@ func (w *webCertificate) ask() (trust.WebAsk, func(trust.WebTold) error, error) 
 	if err != nil {
 		return trust.WebAsk{}, nil, fmt.Errorf("web certificate: %w", err)
 	}
-	return trust.WebAsk{Key: public, Addresses: ownAddresses()}, func(told trust.WebTold) error { return w.install(key, told) }, nil
+	return trust.WebAsk{Key: public, Addresses: w.addresses.next(w.leaf())}, func(told trust.WebTold) error { return w.install(key, told) }, nil
 }
 
 func (w *webCertificate) install(key *ecdsa.PrivateKey, told trust.WebTold) error {
@@ -181,23 +215,13 @@ func (w *webCertificate) install(key *ecdsa.PrivateKey, told trust.WebTold) erro
 	return nil
 }
 
-// ownAddresses are those of this machine.
-func ownAddresses() (list [][]byte) {
-	addrs, err := net.InterfaceAddrs()
-	if err != nil {
-		return nil // the names are still good
-	}
-	for _, a := range addrs {
-		if n, ok := a.(*net.IPNet); ok {
-			list = append(list, n.IP)
-		}
-	}
-	return list
-}
-
 // Run renews the certificate until ctx ends.
 func (w *webCertificate) Run(ctx context.Context) error {
-	tick := time.NewTicker(lookAtFiles)
+	every := lookAtFiles
+	if w.files.Certificate == "" {
+		every = lookAtAddresses
+	}
+	tick := time.NewTicker(every)
 	defer tick.Stop()
 	for {
 		w.check(ctx)
@@ -219,10 +243,13 @@ func (w *webCertificate) check(ctx context.Context) {
 		}
 		return
 	}
-	end := have.Leaf.NotAfter
+	end, lacks := have.Leaf.NotAfter, w.lacksForLong(have.Leaf)
 	switch left := end.Sub(w.node.Wall()); {
 	case err != nil:
 		w.node.SetDegraded(webCondition, true, "the old one stays in force until %s: %v", end.Format(time.RFC3339), err)
+	case lacks != "":
+		w.node.SetDegraded(webCondition, true, "it does not name the new address %s yet, so clients must call the node by its name; "+
+			"an edge gets a new certificate when it reaches the core", lacks)
 	case left < webEndsSoon:
 		w.node.SetDegraded(webCondition, true, "it ends at %s", end.Format(time.RFC3339))
 	default:
@@ -230,9 +257,26 @@ func (w *webCertificate) check(ctx context.Context) {
 	}
 }
 
+// lacksForLong gives an address that the cluster's certificate lacks, if a renewal should have come by now.
+func (w *webCertificate) lacksForLong(c *x509.Certificate) string {
+	if w.files.Certificate != "" {
+		return ""
+	}
+	missing := w.addresses.missing(c)
+	switch {
+	case len(missing) == 0:
+		w.unfit = time.Time{}
+	case w.unfit.IsZero():
+		w.unfit = time.Now()
+	case time.Since(w.unfit) > addressPatience:
+		return missing[0].String()
+	}
+	return ""
+}
+
 func (w *webCertificate) refresh(ctx context.Context) error {
 	if w.files.Certificate == "" {
-		if have := w.now.Load(); have == nil || w.node.Wall().Sub(have.Leaf.NotBefore).Abs() > renewWeb {
+		if w.outdated() {
 			return w.make()
 		}
 		return nil

@@ -32,10 +32,20 @@ func NewWeb(rand io.Reader, now time.Time, issuer Signer, node string, addrs [][
 	}
 	near := t.IPAddresses[:0]
 	for _, ip := range t.IPAddresses {
-		if ip.IsLoopback() || ip.IsPrivate() || ip.IsLinkLocalUnicast() {
+		if WebNames(ip) {
 			near = append(near, ip)
 		}
 	}
 	t.IPAddresses = near
 	return create(rand, t, issuer.Certificate, key, issuer.Key)
 }
+
+// IP is what [WebNames] needs of a net.IP, which this package may not import.
+type IP interface {
+	IsLoopback() bool
+	IsPrivate() bool
+	IsLinkLocalUnicast() bool
+}
+
+// WebNames reports whether [NewWeb] puts an address into a certificate.
+func WebNames(ip IP) bool { return ip.IsLoopback() || ip.IsPrivate() || ip.IsLinkLocalUnicast() }
