@@ -74,7 +74,7 @@ func TestParseFaults(t *testing.T) {
 		{"zzzzzz: 1\n", "want one of the known keys (cores, count,"},
 		{"hidden: x\n", "unknown key"},
 		{"count: many\n", `f.yaml:1: count: got "many", want a whole number`},
-		{"count: \"1\"\n", `f.yaml:1: count: got "1", want a whole number`},
+		{"count: \"1x\"\n", `f.yaml:1: count: got "1x", want a whole number`},
 		{"count: 1.5\n", "want a whole number"},
 		{"small: 256\n", "want a whole number from 0"},
 		{"safe: perhaps\n", "want true or false"},
@@ -163,6 +163,14 @@ func TestAsSaved(t *testing.T) {
 		if err := Parse("f.yaml", []byte("safe: "+value), &s); err == nil {
 			t.Errorf("safe: %s = %v, want a fault", value, s.Safe)
 		}
+	}
+}
+
+func TestNumbersInQuotes(t *testing.T) {
+	t.Parallel()
+	var s sample
+	if err := Parse("f.yaml", []byte("count: \"3\"\nsmall: '7'\n"), &s); err != nil || s.Count != 3 || s.Small != 7 {
+		t.Errorf("%+v, %v", s, err)
 	}
 }
 

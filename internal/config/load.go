@@ -215,15 +215,10 @@ func (d *decoder) scalar(n ast.Node, path string, v reflect.Value) {
 		d.fail(n, path, describe(n), ruleOf(v.Type()))
 		return
 	}
-	text, quoted := n.(*ast.StringNode)
-	if quoted && v.Kind() == reflect.Bool { // FALSE is text to the parser
-		quoted = text.Token.Type != token.StringType
-	}
-	if v.Kind() == reflect.Bool || (isNumber(v) && !isText(v)) {
-		if quoted {
-			d.fail(n, path, describe(n), ruleOf(v.Type()))
-			return
-		}
+	// A number may stand in quotes, as templates write it. A boolean may not.
+	if text, ok := n.(*ast.StringNode); ok && v.Kind() == reflect.Bool && text.Token.Type != token.StringType { // FALSE is text to the parser
+		d.fail(n, path, describe(n), ruleOf(v.Type()))
+		return
 	}
 	if err := setText(v, s); err != nil {
 		d.fail(n, path, describe(n), ruleOf(v.Type()))
@@ -281,5 +276,3 @@ func isText(v reflect.Value) bool {
 	_, ok := v.Addr().Interface().(textual.TextUnmarshaler)
 	return ok
 }
-
-func isNumber(v reflect.Value) bool { return v.CanInt() || v.CanUint() || v.CanFloat() }
