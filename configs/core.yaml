@@ -60,7 +60,8 @@ site: ""
 partitions: 4
 
 # Bound of the op streams of this node together. When they are full the oldest
-# frames go before stream_age; the stores have them.
+# frames go before stream_age; the stores have them. The smallest value of all
+# core nodes counts: see docs/operations/disk.md.
 stream_bytes: 16GiB
 
 # How long frames stay in the streams. A core node that was away for longer is

@@ -48,7 +48,8 @@ type BusConfig struct {
 	// Partitions is the number of streams, chosen when the cluster is made.
 	Partitions int
 	// MaxStoreBytes bounds all streams of this server together; each partition
-	// gets its share, and then loses its oldest frames.
+	// gets its share, and then loses its oldest frames. Streams that exist keep
+	// their size until a core node resizes them, to the smallest value of all nodes.
 	MaxStoreBytes int64
 	// MaxAge is how long frames stay in the streams. A core node that was away
 	// for longer is filled from the others and from the edges instead.
@@ -184,7 +185,7 @@ func (c BusConfig) serverOptions() (*server.Options, error) {
 		StoreDir:               c.Dir,
 		SyncAlways:             true,
 		SyncInterval:           2 * time.Minute,
-		JetStreamMaxStore:      c.MaxStoreBytes,
+		JetStreamMaxStore:      serverStoreBytes,
 		JetStreamMaxMemory:     64 << 20,
 		DisableJetStreamBanner: true,
 	}

@@ -35,7 +35,7 @@ func (b *Bus) claimStreamConfig() jetstream.StreamConfig {
 		Name:              claimStream,
 		Subjects:          []string{drive.ClaimSlots},
 		MaxMsgs:           -1,
-		MaxBytes:          min(claimBytes, b.cfg.MaxStoreBytes/32),
+		MaxBytes:          sideStreamBytes(claimBytes, b.cfg.MaxStoreBytes),
 		MaxAge:            claimAge,
 		MaxMsgsPerSubject: 1,
 		MaxMsgSize:        4 << 10,
@@ -53,6 +53,9 @@ func (b *Bus) ensureClaims(ctx context.Context) error {
 	defer cancel()
 	want := b.claimStreamConfig()
 	s, err := b.js.Stream(ctx, claimStream)
+	if err == nil {
+		want.MaxBytes = s.CachedInfo().Config.MaxBytes // the core nodes change that together, see [Bus.resize]
+	}
 	if errors.Is(err, jetstream.ErrStreamNotFound) || err == nil && !sameClaims(s.CachedInfo().Config, want) {
 		s, err = b.js.CreateOrUpdateStream(ctx, want)
 	}
@@ -67,7 +70,7 @@ func (b *Bus) ensureClaims(ctx context.Context) error {
 
 // sameClaims compares what [Bus.claimStreamConfig] sets; the server fills in the rest.
 func sameClaims(got, want jetstream.StreamConfig) bool {
-	return slices.Equal(got.Subjects, want.Subjects) && got.MaxMsgs == want.MaxMsgs && got.MaxBytes == want.MaxBytes &&
+	return slices.Equal(got.Subjects, want.Subjects) && got.MaxMsgs == want.MaxMsgs &&
 		got.MaxAge == want.MaxAge && got.MaxMsgsPerSubject == want.MaxMsgsPerSubject && got.MaxMsgSize == want.MaxMsgSize &&
 		got.Discard == want.Discard && got.Replicas == want.Replicas && got.Compression == want.Compression
 }

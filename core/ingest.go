@@ -26,6 +26,7 @@ type ingest struct {
 	log       *slog.Logger
 	made      time.Time
 	applied   atomic.Uint64 // position in the stream
+	noRoom    atomic.Bool   // the store refuses what the stream has, because the disk is full
 
 	mu    sync.Mutex // guards what follows
 	goal  drive.Goal // where the stream ended when reading began
@@ -202,6 +203,7 @@ func (g *ingest) Doubt() { g.delivery.onDoubt() }
 
 func (g *ingest) Paused(why error) {
 	mode := fmt.Sprintf("ingest_paused_%d", g.partition)
+	g.noRoom.Store(errors.Is(why, store.ErrReserve))
 	if why == nil {
 		g.node.Recover(mode)
 		return

@@ -210,7 +210,7 @@ func (l *ledger) ensure(ctx context.Context) (jetstream.Stream, error) {
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		s, err = l.bus.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: trustStream, Subjects: []string{trustSubject + ">"}, MaxMsgs: -1, MaxMsgSize: 64 << 10,
-			MaxBytes: min(trustBytes, l.bus.cfg.MaxStoreBytes/32), Discard: jetstream.DiscardNew,
+			MaxBytes: sideStreamBytes(trustBytes, l.bus.cfg.MaxStoreBytes), Discard: jetstream.DiscardNew,
 			Storage: jetstream.FileStorage, Replicas: l.bus.cfg.Replicas, Compression: jetstream.NoCompression,
 		})
 	}

@@ -12,6 +12,7 @@ import (
 	"sort"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -54,6 +55,8 @@ type Core struct {
 	secrets  *secret.Reader
 	started  time.Time
 
+	othersSilent atomic.Bool // the disk is full, and a stream has no leader at the other core nodes either
+
 	mu         sync.Mutex // guards what follows
 	attached   map[string]bool
 	leaderless time.Time // since when there is no quorum; zero: there is one
@@ -62,11 +65,10 @@ type Core struct {
 // Open opens the store, the API's listener and the NATS server; version is
 // that of the program. Errors name the key or the address that is wrong.
 func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (*Core, error) {
-	if err := cfg.Validate(); err != nil {
+	c, err := configure(cfg, log)
+	if err != nil {
 		return nil, err
 	}
-	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool), leaving: make(chan string, 1),
-		quotas: newQuotas(cfg.Limits), leaderless: time.Now(), started: time.Now()}
 	if err := c.open(ctx, version); err != nil {
 		return nil, errors.Join(err, c.close())
 	}
@@ -74,12 +76,6 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (*C
 }
 
 func (c *Core) open(ctx context.Context, version string) (err error) {
-	if err := c.identify(); err != nil {
-		return err
-	}
-	if err := c.cfg.alone(c.own); err != nil {
-		return err
-	}
 	if err := c.openSecrets(ctx); err != nil {
 		return err
 	}
@@ -288,6 +284,8 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "claims", Run: (&claims{node: c.node, bus: c.bus, log: c.log, ready: c.caughtUp}).Run},
 		{Name: "signals", Run: c.signals.Run},
 		{Name: "readiness", Run: c.tellReady},
+		{Name: "disk", Run: c.watchDisk},
+		{Name: "stream size", Run: c.followStreamBytes},
 		{Name: "reports", Run: c.hearEdges},
 		{Name: "files of edges", Run: c.carryFiles},
 		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.SpreadVersions(ctx, c.leads) }},
@@ -360,7 +358,7 @@ func (c *Core) tellReady(ctx context.Context) error {
 			had = has
 			if has {
 				c.log.Info("there is a quorum again")
-			} else {
+			} else if c.hasPeers() || !c.diskFull() {
 				c.log.Warn("no quorum: " + noQuorum)
 			}
 		}
@@ -402,6 +400,8 @@ func (c *Core) noQuorumSince(streams []StreamStatus, now time.Time) time.Time {
 	defer c.mu.Unlock()
 	switch {
 	case len(streams) == len(c.ingests) && !slices.ContainsFunc(streams, func(s StreamStatus) bool { return s.Leader == "" }):
+		c.leaderless = time.Time{}
+	case c.othersLead():
 		c.leaderless = time.Time{}
 	case c.leaderless.IsZero():
 		c.leaderless = now
@@ -457,6 +457,8 @@ func (c *Core) meetPeers(ctx context.Context) error {
 // serves returns an error if edges cannot attach here, or what they send cannot reach level core.
 func (c *Core) serves() error {
 	switch {
+	case c.diskFull():
+		return errors.New("disk full: " + diskIsFull)
 	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():
 		return errors.New("no quorum: " + noQuorum)
 	case !c.admits(""):
@@ -571,7 +573,5 @@ func (c *Core) report(st *service.Status) {
 			Detail: "nodes without a certificate are let in; have them join, then run causeway cluster secure"})
 	}
 	c.reportVault(st)
-	if !cs.Quorum {
-		st.Degraded = append(st.Degraded, service.Degradation{Name: "no_quorum", Since: since.UTC(), Detail: noQuorum})
-	}
+	c.reportQuorum(st, since)
 }

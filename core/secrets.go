@@ -16,16 +16,11 @@ import (
 
 // openSecrets logs in to Vault, if the node has one. It waits for Vault only if the start
 // needs what lies there: a core node is not to stay away for a key that it seldom uses.
-func (c *Core) openSecrets(ctx context.Context) (err error) {
-	if c.secrets, err = secret.Open(c.cfg.Vault, c.cfg.Data, c.log); err != nil || c.secrets.Vault == nil {
-		return err
+func (c *Core) openSecrets(ctx context.Context) error {
+	if c.secrets.Vault == nil {
+		return nil
 	}
-	var needed []secret.Ref
-	for _, ref := range []secret.Ref{c.cfg.TLS.KeyRef(), gossip.KeyRef(c.cfg.GossipKey)} {
-		if ref.InVault() {
-			needed = append(needed, ref)
-		}
-	}
+	needed := c.neededOfVault()
 	if len(needed) == 0 {
 		err := c.secrets.Vault.Login(ctx)
 		_, wrong := errors.AsType[*config.FieldError](err)
@@ -43,6 +38,36 @@ func (c *Core) openSecrets(ctx context.Context) (err error) {
 		}
 		return nil
 	})
+}
+
+// neededOfVault lists the secrets in Vault without which the node cannot start.
+func (c *Core) neededOfVault() (needed []secret.Ref) {
+	for _, ref := range []secret.Ref{c.cfg.TLS.KeyRef(), gossip.KeyRef(c.cfg.GossipKey)} {
+		if ref.InVault() {
+			needed = append(needed, ref)
+		}
+	}
+	return needed
+}
+
+// checkSecrets reads the root key and the secret id for [Check]. It does not log in to Vault: that could use up a
+// secret id which the start needs.
+func (c *Core) checkSecrets(ctx context.Context) error {
+	if c.own != nil && c.cfg.RootKey != "" && !c.cfg.RootKeyRef().InVault() {
+		if _, err := c.rootKey(ctx); err != nil {
+			c.log.Warn("the node starts, but cannot let core nodes in", slog.Any("error", err))
+		}
+	}
+	if c.secrets.Vault == nil {
+		return nil
+	}
+	c.log.Warn("Vault was not asked, so the login and the secrets in Vault are not checked")
+	_, err := c.secrets.Read(ctx, c.cfg.Vault.SecretIDRef())
+	if _, wrong := errors.AsType[*config.FieldError](err); err == nil || wrong || len(c.neededOfVault()) > 0 {
+		return err
+	}
+	c.log.Warn("the node starts, but cannot log in to Vault", slog.Any("error", err))
+	return nil
 }
 
 // rootKey gives the key that lets core nodes in; [credentials.ErrNoRootKey] if this node has none.

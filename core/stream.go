@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/lifecycle"
 	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
@@ -43,13 +44,12 @@ func (e *DriftError) Error() string {
 }
 
 func (b *Bus) streamConfig(partition int) jetstream.StreamConfig {
-	share := b.cfg.MaxStoreBytes / int64(b.cfg.Partitions)
 	return jetstream.StreamConfig{
 		Name:        StreamName(partition),
 		Subjects:    []string{streamSubject(partition)},
 		Retention:   jetstream.LimitsPolicy,
 		MaxMsgs:     -1,
-		MaxBytes:    share - share/16, // the rest is for indexes and open blocks
+		MaxBytes:    b.cfg.opStreamBytes(b.cfg.MaxStoreBytes),
 		MaxAge:      b.cfg.MaxAge,
 		MaxMsgSize:  maxStoredBytes,
 		Discard:     jetstream.DiscardOld, // as by age: the stores have it. Else a steady load would stop the core
@@ -101,7 +101,6 @@ func repairableDrift(got, want jetstream.StreamConfig) []string {
 			fields = append(fields, name)
 		}
 	}
-	differ("max_bytes", got.MaxBytes == want.MaxBytes)
 	differ("max_age", got.MaxAge == want.MaxAge)
 	differ("max_msg_size", got.MaxMsgSize == want.MaxMsgSize)
 	differ("discard", got.Discard == want.Discard)
@@ -115,6 +114,8 @@ func repairableDrift(got, want jetstream.StreamConfig) []string {
 // prepare makes or checks all streams, retrying until it succeeds, the settings
 // are refused, or ctx ends. A new cluster of three needs about 5 s for this.
 func (b *Bus) prepare(ctx context.Context) error {
+	began := time.Now()
+	var remind lifecycle.Reminder
 	for p := 0; p <= b.cfg.Partitions; {
 		var err error
 		if p < b.cfg.Partitions {
@@ -130,7 +131,11 @@ func (b *Bus) prepare(ctx context.Context) error {
 			p++
 			continue
 		}
-		b.log.LogAttrs(ctx, slog.LevelDebug, "stream not ready", slog.Int("partition", p), slog.Any("error", err))
+		level := slog.LevelDebug
+		if time.Since(began) > startTimeout && remind.Due(time.Now()) {
+			level = slog.LevelWarn
+		}
+		b.log.LogAttrs(ctx, level, "stream not ready", slog.Int("partition", p), slog.Any("error", err))
 		select {
 		case <-ctx.Done():
 			return errors.Join(ErrNotReady, err, context.Cause(ctx))
@@ -200,6 +205,7 @@ func (b *Bus) ensureStream(ctx context.Context, partition int) error {
 	if fields := fatalDrift(info.Config, want); len(fields) > 0 {
 		return &DriftError{Stream: want.Name, Fields: fields}
 	}
+	want.MaxBytes = info.Config.MaxBytes // the core nodes change that together, see [Bus.resize]
 	if fields := repairableDrift(info.Config, want); len(fields) > 0 {
 		if _, err := b.js.UpdateStream(ctx, want); err != nil {
 			return fmt.Errorf("stream %s: repair %v: %w", want.Name, fields, err)

@@ -41,6 +41,7 @@ type watch struct {
 	core    *Core
 	reach   *drive.Reach
 	cutOff  bool
+	leave   bool             // the edges were told to look for another core node
 	elected map[int]bool     // partitions whose new leader was not told of yet
 	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
 }
@@ -162,13 +163,16 @@ func (b *Bus) takesFrames(partition int) bool {
 	return b.srv.GlobalAccount().SubscriptionInterest(protocol.PackedSubject(partition))
 }
 
+// tellCutOff has the edges look for another core node while this one reaches no majority, or has a full disk.
 func (w *watch) tellCutOff(ctx context.Context) {
-	if w.reach.CutOff() == w.cutOff {
-		return
+	if w.reach.CutOff() != w.cutOff {
+		w.cutOff = !w.cutOff
+		w.core.log.Info("reach of the other core nodes has changed", slog.Bool("majority", !w.cutOff))
 	}
-	w.cutOff = !w.cutOff
-	w.core.log.Info("reach of the other core nodes has changed", slog.Bool("majority", !w.cutOff))
-	w.core.delivery.input(ctx, protocol.CutOff{Is: w.cutOff})
+	if leave := w.cutOff || w.core.diskFull(); leave != w.leave {
+		w.leave = leave
+		w.core.delivery.input(ctx, protocol.CutOff{Is: leave})
+	}
 }
 
 // changes ends waits that a change among the core nodes has made pointless. The zero value is ready.

@@ -61,11 +61,7 @@ type Edge struct {
 // Open opens the store and the API's listener; version is that of the program.
 // Errors name the key or the address that is wrong. Nothing runs before Run.
 func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e *Edge, err error) {
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
-	e = &Edge{cfg: cfg, log: log, secrets: &secret.Reader{Log: log}, started: time.Now(), state: service.LinkStatus{State: "down", Since: time.Now().UTC()}}
-	if err := e.identify(); err != nil {
+	if e, err = configure(cfg, log); err != nil {
 		return nil, err
 	}
 	cfg = e.cfg
@@ -88,9 +84,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
 	}
-	e.access, err = front.OpenAccess(ctx, e.node, front.AccessConfig{API: cfg.API, Listener: e.listener, Data: cfg.Data, Own: e.own,
-		Insecure: cfg.Insecure, TLS: cfg.TLS, Secrets: e.secrets,
-		Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts})
+	e.access, err = front.OpenAccess(ctx, e.node, e.accessConfig())
 	if err != nil {
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
@@ -102,6 +96,26 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		return nil, errors.Join(err, e.node.Close(), e.listener.Close())
 	}
 	return e, nil
+}
+
+// configure does the part of a start that [Check] does too: it validates the configuration and reads who the edge is.
+// It writes nothing and opens nothing.
+func configure(cfg Config, log *slog.Logger) (*Edge, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	e := &Edge{cfg: cfg, log: log, secrets: &secret.Reader{Log: log}, started: time.Now(), state: service.LinkStatus{State: "down", Since: time.Now().UTC()}}
+	if err := e.identify(); err != nil {
+		return nil, err
+	}
+	return e, nil
+}
+
+func (e *Edge) accessConfig() front.AccessConfig {
+	cfg := e.cfg
+	return front.AccessConfig{API: cfg.API, Listener: e.listener, Data: cfg.Data, Own: e.own,
+		Insecure: cfg.Insecure, TLS: cfg.TLS, Secrets: e.secrets,
+		Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts}
 }
 
 // openWays opens what leads to other nodes.

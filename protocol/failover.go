@@ -10,8 +10,8 @@ type (
 	// frames. What was sent to the former leader may never be answered. An input of both
 	// machines: the edge half sends again at once, the core half tells the attached nodes.
 	Elected struct{ Partition, Partitions int }
-	// CutOff says whether the core node reaches no majority of the core nodes. The core half
-	// tells the attached nodes.
+	// CutOff says whether the core node reaches no majority of the core nodes, or is of no use to
+	// edges because its disk is full. The core half tells the attached nodes.
 	CutOff struct{ Is bool }
 )
 

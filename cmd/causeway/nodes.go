@@ -17,7 +17,7 @@ import (
 
 func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	keys := func(c *edge.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "edge", "", args, streams{out: stdout, err: stderr}, edge.DefaultConfig, keys,
+	return runNode(ctx, "edge", "", args, streams{out: stdout, err: stderr}, edge.DefaultConfig, keys, edge.Check,
 		func(cfg *edge.Config, named bool, log *slog.Logger) error {
 			e, err := openNamed(&cfg.Node, named, func() (*edge.Edge, error) { return edge.Open(ctx, *cfg, version(), log) })
 			if err != nil {
@@ -30,7 +30,7 @@ func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error
 
 func runCore(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	keys := func(c *core.Config) nodeKeys { return nodeKeys{&c.Node, &c.Data, &c.Log, &c.Limits} }
-	return runNode(ctx, "core", "-core", args, streams{out: stdout, err: stderr}, core.DefaultConfig, keys,
+	return runNode(ctx, "core", "-core", args, streams{out: stdout, err: stderr}, core.DefaultConfig, keys, core.Check,
 		func(cfg *core.Config, named bool, log *slog.Logger) error {
 			c, err := openNamed(&cfg.Node, named, func() (*core.Core, error) { return core.Open(ctx, *cfg, version(), log) })
 			if err != nil {
@@ -49,16 +49,18 @@ type nodeKeys struct {
 }
 
 // runNode reads the configuration of a node, names the node after the machine and suffix if
-// nothing else does, and runs it.
+// nothing else does, and runs it. With --check it calls check instead.
 func runNode[T interface{ Validate() error }](
 	ctx context.Context, role, suffix string, args []string, std streams,
-	defaults func() T, keys func(*T) nodeKeys, run func(cfg *T, named bool, log *slog.Logger) error,
+	defaults func() T, keys func(*T) nodeKeys, check func(context.Context, T, *slog.Logger) error,
+	run func(cfg *T, named bool, log *slog.Logger) error,
 ) error {
 	cfg := defaults()
 	key := keys(&cfg)
 	unnamed := *key.node
 	*key.node = ""
-	if err := loadNode(role, args, std, &cfg); err != nil {
+	checkOnly, err := loadNode(role, args, std, &cfg)
+	if err != nil {
 		return err
 	}
 	named := *key.node != ""
@@ -67,6 +69,11 @@ func runNode[T interface{ Validate() error }](
 	}
 	if err := cfg.Validate(); err != nil {
 		return usageError{err}
+	}
+	if checkOnly {
+		return checkNode(role, *key.data, std, func(log *slog.Logger) (string, error) {
+			return openNamed(key.node, named, func() (string, error) { return *key.node, check(ctx, cfg, log) })
+		})
 	}
 	if err := joinAtStart(ctx, *key.data, *key.node, std.out); err != nil {
 		return err
@@ -86,7 +93,7 @@ func runNode[T interface{ Validate() error }](
 	}
 	reloadOnHangup(ctx, log, level, func() (string, error) {
 		again := defaults()
-		err := loadNode(role, args, streams{out: io.Discard, err: io.Discard}, &again)
+		_, err := loadNode(role, args, streams{out: io.Discard, err: io.Discard}, &again)
 		return *keys(&again).log, err
 	})
 	return run(&cfg, named, log)
@@ -108,24 +115,25 @@ func outlast() {
 }
 
 // loadNode reads the file that --config names into cfg, then the other flags
-// over it.
-func loadNode[T any](role string, args []string, std streams, cfg *T) error {
+// over it. It reports whether --check was given.
+func loadNode[T any](role string, args []string, std streams, cfg *T) (checkOnly bool, err error) {
 	fs := newFlags(role, "[flags]", std)
 	file := fs.String("config", "", "YAML file; flags win over it")
+	fs.BoolVar(&checkOnly, "check", false, "check the configuration and the files that it names, and end; the node may be running")
 	flags := config.Bind(fs, cfg)
 	flags.Rename("node", "name") // elsewhere --node is an address
 	if err := parseFlags(fs, args); err != nil {
-		return err
+		return false, err
 	}
 	if *file != "" {
 		if err := config.Load(*file, cfg); err != nil {
-			return usageError{err}
+			return false, usageError{err}
 		}
 	}
 	if err := flags.Apply(cfg); err != nil {
-		return usageError{err}
+		return false, usageError{err}
 	}
-	return nil
+	return checkOnly, nil
 }
 
 func newLog(w io.Writer, name string) (*slog.Logger, *slog.LevelVar, error) {

@@ -91,7 +91,7 @@ func checkReady(ctx context.Context, c *client.Client) error {
 		return err
 	}
 	if s.Core != nil && !s.Core.Ready {
-		return errors.New("edges may not attach yet: the core node has no quorum, or has not read its streams")
+		return errors.New("edges may not attach yet: the core node has no quorum or a full disk, or has not read its streams")
 	}
 	return nil
 }

@@ -4,9 +4,8 @@ import (
 	"crypto/x509"
 	"net"
 	"slices"
+	"sync"
 	"time"
-
-	"golang.org/x/time/rate"
 
 	"github.com/causeway-sync/causeway/internal/trust"
 )
@@ -21,13 +20,15 @@ const (
 
 // addresses decides which addresses of the machine the cluster's certificate names, and when a new one is needed.
 type addresses struct {
-	bound    net.IP          // the API listens at this address only; nil: at all
-	machine  func() []net.IP // gives the addresses that the machine has now
-	renewals *rate.Limiter
+	bound   net.IP          // the API listens at this address only; nil: at all
+	machine func() []net.IP // gives the addresses that the machine has now
+
+	mu    sync.Mutex // guards what follows
+	spent time.Time  // each certificate moves it on by renewGap; it may be renewBurst gaps ahead of now
 }
 
 func newAddresses(api string) *addresses {
-	a := &addresses{machine: machineAddresses, renewals: rate.NewLimiter(rate.Every(renewGap), renewBurst)}
+	a := &addresses{machine: machineAddresses}
 	if host, _, err := net.SplitHostPort(api); err == nil && !net.ParseIP(host).IsUnspecified() {
 		a.bound = net.ParseIP(host)
 	}
@@ -70,13 +71,28 @@ func (a *addresses) missing(c *x509.Certificate) (lacks []net.IP) {
 
 // due reports whether a certificate is to be replaced now because of an address.
 func (a *addresses) due(c *x509.Certificate) bool {
-	return a.renewals.Tokens() >= 1 && len(a.missing(c)) > 0
+	a.mu.Lock()
+	allowed := time.Until(a.spent) <= (renewBurst-1)*renewGap
+	a.mu.Unlock()
+	return allowed && len(a.missing(c)) > 0
+}
+
+// count notes that a certificate is made.
+func (a *addresses) count() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if now := time.Now(); a.spent.Before(now) {
+		a.spent = now
+	}
+	if time.Until(a.spent) < renewBurst*renewGap { // an edge without any certificate asks whatever the rate is
+		a.spent = a.spent.Add(renewGap)
+	}
 }
 
 // next gives the addresses for the certificate that follows old, which may be nil. The present addresses come first,
 // so that the ones that have been gone longest are the first to be left out.
 func (a *addresses) next(old *x509.Certificate) (list [][]byte) {
-	a.renewals.Allow() // counts this certificate; due keeps to the rate
+	a.count()
 	ips := a.machine()
 	if a.bound != nil && !slices.ContainsFunc(ips, a.bound.Equal) { // the node waits for that address
 		ips = append(ips, a.bound)

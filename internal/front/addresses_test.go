@@ -8,8 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"github.com/causeway-sync/causeway/internal/trust"
 )
 
@@ -30,7 +28,6 @@ func TestCoreCertificateFollowsAddress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.addresses.renewals = rate.NewLimiter(0, 1000)
 	renews := func(addrs ...string) bool {
 		before := w.leaf()
 		moveTo(w, addrs...)
@@ -49,14 +46,20 @@ func TestCoreCertificateFollowsAddress(t *testing.T) {
 		}
 	}
 	for i := range 3 * maxFormer {
+		w.addresses.spent = time.Time{} // as after a quiet time
 		renews(net.IPv4(10, 202, 0, byte(i+1)).String())
 	}
 	if got := w.leaf().IPAddresses; len(got) != 2+1+maxFormer || w.leaf().VerifyHostname("10.202.0.47") != nil {
 		t.Errorf("the certificate names %v, want loopback, the present address and the last %d", got, maxFormer)
 	}
-	w.addresses.renewals = rate.NewLimiter(0, 1)
-	if !renews("10.203.0.1") || renews("10.203.0.2") {
-		t.Error("want one renewal where the rate allows one")
+	count := 0
+	for i := range 10 * renewBurst {
+		if renews(net.IPv4(10, 203, 0, byte(i+1)).String()) {
+			count++
+		}
+	}
+	if count < renewBurst-1 || count > 2*renewBurst {
+		t.Errorf("%d renewals for addresses that never settle, want about %d", count, renewBurst)
 	}
 }
 

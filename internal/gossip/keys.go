@@ -91,3 +91,16 @@ func ReadKeys(ctx context.Context, from string, secrets *secret.Reader) ([][]byt
 	}
 	return keys, nil
 }
+
+// Check gives the errors that [Start] would give, without using the network. Keys in Vault are not read.
+func Check(ctx context.Context, cfg Config) error {
+	if !cfg.Enabled() {
+		return nil
+	}
+	if !KeyRef(cfg.KeyFile).InVault() {
+		if _, err := openKeys(ctx, cfg.KeyFile, cfg.Secrets); err != nil {
+			return err
+		}
+	}
+	return cfg.Told().Check()
+}

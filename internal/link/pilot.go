@@ -199,7 +199,7 @@ func (p *Pilot) leave(core string) bool {
 	if !other || p.at() != core {
 		return false
 	}
-	p.log.Warn("the core node is cut off from the others; trying another one", slog.String("left", core))
+	p.log.Warn("the core node is cut off from the others, or its disk is full; trying another one", slog.String("left", core))
 	p.link.MoveOn()
 	return true
 }

@@ -97,19 +97,32 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 		intake.OfSpace:  {Rate: TokenFamilyShare * TokensPerSecond, Burst: TokenFamilyShare * TokensAtOnce}, // here a family
 	})
 	t.Reread()
-	text, err := os.ReadFile(filepath.Join(t.dir, tokensFile))
-	if errors.Is(err, fs.ErrNotExist) {
+	found, err := t.readKept()
+	if err != nil {
+		return nil, err
+	}
+	if !found {
 		return t, nil
+	}
+	t.revoked.Add(t.kept.Revoked...)
+	t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
+	return t, nil
+}
+
+// readKept reads what an earlier run has kept about tokens, if anything.
+func (t *Tokens) readKept() (found bool, err error) {
+	name := filepath.Join(t.dir, tokensFile)
+	text, err := os.ReadFile(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
 	}
 	if err == nil {
 		err = json.Unmarshal(text, &t.kept)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("revoked tokens: %s: %w", filepath.Join(t.dir, tokensFile), err)
+		return false, fmt.Errorf("revoked tokens: %s: %w", name, err)
 	}
-	t.revoked.Add(t.kept.Revoked...)
-	t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
-	return t, nil
+	return true, nil
 }
 
 // ShareRevocations has share tell the cluster of revoked tokens; it is called before Run.

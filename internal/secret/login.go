@@ -70,7 +70,7 @@ type openedID struct {
 
 // secretID reads the secret id, and unwraps it if that was not done. v.mu is held.
 func (v *Vault) secretID(ctx context.Context) (string, error) {
-	text, err := (&Reader{Log: v.log}).Read(ctx, v.cfg.ref())
+	text, err := (&Reader{Log: v.log}).Read(ctx, v.cfg.SecretIDRef())
 	if err != nil {
 		return "", err
 	}
@@ -90,14 +90,14 @@ func (v *Vault) secretID(ctx context.Context) (string, error) {
 	}
 	a, err := v.call(ctx, "sys/wrapping/unwrap", id, map[string]any{})
 	if refused(err, http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound) {
-		return "", fmt.Errorf("%s: %w", v.cfg.ref().Key, ErrOpened)
+		return "", fmt.Errorf("%s: %w", v.cfg.SecretIDRef().Key, ErrOpened)
 	}
 	if err != nil {
-		return "", fmt.Errorf("unwrap %s: %w", v.cfg.ref().Key, err)
+		return "", fmt.Errorf("unwrap %s: %w", v.cfg.SecretIDRef().Key, err)
 	}
 	found := openedID{Wrapped: wrapped}
 	if found.ID, _ = a.Data["secret_id"].(string); found.ID == "" {
-		return "", fmt.Errorf("%s: something else than a secret id was wrapped", v.cfg.ref().Key)
+		return "", fmt.Errorf("%s: something else than a secret id was wrapped", v.cfg.SecretIDRef().Key)
 	}
 	v.opened = found
 	if err := v.keep(); err != nil {

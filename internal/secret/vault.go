@@ -36,14 +36,15 @@ type VaultConfig struct {
 	TransitMount string `yaml:"transit_mount" help:"path at which the transit engine is mounted; none: transit"`
 }
 
-func (c VaultConfig) ref() Ref { return Ref{Key: "vault.secret_id", From: c.SecretID} }
+// SecretIDRef is the reference to the secret id.
+func (c VaultConfig) SecretIDRef() Ref { return Ref{Key: "vault.secret_id", From: c.SecretID} }
 
 // Validate reports everything that is wrong.
 func (c VaultConfig) Validate() error {
 	if c == (VaultConfig{}) {
 		return nil
 	}
-	errs := []error{Check(false, c.ref())}
+	errs := []error{Check(false, c.SecretIDRef())}
 	u, err := url.Parse(c.Address)
 	switch {
 	case err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "",

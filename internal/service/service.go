@@ -397,7 +397,7 @@ type CoreStatus struct {
 	Stores         int          `json:"stores"`
 	StoresRequired int          `json:"stores_required"`
 	Quorum         bool         `json:"quorum"`
-	Ready          bool         `json:"ready" doc:"there is a quorum, and the node is complete: it has the ops and files of the other core nodes"`
+	Ready          bool         `json:"ready" doc:"there is a quorum, the disk is not full, and the node is complete: it has the ops and files of the other core nodes"`
 	Attached       []string     `json:"attached"` // names of attached nodes
 	Streams        []StreamInfo `json:"streams"`
 }

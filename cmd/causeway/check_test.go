@@ -1,0 +1,91 @@
+package main
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// contentsOf gives all files and directories below dir.
+func contentsOf(t *testing.T, dir string) map[string]string {
+	t.Helper()
+	all := map[string]string{}
+	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		var text []byte
+		if err == nil && !d.IsDir() {
+			text, err = os.ReadFile(path)
+		}
+		all[path] = string(text)
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+// What --check refuses, a start refuses with the same exit status; and --check leaves the disk as it was.
+func TestCheckRefusesWhatAStartRefuses(t *testing.T) {
+	dir := t.TempDir()
+	founded, fresh, junk, gone := filepath.Join(dir, "core"), filepath.Join(dir, "new"), filepath.Join(dir, "junk"), filepath.Join(dir, "gone")
+	ok(t, "cluster", "found", "acme", "--data", founded, "--name", "core-1")
+	if err := os.WriteFile(junk, []byte("junk: 1\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	edge := []string{"edge", "--data", fresh, "--api", "127.0.0.1:0", "--core", ""}
+	core := []string{"core", "--data", founded, "--api", "127.0.0.1:0", "--nats", "127.0.0.1:0"}
+	for _, c := range []struct {
+		base, more []string
+		says       string
+	}{
+		{edge, []string{"--config", junk}, "unknown key"},
+		{edge, []string{"--compress", "maybe"}, "compress"},
+		{edge, []string{"--gossip", "127.0.0.1:0", "--gossip-key", gone}, "gossip_key"},
+		{edge, []string{"--gossip", "127.0.0.1:0", "--gossip-key", junk}, "gossip keys"},
+		{edge, []string{"--data", founded}, "directory of a core node"},
+		{edge, []string{"--data", junk}, "not a directory"},
+		{core, []string{"--name", "core-2"}, "core-1"},
+		{core, []string{"--stream-bytes", "1KB"}, "store size"},
+		{core, []string{"--vault.address", "https://127.0.0.1:1", "--vault.role-id", "r", "--vault.secret-id", junk, "--vault.ca", junk}, "vault.ca"},
+	} {
+		args := slices.Concat(c.base, c.more)
+		before := contentsOf(t, dir)
+		code, out, errs := cli(t, "", append(args, "--check")...)
+		if code == exitOK || out != "" || !strings.Contains(errs, c.says) {
+			t.Fatalf("%v --check: status %d, %q, %q; want a fault about %s", c.more, code, out, errs, c.says)
+		}
+		if !maps.Equal(before, contentsOf(t, dir)) {
+			t.Errorf("%v --check has written", c.more)
+		}
+		if started, _, errs := cli(t, "", args...); started != code || !strings.Contains(errs, c.says) {
+			t.Errorf("%v: a start ends with %d, %q; the check with %d", c.more, started, errs, code)
+		}
+		if err := os.RemoveAll(fresh); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// Only a check can use an address of another machine: it does not listen.
+	code, _, errs := cli(t, "", slices.Concat(core, []string{"--check", "--api", "192.0.2.1:443", "--tls.certificate", junk, "--tls.key", junk})...)
+	if code != exitFailed || !strings.Contains(errs, "web certificate") {
+		t.Errorf("with a certificate that is none: status %d, %q", code, errs)
+	}
+	before := contentsOf(t, dir)
+	code, out, errs := cli(t, "", slices.Concat(edge, []string{"--check", "--name", "till-7", "--audit", filepath.Join(gone, "audit.log")})...)
+	if code != exitOK || out != "the configuration of edge till-7 is valid\n" || !strings.Contains(errs, "audit") || !maps.Equal(before, contentsOf(t, dir)) {
+		t.Errorf("status %d, %q, %q; want a warning, and nothing written", code, out, errs)
+	}
+}
+
+func TestCheckBesideRunningNode(t *testing.T) {
+	dir := t.TempDir()
+	ok(t, "cluster", "found", "acme", "--data", dir, "--name", "core-7")
+	said, _ := startNode(t, "core", "--data", dir, "--api", "127.0.0.1:0", "--nats", "127.0.0.1:0")
+	taken := strings.TrimPrefix(apiURL.FindString(said), "http://")
+	if out := ok(t, "core", "--check", "--data", dir, "--api", taken); out != "the configuration of core core-7 is valid\n" {
+		t.Errorf("it says %q", out)
+	}
+}

@@ -1,0 +1,48 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/gossip"
+	"github.com/causeway-sync/causeway/internal/secret"
+)
+
+// Check gives the errors that [Open] would give for the configuration, the node's certificates and the files that the
+// configuration names. Faults with which a node starts all the same go to the log as warnings. Check writes nothing,
+// uses no network and does not open the store, so the node may be running.
+func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
+	c, err := configure(cfg, log)
+	if err != nil {
+		return err
+	}
+	gc := c.cfg.gossip()
+	gc.Secrets = c.secrets
+	c.cfg.Clock.Check(log)
+	return errors.Join(c.checkSecrets(ctx), front.CheckAccess(ctx, c.accessConfig(), log), gossip.Check(ctx, gc))
+}
+
+// configure does the part of a start that [Check] does too: it validates the configuration and reads who the node is.
+// It writes nothing and opens nothing.
+func configure(cfg Config, log *slog.Logger) (*Core, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool), leaving: make(chan string, 1),
+		quotas: newQuotas(cfg.Limits), leaderless: time.Now(), started: time.Now()}
+	if err := c.identify(); err != nil {
+		return nil, err
+	}
+	if err := c.cfg.alone(c.own); err != nil {
+		return nil, err
+	}
+	if err := c.busConfig().Validate(); err != nil {
+		return nil, err
+	}
+	var err error
+	c.secrets, err = secret.Open(c.cfg.Vault, c.cfg.Data, c.log)
+	return c, err
+}

@@ -1,0 +1,24 @@
+package edge
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+
+	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/gossip"
+)
+
+// Check gives the errors that [Open] would give for the configuration, the edge's certificates and the files that the
+// configuration names. Faults with which an edge starts all the same go to the log as warnings. Check writes nothing,
+// uses no network and does not open the store, so the edge may be running.
+func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
+	e, err := configure(cfg, log)
+	if err != nil {
+		return err
+	}
+	gc := e.cfg.gossip()
+	gc.Secrets = e.secrets
+	e.cfg.Clock.Check(log)
+	return errors.Join(front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc))
+}

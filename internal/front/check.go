@@ -1,0 +1,64 @@
+package front
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/causeway-sync/causeway/internal/node"
+)
+
+// CheckAccess reads the files that [OpenAccess] reads, and gives the errors that OpenAccess would give. It warns of
+// faults with which a node starts all the same. It writes nothing, and does not use c.Listener.
+func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
+	var errs []error
+	if c.Own != nil {
+		errs = append(errs, node.CheckTokens(ctx, c.Data, c.Tokens.Issuers, log))
+	} else if len(c.Tokens.Issuers) > 0 {
+		log.Warn("tokens.issuers has no effect before the node is in a founded cluster")
+	}
+	switch {
+	case c.TLS.Certificate == "":
+	case c.TLS.KeyRef().InVault():
+		_, err := readCertificate(c.TLS)
+		errs = append(errs, ifUsed(c, err, log))
+	default:
+		_, err := readPair(ctx, c.TLS, c.Secrets)
+		errs = append(errs, ifUsed(c, err, log))
+	}
+	if c.Audit != "" {
+		if _, err := os.Stat(filepath.Dir(c.Audit)); err != nil {
+			log.Warn("audit: the node starts, but cannot write its audit log", slog.Any("error", err))
+		}
+	}
+	return errors.Join(append(errs, checkData(c.Data))...)
+}
+
+// ifUsed gives an error about the certificate of the API if the API speaks HTTPS. Otherwise it only warns.
+func ifUsed(c AccessConfig, err error, log *slog.Logger) error {
+	if c.https() {
+		return err
+	}
+	log.Warn("tls.certificate is not used: the API speaks HTTPS only beyond loopback, in a founded cluster, without insecure")
+	if err != nil {
+		log.Warn("tls.certificate could not be used", slog.Any("error", err))
+	}
+	return nil
+}
+
+// checkData reports whether the user may write in the data directory, or create it.
+func checkData(data string) error {
+	for dir := data; ; dir = filepath.Dir(dir) {
+		err := mayWrite(dir)
+		if err == nil {
+			return nil
+		}
+		if !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+			return fmt.Errorf("data: cannot write in %s: %w", dir, err)
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package node
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/token"
+)
+
+// CheckTokens gives the errors that [Node.OpenTokens] would give, and warns of an identity provider whose file of keys
+// cannot be used. It writes nothing, and fetches no keys from a URL.
+func CheckTokens(ctx context.Context, data string, issuers []ProviderConfig, log *slog.Logger) error {
+	t := &Tokens{dir: filepath.Join(data, credentials.Dir)}
+	for i := range issuers {
+		if isURL(issuers[i].Keys) {
+			continue
+		}
+		text, err := openProviderKeys(&issuers[i], t.dir, log).fetch(ctx)
+		if err == nil {
+			_, err = token.ParseKeys(text)
+		}
+		if err != nil {
+			log.Warn(fmt.Sprintf("tokens.issuers[%d].keys: the node starts, but refuses the tokens of this provider", i), slog.Any("error", err))
+		}
+	}
+	_, err := t.readKept()
+	return err
+}
+
+// Check warns of a PTP clock that is not there. A node starts without it.
+func (c ClockConfig) Check(log *slog.Logger) {
+	if c.PTP == "" {
+		return
+	}
+	if _, err := os.Stat(c.PTP); err != nil {
+		log.Warn("clock.ptp: the node starts, but without this clock", slog.Any("error", err))
+	}
+}
