@@ -44,16 +44,26 @@ func (f *founded) wayTo(t *testing.T) *linkproxy.Proxy {
 	return p
 }
 
-// announceAt has the core node tell the cluster that edges reach it at addr.
-func (f *founded) announceAt(t *testing.T, addr string) {
+// addCoreAt lets a second core node join, and takes the record in which it says that edges reach
+// it at addr. The node does not run.
+func (f *founded) addCoreAt(t *testing.T, addr string) {
 	t.Helper()
-	var me trust.Coring
-	await(t, "the core node has introduced itself", func() bool {
-		f.ledger.Read(func(b *trust.Ledger) { me = b.Core(f.cfg.Node) })
-		return me.Turn > 0
-	})
-	f.ledger.Read(func(b *trust.Ledger) { me.Cores, me.Turn = []string{addr}, b.Turn(f.cfg.Node) })
-	if err := f.ledger.announce(t.Context(), trust.CoreRecord(f.cfg.Node, me), me); err != nil {
+	i := trust.Invited{Node: "core-2", Role: peers.Core, Uses: 1, Until: time.Now().Add(time.Hour)}
+	told, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Invite: &i, At: []string{f.addr}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, err := link.Join(t.Context(), t.TempDir(), told.Invitations[0], "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	me := trust.Coring{Issuer: own.Issuer.Certificate.Raw, Node: own.Chain[0].Raw, Cores: []string{addr}}
+	f.ledger.Read(func(b *trust.Ledger) { me.Turn = b.Turn("core-2") })
+	record, err := (&ledger{own: own}).sign(trust.CoreRecord("core-2", me), me)
+	if err == nil {
+		err = f.ledger.take(record, false)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 }
@@ -62,9 +72,13 @@ func (f *founded) announceAt(t *testing.T, addr string) {
 // back to that of its invitation.
 func TestRunningEdgeUsesNewAddresses(t *testing.T) {
 	t.Parallel()
-	ctx, f, data := t.Context(), startFounded(t), t.TempDir()
+	ctx, data, coreData := t.Context(), t.TempDir(), t.TempDir()
+	if _, err := credentials.Found(coreData, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
+		t.Fatal(err)
+	}
+	// Nothing listens at the address that this node tells of, so only the two ways lead to it.
+	f, _ := startCore(t, coreData, "127.0.0.1:0", func(c *Config) { c.Advertise = "127.0.0.2" })
 	first, later := f.wayTo(t), f.wayTo(t)
-	f.announceAt(t, first.Addr())
 	if _, err := link.Join(ctx, data, f.inviteAt(t, "till-7", first.Addr()), ""); err != nil {
 		t.Fatal(err)
 	}
@@ -73,16 +87,19 @@ func TestRunningEdgeUsesNewAddresses(t *testing.T) {
 	if _, err := here.Open(ctx, client.Opening{}); err != nil {
 		t.Fatal(err)
 	}
-	f.announceAt(t, later.Addr())
+	await(t, "the edge is attached", func() bool { _, err := there.Document(ctx); return err == nil })
+	f.addCoreAt(t, later.Addr())
 	await(t, "the edge has heard of the new address", func() bool {
 		own, err := credentials.Load(data)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var told []string
-		if records, err := own.OpenRecords(data, func(error) {}); err == nil { // else one is being written
-			records.Read(func(b *trust.Ledger) { told, _ = b.Cores() })
+		records, err := own.OpenRecords(data, func(error) {}) // the last line may be half written
+		if err != nil {
+			t.Fatal(err)
 		}
+		var told []string
+		records.Read(func(b *trust.Ledger) { told, _ = b.Cores() })
 		return slices.Contains(told, later.Addr())
 	})
 	for i, way := range [][2]*linkproxy.Proxy{{first, later}, {later, first}} {

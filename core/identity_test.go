@@ -250,12 +250,16 @@ func TestInvitation(t *testing.T) {
 	if first, err = f.Core.join(t.Context(), i.IDText(), encodeJSON(t, ask)); err != nil {
 		t.Fatal(err)
 	}
+	typo := "x"
+	if line[30] == 'x' {
+		typo = "y"
+	}
 	for _, c := range []struct {
 		name, data, line, node string
 		want                   error
 	}{
 		{"at a core node of another root", t.TempDir(), elsewhere, "", credentials.ErrImpostor},
-		{"mistyped", t.TempDir(), line[:30] + "x" + line[31:], "", trust.ErrMistyped},
+		{"mistyped", t.TempDir(), line[:30] + typo + line[31:], "", trust.ErrMistyped},
 		{"something else", t.TempDir(), "hello", "", trust.ErrNoInvitation},
 		{"by another key", t.TempDir(), line, "", trust.ErrUsed},
 		{"again by the same key", lost, line, "", nil},
