@@ -226,7 +226,7 @@ func (l *Link) Run(ctx context.Context) error {
 				continue
 			}
 			if c != watched {
-				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle(c.relayed)}, c
+				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle(c.relayed), Relayed: c.relayed}, c
 			}
 			if c.unanswered.Load() {
 				keepalive.Unanswered()

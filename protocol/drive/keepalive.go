@@ -30,6 +30,9 @@ func (p *Pulse) Beat(read, taken int64) (silent int) {
 // enough, since the connection repeats what got lost. The zero value asks all the time.
 type Keepalive struct {
 	Idle int // intervals without a word after which it asks
+	// Relayed says that the connection ends at a proxy, which confirms bytes long before it has passed them on. A question may
+	// then wait in the proxy's buffer although nothing seems to go out.
+	Relayed bool
 
 	pulse   Pulse
 	written int64
@@ -76,7 +79,7 @@ func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent 
 	switch {
 	case answers > k.answers || read >= k.pulse.read+fewBytes:
 		k.waits, k.deaf = false, 0
-	case k.waits && taken >= k.pulse.taken+LeastBytes:
+	case k.waits && (k.Relayed || taken >= k.pulse.taken+LeastBytes):
 		k.deaf++
 	case k.waits:
 		k.deaf += deafAlready

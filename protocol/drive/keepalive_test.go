@@ -77,6 +77,14 @@ func TestKeepalive(t *testing.T) {
 	if n := die(&lostOut, func() { lostOut.read += 50; lostOut.written += 100; lostOut.taken += 100 }); n > idle+5 {
 		t.Errorf("without an answer for %d intervals while heartbeats came", n)
 	}
+	relayed, cut := *c, *c // the same behind a proxy, whose buffer may hold the question
+	relayed.k.Relayed, cut.k.Relayed = true, true
+	if n := die(&relayed, func() { relayed.read += 50; relayed.written += 100; relayed.taken += 100 }); n < 4*deafFactor || n > 4*deafFactor+2*idle {
+		t.Errorf("behind a proxy without an answer for %d intervals while heartbeats came", n)
+	}
+	if n := die(&cut, func() { cut.written += 100 }); n > 5 {
+		t.Errorf("behind a proxy used and dead for %d intervals", n)
+	}
 	thin := *c // a long message comes slowly, and the answer behind it
 	for range 300 {
 		thin.read += 300
