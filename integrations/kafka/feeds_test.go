@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,7 +25,6 @@ import (
 
 // TestCommand runs causeway feed as a process. Its parts share one broker, which is slow to start.
 func TestCommand(t *testing.T) {
-	t.Parallel()
 	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
 		t.Skip("needs packages of others: make integrations")
 	}
@@ -138,32 +136,10 @@ func (s scene) fails(reason, space, name string, args ...string) {
 	s.Logf("the feed says:%.400s", last)
 }
 
-// tool runs one of Kafka's own programs.
-func (s scene) tool(class string, args ...string) []byte {
-	s.Helper()
-	var said bytes.Buffer
-	cmd := java(s.Context(), s.kafka.dir, class, append([]string{"--bootstrap-server", s.kafka.address}, args...)...)
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if err != nil {
-		s.Fatalf("%s: %v\n%s%s", class, err, out, &said)
-	}
-	return out
-}
-
-// consume reads a whole topic with Kafka's own consumer.
+// consume returns the changes in a topic.
 func (s scene) consume(topic string) (list []change) {
 	s.Helper()
-	total := 0
-	for line := range strings.Lines(string(s.tool("org.apache.kafka.tools.GetOffsetShell", "--topic", topic))) {
-		var partition, end int
-		if _, err := fmt.Sscanf(line, topic+":%d:%d", &partition, &end); err != nil {
-			s.Fatalf("offsets %q: %v", line, err)
-		}
-		total += end
-	}
-	out := s.tool("org.apache.kafka.tools.consumer.ConsoleConsumer", "--topic", topic, "--from-beginning", "--max-messages", fmt.Sprint(total),
-		"--timeout-ms", "60000", "--property", "print.key=true", "--property", "print.headers=true")
+	out := s.kafka.read(topic, "--property", "print.headers=true")
 	for line := range strings.Lines(string(out)) {
 		parts := strings.SplitN(line, "\t", 3)
 		c := s.parse([]byte(parts[len(parts)-1]))
@@ -245,7 +221,7 @@ func kills(s scene) {
 
 // sizes writes to a topic that takes less than a page, and less than one of the changes.
 func sizes(s scene) {
-	s.tool("org.apache.kafka.tools.TopicCommand", "--create", "--topic", "small", "--config", "max.message.bytes=20000")
+	s.kafka.tool("org.apache.kafka.tools.TopicCommand", "--create", "--topic", "small", "--config", "max.message.bytes=20000")
 	s.open("sizes", "ann")
 	s.open("sizes", "bob")
 	for i := range 60 {
@@ -257,7 +233,7 @@ func sizes(s scene) {
 	address := "kafka://" + s.kafka.address + "/small"
 	s.fails("MESSAGE_TOO_LARGE", "sizes", "lake", address)
 	s.compare("the small topic", s.consume("small"), before)
-	s.tool("kafka.admin.ConfigCommand", "--alter", "--topic", "small", "--add-config", "max.message.bytes=100000")
+	s.kafka.tool("kafka.admin.ConfigCommand", "--alter", "--topic", "small", "--add-config", "max.message.bytes=100000")
 	s.finish("sizes", "lake", address)
 	s.compare("the topic with a higher limit", s.consume("small"), s.changes("sizes", ""))
 }

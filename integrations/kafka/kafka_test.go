@@ -107,17 +107,39 @@ type record struct {
 	key, op, text string
 }
 
-// records reads the topic from its beginning to its end.
-func (b *broker) records(topic string) []record {
+// tool runs one of Kafka's own programs.
+func (b *broker) tool(class string, args ...string) []byte {
 	b.t.Helper()
 	var said bytes.Buffer
-	consumer := java(b.t.Context(), b.dir, "org.apache.kafka.tools.consumer.ConsoleConsumer", "--bootstrap-server", b.address, "--topic", topic,
-		"--from-beginning", "--timeout-ms", "5000", "--property", "print.key=true")
-	consumer.Stderr = &said
-	out, err := consumer.Output()
-	if len(out) == 0 {
-		b.t.Logf("no changes yet: %v: %.2000s", err, &said)
+	cmd := java(b.t.Context(), b.dir, class, append([]string{"--bootstrap-server", b.address}, args...)...)
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil {
+		b.t.Fatalf("%s: %v\n%s%s", class, err, out, &said)
 	}
+	return out
+}
+
+// read prints a whole topic, with keys, by Kafka's own consumer. It counts the records first, so that it
+// does not take a slow broker for the end of the topic.
+func (b *broker) read(topic string, options ...string) []byte {
+	b.t.Helper()
+	total := 0
+	for line := range strings.Lines(string(b.tool("org.apache.kafka.tools.GetOffsetShell", "--topic", topic))) {
+		var partition, end int
+		if _, err := fmt.Sscanf(line, topic+":%d:%d", &partition, &end); err != nil {
+			b.t.Fatalf("offsets %q: %v", line, err)
+		}
+		total += end
+	}
+	return b.tool("org.apache.kafka.tools.consumer.ConsoleConsumer", append([]string{"--topic", topic, "--from-beginning",
+		"--max-messages", fmt.Sprint(total), "--timeout-ms", "60000", "--property", "print.key=true"}, options...)...)
+}
+
+// records returns the messages of conversations in a topic.
+func (b *broker) records(topic string) []record {
+	b.t.Helper()
+	out := b.read(topic)
 	var list []record
 	for line := range bytes.Lines(out) {
 		key, value, _ := strings.Cut(string(line), "\t")
@@ -193,7 +215,7 @@ func TestChanges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f := feed.Feed{API: api, Space: "default", Name: "lake", Sink: sink, Log: slog.New(slog.DiscardHandler)}
+		f := feed.Feed{API: api, Space: "default", Name: "lake", Sink: sink, Log: slog.New(slog.NewTextHandler(t.Output(), nil))}
 		r := e2etest.Start(f.Run)
 		return func() { r.End(t) }
 	}
@@ -211,26 +233,29 @@ func TestChanges(t *testing.T) {
 		e2etest.Call(t, "POST", site.URL+"/v1/spaces/default/sessions", map[string]string{"id": session}, 201, nil)
 	}
 	end := begin()
+	delivered := func() {
+		s := scene{T: t, node: site.URL}
+		e2etest.Await(t, "the feed", func() bool { return len(s.changes("default", s.position("default", "lake"))) == 0 })
+	}
 	say(20)
+	delivered()
+	say(5)
 	b.kill()
-	say(20)
+	say(15)
 	b.start()
 	say(20)
+	delivered() // by the feed that saw the broker die
 	end()
 	say(20)
 	defer begin()()
-	var got map[string][]string
-	e2etest.Await(t, "all changes", func() bool {
-		got = map[string][]string{}
-		seen := map[string]bool{}
-		for _, r := range b.records("turns") {
-			if !seen[r.op] {
-				got[r.key] = append(got[r.key], r.text)
-			}
-			seen[r.op] = true
+	delivered()
+	got, seen := map[string][]string{}, map[string]bool{}
+	for _, r := range b.records("turns") {
+		if !seen[r.op] {
+			got[r.key] = append(got[r.key], r.text)
 		}
-		return len(got["ann"])+len(got["bob"])+len(got["über uns"]) >= 240
-	})
+		seen[r.op] = true
+	}
 	for session, texts := range want {
 		if !slices.Equal(got[session], texts) {
 			t.Errorf("session %s: the topic has %q, want %q", session, got[session], texts)

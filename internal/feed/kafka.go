@@ -52,7 +52,7 @@ func openTopic(ctx context.Context, u *url.URL, secure *tls.Config, secrets secr
 		// Only the broker judges sizes. If the client refused one record, it would still send the records after it.
 		kgo.ProducerBatchMaxBytes(64 << 20), kgo.ProducerBatchCompression(kgo.NoCompression()),
 		// The client soon hands a failure to the feed, which logs it and tries again.
-		kgo.RecordRetries(3), kgo.RequestRetries(1), kgo.MetadataMinAge(500*time.Millisecond),
+		kgo.RecordRetries(3), kgo.RequestRetries(1), kgo.MetadataMinAge(500 * time.Millisecond),
 	}
 	if secure != nil {
 		t.options = append(t.options, kgo.DialTLSConfig(secure))
