@@ -140,7 +140,7 @@ FIRST_SEED = $$(date +%s)000
 sim: build
 	./$(BIN) sim explore --first-seed $(FIRST_SEED) --seeds 2000 $(ARGS)
 
-# The short run leaves out wipes, which in turn can lose a file, and snapshots, after which the manual promises least.
+# The short run leaves out wipes, which take long, and snapshots, after which the manual promises least.
 JUDGE := python3 -m judge $(BIN)
 SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edge,kill-core,kill-leader,kill-cores,stop-leader,pause-leader,cut-leader,split-cores,lossy
 judge: build
@@ -152,7 +152,7 @@ soak: build
 	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12
-	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options --known file-lost-after-wipes || exit 1; done
+	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options || exit 1; done
 	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 # Remakes sim/mistakes/testdata/caught.txt and caught.md beside it.

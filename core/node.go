@@ -54,6 +54,7 @@ type Core struct {
 	leaving  chan string      // retired nodes that have sent all; closed by nobody
 	secrets  *secret.Reader
 	started  time.Time
+	cutOff   atomic.Bool // most core nodes do not answer; the streams notice that later
 
 	othersSilent atomic.Bool // the disk is full, and a stream has no leader at the other core nodes either
 
@@ -461,6 +462,8 @@ func (c *Core) serves() error {
 		return errors.New("disk full: " + diskIsFull)
 	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():
 		return errors.New("no quorum: " + noQuorum)
+	case c.cutOff.Load():
+		return errors.New("no quorum: most core nodes cannot be reached")
 	case !c.admits(""):
 		return errors.New("the node has not read its streams yet, or has not asked the other core nodes")
 	}

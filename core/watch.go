@@ -167,6 +167,7 @@ func (b *Bus) takesFrames(partition int) bool {
 func (w *watch) tellCutOff(ctx context.Context) {
 	if w.reach.CutOff() != w.cutOff {
 		w.cutOff = !w.cutOff
+		w.core.cutOff.Store(w.cutOff)
 		w.core.log.Info("reach of the other core nodes has changed", slog.Bool("majority", !w.cutOff))
 	}
 	if leave := w.cutOff || w.core.diskFull(); leave != w.leave {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -162,4 +163,89 @@ func TestDamage(t *testing.T) {
 			rt.Fatalf("damage at %d: %d bytes, %v", at, got.Len(), err)
 		}
 	})
+}
+
+// The total follows each way in which a file comes or goes, and a new start counts the same.
+func TestTotal(t *testing.T) {
+	t.Parallel()
+	s := newStore(t)
+	put := func(session, content string) protocol.File {
+		f, _, err := s.Put("default", session, bytes.NewReader([]byte(content)), 100, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	want := func(files, bytes int64, errs ...error) {
+		t.Helper()
+		again := &Store{Dir: s.Dir}
+		if err := errors.Join(append(errs, again.Count())...); err != nil {
+			t.Fatal(err)
+		}
+		for _, store := range []*Store{s, again} {
+			if n, size := store.Total(); n != files || size != bytes {
+				t.Errorf("got %d files of %d bytes, want %d of %d", n, size, files, bytes)
+			}
+		}
+	}
+	first := put("a", "1")
+	want(1, 1, s.Count())
+	second := put("a", "22")
+	put("a", "22")
+	put("b", "333")
+	want(3, 6)
+	if gone, err := s.Evict(second); gone || err != nil {
+		t.Errorf("a file that waits for the core is evicted: %v, %v", gone, err)
+	}
+	want(3, 6, s.Settle(second))
+	if gone, err := s.Evict(second); !gone || err != nil || !s.Wanted(second) {
+		t.Errorf("Evict = %v, %v; wanted again: %v", gone, err, s.Wanted(second))
+	}
+	want(2, 4)
+	want(1, 3, s.Drop(first))
+	want(0, 0, s.DropAll("default", "b"))
+}
+
+// A walk goes on behind its cursor, and past a directory whose label is damaged. The next file of that session mends
+// the label.
+func TestAll(t *testing.T) {
+	t.Parallel()
+	s := newStore(t)
+	put := func(session string, n byte) {
+		if _, _, err := s.Put("default", session, bytes.NewReader([]byte{n}), 100, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for n := range byte(9) {
+		put(string('a'+rune(n%3)), n)
+	}
+	walk := func(after string) (cursors []string, damaged int) {
+		for f, err := range s.All(after) {
+			if errors.Is(err, ErrDamaged) {
+				damaged++
+			} else if cursors = append(cursors, s.Cursor(f.File())); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return cursors, damaged
+	}
+	all, _ := walk("")
+	if len(all) != 9 {
+		t.Fatalf("%d files, want 9", len(all))
+	}
+	for i, cursor := range all {
+		if rest, _ := walk(cursor); !slices.Equal(rest, all[i+1:]) {
+			t.Errorf("behind file %d come %v", i, rest)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(s.place("default", "b"), labelName), []byte("default\nx"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if rest, damaged := walk(""); len(rest) != 6 || damaged != 1 {
+		t.Errorf("%d files and %d damaged labels, want 6 and 1", len(rest), damaged)
+	}
+	put("b", 9)
+	if rest, damaged := walk(""); len(rest) != 10 || damaged != 0 {
+		t.Errorf("%d files and %d damaged labels, want 10 and 0", len(rest), damaged)
+	}
 }

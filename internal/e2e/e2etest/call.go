@@ -10,6 +10,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // Call does one request and decodes the answer; it fails the test unless the
@@ -236,6 +238,8 @@ type Status struct {
 		Ops              uint64
 		Backlog, Waiting uint64
 	}
+	Inventory []service.Stock
+	Disk      map[string]uint64 `json:"disk_bytes"`
 	Retention struct {
 		Forgotten int
 		Late      int `json:"late_writes"`
