@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -25,11 +27,13 @@ type replicaNode struct {
 	*node.Node
 	t   testing.TB
 	url string
+	dir string
 }
 
 func startReplica(t testing.TB, name string) *replicaNode {
 	t.Helper()
-	n, err := node.Open(node.Config{Name: name, Role: "edge", Cluster: "test", Store: store.DefaultOptions(t.TempDir()),
+	dir := t.TempDir()
+	n, err := node.Open(node.Config{Name: name, Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir),
 		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig()})
 	if err != nil {
 		t.Fatal(err)
@@ -37,7 +41,7 @@ func startReplica(t testing.TB, name string) *replicaNode {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- n.Run(ctx) }()
-	api := httptest.NewServer(httpapi.Handler(n, nil))
+	api := httptest.NewServer(httpapi.NewServer(n, httpapi.Options{Verify: n.Inventory().Verify}).HTTP.Handler)
 	t.Cleanup(func() {
 		api.Close()
 		cancel()
@@ -45,7 +49,7 @@ func startReplica(t testing.TB, name string) *replicaNode {
 			t.Error(err)
 		}
 	})
-	return &replicaNode{n, t, api.URL}
+	return &replicaNode{n, t, api.URL, dir}
 }
 
 func (n *replicaNode) write(id string, actions ...session.Action) {
@@ -226,6 +230,30 @@ func TestVerifyMeetsDamage(t *testing.T) {
 	}
 	if now := other.records("b"); fmt.Sprint(now) != fmt.Sprint(want) {
 		t.Errorf("records of b = %q, want %q", now, want)
+	}
+}
+
+// TestVerifyFindsADamagedFile: equal sessions are not enough.
+func TestVerifyFindsADamagedFile(t *testing.T) {
+	t.Parallel()
+	edge, other := pair(t)
+	file, err := edge.Files().PutFile(t.Context(), "default", "b", strings.NewReader("a scan"), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out := ok(t, "verify", "--node", edge.url, "--with", other.url); !strings.Contains(out, "files: 1 checked, 0 faults") {
+		t.Errorf("verify says %s", out)
+	}
+	paths, err := filepath.Glob(filepath.Join(edge.dir, "files", "*", file.ID))
+	if err != nil || len(paths) != 1 {
+		t.Fatal(paths, err)
+	}
+	if err := os.Truncate(paths[0], 3); err != nil {
+		t.Fatal(err)
+	}
+	code, out, _ := cli(t, "", "verify", "--node", edge.url, "--with", other.url)
+	if want := file.ID + " of session b in space default was damaged: NOT REPAIRED"; code != 1 || !strings.Contains(out, want) {
+		t.Errorf("verify: exit %d, %s", code, out)
 	}
 }
 

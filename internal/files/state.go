@@ -56,6 +56,8 @@ func (s *Store) Holds(f protocol.File) bool { return exists(s.path(f)) }
 
 // Wanted reports whether a file was here, and was evicted or found damaged.
 func (s *Store) Wanted(f protocol.File) bool {
+	s.naming.Lock() // an eviction removes the file before it leaves its mark
+	defer s.naming.Unlock()
 	return exists(s.path(f)+evictedSuffix) || exists(s.path(f)+damagedSuffix)
 }
 

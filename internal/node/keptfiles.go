@@ -20,21 +20,25 @@ type keptFiles struct {
 // refetchWait is how long a model's view waits for files that were evicted or damaged.
 const refetchWait = 5 * time.Second
 
-// refetch fetches the files that a view has missed, and reports whether any came. Those that take too long are fetched
+// refetch fetches the files that a view has missed, and calls again if any came. Files that take too long are fetched
 // in the background.
-func (k keptFiles) refetch(ctx context.Context) (came bool) {
+func (k keptFiles) refetch(ctx context.Context, again func()) {
 	if len(k.wanted) == 0 {
-		return false
+		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, refetchWait)
 	defer cancel()
+	came := false
 	for f := range k.wanted {
+		defer k.pin(f)()
 		came = k.get(ctx, f) == nil || came // the view names a file that has not come
 	}
 	if ctx.Err() != nil {
 		k.want(k.space, k.session)
 	}
-	return came
+	if came {
+		again()
+	}
 }
 
 // headBytes is how much of a file is read to know what it is: photos begin with what the camera notes.

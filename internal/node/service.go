@@ -252,8 +252,8 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 		p, err = session.ModelView(r, space, id, session.Query(q))
 		return err
 	}
-	if err = n.show(ctx, view); err == nil && kept.refetch(ctx) {
-		err = n.show(ctx, view)
+	if err = n.show(ctx, view); err == nil {
+		kept.refetch(ctx, func() { err = n.show(ctx, view) })
 	}
 	for i := range p.Messages {
 		p.Messages[i].Durability = n.durability(space, p.Messages[i].Dot)

@@ -1,16 +1,12 @@
 package recovery
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/backup"
-	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
 )
 
@@ -23,7 +19,7 @@ func TestRestoreOfABackup(t *testing.T) {
 	b := e2etest.NewBook(t)
 	s := c.Sites[0]
 	b.Write(s.URL, "a", 20)
-	copied := backupOf(t, s)
+	copied := e2etest.Backup(t, e2etest.Admin(t, s.URL, s.Dir).Backup)
 	b.Write(s.URL, "a", 20)
 	c.Converge("default", c.URLs()...)
 	origin := e2etest.StatusOf(t, s.URL).Origin
@@ -54,36 +50,4 @@ func TestRestoreOfABackup(t *testing.T) {
 	s.Cut(true)
 	c.Converge("default", c.URLs()...)
 	b.Check(c.URLs()...)
-}
-
-// backupOf copies a running edge into a file.
-func backupOf(t *testing.T, s *e2etest.Site) string {
-	t.Helper()
-	api, err := client.New(s.URL)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if credentials.Exist(s.Dir) {
-		own, err := credentials.Load(s.Dir)
-		if err != nil {
-			t.Fatal(err)
-		}
-		api.Token = func(context.Context) (string, error) { return own.Administer("test", time.Now()) }
-	}
-	stream, err := api.Backup(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = stream.Close() }() // everything wanted is read by then
-	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
-	if err == nil {
-		_, err = file.ReadFrom(stream)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := file.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return file.Name()
 }
