@@ -34,7 +34,8 @@ func startReplica(t testing.TB, name string) *replicaNode {
 	t.Helper()
 	dir := t.TempDir()
 	n, err := node.Open(node.Config{Name: name, Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir),
-		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig()})
+		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig(),
+		Limits: node.DefaultLimitsConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

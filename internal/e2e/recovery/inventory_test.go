@@ -1,11 +1,13 @@
 package recovery
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
@@ -123,6 +125,41 @@ func TestInventory(t *testing.T) {
 	edge.Run.End(t) // or a file could be seen under its temporary name
 	eachStored(t, edge.Dir, func(string, inventory.Kind) {})
 	c.StartSite(edge)
+}
+
+// Verify finds a damaged record that no client has read, has it fetched from the core, and goes on behind it.
+func TestVerifyMendsARecord(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	s, text := c.Sites[0], strings.Repeat("rarely read ", 100)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	e2etest.Say(t, s.URL, "s", "user", text)
+	e2etest.Say(t, s.URL, "s", "user", "and more")
+	awaitSent(t, s)
+	s.Run.End(t)
+	eachStored(t, s.Dir, func(path string, _ inventory.Kind) {
+		if filepath.Ext(path) != ".vlog" {
+			return
+		}
+		content, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if at := bytes.LastIndex(content, []byte(text)); at >= 0 {
+			flip(t, path, int64(at), 1)
+		}
+	})
+	c.StartSite(s)
+	awaitSent(t, s)
+	e2etest.Await(t, "the edge to attach", func() bool { return e2etest.StatusOf(t, s.URL).Link.State == "attached" })
+	admin := e2etest.Admin(t, s.URL, s.Dir)
+	if found := verifyKind(t, admin, inventory.Ops).Findings; len(found) != 1 {
+		t.Errorf("verify finds %+v, want one damaged record", found)
+	}
+	e2etest.Await(t, "the record to be repaired", func() bool { return len(verifyKind(t, admin, inventory.Ops).Findings) == 0 })
+	if got := e2etest.Texts(e2etest.Messages(t, s.URL, "default", "s")); len(got) != 2 || got[0] != text {
+		t.Errorf("the session has %q", got)
+	}
 }
 
 // eachStored visits the files below the data directory of a stopped node, and fails for one that belongs to no kind.
