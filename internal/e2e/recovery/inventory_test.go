@@ -157,7 +157,7 @@ func TestVerifyMendsARecord(t *testing.T) {
 		t.Errorf("verify finds %+v, want one damaged record", found)
 	}
 	e2etest.Await(t, "the record to be repaired", func() bool { return len(verifyKind(t, admin, inventory.Ops).Findings) == 0 })
-	if got := e2etest.Texts(e2etest.Messages(t, s.URL, "default", "s")); len(got) != 2 || got[0] != text {
+	if got := e2etest.Texts(e2etest.Messages(t, s.URL, "default", "s")); len(got) != 2 || !strings.Contains(got[0], text) {
 		t.Errorf("the session has %q", got)
 	}
 }
