@@ -26,14 +26,14 @@ func badgerOptions(s *Store, dir string) badger.Options {
 	o.DetectConflicts = false
 	o.CompactL0OnClose = true
 	o.VerifyValueChecksum = true
-	// The tables as a whole have been verified by probe.
+	// The tables as a whole are verified by probe or tableCheck.
 	o.ChecksumVerificationMode = options.OnBlockRead
 	o.Compression = options.None
 	o.BlockCacheSize = 0
 	o.IndexCacheSize = 0
 	o.MetricsEnabled = false
 	o.NumVersionsToKeep = 1
-	o.NumCompactors = 2
+	o.NumCompactors = compactors
 	o.NumGoroutines = 1
 	if s.opt.Profile == CoreProfile {
 		o.MemTableSize = 32 << 20
@@ -99,6 +99,7 @@ func (s *Store) closeDB() (closed bool, err error) {
 		if s.filling != nil {
 			s.filling.Cancel() // or Badger would not close
 		}
+		s.check.close()
 		done <- closeBadger(s.db)
 	}()
 	select {
@@ -124,7 +125,11 @@ func limitsOf(db *badger.DB) limits {
 	}
 }
 
+// damaged blames a file for err, unless err names a damaged file already.
 func damaged(file string, err error) *DamageError {
+	if known, ok := errors.AsType[*DamageError](err); ok {
+		return known
+	}
 	return &DamageError{File: file, Err: err, Hint: damageHint}
 }
 

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"math"
 	"os"
 	"runtime/debug"
 	"slices"
 
-	"github.com/dgraph-io/badger/v4/fb"
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/badger/v4/y"
 	"golang.org/x/sys/unix"
@@ -24,6 +24,8 @@ const (
 	entryHeaderMax   = 22
 	entryKeyMax      = 1 << 16
 	versionBytes     = 8 // at the end of an entry's key
+	bitValuePointer  = 1 << 1
+	pointerBytes     = 12 // file, length and offset of an entry in the value log, in the machine's byte order
 	bitTxn           = 1 << 6
 	bitFinTxn        = 1 << 7
 	discardFile      = "DISCARD"
@@ -38,27 +40,44 @@ const searchBytes = 1 << 20
 
 // logEnd is how a log file ends.
 type logEnd struct {
-	offset      int    // of the first byte that is not a good entry
-	first, last uint64 // versions of the first and last whole transactions, or 0
-	later       uint64 // version of a good entry behind a damaged one, or 0
+	offset      int     // of the first byte that is not a good entry
+	first, last uint64  // versions of the first and last whole transactions, or 0
+	later       uint64  // version of a good entry behind a damaged one, or 0
+	value       valueAt // the last entry of the value log to which a whole transaction points, or zero
 }
 
-// walkFile reads a write-ahead or value log file the way Badger replays it.
-func walkFile(path string) (end logEnd, err error) {
+// valueAt is where an entry of the value log begins.
+type valueAt struct{ file, offset int }
+
+func (v valueAt) orLater(w valueAt) valueAt {
+	if w.file > v.file || w.file == v.file && w.offset > v.offset {
+		return w
+	}
+	return v
+}
+
+// walkFile reads a write-ahead or value log file the way Badger replays it. It begins at the offset from if a good
+// entry lies there, and otherwise at the first entry.
+func walkFile(path string, from int) (end logEnd, err error) {
 	err = mapped(path, func(b []byte) error {
 		if err := plainHeader(b); err != nil || len(b) == 0 {
 			return err
 		}
-		end = walkLog(b)
+		if from < logHeaderBytes || from >= len(b) {
+			from = logHeaderBytes
+		} else if _, ok := decodeEntry(b[from:]); !ok {
+			from = logHeaderBytes
+		}
+		end = walkLog(b, from)
 		return nil
 	})
 	return end, err
 }
 
-func walkLog(b []byte) logEnd {
-	end := logEnd{offset: logHeaderBytes}
+func walkLog(b []byte, at int) logEnd {
+	end := logEnd{offset: at}
 	var open uint64 // version of the transaction that is being read
-	at := logHeaderBytes
+	var value valueAt
 	for {
 		e, ok := decodeEntry(b[at:])
 		if !ok || len(e.key) == 0 {
@@ -67,12 +86,12 @@ func walkLog(b []byte) logEnd {
 		next := at + e.size
 		switch {
 		case e.meta&bitTxn != 0 && (open == 0 || open == e.version()):
-			open = e.version()
+			open, value = e.version(), value.orLater(e.pointer())
 		case e.meta&bitFinTxn != 0 && open != 0:
 			if end.first == 0 {
 				end.first = open
 			}
-			end.last, open = open, 0
+			end.last, end.value, open = open, value, 0
 			end.offset = next
 		case e.meta&(bitTxn|bitFinTxn) == 0 && open == 0:
 			end.offset = next
@@ -102,9 +121,18 @@ func laterEntry(b []byte, within int) uint64 {
 
 // logEntry is one entry of a log file.
 type logEntry struct {
-	meta byte
-	key  []byte // ends with the version
-	size int
+	meta  byte
+	key   []byte // ends with the version
+	value []byte
+	size  int
+}
+
+// pointer returns where the value lies in the value log, or zero if the entry holds the value itself.
+func (e logEntry) pointer() valueAt {
+	if e.meta&bitValuePointer == 0 || len(e.value) != pointerBytes {
+		return valueAt{}
+	}
+	return valueAt{file: int(binary.NativeEndian.Uint32(e.value)), offset: int(binary.NativeEndian.Uint32(e.value[8:]))}
 }
 
 // version is the complement of the last eight bytes of the key.
@@ -140,60 +168,12 @@ func decodeEntry(b []byte) (e logEntry, ok bool) {
 	}
 	sumAt := at + int(keyBytes+valueBytes)
 	e.key = b[at : at+int(keyBytes)]
+	e.value = b[at+int(keyBytes) : sumAt]
 	e.size = sumAt + crc32.Size
 	if e.meta&bitFinTxn == 0 && e.version() > versionMax {
 		return e, false
 	}
 	return e, crc32.Checksum(b[:sumAt], castagnoli) == binary.BigEndian.Uint32(b[sumAt:])
-}
-
-// verifyTable checks every checksum in a table file and gives the highest
-// version in it. Layout: blocks, index, its length, its checksum, the length of
-// that; a block ends with its checksum and the length of that.
-func verifyTable(path string) (version uint64, err error) {
-	err = mapped(path, func(b []byte) error {
-		raw, index, err := tailed(b)
-		if err != nil {
-			return fmt.Errorf("table footer: %w", err)
-		}
-		if len(index) < 4 {
-			return errors.New("table footer: the index is cut off")
-		}
-		size := int64(binary.BigEndian.Uint32(index[len(index)-4:]))
-		index = index[:len(index)-4]
-		if size > int64(len(index)) || size < 8 {
-			return errors.New("table footer: wrong length of the index")
-		}
-		blocks := index[:int64(len(index))-size]
-		index = index[int64(len(index))-size:]
-		if err := sumHolds(index, raw); err != nil {
-			return fmt.Errorf("table index: %w", err)
-		}
-		version, err = verifyBlocks(blocks, fb.GetRootAsTableIndex(index, 0))
-		return err
-	})
-	return version, err
-}
-
-func verifyBlocks(b []byte, index *fb.TableIndex) (version uint64, err error) {
-	var at fb.BlockOffset
-	for i := range index.OffsetsLength() {
-		if !index.Offsets(&at, i) {
-			return 0, fmt.Errorf("table index has no block %d", i)
-		}
-		from, to := uint64(at.Offset()), uint64(at.Offset())+uint64(at.Len())
-		if to > uint64(len(b)) {
-			return 0, fmt.Errorf("table block %d is cut off", i)
-		}
-		raw, block, err := tailed(b[from:to])
-		if err == nil {
-			err = sumHolds(block, raw)
-		}
-		if err != nil {
-			return 0, fmt.Errorf("table block %d at %d: %w", i, from, err)
-		}
-	}
-	return index.MaxVersion(), nil
 }
 
 // tailed takes a part off the end of b whose length stands behind it.
@@ -239,8 +219,25 @@ func tornRecord(b []byte) bool {
 	return true
 }
 
-// headerIsPlain checks the header of a log file.
-func headerIsPlain(path string) error { return mapped(path, plainHeader) }
+// headerIsPlain checks the header of a log file. Badger then finds it in the cache; see verifyTableEnd.
+func headerIsPlain(path string) error {
+	header, err := readPart(path, 0, logHeaderBytes)
+	if err != nil {
+		return err
+	}
+	return plainHeader(header)
+}
+
+// readPart reads up to so many bytes of a file, and has the kernel read no more than their pages.
+func readPart(path string, at int64, size int) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	noReadAhead(file)
+	part, err := io.ReadAll(io.NewSectionReader(file, at, int64(size)))
+	return part, errors.Join(err, file.Close())
+}
 
 // plainHeader checks the header of a log file. An empty file is one that a
 // crash left behind; Badger starts it anew.

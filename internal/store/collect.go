@@ -35,6 +35,9 @@ func (s *Store) collect(ctx context.Context) {
 
 // collectAll has every file rewritten that is worth it.
 func (s *Store) collectAll(ctx context.Context, rewrite func(valueFile) error) {
+	if s.check.await(ctx) != nil { // the store ends, or has failed and said why
+		return
+	}
 	before := s.counters.collected.Load()
 	var err error
 	for misses := 0; err == nil && ctx.Err() == nil && s.failure() == nil; {

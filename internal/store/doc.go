@@ -10,12 +10,13 @@
 //     beside Badger (the high-water file) remembers how far commits have come.
 //   - A directory that was copied or restored says so ([Store.Identity]).
 //   - Damage that Badger would skip, truncate or die of is looked for before
-//     Badger is started; see probe.go. [Open] then returns a [*DamageError].
+//     Badger is started; see probe.go. [Open] then returns a [*DamageError]. The blocks of a
+//     large store's tables are verified later, but before they are relied on; see tablecheck.go.
 //   - A deleted record stays deleted, although Badger's collector can bring it back; see tombstones.go.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //
-// HAZARD: tables are verified when the store is opened and by [Store.Scrub].
-// If the disk changes a table while the store is open, Badger takes the keys of
+// HAZARD: tables are verified once after the store is opened, and by [Store.Scrub].
+// If the disk changes a table after that, Badger takes the keys of
 // the damaged block for absent until the next scrub.
 //
 // Group commit: all waiting writes go into one transaction. The committer lingers at most a tenth of the last

@@ -58,7 +58,7 @@ func (s *Store) turn(size kv.Size) error {
 	if full.last != 0 {
 		s.journal.Turn()
 		s.flushing = full
-		go s.flush(full)
+		go s.flush(full, s.salt)
 	}
 	return nil
 }
@@ -83,7 +83,7 @@ func (s *Store) flushed() error {
 
 // flush has Badger take a memtable, as soon as there is room. When the store is closed, what has no
 // room stays in the journal.
-func (s *Store) flush(m *memtable) {
+func (s *Store) flush(m *memtable, salt uint64) {
 	defer close(m.ended)
 	for err := s.room.prepare(m.size.Outside); err != nil; err = s.room.prepare(m.size.Outside) {
 		if s.stuck.Swap(&err) == nil {
@@ -98,7 +98,7 @@ func (s *Store) flush(m *memtable) {
 	if s.stuck.Swap(nil) != nil {
 		s.log.Info("store has room again")
 	}
-	if err := errors.Join(s.store(m, s.salt), s.failure()); err != nil {
+	if err := errors.Join(s.store(m, salt), s.failure()); err != nil {
 		_ = s.fail(err)
 		return
 	}
@@ -151,11 +151,11 @@ func (s *Store) store(m *memtable, salt uint64) (err error) {
 func (s *Store) settle() bool {
 	close(s.closing)
 	timeout := time.After(closeMax)
-	for s.flushing != nil || s.active.last != 0 {
+	for rest := s.commit > 0; s.flushing != nil || rest; {
 		if s.flushing == nil {
-			s.flushing = s.active
-			s.active = newMemtable(0, 0)
-			go s.flush(s.flushing)
+			s.active.last = s.commit // also if it is empty, for the salt
+			s.flushing, s.active, rest = s.active, newMemtable(0, 0), false
+			go s.flush(s.flushing, closedSalt)
 		}
 		select {
 		case <-s.flushing.ended:

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 )
 
 // Identity says which incarnation of a store this is.
@@ -170,6 +171,22 @@ func parseIdentity(text string) (id string, m birthmark, ok bool) {
 func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
+}
+
+// syncParents makes the name of a directory durable, and the names of the directories above it. It passes over those
+// that cannot be synced because this process may not write there: it has made nothing in them.
+func syncParents(dir string, sync func(dir string) error) error {
+	dir, err := filepath.EvalSymlinks(dir)
+	if err == nil {
+		dir, err = filepath.Abs(dir)
+	}
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		err = sync(filepath.Dir(dir))
+		if errors.Is(err, os.ErrPermission) || errors.Is(err, syscall.EROFS) || errors.Is(err, syscall.EINVAL) {
+			err = nil // EINVAL is of file systems without a sync, such as squashfs
+		}
+	}
+	return err
 }
 
 // syncDir makes names in dir durable.

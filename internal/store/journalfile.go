@@ -13,16 +13,21 @@ type journalFile struct {
 	size int64
 }
 
-// openJournalFile opens or makes a file of at least so many bytes, and reads it.
-func openJournalFile(path string, size int64) (f *journalFile, content []byte, err error) {
+// openJournalFile opens or makes a file of at least so many bytes, and reads it if that is wanted.
+func openJournalFile(path string, size int64, read bool) (f *journalFile, content []byte, err error) {
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, nil, err
 	}
 	f = &journalFile{file: file}
 	cacheByPage(file)
-	if content, err = io.ReadAll(file); err == nil {
-		f.size = int64(len(content))
+	if read {
+		content, err = io.ReadAll(file)
+	}
+	if err == nil {
+		f.size, err = file.Seek(0, io.SeekEnd)
+	}
+	if err == nil {
 		err = f.fill(size)
 	}
 	if err != nil {

@@ -19,7 +19,7 @@ func TestJournalWritesFewPages(t *testing.T) {
 	}
 	path := filepath.Join(t.TempDir(), "journal")
 	for _, state := range []string{"new", "opened again"} {
-		f, _, err := openJournalFile(path, tableEdgeBytes)
+		f, _, err := openJournalFile(path, tableEdgeBytes, true)
 		if err != nil {
 			t.Fatal(err)
 		}

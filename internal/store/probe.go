@@ -16,7 +16,8 @@ import (
 
 // findings is what is known of the files before Badger is started.
 type findings struct {
-	damagedLog bool // the newest value log file is damaged within
+	damagedLog bool            // the newest value log file is damaged within
+	unverified map[uint64]bool // tables whose blocks are left to [tableCheck]
 }
 
 // probe looks for damage in Badger's directory that Badger itself would not
@@ -36,7 +37,10 @@ type findings struct {
 // What probe lets pass: a write-ahead file that is cut off at its end. The
 // store is then as it was at an earlier commit, which the high-water file
 // tells; and value log files, whose entries are verified one by one when read.
-func probe(dir string, log *slog.Logger) (f findings, err error) {
+//
+// What probe reads does not grow with the store, but for the indexes of the tables. With
+// allTables it verifies every block of every table, however large they are.
+func probe(dir string, allTables bool, log *slog.Logger) (f findings, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = damaged(dir, fmt.Errorf("reading panicked: %v", cause))
@@ -52,14 +56,16 @@ func probe(dir string, log *slog.Logger) (f findings, err error) {
 	if names, err = dropEmpty(dir, names, log); err != nil {
 		return f, err
 	}
-	durable, err := probeTables(dir, names, log)
+	var durable uint64
+	durable, f.unverified, err = probeTables(dir, names, allTables, log)
 	if err != nil {
 		return f, err
 	}
-	if durable, err = probeMemtables(dir, names, durable); err != nil {
+	durable, value, err := probeMemtables(dir, names, durable)
+	if err != nil {
 		return f, err
 	}
-	if f.damagedLog, err = probeValues(dir, names, durable, log); err != nil {
+	if f.damagedLog, err = probeValues(dir, names, durable, value, log); err != nil {
 		return f, err
 	}
 	return f, errors.Join(probeDiscard(dir), probeRegistry(dir))
@@ -137,34 +143,48 @@ func listed(dir string) ([]string, error) {
 	return names, nil
 }
 
-// probeTables verifies the manifest and every table that it names, and gives
-// the highest version within.
-func probeTables(dir string, names []string, log *slog.Logger) (version uint64, err error) {
+// probeTables verifies the manifest and the tables that it names, and returns the highest version within. Of the
+// tables of a large store it verifies only what Badger reads to open them, and returns their numbers.
+func probeTables(dir string, names []string, all bool, log *slog.Logger) (version uint64, unverified map[uint64]bool, err error) {
 	path := filepath.Join(dir, badger.ManifestFilename)
 	if !slices.Contains(names, badger.ManifestFilename) {
 		for _, name := range names {
 			if ext := filepath.Ext(name); ext == ".sst" || ext == ".mem" || ext == ".vlog" {
-				return 0, damaged(path, errors.New("the file is gone, others are there"))
+				return 0, nil, damaged(path, errors.New("the file is gone, others are there"))
 			}
 		}
-		return 0, nil
+		return 0, nil, nil
 	}
 	manifest, err := readManifest(path, log)
 	if err != nil {
-		return 0, damaged(path, err)
+		return 0, nil, damaged(path, err)
 	}
+	var size int64
 	for id, t := range manifest.Tables {
-		table := filepath.Join(dir, fmt.Sprintf("%06d.sst", id))
 		if t.KeyID != 0 || t.Compression != 0 {
-			return 0, damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
+			return 0, nil, damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
 		}
-		newest, err := verifyTable(table)
+		info, err := os.Stat(tablePath(dir, id))
 		if err != nil {
-			return 0, damaged(table, err)
+			return 0, nil, damaged(tablePath(dir, id), err)
+		}
+		size += info.Size()
+	}
+	unverified = map[uint64]bool{}
+	for id := range manifest.Tables {
+		var newest uint64
+		if all || size <= checkAtStartBytes {
+			newest, err = verifyTable(tablePath(dir, id), atOnce)
+		} else {
+			newest, err = verifyTableEnd(tablePath(dir, id))
+			unverified[id] = true
+		}
+		if err != nil {
+			return 0, nil, damaged(tablePath(dir, id), err)
 		}
 		version = max(version, newest)
 	}
-	return version, nil
+	return version, unverified, nil
 }
 
 // readManifest replays the manifest. A crash can tear its last record; a
@@ -195,32 +215,34 @@ func readManifest(path string, log *slog.Logger) (badger.Manifest, error) {
 
 // probeMemtables checks that the write-ahead files follow one another without a
 // gap, beginning at most one behind version. Each commit has the next version.
-func probeMemtables(dir string, names []string, version uint64) (uint64, error) {
+// It returns the last version, and the last entry of the value log to which the files point.
+func probeMemtables(dir string, names []string, version uint64) (_ uint64, value valueAt, err error) {
 	ids, err := numbered(dir, names, ".mem")
 	if err != nil {
-		return 0, err
+		return 0, value, err
 	}
 	last := filepath.Join(dir, badger.ManifestFilename)
 	for _, id := range ids {
 		path := filepath.Join(dir, fmt.Sprintf("%05d.mem", id))
-		end, err := walkFile(path)
+		end, err := walkFile(path, logHeaderBytes)
 		if err != nil {
-			return 0, damaged(path, err)
+			return 0, value, damaged(path, err)
 		}
 		if end.first > version+1 {
-			return 0, damaged(last, fmt.Errorf("versions %d to %d are missing between it and %s",
+			return 0, value, damaged(last, fmt.Errorf("versions %d to %d are missing between it and %s",
 				version+1, end.first-1, path))
 		}
-		version = max(version, end.last)
+		version, value = max(version, end.last), value.orLater(end.value)
 		last = path
 	}
-	return version, nil
+	return version, value, nil
 }
 
-// probeValues looks at the newest value log file, the only one that Badger cuts
-// off. If good entries of durable commits lie behind a damaged one, it makes
-// the next file, which Badger then takes for the newest.
-func probeValues(dir string, names []string, durable uint64, log *slog.Logger) (bool, error) {
+// probeValues looks at the newest value log file, the only one that Badger reads whole and cuts off behind its last
+// good entry. Badger is kept from that by an empty next file, which it takes for the newest:
+//   - if good entries of durable commits lie behind a damaged one. damagedLog is true then.
+//   - if the file is large. After a crash its end is found from known, an entry of a durable commit, and it is cut off here.
+func probeValues(dir string, names []string, durable uint64, known valueAt, log *slog.Logger) (damagedLog bool, err error) {
 	ids, err := numbered(dir, names, ".vlog")
 	if err != nil {
 		return false, err
@@ -236,20 +258,64 @@ func probeValues(dir string, names []string, durable uint64, log *slog.Logger) (
 	}
 	newest := ids[len(ids)-1]
 	path := valuePath(dir, newest)
-	end, err := walkFile(path)
+	closed, err := largeAndClosed(path)
 	if err != nil {
 		return false, damaged(path, err)
 	}
-	if end.later == 0 || end.later > durable {
-		return false, nil // whole, or torn within what was never acknowledged
+	if closed {
+		return false, beginValueFile(dir, newest+1)
 	}
-	log.Error("value log file is damaged; records in it will be refused", slog.String("file", path),
-		slog.Int("offset", end.offset))
-	next := valuePath(dir, newest+1)
-	if err := os.WriteFile(next, make([]byte, logHeaderBytes), 0o600); err != nil {
-		return true, fmt.Errorf("set damaged value log aside: %w", err)
+	if known.file != newest {
+		known.offset = logHeaderBytes
 	}
-	return true, syncDir(dir)
+	end, err := walkFile(path, known.offset)
+	switch {
+	case err != nil:
+		return false, damaged(path, err)
+	case end.later != 0 && end.later <= durable: // else it is whole, or torn within what was never acknowledged
+		log.Error("value log file is damaged; records in it will be refused", slog.String("file", path),
+			slog.Int("offset", end.offset))
+		return true, beginValueFile(dir, newest+1)
+	case end.offset < smallFileBytes:
+		return false, nil
+	}
+	if err := cutOff(path, int64(end.offset)); err != nil {
+		return false, fmt.Errorf("end value log file: %w", err)
+	}
+	return false, beginValueFile(dir, newest+1)
+}
+
+// largeAndClosed reports whether a value log file is large, and was cut to its content. A file that is being written
+// is longer than its content, and ends with zeros.
+func largeAndClosed(path string) (bool, error) {
+	info, err := os.Stat(path)
+	if err != nil || info.Size() < smallFileBytes {
+		return false, err
+	}
+	end, err := readPart(path, info.Size()-entryHeaderMax, entryHeaderMax)
+	return !allZero(end), err
+}
+
+// cutOff makes a file end at a size, durably.
+func cutOff(path string, size int64) error {
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(file.Truncate(size), file.Sync(), file.Close())
+}
+
+// beginValueFile makes a value log file without entries. Badger removes it at the start after this one.
+func beginValueFile(dir string, id int) error {
+	file, err := os.OpenFile(valuePath(dir, id), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err == nil {
+		_, err = file.Write(make([]byte, logHeaderBytes))
+		err = errors.Join(err, file.Sync(), file.Close(), syncDir(dir))
+	}
+	if err != nil {
+		return fmt.Errorf("begin value log file: %w", err)
+	}
+	return nil
 }
 
 // probeDiscard removes the statistics of the value log if Badger could choke on
@@ -290,6 +356,10 @@ func probeRegistry(dir string) error {
 		return fmt.Errorf("remove damaged key registry: %w", err)
 	}
 	return nil
+}
+
+func tablePath(dir string, id uint64) string {
+	return filepath.Join(dir, fmt.Sprintf("%06d.sst", id))
 }
 
 func valuePath(dir string, id int) string {

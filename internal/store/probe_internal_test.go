@@ -113,7 +113,7 @@ func TestWalkLog(t *testing.T) {
 		at := rapid.IntRange(logHeaderBytes, len(whole)-1).Draw(rt, "at")
 		b[at] ^= 1 << rapid.IntRange(0, 7).Draw(rt, "bit")
 		hit := (at - logHeaderBytes) / len(entries[0])
-		end := walkLog(b)
+		end := walkLog(b, logHeaderBytes)
 		if want := logHeaderBytes + hit*len(entries[0]); end.offset != want {
 			rt.Fatalf("damage at %d: offset = %d, want %d", at, end.offset, want)
 		}
@@ -125,7 +125,7 @@ func TestWalkLog(t *testing.T) {
 			rt.Fatalf("damage at %d: later = %d, want %d", at, end.later, want)
 		}
 	})
-	if end := walkLog(whole); end.offset != len(whole) || end.later != 0 {
+	if end := walkLog(whole, logHeaderBytes); end.offset != len(whole) || end.later != 0 {
 		t.Errorf("walkLog of a whole file = %+v", end)
 	}
 }
@@ -134,7 +134,7 @@ func FuzzWalkLog(f *testing.F) {
 	f.Add(logEntryBytes(0, "key", 1, "value"))
 	f.Add(append(logEntryBytes(bitTxn, "key", 1, "value"), logEntryBytes(bitFinTxn, "!badger!txn", 1, "")...))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		end := walkLog(append(make([]byte, logHeaderBytes), b...))
+		end := walkLog(append(make([]byte, logHeaderBytes), b...), logHeaderBytes)
 		if end.offset < logHeaderBytes || end.offset > logHeaderBytes+len(b) {
 			t.Errorf("walkLog ends at %d of %d", end.offset, len(b))
 		}

@@ -147,14 +147,17 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if w, found := r.recent(key); found {
 		return owned(w), nil
 	}
-	var err error
+	err := r.store.check.cover(key, key)
+	if err != nil {
+		return nil, err
+	}
 	for range readTries {
 		var value []byte
 		if value, err = r.get(key); err == nil {
 			return value, nil
 		}
 	}
-	return nil, r.store.note(err)
+	return nil, r.store.note(r.store.check.explain(err))
 }
 
 func (r reader) get(key []byte) (value []byte, err error) {
@@ -232,9 +235,21 @@ type cursor struct {
 	started bool
 	start   []byte
 	prefix  []byte
+	reverse bool
+	check   *tableCheck
+	at      []byte // the key up to which check has covered the scan
 }
 
-func (r reader) cursor(prefix, from []byte, reverse bool) (c *cursor, err error) {
+func (r reader) cursor(prefix, from []byte, reverse bool) (*cursor, error) {
+	c, err := r.iterate(prefix, from, reverse)
+	if err != nil {
+		return nil, r.store.check.explain(err)
+	}
+	c.reverse, c.check, c.at = reverse, r.store.check, c.start
+	return c, nil
+}
+
+func (r reader) iterate(prefix, from []byte, reverse bool) (c *cursor, err error) {
 	defer func() { err = caught(recover(), prefix, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	start := from
@@ -255,6 +270,40 @@ func (r reader) cursor(prefix, from []byte, reverse bool) (c *cursor, err error)
 
 // next gives the next entry; ok is false at the end.
 func (c *cursor) next() (e session.Entry, ok bool, err error) {
+	if !c.check.pending() {
+		return c.step()
+	}
+	if !c.started && c.start != nil { // Badger then finds these blocks in the cache; see verifyTableEnd
+		if err := c.check.cover(c.start, c.start); err != nil {
+			return session.Entry{}, false, err
+		}
+	}
+	e, ok, err = c.step()
+	if err != nil {
+		if other := c.check.explain(err); other != err {
+			return session.Entry{}, false, other
+		}
+		return e, false, err
+	}
+	// Badger passes over a damaged block in silence, so all blocks up to the entry, or to the end, must be sound.
+	low, high := c.at, e.Key
+	switch {
+	case c.reverse && ok:
+		low, high = e.Key, c.at
+	case c.reverse:
+		low, high = c.prefix, c.at
+	case !ok:
+		high = after(c.prefix)
+	}
+	if err := c.check.cover(low, high); err != nil {
+		return session.Entry{}, false, err
+	}
+	c.at = bytes.Clone(e.Key) // the caller owns the entry
+	return e, ok, nil
+}
+
+// step is next without regard to the tables that are not verified yet.
+func (c *cursor) step() (e session.Entry, ok bool, err error) {
 	at := c.prefix
 	defer func() { err = caught(recover(), at, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))

@@ -12,31 +12,36 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
+// closedSalt is the salt with which the store is closed when Badger has all commits. No record of the journal has it, so
+// the next start need not read the journal.
+const closedSalt = 0
+
 // openJournal opens the journal and has Badger take the commits that only the journal has. last is
 // the highest number that was written to it: if [Store.commit] is lower, it is damaged.
 func (s *Store) openJournal() (last uint64, err error) {
+	before, ours, err := s.readSalt()
+	if err != nil {
+		return 0, damaged(filepath.Join(s.opt.Dir, "db"), err)
+	}
+	needed := ours && before != closedSalt
 	size := tableBytes(s.opt.Profile)
 	var contents [2][]byte
 	for i := range s.files {
 		path := filepath.Join(s.opt.Dir, fmt.Sprintf("journal-%d", i+1))
-		if s.files[i], contents[i], err = openJournalFile(path, size); err != nil {
+		if s.files[i], contents[i], err = openJournalFile(path, size, needed); err != nil {
 			return 0, fmt.Errorf("open journal: %w", err)
 		}
 	}
 	if err := syncDir(s.opt.Dir); err != nil {
 		return 0, fmt.Errorf("open journal: %w", err)
 	}
-	before, ours, err := s.readSalt()
-	if err != nil {
-		return 0, damaged(filepath.Join(s.opt.Dir, "db"), err)
-	}
 	s.foreign = !ours && s.commit > 0
 	var found []journal.Record
 	last = s.commit
-	if ours {
+	if needed {
 		found, last = journal.Read(contents, before, s.commit)
 	}
-	s.salt = rand.Uint64()
+	s.salt = rand.Uint64() | 1 // never closedSalt
 	if err := s.replay(found, before); err != nil {
 		return 0, err
 	}

@@ -25,9 +25,10 @@ type room struct {
 	dir  string
 	info os.FileInfo // of dir
 	log  *slog.Logger
-	step int64 // by which the blocks of a value log file grow
-	full int64 // written to a value log file before the next one begins
-	wal  int64 // most that is written to a write-ahead file
+	sync func(dir string) error // makes the names in a directory durable
+	step int64                  // by which the blocks of a value log file grow
+	full int64                  // written to a value log file before the next one begins
+	wal  int64                  // most that is written to a write-ahead file
 
 	mu      sync.Mutex // guards what follows
 	opening bool       // Badger is being opened
@@ -53,7 +54,7 @@ func newRoom(dir string, log *slog.Logger) (*room, error) {
 		return nil, err
 	}
 	info, err := os.Stat(dir)
-	return &room{dir: dir, info: info, log: log, opening: true}, err
+	return &room{dir: dir, info: info, log: log, sync: syncDir, opening: true}, err
 }
 
 // size takes the sizes of Badger's files.
@@ -216,10 +217,13 @@ type newFile struct {
 // answer by waiting for its goroutines, and these wait for room.
 type noRoom struct{ error }
 
-// mapFile gives a file its blocks and calls mapIt.
+// mapFile gives a file its blocks and a durable name, and calls mapIt.
 func (r *room) mapFile(f newFile, mapIt func() error) error {
 	try := func() error {
 		if err := r.allocate(f); err != nil {
+			return err
+		}
+		if err := r.keepName(f); err != nil {
 			return err
 		}
 		return mapIt()
@@ -236,6 +240,18 @@ func (r *room) mapFile(f newFile, mapIt func() error) error {
 	}
 	r.await(f.path, err, try)
 	return nil
+}
+
+// keepName makes the name of a new file durable before anything is written to the file. Badger syncs only the content,
+// and then the journal or the write-ahead file that had the same commits is used again or removed.
+func (r *room) keepName(f newFile) error {
+	r.mu.Lock()
+	old := r.opening && !f.fresh // later Badger maps only new files
+	r.mu.Unlock()
+	if old {
+		return nil
+	}
+	return r.sync(r.dir)
 }
 
 // allocate gives a file its blocks if it is new.

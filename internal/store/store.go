@@ -45,6 +45,7 @@ type Store struct {
 	room   *room
 	space  *gauge
 	limits limits
+	check  *tableCheck // nil if the tables were verified before the store was opened
 
 	queue   chan *request // closed by nobody; readers are Run alone
 	running atomic.Bool
@@ -91,8 +92,8 @@ type limits struct {
 	threshold  int // values of at least this size lie in the value log
 }
 
-// Open opens or makes the store at o.Dir. It starts no goroutine of its own;
-// Badger's run until [Store.Close]. It returns [ErrInUse] if another process
+// Open opens or makes the store at o.Dir. Badger's goroutines, and one that
+// verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*RefusedError] if the operating system is in the way, and
 // a [*DamageError] for a store that is damaged.
 func Open(o Options) (*Store, error) {
@@ -113,6 +114,11 @@ func open(o Options) (*Store, error) {
 	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make store directory: %w", err)
+	}
+	if !exists(filepath.Join(o.Dir, identityFile)) { // the directory is new, whoever made it
+		if err := syncParents(o.Dir, syncDir); err != nil {
+			return nil, fmt.Errorf("make store directory: %w", err)
+		}
 	}
 	lock, err := lockDir(o.Dir)
 	if err != nil {
@@ -142,8 +148,12 @@ func (s *Store) open() error {
 	if err := s.room.watch(); err != nil { // before any file is mapped: watch changes how
 		s.log.Warn("a full disk may end the process", slog.Any("error", err))
 	}
-	found, err := probe(dir, s.log)
+	suspect := filepath.Join(s.opt.Dir, suspectFile)
+	found, err := probe(dir, exists(suspect), s.log)
 	if err != nil {
+		return err
+	}
+	if err := removeIfThere(suspect); err != nil {
 		return err
 	}
 	if s.collects = s.opt.CollectEvery > 0 && !found.damagedLog; s.collects {
@@ -151,7 +161,7 @@ func (s *Store) open() error {
 			s.log.Warn("small value log files are not merged", slog.Any("error", err))
 		}
 	}
-	if err := s.openDB(dir); err != nil {
+	if err := s.openDB(dir, found.unverified); err != nil {
 		return err
 	}
 	s.limits = limitsOf(s.db)
@@ -176,16 +186,22 @@ func (s *Store) open() error {
 // filesToOpen are those that Badger makes when it is opened.
 const filesToOpen = 6
 
-func (s *Store) openDB(dir string) (err error) {
+func (s *Store) openDB(dir string, unverified map[uint64]bool) (err error) {
 	if err := canMake(dir, filesToOpen); err != nil {
 		return err // Badger would wait for itself over it
 	}
 	o := badgerOptions(s, dir)
+	if len(unverified) > 0 {
+		o.NumCompactors, o.CompactL0OnClose = 0, false // see tableCheck
+	}
 	s.room.size(o)
 	if s.db, err = openBadger(o); err != nil {
 		return err
 	}
 	s.room.opened()
+	if len(unverified) > 0 {
+		s.checkTables(unverified)
+	}
 	return nil
 }
 

@@ -38,3 +38,6 @@ func allocate(int, int64) error { return nil }
 
 // cacheByPage does nothing.
 func cacheByPage(*os.File) {}
+
+// noReadAhead does nothing.
+func noReadAhead(*os.File) {}

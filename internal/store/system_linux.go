@@ -7,9 +7,20 @@ import (
 )
 
 // markOf gives the birthmark of the file at path.
-func markOf(path string) (birthmark, error) {
+func markOf(path string) (birthmark, error) { return markBy(unix.Statx, path) }
+
+// markBy is markOf with a given statx. Linux has that call since 4.11, and the filters of older container runtimes
+// refuse it. Without it the mark has no birth time.
+func markBy(statx func(dir int, path string, flags, mask int, st *unix.Statx_t) error, path string) (birthmark, error) {
 	var st unix.Statx_t
-	err := unix.Statx(unix.AT_FDCWD, path, unix.AT_SYMLINK_NOFOLLOW, unix.STATX_INO|unix.STATX_BTIME, &st)
+	err := statx(unix.AT_FDCWD, path, unix.AT_SYMLINK_NOFOLLOW, unix.STATX_INO|unix.STATX_BTIME, &st)
+	if err == unix.ENOSYS || err == unix.EPERM {
+		var old unix.Stat_t
+		if err := unix.Lstat(path, &old); err != nil {
+			return birthmark{}, &os.PathError{Op: "lstat", Path: path, Err: err}
+		}
+		return birthmark{inode: old.Ino}, nil
+	}
 	if err != nil {
 		return birthmark{}, &os.PathError{Op: "statx", Path: path, Err: err}
 	}
@@ -59,4 +70,9 @@ func cacheByPage(file *os.File) {
 	for _, advice := range []int{unix.FADV_DONTNEED, unix.FADV_RANDOM} {
 		_ = unix.Fadvise(int(file.Fd()), 0, 0, advice) // only speed depends on it
 	}
+}
+
+// noReadAhead has reads of a file fetch only the pages that they ask for.
+func noReadAhead(file *os.File) {
+	_ = unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_RANDOM) // only speed depends on it
 }

@@ -77,6 +77,9 @@ func (s *Store) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byt
 // RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release
 // collected the value log without [Store.keepingDeleted], so such a record could still come back. It needs [Store.Run].
 func (s *Store) RenewTombstones(ctx context.Context) error {
+	if err := s.check.await(ctx); err != nil {
+		return fmt.Errorf("renew tombstones: %w", err)
+	}
 	for from := []byte{}; from != nil; {
 		var keys [][]byte
 		err := s.View(func(session.Reader) (err error) { // keeps the store open
