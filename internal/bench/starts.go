@@ -27,15 +27,18 @@ func startLine(ctx context.Context, b *bench) (err error) {
 			return cores[0], nil
 		}
 		edge := func() (*process, error) { return b.edge(ctx, edgeDir, "") }
-		err = errors.Join(err, b.starts("an edge", edgeDir, messageBytes, 50, edge),
-			b.starts("a core node", filepath.Join(dir, "core-1"), messageBytes, 25, core), os.RemoveAll(dir))
+		err = errors.Join(err, b.starts("an edge", edgeDir, messageBytes, 50, 0, edge),
+			b.starts("a core node", filepath.Join(dir, "core-1"), messageBytes, 25, dedupWindow, core), os.RemoveAll(dir))
 	}
 	return err
 }
 
+// dedupWindow is that of the core's streams. A start reads the messages that are younger, which here would be all.
+const dedupWindow = 2 * time.Minute
+
 // starts gives a node so many MB of messages, then ten times as many. Each time the node is killed after nine tenths
-// of the messages, and stopped after the rest.
-func (b *bench) starts(node, dir string, messageBytes, mb int, start func() (*process, error)) error {
+// of the messages, and stopped after the rest. After the stop it stays down for a time.
+func (b *bench) starts(node, dir string, messageBytes, mb int, down time.Duration, start func() (*process, error)) error {
 	const callBytes = 100_000
 	body := string(batchBody(callBytes/messageBytes, messageBytes))
 	fill := func(prefix string, sessions int, end func(*process)) error {
@@ -66,6 +69,7 @@ func (b *bench) starts(node, dir string, messageBytes, mb int, start func() (*pr
 		if err != nil {
 			return nil, err
 		}
+		<-time.After(down)
 		stopped, err := coldStart(dir, "a stop", start)
 		return slices.Concat([]sample{megabytes("disk", size)}, stopped, killed), err
 	})

@@ -13,7 +13,7 @@ import (
 type SweepHost interface {
 	View(read func(session.Reader) error) error
 	Update(do func(session.Tx) error, then func(error))
-	// Write and Forget write a command. The former is refused when the disk is down to its reserve.
+	// Write and Forget write a command. The former may be refused when the disk is down to its reserve.
 	// The latter makes room, and may be written although the disk is nearly full.
 	Write(cmd session.Command, then func(error))
 	Forget(cmd session.Command, then func(error))

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -12,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store"
 )
 
 // admission is the shell around package intake: its lock, its clock, and those
@@ -21,16 +24,17 @@ type admission struct {
 	memory  uint64 // that the process may take; 0: not known
 	budget  *limits.Budget
 
-	mu       sync.Mutex // guards what follows
-	buckets  *intake.Buckets
-	gate     *intake.Gate
-	waiting  map[intake.Ticket]chan bool // each takes one value: whether to go in
-	mem      intake.Reserves
-	disk     intake.Reserves
-	free     uint64                  // bytes on the disk
-	limited  map[intake.Scope]uint64 // requests over a quota
-	reserved uint64                  // requests turned away for lack of memory or disk
-	shedAt   time.Time               // when a request was last turned away
+	mu         sync.Mutex // guards what follows
+	buckets    *intake.Buckets
+	gate       *intake.Gate
+	waiting    map[intake.Ticket]chan bool // each takes one value: whether to go in
+	mem        intake.Reserves
+	disk       intake.Reserves
+	free       uint64                  // bytes on the disk
+	unmappable bool                    // see [store.ErrAddresses]
+	limited    map[intake.Scope]uint64 // requests over a quota
+	reserved   uint64                  // requests turned away for lack of memory or disk
+	shedAt     time.Time               // when a request was last turned away
 }
 
 func newAdmission(c LimitsConfig) *admission {
@@ -82,10 +86,11 @@ func (n *Node) Admit(ctx context.Context, space, client string, class intake.Cla
 	return sync.OnceFunc(a.leave), took.Standings, nil
 }
 
-// reserve says what a shortage means for a request.
+// reserve says what a shortage means for a request whose body has not been read. A live request may be an erasure, so a
+// full disk refuses it only when its commands are known; see classOf.
 func (a *admission) reserve(c intake.Class) error {
 	switch {
-	case a.disk.Level().Refuses(c):
+	case c != intake.Live && a.disk.Level().Refuses(c):
 		return fmt.Errorf("%s request: %w: %d bytes are free", c, refusal.ErrDiskReserve, a.free)
 	case a.mem.Level().Refuses(c):
 		return fmt.Errorf("%s request: %w", c, refusal.ErrMemoryReserve)
@@ -93,11 +98,22 @@ func (a *admission) reserve(c intake.Class) error {
 	return nil
 }
 
-// ready is nil unless every write is turned away.
+// diskFull is nil unless writes that add something are turned away for lack of room. The caller holds the lock.
+func (a *admission) diskFull() error {
+	switch {
+	case a.unmappable:
+		return fmt.Errorf("%w: %w", refusal.ErrDiskReserve, store.ErrAddresses)
+	case a.disk.Level() == intake.Reserve:
+		return fmt.Errorf("%w: %d bytes are free; erasing sessions still works", refusal.ErrDiskReserve, a.free)
+	}
+	return nil
+}
+
+// ready is nil unless every new write is turned away.
 func (a *admission) ready() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.reserve(intake.Live)
+	return cmp.Or(a.diskFull(), a.reserve(intake.Live))
 }
 
 // call tells those whose wait is over. The caller holds the lock.
@@ -170,15 +186,21 @@ func (n *Node) noteIntake(used uint64, at time.Time) {
 	if !known {
 		reserve = 0 // as the store does: what cannot be asked is no reason to refuse
 	}
+	unmappable := errors.Is(n.store.Refusal(store.Intake), store.ErrAddresses)
 	a.mu.Lock()
-	a.free = free
+	a.free, a.unmappable = free, unmappable
 	disk := a.disk.See(free, 2*reserve, reserve)
 	mem := a.mem.See(a.memory-min(used, a.memory), a.memory/4, a.memory/8)
 	overloaded := !a.shedAt.IsZero() && at.Sub(a.shedAt) < shedFor
 	inside, queued := a.gate.Inside(), a.gate.Queued()
 	a.mu.Unlock()
 	n.named("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
-	n.named("disk_reserve", disk == intake.Reserve, "%d bytes are free; new writes are refused until there is more", free)
+	if unmappable {
+		n.named("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)
+	} else {
+		n.named("disk_reserve", disk == intake.Reserve,
+			"%d bytes are free; new writes are refused until there is more; erasing sessions still works", free)
+	}
 	n.named("memory_low", mem == intake.Low,
 		"%d of %d bytes are used; imports and backlog are turned away", used, a.memory)
 	n.named("memory_reserve", mem == intake.Reserve,

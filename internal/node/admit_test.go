@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/intake"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/session"
 )
 
 func openForIntake(t *testing.T, limits LimitsConfig) *Node {
@@ -167,13 +168,15 @@ func TestAdmissionByDisk(t *testing.T) {
 		refused := uint64(0)
 		for c, want := range map[intake.Class]error{intake.Live: s.live, intake.Import: s.imports} {
 			leave, _, err := n.Admit(t.Context(), "s", "c", c)
+			if err == nil { // a live request is refused when its command is known
+				leave()
+				err = n.roomFor(classOf(session.Append{}))
+			}
 			if !errors.Is(err, want) {
 				t.Errorf("%d bytes free: %v request: %v, want %v", s.free, c, err, want)
 			}
 			if err != nil {
 				refused++
-			} else {
-				leave()
 			}
 		}
 		if st := n.admission.status(); st.Reserved != refused {

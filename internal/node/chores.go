@@ -52,7 +52,7 @@ func (h sweepHost) Update(do func(session.Tx) error, then func(error)) {
 	then(h.Node.Update(h.ctx, do))
 }
 
-func (h sweepHost) Write(cmd session.Command, then func(error)) { h.write(store.Intake, cmd, then) }
+func (h sweepHost) Write(cmd session.Command, then func(error)) { h.write(classOf(cmd.Do), cmd, then) }
 
 func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 	if s := h.uplink; s != nil {
@@ -61,7 +61,7 @@ func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 	return yes
 }
 
-func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.write(store.Sync, cmd, then) }
+func (h sweepHost) Forget(cmd session.Command, then func(error)) { h.Write(cmd, then) }
 
 func (h sweepHost) write(class store.Class, cmd session.Command, then func(error)) {
 	loop.Write{Host: h.writing(h.ctx, class, cmd.Space, cmd.Session), Cmd: cmd}.Do(func(_ loop.Outcome, err error) { then(err) })

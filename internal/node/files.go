@@ -28,6 +28,7 @@ type fileKeeper struct {
 	scanned atomic.Bool   // the disk was looked through since the start, so waiting is whole
 	compare chan struct{} // has a value when the files are to be compared with other nodes
 	mending chan struct{} // has a value when a file was found damaged
+	soon    chan struct{} // has a value when the touched sessions are to be looked at without a pause
 	room    roomMaker
 
 	mu      sync.Mutex // guards what follows
@@ -48,7 +49,7 @@ type fileKeeper struct {
 }
 
 func newFileKeeper(n *Node) *fileKeeper {
-	k := &fileKeeper{node: n, enough: 1, compare: make(chan struct{}, 1), mending: make(chan struct{}, 1),
+	k := &fileKeeper{node: n, enough: 1, compare: make(chan struct{}, 1), mending: make(chan struct{}, 1), soon: make(chan struct{}, 1),
 		come: make(map[chan struct{}]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
@@ -122,6 +123,9 @@ func (k *fileKeeper) PutFile(ctx context.Context, space, id string, from io.Read
 	defer k.storing.Add(-1)
 	if err := k.takes(ctx, space, id); err != nil {
 		return service.File{}, err
+	}
+	if err := k.roomFor(0); err != nil { // before the session gets a directory
+		return service.File{}, k.told(err)
 	}
 	f, size, err := k.disk.Put(space, id, from, k.Largest(), want)
 	if err != nil {

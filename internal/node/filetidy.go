@@ -44,6 +44,7 @@ func (n *Node) keepFiles(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
+		case <-k.soon:
 		}
 		k.mu.Lock()
 		touched := k.touched
@@ -181,4 +182,12 @@ func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
 	// A core node that is being filled may have the session, and lack the message that names a file.
 	need.known = need.known && !k.node.coreFills()
 	return need, err
+}
+
+// tidySoon has the files of the sessions that have changed looked through now.
+func (k *fileKeeper) tidySoon() {
+	select {
+	case k.soon <- struct{}{}:
+	default:
+	}
 }

@@ -471,8 +471,8 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 ) {
 	var done []replica.Ingested
 	var refused []error
-	begun := n.traces.Now()
-	err := n.store.Update(ctx, store.Sync, func(tx session.Tx) error {
+	begun, class := n.traces.Now(), n.classOfFrames(frames)
+	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
 		if done, refused, err = drive.Ingest(tx, n.replica, n.now(), frames); err != nil || extra == nil {
 			return err
@@ -489,6 +489,9 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 			n.clashes.Add(uint64(d.Conflicts))
 			n.traces.Passed("apply", begun, frames[i], d.Added)
 		}
+	}
+	if class == store.Erase {
+		n.files.tidySoon()
 	}
 	return done, refused, nil
 }

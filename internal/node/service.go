@@ -63,7 +63,11 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 		return a, err
 	}
 	cmd = n.usual(cmd)
-	w := loop.Write{Host: n.writing(ctx, store.Intake, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == service.Core,
+	class := classOf(cmd.Do)
+	if err := n.roomFor(class); err != nil {
+		return a, err
+	}
+	w := loop.Write{Host: n.writing(ctx, class, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == service.Core,
 		Brief: service.Brief(ctx)}
 	w.Do(func(out loop.Outcome, e error) { a, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
 	return a, err
@@ -95,7 +99,7 @@ type writeHost struct {
 	*Node
 	space, id string // that is written to; without an id, perhaps several sessions
 	ctx       context.Context
-	class     store.Class // forgetting goes on although the disk is nearly full
+	class     store.Class // how full the disk may be; see classOf
 	begun     int64       // see [telemetry.Tracer.Now]
 }
 
@@ -147,6 +151,7 @@ func (h writeHost) Written(a *drive.Answer) {
 			h.changed(a.Grown.Space, told)
 		}
 	}
+	h.tidyIfFull(a.Ops)
 }
 
 func (h writeHost) Stored() { service.Committed(h.ctx) }

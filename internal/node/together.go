@@ -50,12 +50,13 @@ func (n *Node) Together(ctx context.Context, space string, level service.Durabil
 		return a, err
 	}
 	core, hides := false, n.mayHide(space)
-	t := loop.Together{Host: n.writing(ctx, store.Intake, space, ""), Core: func() bool { return core }}
+	// The store admits the commit as it would an erasure; withRoom judges each command.
+	t := loop.Together{Host: n.writing(ctx, store.Erase, space, ""), Core: func() bool { return core }}
 	t.Do(func(w loop.Writing) error {
 		if core = level == service.Core; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return do(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }})
+		return n.withRoom(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }}, do)
 	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
 	return a, err
 }

@@ -35,11 +35,11 @@ func badgerOptions(s *Store, dir string) badger.Options {
 	o.NumVersionsToKeep = 1
 	o.NumCompactors = compactors
 	o.NumGoroutines = 1
+	o.ValueLogFileSize = valueFileBytes(s.opt.Profile)
 	if s.opt.Profile == CoreProfile {
 		o.MemTableSize = 32 << 20
 		o.NumMemtables = 3
 		o.ValueThreshold = 1 << 10
-		o.ValueLogFileSize = 256 << 20
 		return o
 	}
 	o.MemTableSize = 4 << 20
@@ -49,8 +49,15 @@ func badgerOptions(s *Store, dir string) badger.Options {
 	o.BaseTableSize = 1 << 20
 	o.BaseLevelSize = 8 << 20
 	o.ValueThreshold = 256
-	o.ValueLogFileSize = 32 << 20
 	return o
+}
+
+// valueFileBytes is the size at which Badger begins the next file of the value log.
+func valueFileBytes(p Profile) int64 {
+	if p == CoreProfile {
+		return 256 << 20
+	}
+	return 32 << 20
 }
 
 // openBadger opens Badger; it turns a panic of Badger into an error.

@@ -11,6 +11,8 @@ var (
 	ErrInUse = errors.New("store: directory is in use by another process")
 	// ErrReserve says that the disk is nearly full: the write was not made.
 	ErrReserve = errors.New("store: writes are refused for want of space")
+	// ErrAddresses comes with ErrReserve if the process lacks addresses, whatever is free on the disk.
+	ErrAddresses = errors.New("the store is as large as a 32-bit process can map; move the node to a 64-bit system")
 	// ErrShort says that the operating system refused a file, memory or the disk: the
 	// write was not made.
 	ErrShort = errors.New("store: no writes at present")

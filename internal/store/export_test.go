@@ -50,7 +50,32 @@ func (s *Store) BreakNextCommit() {
 func (s *Store) BreakHighwater() { _ = s.high.file.Close() }
 
 // Compact has Badger compact all its tables into one level, as it does piece by piece in the background.
-func (s *Store) Compact() error { return s.db.Flatten(1) }
+func (s *Store) Compact() error {
+	if err := s.AwaitCheck(context.Background()); err != nil {
+		return err
+	}
+	return s.db.Flatten(1)
+}
+
+// AwaitCheck waits until the background check of the tables has ended.
+func (s *Store) AwaitCheck(ctx context.Context) error { return s.check.await(ctx) }
+
+// CheckNow starts the background check of the tables again without pauses, and waits for its end.
+func (s *Store) CheckNow() error {
+	s.check.close()
+	s.opt.checkPause, s.check.ended = time.Nanosecond, make(chan struct{})
+	s.check.run(context.Background())
+	return s.check.await(context.Background())
+}
+
+// AwaitFlush waits until Badger has the last full memtable.
+func (s *Store) AwaitFlush() { s.awaitFlush() }
+
+// WithCheckPause sets the pause of the background check of the tables. With an hour it does nothing unless it must hurry.
+func (o Options) WithCheckPause(pause time.Duration) Options {
+	o.checkPause = pause
+	return o
+}
 
 // TablesOnLevelZero counts the memtables that Badger has written out and not compacted.
 func (s *Store) TablesOnLevelZero() int { return s.db.Levels()[0].NumTables }

@@ -46,6 +46,8 @@ type Options struct {
 	// NoHighWater leaves the high-water file alone, to measure what it costs.
 	// Lost commits then go unnoticed.
 	NoHighWater bool
+
+	checkPause time.Duration // of the background check of tables, for tests; 0: the usual one
 }
 
 // DefaultOptions returns the options for an edge node at dir.

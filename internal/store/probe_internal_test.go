@@ -72,7 +72,7 @@ func TestGapBetweenWriteAheadFiles(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = probeMemtables(dir, names, tt.tables)
+			_, _, err = probeMemtables(dir, names, tt.tables)
 			if _, gap := errors.AsType[*DamageError](err); gap != tt.gap {
 				t.Errorf("probeMemtables = %v, want damage %v", err, tt.gap)
 			}

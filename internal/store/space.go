@@ -3,12 +3,16 @@ package store
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // gaugeEvery is how long a look at the free space counts.
@@ -18,31 +22,49 @@ const gaugeEvery = time.Second
 // mapped files, and a full disk would kill the process: so writing must stop
 // before it is full.
 type gauge struct {
-	free    func() (uint64, error)
-	reserve uint64
+	free      func() (uint64, error)
+	addresses func() (uint64, error) // nil: they do not run out; see addressGauge
+	reserve   uint64
 
-	mu   sync.Mutex // guards what follows
-	at   time.Time
-	left uint64
-	err  error
+	mu       sync.Mutex // guards what follows
+	at       time.Time
+	left     uint64
+	err      error
+	mappable uint64 // what addresses gave
+	erased   uint64 // bytes that erasures have written since there was last room for Sync
 }
 
 func newGauge(o Options) *gauge {
-	g := &gauge{free: o.Free, reserve: o.ReserveBytes}
+	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: addressGauge(2 * uint64(valueFileBytes(o.Profile)))}
 	if g.free == nil {
 		g.free = func() (uint64, error) { return FreeBytes(o.Dir) }
 	}
 	return g
 }
 
+// look asks the system, unless that was done within gaugeEvery. It needs mu.
+func (g *gauge) look() {
+	now := time.Now()
+	if !g.at.IsZero() && now.Sub(g.at) < gaugeEvery {
+		return
+	}
+	g.at, g.mappable = now, math.MaxUint64
+	g.left, g.err = g.free()
+	if g.addresses != nil {
+		if left, err := g.addresses(); err == nil { // what cannot be asked admits
+			g.mappable = left
+		}
+	}
+	if g.lacks(Sync) == nil {
+		g.erased = 0
+	}
+}
+
 // bytes gives the free space as it was at most gaugeEvery ago.
 func (g *gauge) bytes() (uint64, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if now := time.Now(); g.at.IsZero() || now.Sub(g.at) >= gaugeEvery {
-		g.left, g.err = g.free()
-		g.at = now
-	}
+	g.look()
 	return g.left, g.err
 }
 
@@ -55,19 +77,58 @@ func (s *Store) Remeasure() {
 
 // admit is nil if the class may write. A disk that cannot be asked admits.
 func (g *gauge) admit(class Class) error {
-	need := g.reserve
-	if class == Sync {
-		need /= 2
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.look()
+	return g.lacks(class)
+}
+
+// lacks is admit by the last look. It needs mu.
+func (g *gauge) lacks(class Class) error {
+	need, addresses := g.reserve, uint64(addressesIntake)
+	if class != Intake {
+		need, addresses = g.reserve/2, addressesSync
 	}
-	left, err := g.bytes()
-	if err != nil || left >= need {
+	switch {
+	case class == Erase && g.erased < g.reserve/4:
+		return nil
+	case g.mappable < addresses:
+		return fmt.Errorf("%w: %w", ErrReserve, ErrAddresses)
+	case g.err != nil || g.left >= need:
+		return nil
+	case class == Erase:
+		return fmt.Errorf("%w: %d bytes free, want %d; erasures have used the %d bytes that are kept for them",
+			ErrReserve, g.left, need, g.reserve/4)
+	}
+	return fmt.Errorf("%w: %d bytes free, want %d", ErrReserve, g.left, need)
+}
+
+// erasing wraps the function of an Update of class Erase, and counts what it writes while there is no room for Sync.
+func (g *gauge) erasing(fn func(session.Tx) error) func(session.Tx) error {
+	return func(tx session.Tx) error {
+		if g.admit(Sync) == nil {
+			return fn(tx)
+		}
+		if err := g.admit(Erase); err != nil { // again: others may have come first
+			return err
+		}
+		batch := tx.(*kv.Batch)
+		before := needs(batch.Size())
+		if err := fn(tx); err != nil {
+			return err
+		}
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		g.erased += uint64(max(needs(batch.Size())-before, 0))
 		return nil
 	}
-	return fmt.Errorf("%w: %d bytes free, want %d", ErrReserve, left, need)
 }
 
 // Admits reports whether enough of the disk is free for writes of a class.
-func (s *Store) Admits(class Class) bool { return s.space.admit(class) == nil }
+func (s *Store) Admits(class Class) bool { return s.Refusal(class) == nil }
+
+// Refusal returns the [ErrReserve] with which a write of a class would be refused now, or nil.
+func (s *Store) Refusal(class Class) error { return s.space.admit(class) }
 
 // Room is nil if so many bytes may be written to the disk beside the store.
 func (s *Store) Room(bytes int64) error {

@@ -27,6 +27,9 @@ const (
 	// Sync is what keeps replicas together and lets the outbox shrink. It is
 	// refused below half the reserve.
 	Sync
+	// Erase is an erasure, which makes room. Below half the reserve erasures go on, however
+	// little is free, until together they have written a quarter of the reserve.
+	Erase
 )
 
 // Store is a durable key-value store. All methods may be called concurrently.

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -111,7 +112,7 @@ const checkRetry = 5 * time.Second
 // pacer returns the function with which the check pauses. There are no pauses once Badger is halfway from wanting a
 // compaction to holding up writes for the lack of one.
 func (c *tableCheck) pacer(ctx context.Context) func(bytes int64) error {
-	db, read := c.store.db, int64(0)
+	db, read := c.store.db, int64(checkStepBytes) // it begins with a pause
 	o := db.Opts()
 	crowded := (o.NumLevelZeroTables + o.NumLevelZeroTablesStall) / 2
 	return func(bytes int64) error {
@@ -122,7 +123,7 @@ func (c *tableCheck) pacer(ctx context.Context) func(bytes int64) error {
 		if db.Levels()[0].NumTables >= crowded {
 			return ctx.Err()
 		}
-		return sleep(ctx, checkPause)
+		return sleep(ctx, cmp.Or(c.store.opt.checkPause, checkPause))
 	}
 }
 

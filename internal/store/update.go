@@ -38,6 +38,9 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 		s.counters.refused.Add(1)
 		return err
 	}
+	if class == Erase {
+		fn = s.space.erasing(fn)
+	}
 	return s.submit(ctx, fn)
 }
 

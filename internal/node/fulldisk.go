@@ -1,0 +1,137 @@
+package node
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// classOf decides how full the disk may be for a command. It goes by what the command does, so it holds for every way in.
+//
+// A command that erases a session makes room, and gets the most. One that only removes something from a session, or
+// lets it expire, frees nothing at once. Applications send these all day, so they must not use up what is kept for
+// erasures. Everything else stops at the reserve.
+func classOf(do session.Action) store.Class {
+	switch do := do.(type) {
+	case session.EraseSession, session.ClearSession, session.ClearLate:
+		return store.Erase
+	case session.ExpireSession, session.RedactMessage, session.CarryLate:
+		return store.Sync
+	case session.PatchContext:
+		if onlyRemoves(do.Patch) {
+			return store.Sync
+		}
+	case session.OpenSession, session.Import, session.Move, session.Append, session.EditMessage, session.AdjustContext,
+		session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Checkpoint:
+	}
+	return store.Intake
+}
+
+// onlyRemoves reports whether all values of a JSON merge patch are null.
+func onlyRemoves(patch []byte) bool {
+	var members map[string]any
+	return bytes.Contains(patch, []byte("null")) && json.Unmarshal(patch, &members) == nil && allNull(members)
+}
+
+func allNull(members map[string]any) bool {
+	for _, value := range members {
+		if inner, _ := value.(map[string]any); value != nil && !allNull(inner) {
+			return false
+		}
+	}
+	return len(members) > 0
+}
+
+// roomFor returns an error if the disk is too full for a client's write of a class.
+func (n *Node) roomFor(class store.Class) error {
+	err := n.seen(n.store.Refusal(class))
+	a := n.admission
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if err == nil && class == store.Intake {
+		err = a.diskFull() // it lasts a little longer than the store's refusal, so that writes do not come and go
+	}
+	if err != nil {
+		a.reserved++
+	}
+	return err
+}
+
+// withRoom calls do with a transaction that refuses the commands for which the disk is too full. If one is refused,
+// so is the whole transaction: its removals may have been meant to make way for what it adds.
+func (n *Node) withRoom(w loop.Writing, do func(loop.Writing) error) error {
+	r := &roomWriting{Writing: w, node: n}
+	if err := do(r); r.refused == nil {
+		return err
+	}
+	return r.refused
+}
+
+type roomWriting struct {
+	loop.Writing
+	node    *Node
+	opened  string // the session that the last command opened by clearing the one before it
+	refused error
+}
+
+func (r *roomWriting) Write(cmd session.Command) (drive.Answer, error) {
+	class := classOf(cmd.Do)
+	if _, expires := cmd.Do.(session.SetExpiry); expires && cmd.Session == r.opened {
+		class = store.Erase // DEL of Redis clears a session, and lets the empty one expire
+	}
+	if r.refused == nil {
+		r.refused = r.node.roomFor(class)
+	}
+	if r.refused != nil {
+		return drive.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
+	}
+	a, err := r.Writing.Write(cmd)
+	r.opened = ""
+	if _, clears := cmd.Do.(session.ClearSession); clears && err == nil && len(a.Ops) > 0 {
+		r.opened = a.Ops[len(a.Ops)-1].Session
+	}
+	return a, err
+}
+
+// besideErasures is how many bytes of ops may come in with an erasure when the disk is too full for syncing. A feed is
+// taken in order, so the ops before an erasure cannot be left out.
+const besideErasures = 256 << 10
+
+// classOfFrames decides how full the disk may be for ops of other nodes that come in one commit.
+func (n *Node) classOfFrames(frames []*protocol.Frame) store.Class {
+	if n.store.Admits(store.Intake) {
+		return store.Sync // no need to look
+	}
+	size, erases := 0, len(frames) == 0 // without frames a core node only notes how far it has read a stream
+	for _, f := range frames {
+		for i := range f.Entries {
+			if size += len(f.Entries[i].Bytes); size > besideErasures {
+				return store.Sync
+			}
+			op, err := session.DecodeOp(f.Entries[i].Bytes) // what is wrong with an op is for the replica to say
+			if _, is := op.Body.(session.Erase); is && err == nil {
+				erases = true
+			}
+		}
+	}
+	if erases {
+		return store.Erase
+	}
+	return store.Sync
+}
+
+// tidyIfFull has the files of erased sessions removed at once if writes wait for the room.
+func (n *Node) tidyIfFull(ops []session.Op) {
+	for i := range ops {
+		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
+			n.files.tidySoon()
+			return
+		}
+	}
+}

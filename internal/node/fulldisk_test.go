@@ -1,0 +1,21 @@
+package node
+
+import (
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/session"
+)
+
+func TestOnlyPatchesThatRemovePassTheReserve(t *testing.T) {
+	t.Parallel()
+	for patch, want := range map[string]store.Class{
+		`{"a":null}`: store.Sync, `{"a":{"b":null,"c":null},"d":null}`: store.Sync,
+		`{"a":"null"}`: store.Intake, `{"a":null,"b":1}`: store.Intake, `{"a":null,"b":{}}`: store.Intake,
+		`{"a":[null]}`: store.Intake, `null`: store.Intake, `{"a":null`: store.Intake,
+	} {
+		if got := classOf(session.PatchContext{Patch: []byte(patch)}); got != want {
+			t.Errorf("%s has class %d, want %d", patch, got, want)
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package store
+
+import (
+	"fmt"
+	"math/bits"
+	"os"
+	"strconv"
+	"strings"
+)
+
+// Badger maps all its files, so a 32-bit process runs out of addresses long before the disk is full. Go ends a process
+// whose heap cannot grow. So writes are refused while there are still addresses for the heap, for compactions and for
+// the next start.
+const (
+	addressesIntake = 384 << 20 // below this, clients' writes are refused
+	addressesSync   = 256 << 20 // and below this, those of other nodes
+)
+
+// addressGauge returns a function that tells how many bytes the process can still map beside the next value log file,
+// which takes so many. It returns nil for a 64-bit process.
+func addressGauge(nextFile uint64) func() (uint64, error) {
+	if bits.UintSize == 64 {
+		return nil
+	}
+	return func() (uint64, error) {
+		maps, err := os.ReadFile("/proc/self/maps")
+		if err != nil {
+			return 0, err
+		}
+		return addressesLeft(string(maps), nextFile)
+	}
+}
+
+// addressesLeft adds up the gaps below the stack in a list of mappings, less one value log file. Only gaps count that
+// such a file fits in: it is mapped at twice its final size, and leaves a gap behind that is too small for the next.
+func addressesLeft(maps string, nextFile uint64) (uint64, error) {
+	var left, end uint64
+	for line := range strings.Lines(maps) {
+		span, _, _ := strings.Cut(line, " ")
+		low, high, _ := strings.Cut(span, "-")
+		from, err := strconv.ParseUint(low, 16, 64)
+		if err != nil {
+			return 0, fmt.Errorf("list of mappings: %w", err)
+		}
+		if from >= end+nextFile {
+			left += from - end
+		}
+		if strings.Contains(line, "[stack]") {
+			break // the kernel's addresses follow
+		}
+		if end, err = strconv.ParseUint(high, 16, 64); err != nil {
+			return 0, fmt.Errorf("list of mappings: %w", err)
+		}
+	}
+	return left - min(left, nextFile), nil
+}
