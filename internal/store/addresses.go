@@ -2,7 +2,6 @@ package store
 
 import (
 	"fmt"
-	"math/bits"
 	"os"
 	"strconv"
 	"strings"
@@ -19,7 +18,7 @@ const (
 // addressGauge returns a function that tells how many bytes the process can still map beside the next value log file,
 // which takes so many. It returns nil for a 64-bit process.
 func addressGauge(nextFile uint64) func() (uint64, error) {
-	if bits.UintSize == 64 {
+	if !narrow {
 		return nil
 	}
 	return func() (uint64, error) {

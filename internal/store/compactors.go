@@ -24,7 +24,7 @@ func startCompactors(db *badger.DB) (stop func()) {
 	levels := reflect.ValueOf(db).Elem().FieldByName("lc").UnsafePointer()
 	closer := z.NewCloser(compactors)
 	for id := range compactors {
-		go runCompactor(levels, id, closer)
+		go runCompactor(levels, firstCompactor()+id, closer)
 	}
 	return closer.SignalAndWait
 }

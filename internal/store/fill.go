@@ -40,7 +40,9 @@ func (s *Store) Fill() (*Filler, error) {
 	if s.running.Load() || s.commit > 0 {
 		return nil, errUsed
 	}
-	s.retire() // Badger begins anew
+	s.retire()      // Badger begins anew
+	s.check.close() // Badger stops only its own compactors for this
+	s.check = nil
 	f := &Filler{store: s, writer: s.db.NewStreamWriter(), part: z.NewBuffer(fillBytes, "fill")}
 	s.filling = f.writer
 	if err := f.writer.Prepare(); err != nil {
@@ -113,6 +115,9 @@ func (f *Filler) End() error {
 		return fmt.Errorf("fill store: %w", err)
 	}
 	f.store.filling = nil
+	if narrow {
+		f.store.checkTables(nil) // starts the compactors again
+	}
 	f.store.show(func(*snapshot) *snapshot {
 		return &snapshot{base: &base{txn: f.store.db.NewTransaction(false)}, tables: []*memtable{f.store.active}}
 	})

@@ -48,7 +48,7 @@ type Store struct {
 	room   *room
 	space  *gauge
 	limits limits
-	check  *tableCheck // nil if the tables were verified before the store was opened
+	check  *tableCheck // nil if the tables are verified and Badger runs its own compactors
 
 	queue   chan *request // closed by nobody; readers are Run alone
 	running atomic.Bool
@@ -102,6 +102,9 @@ type limits struct {
 func Open(o Options) (*Store, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
+	}
+	if narrow {
+		o.Profile = EdgeProfile
 	}
 	s, err := open(o)
 	if err != nil {
@@ -194,6 +197,9 @@ func (s *Store) openDB(dir string, unverified map[uint64]bool) (err error) {
 		return err // Badger would wait for itself over it
 	}
 	o := badgerOptions(s, dir)
+	if narrow {
+		o = narrowOptions(o)
+	}
 	if len(unverified) > 0 {
 		o.NumCompactors, o.CompactL0OnClose = 0, false // see tableCheck
 	}
@@ -202,8 +208,8 @@ func (s *Store) openDB(dir string, unverified map[uint64]bool) (err error) {
 		return err
 	}
 	s.room.opened()
-	if len(unverified) > 0 {
-		s.checkTables(unverified)
+	if o.NumCompactors == 0 {
+		s.checkTables(unverified) // and then starts the compactors
 	}
 	return nil
 }
