@@ -221,19 +221,12 @@ func (c *Core) answerAdmin(ctx context.Context, _ string, data []byte) any {
 
 // administer carries out what an administrator wants.
 func (c *Core) administer(ctx context.Context, ask trust.AdminAsk) (told trust.AdminTold, err error) {
-	if err := c.ledger.recordStrangers(); err != nil { // the question may be about one of them
-		c.log.Warn("record of a node not written", slog.Any("error", err))
-	}
+	c.ledger.recordStrangers() // the question may be about one of them
 	switch {
 	case ask.Invite != nil:
 		told.Invitations, err = c.invite(ctx, *ask.Invite, ask.At)
 	case ask.Approve != nil:
-		var record string
-		c.ledger.Read(func(b *trust.Ledger) { record, err = b.Approve(*ask.Approve) })
-		if err == nil {
-			told.Known, err = c.tellAll(ctx, []string{record}, trust.Approved{Node: ask.Approve.Node, At: time.Now()})
-		}
-		told.Nodes = []trust.AdminNode{{Name: ask.Approve.Node, Key: ask.Approve.Key}}
+		return c.approve(ctx, *ask.Approve)
 	case ask.Grant != nil:
 		told, err = c.grant(ctx, *ask.Grant)
 	case ask.Revoke != "":
@@ -300,6 +293,24 @@ func (c *Core) invite(ctx context.Context, i trust.Invited, at []string) ([]stri
 	return []string{text}, c.ledger.announce(ctx, record, i)
 }
 
+// approve lets a node in that waits with a key.
+func (c *Core) approve(ctx context.Context, a trust.Approving) (told trust.AdminTold, err error) {
+	var record string
+	doubted := false
+	c.ledger.Read(func(b *trust.Ledger) {
+		doubted = b.Doubts(a)
+		record, err = b.Approve(a)
+	})
+	if doubted {
+		return c.grant(ctx, trust.Granting{Node: a.Node, Key: a.Key})
+	}
+	if err == nil {
+		told.Known, err = c.tellAll(ctx, []string{record}, trust.Approved{Node: a.Node, At: time.Now()})
+	}
+	told.Nodes = []trust.AdminNode{{Name: a.Node, Key: a.Key}}
+	return told, err
+}
+
 // revoke takes a node out of the cluster; with unknown also an edge of which there is no record.
 func (c *Core) revoke(ctx context.Context, name string, unknown bool) (trust.AdminTold, error) {
 	return c.dismiss(ctx, name, func(b *trust.Ledger) ([]string, trust.Revoked, error) { return b.Revoke(name, time.Now(), unknown) })
@@ -329,7 +340,9 @@ func (c *Core) dismiss(ctx context.Context, name string, records func(*trust.Led
 	c.ledger.Read(func(b *trust.Ledger) {
 		for _, n := range b.Nodes() {
 			if n.Name == name {
-				told.Nodes = []trust.AdminNode{adminNode(n)}
+				told.Nodes = slices.Insert(told.Nodes, 0, adminNode(n))
+			} else if n.Waiting && !n.Revoked { // revoking a core node has that effect
+				told.Nodes = append(told.Nodes, adminNode(n))
 			}
 		}
 	})

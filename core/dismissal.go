@@ -13,6 +13,7 @@ import (
 // answerDismissal tells an edge that is not let in whether its certificate is out for good.
 func (c *Core) answerDismissal(_ context.Context, subject string, _ []byte) any {
 	id, out := subject[strings.LastIndexByte(subject, '.')+1:], false
+	c.ledger.recordStrangers() // the edge was refused a moment ago, perhaps without a record
 	c.ledger.Read(func(b *trust.Ledger) { out = b.Out(id) })
 	if !out {
 		return trust.DismissalTold{}

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -24,8 +25,9 @@ import (
 const (
 	trustStream  = "CW_TRUST"
 	trustSubject = "cw.trust."
-	trustBytes   = 64 << 20        // at most; of a small store a thirty-second part
-	tellEvery    = 5 * time.Second // between looks for records that the stream lacks
+	trustBytes   = 64 << 20               // at most; of a small store a thirty-second part
+	tellEvery    = 5 * time.Second        // between looks for records that the stream lacks
+	readAgain    = 250 * time.Millisecond // until the stream was read once
 	storedWithin = 100 * time.Millisecond
 )
 
@@ -41,10 +43,13 @@ type ledger struct {
 	once    sync.Once     // closes there
 	stream  StreamID      // that was read last; owned by Run, as is next
 	next    uint64        // number in the stream
+	read    atomic.Bool   // the stream was read to its end once
 	due     chan struct{} // has a value when Run has something to do; closed by nobody
 	// introduce writes the record of this node, unless that counts already.
 	introduce func() error
 	warned    map[string]bool // edges whose records were refused; owned by [Core.passOn]
+
+	recording sync.Mutex // held by recordStrangers
 
 	mu     sync.Mutex      // guards what follows
 	stored map[string]bool // records that the stream has
@@ -124,9 +129,14 @@ func (l *ledger) Run(ctx context.Context) error {
 		if err := l.bus.ShakeHands(l.revokedCores()); err != nil {
 			l.log.Warn("core nodes that were revoked stay connected", slog.Any("error", err))
 		}
+		var soon <-chan time.Time
+		if !l.read.Load() {
+			soon = time.After(readAgain)
+		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-soon:
 		case <-tick.C:
 		case <-l.due: // and the stream has it in a moment
 			select {
@@ -176,9 +186,11 @@ func (l *ledger) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := errors.Join(l.introduce(), l.recordStrangers()); err != nil {
-		l.log.Warn("record of a node not written", slog.Any("error", err))
+	l.read.Store(true)
+	if err := l.introduce(); err != nil {
+		l.log.Warn("record of this node not written", slog.Any("error", err))
 	}
+	l.recordStrangers()
 	return l.tell(ctx)
 }
 
@@ -224,18 +236,35 @@ func (l *ledger) ensure(ctx context.Context) (jetstream.Stream, error) {
 // tell writes into the stream what it lacks: it was lost, or had no leader when the record
 // was made.
 func (l *ledger) tell(ctx context.Context) error {
-	var missing []trust.Record
-	l.Read(func(b *trust.Ledger) { missing = b.Records() })
-	l.mu.Lock()
-	missing = slices.DeleteFunc(missing, func(r trust.Record) bool { return l.stored[r.Name] })
-	l.mu.Unlock()
-	for _, r := range missing {
+	for _, r := range l.unstored() {
 		if _, err := l.store(ctx, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
+
+// unstored lists the records that the stream is not known to have.
+func (l *ledger) unstored() (missing []trust.Record) {
+	l.Read(func(b *trust.Ledger) { missing = b.Records() })
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(missing, func(r trust.Record) bool { return l.stored[r.Name] })
+}
+
+// Unsent implements [node.TrustExchange].
+func (l *ledger) Unsent() (records int, comparing bool) { return len(l.unstored()), !l.read.Load() }
+
+// Lacks implements [node.TrustExchange]. A node that has not read the stream may not know who was revoked.
+func (l *ledger) Lacks() string {
+	if l.bus.cfg.Replicas <= 1 || l.read.Load() {
+		return ""
+	}
+	return "the records of the other core nodes are not read yet"
+}
+
+// Refill implements [node.TrustExchange].
+func (l *ledger) Refill() { l.wake() }
 
 // store puts a record into the stream, and reports whether it is the first of its name.
 func (l *ledger) store(ctx context.Context, r trust.Record) (bool, error) {

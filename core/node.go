@@ -130,6 +130,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		c.ledger.bus, c.ledger.changed, c.ledger.introduce = c.bus, c.recordsMoved, c.introduce
 		c.bus.out = c.ledger.revokedCores()
 		c.access.ShareRevocations(c.shareRevocation)
+		c.access.ExchangeTrust(c.ledger)
 	}
 	c.node.RemoveThrough(c.bus.Remove)
 	c.node.TellEdgesThrough(c.bus.Publish)
@@ -472,7 +473,7 @@ func (c *Core) serves() error {
 
 // admits reports whether a node's attach may be granted now.
 func (c *Core) admits(node string) bool {
-	return c.caughtUp() && (!c.hasPeers() || c.sync.Admits(node))
+	return c.caughtUp() && c.knowsRevoked() && (!c.hasPeers() || c.sync.Admits(node))
 }
 
 // level reports whether this node has read what the streams hold now. One that is

@@ -197,6 +197,8 @@ func adminNode(n trust.Node) trust.AdminNode {
 	switch {
 	case n.Revoked:
 		shown.State = "revoked"
+	case n.Waiting:
+		shown.State = "waiting"
 	case n.Retired:
 		shown.State = "retired"
 	}

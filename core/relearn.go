@@ -2,7 +2,6 @@ package core
 
 import (
 	"crypto/x509"
-	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -49,7 +48,10 @@ func (l *ledger) meet(chain []*x509.Certificate) {
 }
 
 // recordStrangers writes a record for each certificate that was met and still has none. Usually the record was only on its way.
-func (l *ledger) recordStrangers() (err error) {
+// When it returns, each certificate that was met before the call has a record.
+func (l *ledger) recordStrangers() {
+	l.recording.Lock()
+	defer l.recording.Unlock()
 	l.mu.Lock()
 	chains := slices.Collect(maps.Values(l.strangers))
 	clear(l.strangers)
@@ -63,8 +65,8 @@ func (l *ledger) recordStrangers() (err error) {
 		}
 		l.log.Info("an edge has shown a certificate that had no record", slog.String("node", chain[0].Subject.CommonName),
 			slog.String("key", trust.KeyID(chain[0])))
-		_, failed := l.note(record, shown)
-		err = errors.Join(err, failed)
+		if _, err := l.note(record, shown); err != nil {
+			l.log.Warn("record of a node not written", slog.String("record", record), slog.Any("error", err))
+		}
 	}
-	return err
 }

@@ -58,6 +58,11 @@ func (c *Core) pass(m *nats.Msg) error {
 	if subject == trust.RevokeSubject && who.Hears(m.Reply) {
 		return c.tellRevoked(who, asked)
 	}
+	// The edge may be revoked. It is still told the time, and that this node is not ready.
+	if !c.knowsRevoked() && subject != protocol.AskSubjectOf(c.cfg.Node) && subject != protocol.ClockSubject(name) {
+		c.log.Debug("message of an edge dropped: the trust records are not read yet", slog.String("subject", m.Subject))
+		return nil
+	}
 	out, err := who.Pass(asked, c.cfg.Partitions)
 	if err == nil {
 		err = c.quotas.take(time.Now(), name, asked)
@@ -67,6 +72,9 @@ func (c *Core) pass(m *nats.Msg) error {
 	}
 	return c.bus.nc.PublishMsg(&nats.Msg{Subject: out.Subject, Reply: out.Reply, Header: out.Header, Data: out.Data})
 }
+
+// knowsRevoked reports whether this node has the records that the other core nodes had when it started.
+func (c *Core) knowsRevoked() bool { return c.ledger == nil || c.ledger.Lacks() == "" }
 
 // tellNews answers an edge that asks for what it should know of other nodes.
 func (c *Core) tellNews(to visitor, m *nats.Msg) error {

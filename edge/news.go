@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/credentials"
@@ -24,6 +25,8 @@ type news struct {
 	certified func(certificate, issuer []byte)
 	log       *slog.Logger
 	due       chan struct{} // has a value when there may be something new; closed by nobody
+	// heard counts the reasons to ask, and settled is its value when the last exchange that succeeded began.
+	heard, settled atomic.Uint64
 }
 
 const (
@@ -35,11 +38,21 @@ const (
 
 // hear has the news asked for soon. It does not wait.
 func (n *news) hear() {
+	n.heard.Add(1)
 	select {
 	case n.due <- struct{}{}:
 	default:
 	}
 }
+
+// Unsent implements [node.TrustExchange]. An exchange that has succeeded leaves nothing unsent.
+func (n *news) Unsent() (records int, comparing bool) { return 0, n.heard.Load() != n.settled.Load() }
+
+// Lacks implements [node.TrustExchange].
+func (n *news) Lacks() string { return "" }
+
+// Refill implements [node.TrustExchange].
+func (n *news) Refill() { n.hear() }
 
 // Run asks until ctx ends.
 func (n *news) Run(ctx context.Context) error {
@@ -57,7 +70,11 @@ func (n *news) Run(ctx context.Context) error {
 			return ctx.Err()
 		case <-time.After(rand.N(newsSpread)):
 		}
+		heard := n.heard.Load()
 		err := n.fetch(ctx)
+		if err == nil {
+			n.settled.Store(heard)
+		}
 		if err != nil && ctx.Err() == nil {
 			n.log.Debug("news of the cluster's nodes not heard", slog.Any("error", err))
 		}

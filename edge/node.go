@@ -190,6 +190,7 @@ func (e *Edge) openLink() error {
 	e.node.AskThrough(e.link.Request)
 	if e.news != nil {
 		e.news.ask, e.news.moved, e.news.certified = e.link.Request, e.recordsMoved, e.certified
+		e.access.ExchangeTrust(e.news)
 		e.access.PassRevocations(func(ctx context.Context, ask []byte) ([]byte, error) {
 			return e.link.Request(ctx, trust.RevokeSubject, ask)
 		})

@@ -24,7 +24,7 @@ var ErrOccupied = errors.New("there is a store already; move the directory aside
 // there stays. A store appears only when the backup was read to its end and found whole. For a
 // new node of the cluster it leaves out what is about the old one.
 func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
-	t := &restoring{dir: dir, newNode: newNode}
+	t := &restoring{dir: dir, newNode: newNode, trust: make(map[string][][]byte)}
 	defer func() {
 		if t.db != nil {
 			err = errors.Join(err, t.db.Close())
@@ -48,6 +48,7 @@ type restoring struct {
 	db         *store.Store
 	records    *store.Filler
 	disk       files.Store
+	trust      map[string][][]byte // lines for the files of [trustFiles]
 }
 
 // Begin opens the new store.
@@ -90,7 +91,7 @@ func (t *restoring) leaves(key string) bool {
 
 // Entry takes an entry of the store.
 func (t *restoring) Entry(key, value []byte) error {
-	if t.leaves(string(key)) {
+	if t.takesTrust(string(key), value) || t.leaves(string(key)) {
 		return nil
 	}
 	return t.records.Put(session.Entry{Key: key, Value: value})
@@ -106,6 +107,9 @@ func (t *restoring) File(f protocol.File, content io.Reader) error {
 func (t *restoring) finish() error {
 	err := errors.Join(t.records.End(), t.db.Close())
 	if t.db = nil; err != nil {
+		return err
+	}
+	if err := t.keepTrust(); err != nil { // first: a store without it would let revoked nodes in
 		return err
 	}
 	if err := os.Remove(filepath.Join(t.temp, identity)); err != nil {

@@ -19,7 +19,8 @@ type Head struct {
 	Node    string            `json:"node"`
 	Role    string            `json:"role"` // "edge" or "core"
 	Cluster string            `json:"cluster"`
-	Program string            `json:"program"` // version that wrote it
+	Root    string            `json:"root,omitempty"` // names the cluster's root; empty without certificates
+	Program string            `json:"program"`        // version that wrote it
 	At      time.Time         `json:"at"`
 	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
 	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete

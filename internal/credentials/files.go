@@ -57,6 +57,11 @@ type Settings struct {
 	Plain       bool     `json:"plain,omitempty"`        // of a core node: takes nodes without a certificate too
 }
 
+func (s Settings) encode() ([]byte, error) {
+	text, err := json.MarshalIndent(s, "", "  ")
+	return append(text, '\n'), err
+}
+
 // Set is what a node has to show, and whom it believes.
 type Set struct {
 	Who      trust.Identity
@@ -346,13 +351,13 @@ func (s *Set) fill(place string, rootKey crypto.Signer) error {
 		return err
 	}
 	defer dir.Close()
-	settings, err := json.MarshalIndent(s.Settings, "", "  ")
+	settings, err := s.Settings.encode()
 	if err != nil {
 		return err
 	}
 	files := map[string][]byte{
 		rootFile: encodeCertificates(s.Root), nodeFile: encodeCertificates(s.Chain...),
-		issuersFile: encodeCertificates(s.issuers...), settingsFile: append(settings, '\n'),
+		issuersFile: encodeCertificates(s.issuers...), settingsFile: settings,
 	}
 	keys := map[string]crypto.Signer{nodeKeyFile: s.Key, rootKeyFile: rootKey}
 	if s.Issuer.Key != nil {

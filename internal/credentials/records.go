@@ -1,13 +1,11 @@
 package credentials
 
 import (
-	"bufio"
 	"bytes"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"sync"
@@ -18,9 +16,6 @@ import (
 // recordsFile has a line for each record that the node knows.
 const recordsFile = "records"
 
-// maxRecord bounds a line of the file.
-const maxRecord = 1 << 20
-
 // Records is what the node knows of the others: see [trust.Ledger]. Its methods may be called
 // from any goroutine.
 type Records struct {
@@ -30,38 +25,81 @@ type Records struct {
 	book *trust.Ledger
 }
 
-// OpenRecords reads what the node was told. From then on certificates that were revoked
-// count no more. Records that cannot be read are told to damaged: they come again from other
-// nodes.
+// OpenRecords reads what the node was told, and adds what a restore has left for it. From then on certificates that were revoked
+// count no more. Records that cannot be read are told to damaged: they come again from other nodes.
 func (s *Set) OpenRecords(data string, damaged func(error)) (*Records, error) {
 	r := &Records{path: filepath.Join(data, Dir, recordsFile), book: trust.NewLedger(s.Root)}
-	f, err := os.Open(r.path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("credentials: %w", err)
+	lines, err := readLines(r.path)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil {
-		defer f.Close()
-		lines := bufio.NewScanner(f)
-		lines.Buffer(nil, maxRecord)
-		for lines.Scan() {
-			if len(lines.Bytes()) == 0 {
-				continue
-			}
-			var record trust.Record
-			err := json.Unmarshal(lines.Bytes(), &record)
-			if err == nil {
-				_, err = r.book.Add(record)
-			}
-			if err != nil {
-				damaged(fmt.Errorf("%s: %w", r.path, err))
-			}
+	for _, line := range lines {
+		var record trust.Record
+		err := json.Unmarshal(line, &record)
+		if err == nil {
+			_, err = r.book.Add(record)
 		}
-		if err := lines.Err(); err != nil {
+		if err != nil {
 			damaged(fmt.Errorf("%s: %w", r.path, err))
 		}
 	}
+	err = TakeRestored(data, RestoredRecords, func(lines [][]byte) error { return r.addRestored(lines, s.Root, damaged) })
+	if err != nil { // without them, revoked nodes would be let in
+		return nil, fmt.Errorf("records of the backup: %w", err)
+	}
 	s.records = r
 	return r, nil
+}
+
+// addRestored adds the records of a backup, apart from those of another cluster.
+func (r *Records) addRestored(lines [][]byte, root *x509.Certificate, damaged func(error)) error {
+	var ours []trust.Record
+	for _, line := range lines {
+		var record trust.Record
+		if err := json.Unmarshal(line, &record); err != nil {
+			return err
+		}
+		if _, err := record.Check(root); err == nil {
+			ours = append(ours, record)
+		}
+	}
+	if foreign := len(lines) - len(ours); foreign > 0 {
+		damaged(fmt.Errorf("%d records of the backup are of a cluster with another root, and are dropped: %w", foreign, trust.ErrRecord))
+	}
+	_, err := r.Add(ours...)
+	return err
+}
+
+// Records returns what [Set.OpenRecords] has opened; nil before that.
+func (s *Set) Records() *Records { return s.records }
+
+// Verify compares the file with the records that the node knows. It returns how many there are, and the names of those that
+// the node would not know after a restart. With repair it writes the file anew if there are any.
+func (r *Records) Verify(repair bool) (count int, missing []string, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	lines, err := readLines(r.path)
+	if err != nil {
+		return 0, nil, err
+	}
+	written := make(map[string]bool, len(lines))
+	for _, line := range lines {
+		written[string(line)] = true
+	}
+	var all [][]byte
+	for _, record := range r.book.Records() {
+		line, err := json.Marshal(record)
+		if err != nil {
+			return 0, nil, err
+		}
+		if all = append(all, line); !written[string(line)] {
+			missing = append(missing, record.Name)
+		}
+	}
+	if repair && len(missing) > 0 {
+		err = WriteFile(filepath.Dir(r.path), recordsFile, bytes.Join(all, []byte("\n")))
+	}
+	return len(all), missing, err
 }
 
 // Read gives access to the records.

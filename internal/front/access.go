@@ -94,6 +94,9 @@ func (a *Access) ShareRevocations(share func(context.Context, token.Revocation) 
 	a.tokens.ShareRevocations(share)
 }
 
+// ExchangeTrust names what exchanges trust records with other nodes; it is called before Serve.
+func (a *Access) ExchangeTrust(with node.TrustExchange) { a.tokens.ExchangeTrust(with) }
+
 // PassRevocations has ask put a [trust.RevokeAsk] to the core; it is called before Serve.
 func (a *Access) PassRevocations(ask func(context.Context, []byte) ([]byte, error)) {
 	a.tokens.PassRevocations(ask)

@@ -54,7 +54,7 @@ var Kinds = []Kind{
 		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/kinds", "n/labels", "n/names", "n/part", "n/report/",
 			"n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
-	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json"}},
+	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},
 	// What the node has written under, which neighbours and guests it has, and what its applications said of rollouts.
 	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/guest/", "n/rollout/"}},
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.

@@ -127,6 +127,7 @@ type Node struct {
 	wire       service.Wire                                 // to the signals of other nodes; nil without a link
 
 	inventory inventory.Inventory
+	root      string // names the cluster's root in backups; empty without certificates
 	diskUse   diskUse
 	serves    func() error                                            // nil at an edge; see [Node.ServesWhile]
 	tellEdge  atomic.Pointer[func(subject string, data []byte) error] // nil at an edge

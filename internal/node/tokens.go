@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -57,6 +58,8 @@ type Tokens struct {
 	// [trust.RevokeAsk] to the core.
 	share func(context.Context, token.Revocation) error
 	ask   func(context.Context, []byte) ([]byte, error)
+
+	exchange TrustExchange // nil: the node is alone
 
 	rereading sync.Mutex // keeps an older list of revocations from replacing a newer one
 
@@ -101,11 +104,17 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 	if err != nil {
 		return nil, err
 	}
-	if !found {
-		return t, nil
+	if found {
+		t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
+	}
+	if err := credentials.TakeRestored(data, credentials.RestoredTokens, t.addRestored); err != nil {
+		return nil, fmt.Errorf("revoked tokens of the backup: %w", err)
 	}
 	t.revoked.Add(t.kept.Revoked...)
-	t.time = token.Vouched{Time: t.kept.Time, Elapsed: t.elapsed()}
+	if own.Records() != nil {
+		n.root = trust.RootID(own.Root)
+		n.inventory.Hold(inventory.Trust, &trustHolding{tokens: t})
+	}
 	return t, nil
 }
 
@@ -123,6 +132,21 @@ func (t *Tokens) readKept() (found bool, err error) {
 		return false, fmt.Errorf("revoked tokens: %s: %w", name, err)
 	}
 	return true, nil
+}
+
+// addRestored keeps the revocations of a backup beside those that the node has.
+func (t *Tokens) addRestored(lines [][]byte) error {
+	kept := keptTokens{Time: t.kept.Time, Revoked: slices.Clone(t.kept.Revoked)}
+	for _, line := range lines {
+		var r token.Revocation
+		if err := json.Unmarshal(line, &r); err != nil {
+			return err
+		}
+		if !slices.ContainsFunc(kept.Revoked, func(other token.Revocation) bool { return sameRevocation(other, r) }) {
+			kept.Revoked = append(kept.Revoked, r)
+		}
+	}
+	return t.keep(kept)
 }
 
 // ShareRevocations has share tell the cluster of revoked tokens; it is called before Run.
@@ -183,6 +207,23 @@ func (t *Tokens) keep(kept keptTokens) error {
 	}
 	t.kept = kept
 	return nil
+}
+
+// verify reports whether the file has the node's own revocations. If not, and with repair, it writes the file anew.
+func (t *Tokens) verify(repair bool) (whole bool, err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	var stored keptTokens
+	text, err := os.ReadFile(filepath.Join(t.dir, tokensFile))
+	readable := errors.Is(err, fs.ErrNotExist) || err == nil && json.Unmarshal(text, &stored) == nil
+	if whole = readable && slices.EqualFunc(stored.Revoked, t.kept.Revoked, sameRevocation); whole || !repair {
+		return whole, nil
+	}
+	return false, t.keep(t.kept)
+}
+
+func sameRevocation(a, b token.Revocation) bool {
+	return a.ID == b.ID && a.Subject == b.Subject && a.Before.Equal(b.Before) && a.Until.Equal(b.Until)
 }
 
 // keys are those whose tokens hold here: of the issuers, whose certificates are checked for that,

@@ -13,11 +13,13 @@ import (
 type Granting struct {
 	Node   string  `json:"node"`
 	Spaces []Grant `json:"spaces"` // beside those that it has
+	// Key approves the key of an edge whose certificate is in doubt; see [Ledger.Doubts].
+	Key string `json:"-"`
 }
 
 // Grant says who a node is that gets more spaces, and under which name of a record its new
-// certificate is to be kept; there is none if it has these rights already, by a record other than a
-// [Showing]. The certificate is for the key of have. Errors are [ErrUnknownNode], [ErrRevoked] and [ErrInvalid].
+// certificate is to be kept; there is none if it has these rights already. The certificate is
+// for the key of have. Errors are [ErrUnknownNode], [ErrRevoked], [ErrWaiting] and [ErrInvalid].
 //
 // No space can be taken away like this: what the node wrote there and has not sent would count
 // nowhere else.
@@ -30,6 +32,9 @@ func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Cert
 	if l.isRevoked(have) || l.Retired(have) {
 		return who, "", nil, fmt.Errorf("%s: %w", g.Node, ErrRevoked)
 	}
+	if l.inDoubt(last) && !l.Doubts(Approving{Node: g.Node, Key: g.Key}) {
+		return who, "", nil, fmt.Errorf("%s: %w", g.Node, ErrWaiting)
+	}
 	if who.Role != peers.Edge {
 		return who, "", nil, fmt.Errorf("%s is a core node, and has all spaces: %w", g.Node, ErrInvalid)
 	}
@@ -37,13 +42,13 @@ func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Cert
 		return who, "", have, err
 	}
 	for _, j := range l.onlyShown(g.Node) { // what was granted after the backup from which the core was restored
-		if sameKey(j.Certificate, have) {
+		if sameKey(j.Certificate, have) && !l.inDoubt(j) {
 			if who.Spaces, err = joinGrants(who.Spaces, j.Spaces); err != nil {
 				return who, "", have, err
 			}
 		}
 	}
-	if last.shownWith == nil && slices.Equal(who.Spaces, last.Spaces) {
+	if !l.inDoubt(last) && slices.Equal(who.Spaces, last.Spaces) {
 		return who, "", have, nil
 	}
 	return who, grantRecord + g.Node + "." + strconv.Itoa(l.Turn(g.Node)), have, nil
@@ -72,7 +77,7 @@ func joinGrants(have, more []Grant) ([]Grant, error) {
 func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byte) {
 	last, ok := l.current(who.Name)
 	shown, err := parseNames(namesOf(c))
-	if !ok || err != nil || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) || !last.covers(shown) {
+	if !ok || err != nil || last.Certificate.Equal(c) || !sameKey(last.Certificate, c) || !last.covers(shown) || l.inDoubt(last) {
 		return nil, nil
 	}
 	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one

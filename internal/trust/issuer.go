@@ -30,6 +30,10 @@ func (l *Ledger) Shown(who Identity, chain []*x509.Certificate, all bool) error 
 		return err
 	}
 	_, joined := l.since[hashOf(chain[0])]
+	if last, ok := l.current(who.Name); ok && who.Role == peers.Edge && !l.inDoubt(last) {
+		// Another certificate vouches for this key and these rights.
+		joined = joined || sameKey(last.Certificate, chain[0]) && last.covers(who)
+	}
 	if (who.Role == peers.Core || all && !joined) && l.IssuerOut(chain[1]) {
 		return fmt.Errorf("%s by the issuer of a core node that is out: %w", who.Name, ErrRevoked)
 	}

@@ -56,6 +56,7 @@ type Node struct {
 	Certificate *x509.Certificate
 	Revoked     bool
 	Retired     bool // see [Ledger.Retired]
+	Waiting     bool // for approval; see [Ledger.Doubts]
 }
 
 // Ledger is the state that the records of a cluster add up to. The order in which they
@@ -184,6 +185,18 @@ func (l *Ledger) Records() []Record {
 	return list
 }
 
+// Count returns how many records there are.
+func (l *Ledger) Count() int { return len(l.records) }
+
+// ForBackup gives the records that belong in a backup, by name. Invitations do not: they hold secrets, and one that was used
+// after the backup could be used again after a restore.
+func (l *Ledger) ForBackup() []Record {
+	return slices.DeleteFunc(l.Records(), func(r Record) bool {
+		kind, _, _ := strings.Cut(r.Name, ".")
+		return slices.Contains([]string{invitationRecord, askedRecord, approvedRecord}, kind+".")
+	})
+}
+
 // Has reports whether there is a record of this name.
 func (l *Ledger) Has(name string) bool {
 	_, ok := l.records[name]
@@ -240,7 +253,7 @@ func (l *Ledger) Nodes() []Node {
 			continue
 		}
 		n := last.Node
-		n.Revoked = l.isRevoked(n.Certificate)
+		n.Revoked, n.Waiting = l.isRevoked(n.Certificate), l.inDoubt(last)
 		n.Retired = l.Retired(n.Certificate)
 		list = append(list, n)
 	}

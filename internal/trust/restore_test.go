@@ -235,19 +235,38 @@ func TestLostGrant(t *testing.T) {
 	}
 }
 
-// TestShownByRevokedCore: a certificate made with stolen keys stops counting when their core node is revoked, although it was shown.
+// TestShownByRevokedCore: a certificate that was only shown may have been made with stolen keys. When its core node is revoked, it
+// stops counting until an administrator approves the key.
 func TestShownByRevokedCore(t *testing.T) {
 	t.Parallel()
 	acme, who := found(t, "acme"), till("acme")
-	stolen := founded{root: acme.root, issuer: acme.newIssuer(t, "core-2")}
-	real, made := acme.chain(t, day, who), stolen.chain(t, day.Add(time.Hour), who)
-	l := acme.ledger(t, acme.record(t, "use.a.0", trust.Joined{Node: real[0].Raw, Turn: 1}), acme.shown(t, made),
-		acme.record(t, "revoked."+trust.DismissalID(stolen.issuer.Certificate), trust.Revoked{Node: "core-2"}))
-	if l.Shown(who, made, true) == nil || l.Shown(who, real, true) != nil {
-		t.Error("want that only the certificate of the core node in force counts")
+	lost := founded{root: acme.root, issuer: acme.newIssuer(t, "core-2")}
+	replaced, shown := acme.chain(t, day, who), lost.chain(t, day.Add(time.Hour), who)
+	l := acme.ledger(t, acme.record(t, "use.a.0", trust.Joined{Node: replaced[0].Raw, Turn: 1}), acme.shown(t, shown),
+		acme.record(t, "revoked."+trust.DismissalID(lost.issuer.Certificate), trust.Revoked{Node: "core-2"}))
+	if l.Shown(who, shown, true) == nil || l.Out(trust.DismissalID(shown[0])) || !l.Nodes()[0].Waiting {
+		t.Error("want that the edge is refused, is not dismissed, and is listed as waiting")
 	}
-	if record, _ := l.Unrecorded(stolen.chain(t, day, who)); record != "" {
+	if l.Shown(who, replaced, true) == nil {
+		t.Error("the key that was replaced counts again")
+	}
+	if record, _ := l.Unrecorded(lost.chain(t, day, who)); record != "" {
 		t.Errorf("a further certificate gets the record %s", record)
+	}
+	if _, _, _, err := l.Grant(trust.Granting{Node: who.Name, Key: trust.KeyID(replaced[0])}); !errors.Is(err, trust.ErrWaiting) {
+		t.Errorf("approval of another key: %v", err)
+	}
+	rights, record, have, err := l.Grant(trust.Granting{Node: who.Name, Key: trust.KeyID(shown[0])})
+	if err != nil {
+		t.Fatal(err)
+	}
+	made, err := trust.NewNode(rand.Reader, have.NotBefore, acme.issuer, rights, have.PublicKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	addAll(t, l, acme.record(t, record, trust.Joined{Node: made.Raw, Turn: l.Turn(who.Name)}))
+	if newest, _ := l.Newest(who, shown[0]); l.Shown(who, shown, true) != nil || !slices.Equal(newest, made.Raw) {
+		t.Error("after the approval the edge is refused, or does not get its new certificate")
 	}
 }
 

@@ -73,13 +73,22 @@ func (l *Ledger) certificate(hash string) (joined, bool) {
 	return j, ok
 }
 
-// onlyShown lists the certificates of a name that are known only because the edge showed them, oldest first. It leaves out those
-// of revoked core nodes: whoever has the keys of such a node may have made them.
+// onlyShown lists the certificates of a name that are known only because the edge showed them, oldest first.
 func (l *Ledger) onlyShown(name string) []joined {
 	return slices.DeleteFunc(slices.Clone(l.shownBy[name]), func(j joined) bool {
 		_, recorded := l.since[hashOf(j.Certificate)]
-		return recorded || l.IssuerOut(j.shownWith)
+		return recorded
 	})
+}
+
+// inDoubt reports whether a certificate was only shown, and its issuer has been revoked since. Whoever has the keys of that core
+// node may have made it. The edge is not let in until an administrator approves its key; see [Ledger.Doubts].
+func (l *Ledger) inDoubt(j joined) bool { return j.shownWith != nil && l.IssuerOut(j.shownWith) }
+
+// Doubts reports whether an approval is for an edge whose certificate is in doubt. If so, the approval is carried out as a [Granting].
+func (l *Ledger) Doubts(a Approving) bool {
+	last, _ := l.current(a.Node)
+	return l.inDoubt(last) && letters(KeyID(last.Certificate)) == letters(a.Key)
 }
 
 // current returns the certificate that counts for a name. That is the one with the highest turn, unless the edge has shown
