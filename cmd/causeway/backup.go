@@ -12,6 +12,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/backup"
+	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -96,12 +98,22 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	with.credentialFlags.bind(fs)
 	fs.StringVar(&with.node, "with", "", "address of the API of a core node: say what it has beyond the backup")
 	newNode := fs.Bool("new-node", false, "for a new node of the same kind: it begins with what the node of the backup had")
+	keys := fs.String("keys", "", "file of causeway cluster keys: the directory is for the node of these keys")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
 	rest, err := parseArgs(fs, args, 1, 2)
 	if err != nil {
 		return err
 	}
-	look, done, err := restore(rest, *newNode)
+	if *keys != "" && len(rest) == 1 {
+		return usagef("restore: --keys needs a directory")
+	}
+	var look *looking
+	done := "restored"
+	if *keys != "" {
+		look, err = restoreWithKeys(rest[0], rest[1], *keys, *newNode)
+	} else {
+		look, done, err = restore(rest, *newNode)
+	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
 	}
@@ -117,18 +129,11 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 
 func restore(args []string, newNode bool) (look *looking, done string, err error) {
 	look = &looking{}
-	file, err := os.Open(args[0])
+	plain, file, err := openPacked(args[0])
 	if err != nil {
 		return look, "", err
 	}
 	defer func() { _ = file.Close() }() // it was only read
-	from := bufio.NewReaderSize(file, 1<<20)
-	var plain io.Reader = from
-	if begin, _ := from.Peek(2); string(begin) == "\x1f\x8b" {
-		if plain, err = gzip.NewReader(from); err != nil {
-			return look, "", err
-		}
-	}
 	if len(args) == 1 {
 		look.End, err = backup.Read(plain, look)
 		return look, "checked", err
@@ -136,6 +141,74 @@ func restore(args []string, newNode bool) (look *looking, done string, err error
 	look.Head, look.End, err = backup.Restore(plain, args[1], newNode)
 	return look, "restored", err
 }
+
+// openPacked opens a file, and unpacks it if it was compressed.
+func openPacked(name string) (io.Reader, io.Closer, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, nil, err
+	}
+	from := bufio.NewReaderSize(file, 1<<20)
+	if begin, _ := from.Peek(2); string(begin) != "\x1f\x8b" {
+		return from, file, nil
+	}
+	plain, err := gzip.NewReader(from)
+	if err != nil {
+		return nil, nil, errors.Join(err, file.Close())
+	}
+	return plain, file, nil
+}
+
+// restoreWithKeys restores a backup for the node whose keys are in a file. That may be another node of the same kind and cluster.
+// The directory gets the keys only if the backup is whole.
+func restoreWithKeys(name, dir, keysFile string, newNode bool) (look *looking, err error) {
+	head, err := headOf(name)
+	if err != nil {
+		return nil, err
+	}
+	archive, file, err := openPacked(keysFile)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	keys, err := credentials.UnpackKeys(dir, archive)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", keysFile, err)
+	}
+	defer func() { err = errors.Join(err, keys.Close()) }()
+	if root := trust.RootID(keys.Root); head.Root != "" && head.Root != root { // earlier versions do not name the root
+		return nil, fmt.Errorf("the backup is of the cluster with root %s, and the keys are of the one with root %s", plain(head.Root), root)
+	}
+	if head.Role != keys.Who.Role {
+		return nil, fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
+	}
+	if look, _, err = restore([]string{name, dir}, newNode || head.Node != keys.Who.Name); err != nil {
+		return nil, err
+	}
+	return look, keys.Install()
+}
+
+// headOf reads only the beginning of a backup.
+func headOf(name string) (backup.Head, error) {
+	from, file, err := openPacked(name)
+	if err != nil {
+		return backup.Head{}, err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	var look headOnly
+	if _, err := backup.Read(from, &look); !errors.Is(err, errEnough) {
+		return backup.Head{}, err
+	}
+	return look.Head, nil
+}
+
+var errEnough = errors.New("the rest of the backup is not wanted")
+
+// headOnly ends the reading of a backup after its head.
+type headOnly struct{ looking }
+
+// Begin implements [backup.Target].
+func (l *headOnly) Begin(h backup.Head) error { l.Head = h; return errEnough }
 
 // beyond is how a node and a backup stand to each other in a space.
 type beyond struct {

@@ -39,6 +39,8 @@ func runCluster(ctx context.Context, args []string, std streams) error {
 		{"root", "show the cluster's root certificate, or take its key away", clusterRoot},
 		{"secure", "let in no node without a certificate any more, when all have joined", clusterSecure},
 		{"remove", "take a core node out that is gone for good, when another one is there in its place", clusterRemove},
+		{"keys", "save the keys of a node, which no backup has, for causeway restore --keys", clusterKeys},
+		{"recover", "let a stopped core node go on when the other core nodes are lost for good", clusterRecover},
 	}, "causeway cluster", args, std)
 }
 
@@ -355,6 +357,12 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	}
 	if err != nil {
 		return err
+	}
+	for _, n := range told.Nodes {
+		if n.State == "waiting" {
+			fmt.Fprintf(std.out, "%s is not let in: only a revoked core node vouches for it. If the key is that of your edge: causeway cluster approve %s %s\n",
+				n.Name, n.Name, n.Key)
+		}
 	}
 	_, err = fmt.Fprintf(std.out, "%s is out, %d of %d core nodes know. What it sent before stays\n", names[0], told.Known.By, told.Known.Of)
 	return err

@@ -1,0 +1,95 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/causeway-sync/causeway/core"
+	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/inventory"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+// clusterKeys saves what a node needs beside a backup.
+func clusterKeys(_ context.Context, args []string, std streams) error {
+	fs := newFlags("cluster keys", "[flags] FILE", std)
+	data := bindData(fs, core.DefaultConfig().Data)
+	files, err := parseArgs(fs, args, 1, 1)
+	if err != nil {
+		return err
+	}
+	own, err := credentials.Load(*data)
+	if err != nil {
+		return fmt.Errorf("%s: %w", *data, err)
+	}
+	root := ", with the root key"
+	switch _, err := credentials.RootKey(*data); {
+	case own.Who.Role != peers.Core:
+		root = ""
+	case errors.Is(err, credentials.ErrNoRootKey):
+		root = ", without the root key, which is not at this node"
+	case err != nil:
+		return err
+	}
+	if _, err := os.Lstat(files[0]); err == nil { // it may be the only copy of another node's keys
+		return fmt.Errorf("%s: %w", files[0], os.ErrExist)
+	}
+	if err := writeFileFor(files[0], 0o600, func(w io.Writer) error { return credentials.SaveKeys(*data, w) }); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(std.out, "saved the keys of %s%s. Whoever has the file can act as that node: keep it in a safe place\n", own.Who.Name, root)
+	return err
+}
+
+// clusterRecover prepares a stopped core node for a new core. The node's streams belong to a core that cannot get a quorum
+// again, so they are moved aside. Its store has what they held.
+func clusterRecover(_ context.Context, args []string, std streams) (err error) {
+	fs := newFlags("cluster recover", "[flags]\n\nStop the core node first. Use this only if the other core nodes will never run again.", std)
+	data := bindData(fs, core.DefaultConfig().Data)
+	if err := parseFlags(fs, args); err != nil {
+		return err
+	}
+	if _, err := os.Stat(filepath.Join(*data, inventory.CoreStore, "db")); err != nil {
+		return fmt.Errorf("%s has no store of a core node: %w", *data, err)
+	}
+	unlock, err := store.Lock(filepath.Join(*data, inventory.CoreStore))
+	if err != nil {
+		return fmt.Errorf("stop the core node first: %w", err)
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	own, err := credentials.Load(*data)
+	if err == nil {
+		err = own.MakeFirst(*data)
+	}
+	if err != nil && !errors.Is(err, credentials.ErrNone) {
+		return err
+	}
+	aside, err := moveStreamsAside(*data)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(std.out, "the node begins a new core at its next start: alone with --nodes 1, or together with new core nodes")
+	if aside != "" {
+		_, err = fmt.Fprintf(std.out, "Its old streams are in %s. Delete that directory when the new core is ready\n", aside)
+	}
+	return err
+}
+
+// moveStreamsAside returns where the streams are afterwards; empty if the node has none.
+func moveStreamsAside(data string) (string, error) {
+	streams := filepath.Join(data, "streams") // it stays, because it may be a disk of its own
+	old := filepath.Join(streams, "jetstream")
+	if _, err := os.Lstat(old); errors.Is(err, os.ErrNotExist) {
+		return "", nil
+	}
+	aside, err := os.MkdirTemp(streams, "old-")
+	if err != nil {
+		return "", err
+	}
+	return aside, os.Rename(old, filepath.Join(aside, "jetstream"))
+}
