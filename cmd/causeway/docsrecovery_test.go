@@ -1,0 +1,438 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/trust"
+)
+
+const recoveryPage = "operations/recovery"
+
+// TestRecoveryOfDocs does what docs/operations/recovery.md says, with a process for each node. A core of three is lost and restored
+// from a backup. Then it loses two nodes, goes on with one, and grows back to three.
+func TestRecoveryOfDocs(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t)
+	f.addEdge("till-1", "core-1")
+	f.join("stolen-1", "core-1")
+	f.join("stolen-2", "core-2")
+	f.write("till-1")
+	f.does("core-1$ causeway cluster revoke stolen-1 --data data")
+	f.count("core-1")
+	f.follow("cluster keys", 4)
+
+	f.addEdge("till-2", "core-2")
+	f.join("till-9", "core-3")
+	f.write("till-1", "till-2")
+	f.does("core-3$ causeway cluster revoke stolen-2 --data data")
+	f.knows(2, "till-2")
+	f.lose("core-1", "core-2", "core-3")
+	f.write("till-2")
+
+	f.follow("--keys safe/core-3.keys", 8)
+	f.follow("--unknown", 1)
+	f.knows(3, "core-1", "core-2", "core-3")
+	f.staysOut("stolen-1", "stolen-2", "till-9")
+	f.write("till-1", "till-2")
+	f.count("core-1", "core-2", "core-3")
+	f.await("the list of nodes", func() error {
+		if got := f.states("core-1"); got["till-1"] != "connected" || got["till-2"] != "connected" {
+			return fmt.Errorf("got %v", got)
+		}
+		return nil
+	})
+
+	f.lose("core-1", "core-3")
+	f.write("till-1")
+	if out, err := f.try("core-2", "causeway cluster recover --data data"); err == nil || !strings.Contains(out, "stop the core node first") {
+		t.Fatalf("recover of a running node: %v, %s", err, out)
+	}
+	f.stop("core-2", syscall.SIGTERM)
+	f.follow("--nodes 1", 5)
+	f.write("till-2")
+	f.count("core-2")
+
+	f.stop("core-2", syscall.SIGTERM)
+	f.follow("trust/root.key", 11)
+	f.write("till-1")
+	f.count("core-2", "core-4", "core-5")
+}
+
+// fleet is a cluster with certificates. Each machine is a directory, and each node a process.
+type fleet struct {
+	t          *testing.T
+	root, bin  string
+	hosts      map[string]*machine
+	invitation string
+
+	mu      sync.Mutex // guards written
+	written []photo
+}
+
+type machine struct {
+	dir, api, cluster string
+	node              *exec.Cmd // nil: it does not run
+}
+
+// photo is a message and the file that it names, both acknowledged by an edge.
+type photo struct {
+	session, message, file string
+	content                []byte
+}
+
+// fleetPatience is how long one step may take.
+const fleetPatience = 3 * time.Minute
+
+// newFleet starts a core of three.
+func newFleet(t *testing.T) *fleet {
+	t.Helper()
+	f := &fleet{t: t, root: t.TempDir(), hosts: map[string]*machine{}}
+	f.bin = filepath.Dir(commandHere(t, filepath.Join(f.root, "bin")))
+	f.must(os.Mkdir(filepath.Join(f.root, "safe"), 0o700))
+	t.Cleanup(func() {
+		for _, name := range slices.Sorted(maps.Keys(f.hosts)) {
+			f.stop(name, syscall.SIGKILL)
+			if text, err := os.ReadFile(filepath.Join(f.hosts[name].dir, "log")); err == nil && t.Failed() {
+				t.Logf("end of the log of %s:\n%s", name, text[max(0, len(text)-6000):])
+			} else if bytes.Contains(text, []byte("DATA RACE")) {
+				t.Errorf("log of %s:\n%s", name, text)
+			}
+		}
+	})
+	f.does("core-1$ causeway cluster found acme --config core.yaml")
+	f.does("core-1$ causeway core --config core.yaml")
+	for _, name := range []string{"core-2", "core-3"} {
+		f.does("core-1$ causeway cluster invite " + name + " --core --data data")
+		f.does(name + "$ causeway cluster join cwi_… --data data")
+		f.does(name + "$ causeway core --config core.yaml")
+	}
+	f.ready("core-1", "core-2", "core-3")
+	return f
+}
+
+func (f *fleet) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+// host returns a machine, which gets its directory and configuration when it is first named.
+func (f *fleet) host(name string) *machine {
+	f.t.Helper()
+	if m, ok := f.hosts[name]; ok {
+		return m
+	}
+	m := &machine{dir: filepath.Join(f.root, name), api: porttest.Address(f.t)}
+	f.hosts[name] = m
+	file, text := "edge.yaml", fmt.Sprintf("node: %s\ndata: data\napi: %s\nreserve: 0\n", name, m.api)
+	if strings.HasPrefix(name, "core-") {
+		m.cluster = porttest.Address(f.t)
+		peer := "core-1"
+		if name == peer {
+			peer = "core-2"
+		}
+		file = "core.yaml"
+		text += fmt.Sprintf("nats: %s\ncluster: %s\nnodes: 3\npeers: [%q]\n", porttest.Address(f.t), m.cluster, f.host(peer).cluster)
+	}
+	f.must(os.Mkdir(m.dir, 0o700))
+	f.must(os.Symlink("../safe", filepath.Join(m.dir, "safe")))
+	f.must(os.WriteFile(filepath.Join(m.dir, file), []byte(text), 0o600))
+	return m
+}
+
+var clusterAddress = regexp.MustCompile(`core-\d:7301`)
+
+func (f *fleet) command(ctx context.Context, host, line string) *exec.Cmd {
+	line = clusterAddress.ReplaceAllStringFunc(line, func(addr string) string { return f.host(strings.TrimSuffix(addr, ":7301")).cluster })
+	cmd := exec.CommandContext(ctx, "bash", "-c", "exec "+strings.ReplaceAll(line, "cwi_…", f.invitation))
+	cmd.Dir = f.host(host).dir
+	cmd.Env = append(os.Environ(), "PATH="+f.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	return cmd
+}
+
+// try runs a command once. It returns the output, and the error output too if the command fails.
+func (f *fleet) try(host, line string) (string, error) {
+	ctx, cancel := context.WithTimeout(f.t.Context(), fleetPatience)
+	defer cancel()
+	var errs strings.Builder
+	cmd := f.command(ctx, host, line)
+	cmd.Stderr = &errs
+	out, err := cmd.Output()
+	if err != nil {
+		return string(out) + errs.String(), err
+	}
+	return string(out), nil
+}
+
+// await repeats try until it returns no error.
+func (f *fleet) await(what string, try func() error) {
+	f.t.Helper()
+	for deadline := time.Now().Add(fleetPatience); ; <-time.After(200 * time.Millisecond) {
+		err := try()
+		if err == nil {
+			return
+		}
+		if time.Now().After(deadline) {
+			f.t.Fatalf("%s: %v", what, err)
+		}
+	}
+}
+
+// does carries out a line of the page. A node is started and left running. A command that asks a node is repeated until
+// the node answers. All other commands have to succeed at once.
+func (f *fleet) does(step string) (out string) {
+	f.t.Helper()
+	f.t.Log(time.Now().Format(time.TimeOnly), strings.TrimSpace(step))
+	host, line, _ := strings.Cut(strings.TrimSpace(step), "$ ")
+	if strings.HasPrefix(line, "causeway core ") || strings.HasPrefix(line, "causeway edge ") {
+		m := f.host(host)
+		log, err := os.OpenFile(filepath.Join(m.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+		f.must(err)
+		cmd := f.command(f.t.Context(), host, line)
+		cmd.Stderr = log
+		f.must(cmd.Start())
+		m.node = cmd
+		f.must(log.Close())
+		return ""
+	}
+	try := func() (err error) {
+		if out, err = f.try(host, line); err != nil {
+			return fmt.Errorf("%s: %w: %s", step, err, out)
+		}
+		return nil
+	}
+	if f.host(host).node == nil {
+		f.must(try())
+	} else {
+		f.await("a command", try)
+	}
+	if strings.Contains(line, "cluster invite") {
+		f.invitation = strings.TrimSpace(out)
+	}
+	return out
+}
+
+// follow carries out the example of the page that has the text.
+func (f *fleet) follow(text string, lines int) {
+	f.t.Helper()
+	for _, step := range stepsOf(f.t, recoveryPage, text, lines) {
+		f.does(step)
+	}
+}
+
+func (f *fleet) ready(hosts ...string) {
+	f.t.Helper()
+	for _, host := range hosts {
+		f.does(host + "$ causeway status --ready --data data")
+	}
+}
+
+func (f *fleet) stop(host string, how syscall.Signal) {
+	if m := f.hosts[host]; m.node != nil {
+		_ = m.node.Process.Signal(how) // an error says that it has ended
+		if err := m.node.Wait(); err != nil && how == syscall.SIGTERM {
+			f.t.Errorf("%s ended with %v", host, err)
+		}
+		m.node = nil
+	}
+}
+
+// lose kills nodes, all before any is wiped, and deletes their data.
+func (f *fleet) lose(hosts ...string) {
+	f.t.Helper()
+	for _, host := range hosts {
+		f.stop(host, syscall.SIGKILL)
+	}
+	for _, host := range hosts {
+		f.must(os.RemoveAll(filepath.Join(f.hosts[host].dir, "data")))
+	}
+}
+
+func (f *fleet) join(edge, core string) {
+	f.t.Helper()
+	f.does(core + "$ causeway cluster invite " + edge + " --data data")
+	f.await("join of "+edge, func() error { _, err := f.try(edge, "causeway cluster join cwi_… --data data"); return err })
+}
+
+// addEdge has an edge join and run, with a session of its own name.
+func (f *fleet) addEdge(edge, core string) {
+	f.t.Helper()
+	f.join(edge, core)
+	f.does(edge + "$ causeway edge --config edge.yaml")
+	f.does(edge + "$ causeway session create " + edge + " --data data")
+}
+
+func (f *fleet) url(host string) string { return "http://" + f.hosts[host].api }
+
+// write stores a photo and a message at each of the edges.
+func (f *fleet) write(edges ...string) {
+	f.t.Helper()
+	for _, edge := range edges {
+		f.must(f.writeAt(edge, f.url(edge)))
+	}
+}
+
+func (f *fleet) writeAt(session, url string) error {
+	api, err := client.New(url)
+	if err != nil {
+		return err
+	}
+	f.mu.Lock()
+	p := photo{session: session, content: bytes.Repeat(fmt.Appendf(nil, "photo %d of %s\n", len(f.written), session), 1000)}
+	f.mu.Unlock()
+	s := api.Session("default", session)
+	file, err := s.PutFile(f.t.Context(), bytes.NewReader(p.content))
+	if err != nil {
+		return err
+	}
+	p.file, p.message = file.ID, "m-"+file.ID[len(file.ID)-16:]
+	if _, err := s.Append(f.t.Context(), client.Draft{ID: p.message, Role: "user", Content: fmt.Appendf(nil, "[%s]", file.Part("photo"))}); err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.written = append(f.written, p)
+	return nil
+}
+
+// stock is how much a node holds.
+type stock struct{ messages, files, revocations int }
+
+// stockOf reads a node's status.
+func (f *fleet) stockOf(host string) (s stock, err error) {
+	var st struct {
+		Trust     struct{ Revocations int }
+		Inventory []struct {
+			Kind  string
+			Items int
+		}
+	}
+	if status, code := e2etest.Do(f.t, http.MethodGet, f.url(host)+"/v1/status", nil, &st); status != http.StatusOK {
+		return s, fmt.Errorf("status of %s: %d %s", host, status, code)
+	}
+	for _, kind := range st.Inventory {
+		if kind.Kind == "files" {
+			s.files = kind.Items
+		}
+	}
+	s.revocations = st.Trust.Revocations
+	return s, nil
+}
+
+// knows waits until the nodes know of so many revoked certificates.
+func (f *fleet) knows(revocations int, hosts ...string) {
+	f.t.Helper()
+	for _, host := range hosts {
+		f.await("revocations at "+host, func() error {
+			s, err := f.stockOf(host)
+			if err == nil && s.revocations != revocations {
+				err = fmt.Errorf("got %d, want %d", s.revocations, revocations)
+			}
+			return err
+		})
+	}
+}
+
+// count waits until each of the nodes has all messages and files that were acknowledged, and nothing else. It counts the files
+// before it reads them, because a node that lacks a file fetches it for the reader.
+func (f *fleet) count(hosts ...string) (s stock) {
+	f.t.Helper()
+	f.mu.Lock()
+	written := slices.Clone(f.written)
+	f.mu.Unlock()
+	for _, host := range hosts {
+		f.await("the files of "+host, func() (err error) {
+			if s, err = f.stockOf(host); err == nil && s.files != len(written) {
+				err = fmt.Errorf("got %d, want %d", s.files, len(written))
+			}
+			return err
+		})
+		api, err := client.New(f.url(host))
+		f.must(err)
+		f.await("the messages of "+host, func() (err error) { s.messages, err = f.messagesAt(api, written); return err })
+		for _, p := range written {
+			file, err := api.Session("default", p.session).OpenFile(f.t.Context(), p.file)
+			f.must(err)
+			content, err := io.ReadAll(file)
+			f.must(err)
+			if f.must(file.Close()); !bytes.Equal(content, p.content) {
+				f.t.Fatalf("%s has other bytes for the file %s", host, p.file)
+			}
+		}
+	}
+	return s
+}
+
+func (f *fleet) messagesAt(api *client.Client, written []photo) (count int, err error) {
+	want := map[string][]string{}
+	for _, p := range written {
+		want[p.session] = append(want[p.session], p.message)
+	}
+	for session, ids := range want {
+		var got []string
+		for m, err := range api.Session("default", session).Messages(f.t.Context()) {
+			if err != nil {
+				return 0, err
+			}
+			got = append(got, m.ID)
+		}
+		if !slices.Equal(got, ids) {
+			return 0, fmt.Errorf("%s has %d messages, want these %d: %v", session, len(got), len(ids), ids)
+		}
+		count += len(got)
+	}
+	return count, nil
+}
+
+// staysOut starts revoked edges, and waits until the core has told each that it is revoked.
+func (f *fleet) staysOut(edges ...string) {
+	f.t.Helper()
+	for _, edge := range edges {
+		f.does(edge + "$ causeway edge --config edge.yaml")
+	}
+	for _, edge := range edges {
+		f.await(edge+" is refused", func() error {
+			said := map[string]string{"role": "user", "content": "hello"}
+			if status, code := e2etest.Try(f.t, f.url(edge)+e2etest.Sessions+"/none/messages", said, nil); code != "node_revoked" {
+				return fmt.Errorf("a write gets %d %s", status, code)
+			}
+			return nil
+		})
+		if got := e2etest.SessionIDs(f.t, f.url(edge)); len(got) > 0 {
+			f.t.Errorf("%s has read %v", edge, got)
+		}
+		f.stop(edge, syscall.SIGKILL)
+	}
+}
+
+// states returns what a core node lists, by node.
+func (f *fleet) states(core string) map[string]string {
+	f.t.Helper()
+	var nodes []trust.AdminNode
+	f.must(json.Unmarshal([]byte(f.does(core+"$ causeway cluster nodes --json --data data")), &nodes))
+	states := map[string]string{}
+	for _, n := range nodes {
+		states[n.Name] = n.State
+	}
+	return states
+}
