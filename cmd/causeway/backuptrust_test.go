@@ -18,7 +18,10 @@ func recordsOf(t *testing.T, data string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	records, err := own.OpenRecords(data, func(err error) { t.Log(err) })
+	records, err := own.OpenRecords(data, func(err error) { t.Error(err) })
+	if err == nil {
+		_, err = own.AddRestored(data)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,8 +25,9 @@ type Records struct {
 	book *trust.Ledger
 }
 
-// OpenRecords reads what the node was told, and adds what a restore has left for it. From then on certificates that were revoked
-// count no more. Records that cannot be read are told to damaged: they come again from other nodes.
+// OpenRecords reads what the node was told. From then on certificates that were revoked
+// count no more. Records that cannot be read are told to damaged: they come again from other
+// nodes.
 func (s *Set) OpenRecords(data string, damaged func(error)) (*Records, error) {
 	r := &Records{path: filepath.Join(data, Dir, recordsFile), book: trust.NewLedger(s.Root)}
 	lines, err := readLines(r.path)
@@ -43,31 +44,29 @@ func (s *Set) OpenRecords(data string, damaged func(error)) (*Records, error) {
 			damaged(fmt.Errorf("%s: %w", r.path, err))
 		}
 	}
-	err = TakeRestored(data, RestoredRecords, func(lines [][]byte) error { return r.addRestored(lines, s.Root, damaged) })
-	if err != nil { // without them, revoked nodes would be let in
-		return nil, fmt.Errorf("records of the backup: %w", err)
-	}
 	s.records = r
 	return r, nil
 }
 
-// addRestored adds the records of a backup, apart from those of another cluster.
-func (r *Records) addRestored(lines [][]byte, root *x509.Certificate, damaged func(error)) error {
-	var ours []trust.Record
-	for _, line := range lines {
-		var record trust.Record
-		if err := json.Unmarshal(line, &record); err != nil {
-			return err
+// AddRestored adds the records that a restore has left in the data directory. It drops those of a cluster with another root,
+// and returns their number.
+func (s *Set) AddRestored(data string) (foreign int, err error) {
+	err = TakeRestored(data, RestoredRecords, func(lines [][]byte) error {
+		var ours []trust.Record
+		for _, line := range lines {
+			var record trust.Record
+			if err := json.Unmarshal(line, &record); err != nil {
+				return err
+			}
+			if _, err := record.Check(s.Root); err == nil {
+				ours = append(ours, record)
+			}
 		}
-		if _, err := record.Check(root); err == nil {
-			ours = append(ours, record)
-		}
-	}
-	if foreign := len(lines) - len(ours); foreign > 0 {
-		damaged(fmt.Errorf("%d records of the backup are of a cluster with another root, and are dropped: %w", foreign, trust.ErrRecord))
-	}
-	_, err := r.Add(ours...)
-	return err
+		foreign = len(lines) - len(ours)
+		_, err := s.records.Add(ours...)
+		return err
+	})
+	return foreign, err
 }
 
 // Records returns what [Set.OpenRecords] has opened; nil before that.

@@ -20,7 +20,6 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/credentials"
 	"github.com/causeway-sync/causeway/internal/intake"
-	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -99,6 +98,9 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 		intake.OfClient: {Rate: TokensPerSecond, Burst: TokensAtOnce},
 		intake.OfSpace:  {Rate: TokenFamilyShare * TokensPerSecond, Burst: TokenFamilyShare * TokensAtOnce}, // here a family
 	})
+	if err := n.holdTrust(t, data); err != nil {
+		return nil, err
+	}
 	t.Reread()
 	found, err := t.readKept()
 	if err != nil {
@@ -111,10 +113,6 @@ func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderC
 		return nil, fmt.Errorf("revoked tokens of the backup: %w", err)
 	}
 	t.revoked.Add(t.kept.Revoked...)
-	if own.Records() != nil {
-		n.root = trust.RootID(own.Root)
-		n.inventory.Hold(inventory.Trust, &trustHolding{tokens: t})
-	}
 	return t, nil
 }
 

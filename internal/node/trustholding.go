@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync/atomic"
 
@@ -33,6 +34,23 @@ type trustHolding struct {
 	damaged atomic.Uint64 // what the last check found and did not repair
 }
 
+// holdTrust adds the trust records of a backup, if the node was restored from one, and puts the records into the inventory.
+func (n *Node) holdTrust(t *Tokens, data string) error {
+	if t.own.Records() == nil {
+		return nil
+	}
+	foreign, err := t.own.AddRestored(data)
+	if err != nil { // without them, revoked nodes would be let in
+		return fmt.Errorf("trust records of the backup: %w", err)
+	}
+	if foreign > 0 {
+		t.log.Warn("the backup is of a cluster with another root; its trust records are dropped", slog.Int("records", foreign))
+	}
+	n.root = trust.RootID(t.own.Root)
+	n.inventory.Hold(inventory.Trust, &trustHolding{tokens: t})
+	return nil
+}
+
 // local returns the revocations that only this node knows.
 func (h *trustHolding) local() []token.Revocation {
 	h.tokens.mu.Lock()
@@ -40,10 +58,11 @@ func (h *trustHolding) local() []token.Revocation {
 	return slices.Clone(h.tokens.kept.Revoked)
 }
 
-// Report implements [inventory.Holding]. Local revocations are never unsent: they are about this node alone.
+// Report implements [inventory.Holding]. It counts the records that all nodes share, so that the numbers of edges and core nodes
+// can be compared.
 func (h *trustHolding) Report(context.Context, *service.Status) (service.Stock, error) {
-	stock := service.Stock{Items: uint64(len(h.local())), Damaged: h.damaged.Load()}
-	h.tokens.own.Records().Read(func(b *trust.Ledger) { stock.Items += uint64(b.Count()) })
+	stock := service.Stock{Damaged: h.damaged.Load()}
+	h.tokens.own.Records().Read(func(b *trust.Ledger) { stock.Items = uint64(b.Shared()) })
 	if with := h.tokens.exchange; with != nil {
 		unsent, comparing := with.Unsent()
 		stock.Unsent, stock.Comparing = uint64(unsent), comparing

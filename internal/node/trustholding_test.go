@@ -75,7 +75,7 @@ func TestTrustHolding(t *testing.T) {
 	for _, dir := range []string{data, restored, restored} { // the second start has only trust/
 		_, tokens := withTrust(t, dir)
 		count := 0
-		tokens.own.Records().Read(func(b *trust.Ledger) { count = b.Count() })
+		tokens.own.Records().Read(func(b *trust.Ledger) { count = len(b.Records()) })
 		if _, err := tokens.Check(made.Text); !errors.Is(err, token.ErrRevoked) || count != 1 {
 			t.Errorf("%s has %d records, and says of the revoked token: %v", dir, count, err)
 		}

@@ -3,7 +3,7 @@ package service
 // Stock sums up what a node holds of one kind of data.
 type Stock struct {
 	Kind      string `json:"kind" doc:"ops, files or trust"`
-	Items     uint64 `json:"items" doc:"ops, files or records that the node holds"`
+	Items     uint64 `json:"items" doc:"ops or files that the node holds; of trust, the records that edges have too"`
 	Unsent    uint64 `json:"unsent" doc:"items that too few core nodes are known to hold"`
 	Comparing bool   `json:"comparing,omitempty" doc:"the node is still finding out what is unsent"`
 	Damaged   uint64 `json:"damaged" doc:"items that were found damaged and are not replaced yet"`

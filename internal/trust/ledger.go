@@ -185,9 +185,6 @@ func (l *Ledger) Records() []Record {
 	return list
 }
 
-// Count returns how many records there are.
-func (l *Ledger) Count() int { return len(l.records) }
-
 // ForBackup gives the records that belong in a backup, by name. Invitations do not: they hold secrets, and one that was used
 // after the backup could be used again after a restore.
 func (l *Ledger) ForBackup() []Record {

@@ -111,6 +111,16 @@ func (l *Ledger) Lacking(listed map[string]bool) (asks []NewsAsk) {
 // fromEdges reports whether a core node takes a record from an edge. No such record lets an edge in or gives it a right.
 func fromEdges(name string) bool { return forEdges(name) || name == SecuredRecord }
 
+// Shared counts the records that edges have too.
+func (l *Ledger) Shared() (n int) {
+	for name := range l.records {
+		if fromEdges(name) {
+			n++
+		}
+	}
+	return n
+}
+
 // Returned picks the records that a core node may take from those that an edge has sent back, and gives a reason if it leaves
 // out any that are new. An edge is not trusted: a record counts only with the signature of a core node that is not revoked,
 // since whoever has the keys of a revoked one can sign anything, with any date. Errors are [ErrRecord].
