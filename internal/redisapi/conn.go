@@ -182,37 +182,31 @@ func (c *conn) pipeline(ctx context.Context, list []request) []any {
 	return replies
 }
 
-// halfDone ends a transaction without effect because a command was refused after it had written,
-// such as SET with an expiry that the token may not set.
-type halfDone struct {
-	index   int // of the command
-	session string
-	err     error
-}
-
-func (h *halfDone) Error() string { return h.err.Error() }
-
 // batch is commands about keys for one transaction.
 type batch struct {
 	list   []request
 	atomic bool             // all or none are carried out; else the transaction may end after any of them
 	before func(*txn) error // may refuse all; nil: nothing does
+	failed []*halfDone      // commands that failed in earlier attempts, after they had written
 }
 
 // together carries out commands in one transaction, and returns the replies of those that were
 // carried out. With an error none was.
 func (c *conn) together(ctx context.Context, b batch) ([]any, error) {
 	space := c.server.Spaces[c.space]
-	if !c.server.Store.Behind(space) {
-		return c.attempt(ctx, b, nil)
+	var absent *absences
+	if c.server.Store.Behind(space) {
+		absent = &absences{judged: map[string]error{}}
 	}
-	absent := &absences{judged: map[string]error{}}
 	for {
 		replies, err := c.attempt(ctx, b, absent)
-		if !errors.Is(err, errUnjudged) {
+		if half, ok := errors.AsType[*halfDone](err); ok && half.skippable() && len(b.failed) < MaxUndone {
+			b.failed = append(b.failed, half)
+		} else if errors.Is(err, errUnjudged) {
+			absent.meet(ctx, c.server.Store, space)
+		} else {
 			return replies, err
 		}
-		absent.meet(ctx, c.server.Store, space)
 	}
 }
 
@@ -267,6 +261,7 @@ func (c *conn) begin(r session.Reader, w loop.Writing) *txn {
 
 // run carries out the commands of a batch, and returns their replies.
 func (t *txn) run(b batch, absent *absences) ([]any, error) {
+	t.undo.failed = b.failed
 	if b.before != nil {
 		if err := b.before(t); err != nil {
 			return nil, err
@@ -284,8 +279,9 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 		if errors.Is(err, session.ErrCorrupt) { // it is repaired, and all done again
 			return nil, err
 		}
-		if err != nil && t.changed && (lacksRight(err) || errors.Is(err, refusal.ErrMemoryShare)) {
-			return nil, &halfDone{i, t.refused, err}
+		if half := t.undo.half; half != nil {
+			half.index = i
+			return nil, half
 		}
 		if absent != nil && !t.wrote {
 			err = cmp.Or(absent.refusal(t.missed), err)
@@ -302,15 +298,16 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 }
 
 // command carries out one command. Afterwards only its reply counts as memory of the client.
+// A command that returns an error has written nothing: see [txn.allOrNothing].
 func (t *txn) command(r request) (any, error) {
 	e := commands[r.name]
-	t.call, t.missed, t.wrote, t.changed, t.listing = r.name, t.missed[:0], false, false, false
+	t.call, t.missed, t.wrote, t.listing = r.name, t.missed[:0], false, false
 	if len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most {
 		return nil, errArity(r.name)
 	}
-	t.reveals = !e.writes || r.name == "getdel" || r.name == "lpop" || r.name == "rpop"
+	t.reveals = !e.writes || r.name == "getdel" || r.name == "lpop" || r.name == "rpop" // other commands set it themselves
 	replied, used := t.replied, t.memory.used
-	reply, err := e.do(t, r.args)
+	reply, err := t.allOrNothing(r, e.do)
 	reserved := t.replied - replied
 	if err != nil {
 		reserved = 0

@@ -42,6 +42,7 @@ const (
 	MaxQueuedBytes  = 32 << 20 // of those commands
 	MaxWatchedBytes = 4 << 20  // of the keys that a connection watches, and their versions
 	MaxVisits       = 1 << 20  // messages and sessions that an EXEC reads before its last command
+	MaxUndone       = 16       // commands of an EXEC or a script that fail after they have begun to write
 )
 
 // Limits of subscriptions.

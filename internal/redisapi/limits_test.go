@@ -93,7 +93,7 @@ func TestReplyTooLarge(t *testing.T) {
 		err := m.Together(t.Context(), "default", "", func(w loop.Writing) error {
 			full := &txn{Reader: w, w: w, space: "default", views: &views{}, memory: &meter{}, replied: MaxReply - len(value)}
 			_, err := full.command(request{string(words[0]), words[1:]})
-			if full.changed {
+			if full.undo.writes > 0 {
 				t.Errorf("%s has written", line)
 			}
 			return err

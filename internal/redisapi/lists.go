@@ -168,6 +168,11 @@ func (t *txn) render(h *held, list []item) ([]any, error) {
 // push makes LPUSH and RPUSH, and their kin for lists that are there.
 func push(head, there bool) command {
 	return func(t *txn, args [][]byte) (any, error) {
+		if !there {
+			if err := t.ready(args[0]); err != nil {
+				return nil, err
+			}
+		}
 		h, _, err := t.get(args[0], kindList)
 		if err != nil {
 			return nil, err

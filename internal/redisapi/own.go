@@ -129,7 +129,7 @@ func (c *conn) exec(ctx context.Context) any {
 		return nil
 	}})
 	if errors.Is(err, errChanged) {
-		return nil
+		return noArray{}
 	}
 	if half, ok := errors.AsType[*halfDone](err); ok {
 		return "EXECABORT Transaction discarded because of: " + c.refuse(keys[half.index].name, c.server.Spaces[c.space], half.session, half.err)

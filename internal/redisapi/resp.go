@@ -142,6 +142,7 @@ type (
 	members []any           // a set
 	pushed  []any           // what comes without having been asked for
 	several []any           // replies of their own, one after the other
+	noArray struct{}        // nil in place of an array, which version 2 writes as *-1
 	version struct{ n int } // the connection speaks this version from here on
 )
 
@@ -151,9 +152,9 @@ type writer struct {
 	version int
 }
 
-func (w *writer) head(kind byte, n int) {
+func (w *writer) head(kind byte, n int64) {
 	b := append(w.AvailableBuffer(), kind)
-	b = append(strconv.AppendInt(b, int64(n), 10), "\r\n"...)
+	b = append(strconv.AppendInt(b, n, 10), "\r\n"...)
 	_, _ = w.Write(b) // the error stays until Flush
 }
 
@@ -170,7 +171,7 @@ func (w *writer) text(kind byte, s string) {
 }
 
 func (w *writer) bulk(b []byte) {
-	w.head('$', len(b))
+	w.head('$', int64(len(b)))
 	_, _ = w.Write(b)
 	_, _ = w.WriteString("\r\n")
 }
@@ -183,6 +184,12 @@ func (w *writer) reply(v any) {
 		} else {
 			_, _ = w.WriteString("$-1\r\n")
 		}
+	case noArray:
+		if w.version == 3 {
+			w.reply(nil)
+		} else {
+			w.head('*', -1)
+		}
 	case string:
 		w.text('+', v)
 	case failure:
@@ -190,9 +197,9 @@ func (w *writer) reply(v any) {
 	case []byte:
 		w.bulk(v)
 	case int64:
-		w.head(':', int(v))
-	case int:
 		w.head(':', v)
+	case int:
+		w.head(':', int64(v))
 	case []any:
 		w.list('*', v)
 	case members:
@@ -204,7 +211,7 @@ func (w *writer) reply(v any) {
 			w.list('*', v)
 			return
 		}
-		w.head('%', len(v)/2)
+		w.head('%', int64(len(v)/2))
 		w.each(v)
 	case several:
 		w.each(v)
@@ -224,7 +231,7 @@ func (w *writer) kind(k byte) byte {
 }
 
 func (w *writer) list(kind byte, v []any) {
-	w.head(kind, len(v))
+	w.head(kind, int64(len(v)))
 	w.each(v)
 }
 

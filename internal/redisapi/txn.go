@@ -30,9 +30,9 @@ type txn struct {
 	call    string // the present command
 	reveals bool   // its reply shows what is stored
 	listing bool   // it lists the space, and leaves out the sessions of others
-	changed bool   // it has written
 	refused string // the session in which it was last refused
 	trail   trail
+	undo    undo
 
 	memory    *meter // of the replies, and of what the present command needs meanwhile
 	replied   int    // bytes of the replies
@@ -123,7 +123,9 @@ func (t *txn) hold(name string) (*held, error) {
 	if err != nil {
 		return nil, err
 	}
-	h.there = h.there && (h.expires == nil || h.expires.After(t.now))
+	if h.there && h.expires != nil && !h.expires.After(t.now) { // the node has not written the expiry yet
+		h = &held{id: h.id, version: h.version, expires: h.expires, parts: map[string]*part{}}
+	}
 	t.keep(name, h)
 	t.noteMissed(h)
 	return h, nil
@@ -278,6 +280,24 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 	return nil
 }
 
+// ready prepares a key for a write that may create it. A new key does not get the deadline that an
+// emptied key has left in the session.
+func (t *txn) ready(key []byte) error {
+	kind, h, err := t.kind(key)
+	if err != nil || kind != kindNone || !h.there || h.expires == nil || h.others {
+		return err
+	}
+	for _, p := range h.parts {
+		if p.kind() != kindNone {
+			return nil
+		}
+	}
+	if some, err := t.hasMessages(h); some || err != nil {
+		return err
+	}
+	return t.expire(key, nil)
+}
+
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 	cmd := session.Command{Space: t.space, Session: id, Do: do}
@@ -286,7 +306,7 @@ func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 	name, _ := session.NameOf(id)
 	switch {
 	case err == nil:
-		t.changed = true
+		t.undo.writes++
 		if r, ok := service.RemovalOf(t.who, &cmd); ok {
 			t.trail.removals = append(t.trail.removals, removal{t.call, r})
 		}
