@@ -188,12 +188,15 @@ type batch struct {
 	atomic bool             // all or none are carried out; else the transaction may end after any of them
 	before func(*txn) error // may refuse all; nil: nothing does
 	failed []*halfDone      // commands that failed in earlier attempts, after they had written
+
+	scripts *scripts // nil: the list has none
 }
 
 // together carries out commands in one transaction, and returns the replies of those that were
 // carried out. With an error none was.
 func (c *conn) together(ctx context.Context, b batch) ([]any, error) {
 	space := c.server.Spaces[c.space]
+	defer c.prepareScripts(ctx, &b)()
 	var absent *absences
 	if c.server.Store.Behind(space) {
 		absent = &absences{judged: map[string]error{}}
@@ -230,10 +233,15 @@ func (c *conn) attempt(ctx context.Context, b batch, absent *absences) (replies 
 	case refused != nil: // without a place among the writes, which would use up the space's quota
 		err = c.server.Store.Look(ctx, space, func(r session.Reader) error { return run(r, noWriting{r, refused}) })
 	default:
-		err = c.server.Store.Together(ctx, space, c.present.Load().client, func(w loop.Writing) error { return run(w, w) })
+		err = c.commit(ctx, space, b.scripts != nil, func(w loop.Writing) error { return run(w, w) })
 	}
 	if _, half := errors.AsType[*halfDone](err); !half && !errors.Is(err, errUnjudged) {
 		c.record(space, &t.trail, err)
+	}
+	if err == nil {
+		for _, r := range t.messages {
+			c.server.hub.publish(space, string(r.args[0]), r.args[1])
+		}
 	}
 	return replies, err
 }
@@ -261,7 +269,7 @@ func (c *conn) begin(r session.Reader, w loop.Writing) *txn {
 
 // run carries out the commands of a batch, and returns their replies.
 func (t *txn) run(b batch, absent *absences) ([]any, error) {
-	t.undo.failed = b.failed
+	t.undo.failed, t.scripts = b.failed, b.scripts
 	if b.before != nil {
 		if err := b.before(t); err != nil {
 			return nil, err

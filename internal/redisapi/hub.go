@@ -39,6 +39,16 @@ type subscription struct{ space, client string }
 
 // publish queues a message for the subscribers that may read the channel, and returns their number.
 func (h *hub) publish(space, channel string, message []byte) int {
+	return h.reach(space, channel, func(c *conn, m *matcher) bool {
+		if m == nil {
+			return c.push(pushed{[]byte("message"), []byte(channel), message})
+		}
+		return c.push(pushed{[]byte("pmessage"), []byte(m.glob), []byte(channel), message})
+	})
+}
+
+// reach calls send for each subscription that hears a channel, with its pattern or nil, and counts the successes.
+func (h *hub) reach(space, channel string, send func(*conn, *matcher) bool) int {
 	var matching []*matcher
 	for _, m := range h.candidates(space, channel) {
 		if m.match.MatchString(channel) { // without the lock, so that costly patterns delay nobody else
@@ -46,18 +56,18 @@ func (h *hub) publish(space, channel string, message []byte) int {
 		}
 	}
 	n := 0
-	deliver := func(to listeners, p pushed) {
+	deliver := func(to listeners, m *matcher) {
 		for c := range to {
-			if c.hears(space, channel) && c.push(p) {
+			if c.hears(space, channel) && send(c, m) {
 				n++
 			}
 		}
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	deliver(h.channels[topic{space, subject{name: channel}}], pushed{[]byte("message"), []byte(channel), message})
+	deliver(h.channels[topic{space, subject{name: channel}}], nil)
 	for _, m := range matching {
-		deliver(m.conns, pushed{[]byte("pmessage"), []byte(m.glob), []byte(channel), message})
+		deliver(m.conns, m)
 	}
 	return n
 }

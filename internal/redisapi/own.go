@@ -245,8 +245,8 @@ func (c *conn) about(ctx context.Context, r *request) any {
 		return c.reset()
 	case "flushall", "flushdb":
 		return failure("ERR " + strings.ToUpper(r.name) + " is not allowed here: what is held belongs to all sites")
-	case "eval", "evalsha", "script", "function", "fcall":
-		return failure("ERR scripts are not supported: use MULTI and EXEC")
+	case "function", "fcall", "fcall_ro":
+		return failure("ERR functions are not supported: use EVAL")
 	}
 	return failure(fmt.Sprintf("ERR unknown command '%.80s', with args beginning with: ", r.name))
 }

@@ -57,11 +57,15 @@ type Server struct {
 	Clients int // connections at a time; 0: [MaxClients]
 	Guests  int // of those, connections that have yet to show a token; 0: [MaxGuests]
 
-	guestTime time.Duration // 0: [GuestTime]
+	guestTime  time.Duration // 0: [GuestTime]
+	scriptTime time.Duration // 0: [ScriptTime]
 
 	hub     hub
 	views   views
 	cursors cursors
+
+	scriptCache scriptCache
+	scriptTurns scriptTurns
 
 	readers, guestReaders readers
 	writers               writers

@@ -34,6 +34,9 @@ type txn struct {
 	trail   trail
 	undo    undo
 
+	scripts  *scripts  // nil: the transaction has none
+	messages []request // that scripts publish, once the transaction is committed
+
 	memory    *meter // of the replies, and of what the present command needs meanwhile
 	replied   int    // bytes of the replies
 	visits    int    // messages and sessions that were read

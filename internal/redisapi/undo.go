@@ -31,10 +31,10 @@ type halfDone struct {
 
 func (h *halfDone) Error() string { return h.err.Error() }
 
-// skippable reports whether the transaction may run again without the command. A missing right or a
-// lack of memory discards all of an EXEC.
+// skippable reports whether the transaction may run again without the command. A missing right, a
+// lack of memory or a script that ran out of time discards all of an EXEC.
 func (h *halfDone) skippable() bool {
-	return !lacksRight(h.err) && !errors.Is(h.err, refusal.ErrMemoryShare)
+	return !lacksRight(h.err) && !errors.Is(h.err, refusal.ErrMemoryShare) && !errors.Is(h.err, errScriptTime)
 }
 
 // allOrNothing runs a command, and sees to it that its writes are not committed if it returns an error.
