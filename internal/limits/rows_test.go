@@ -7,8 +7,10 @@ import (
 	"github.com/causeway-sync/causeway/internal/files"
 	"github.com/causeway-sync/causeway/internal/httpapi"
 	"github.com/causeway-sync/causeway/internal/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/luascript"
 	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/redisapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -75,6 +77,19 @@ func liveLimits() []limit {
 		{"its requests without an answer", count(live.MaxUnanswered) + ", " + size(live.MaxUnansweredBytes), "the node reads no further"},
 		{"a client that does not read", span(live.DefaultTimes().Stall), "closed with 4008"},
 		{"answers being said, in a session; at a node", count(live.MaxStreamsPerRoom) + "; " + count(live.MaxStreams), "`too_many_signals`"},
+	}
+}
+
+func scriptLimits() []limit {
+	return []limit{
+		{"time of a script, or of all scripts of one `EXEC`", span(redisapi.ScriptTime), "`ERR script takes too long`"},
+		{"memory that a script allocates", size(luascript.MaxMemory), "`ERR script uses too much memory`"},
+		{"text of a script; its functions; fields of a table constructor",
+			size(luascript.MaxSource) + "; " + count(luascript.MaxFunctions) + "; " + count(luascript.MaxFields), "`ERR script too large`"},
+		{"nesting of a script's syntax, of its reply and of `cjson`", count(luascript.MaxNesting) + " levels", "an error"},
+		{"nested calls; nested `pcall`; values on the stack",
+			count(luascript.MaxCalls) + "; " + count(luascript.MaxProtected) + "; " + count(luascript.MaxStack), "an error in the script"},
+		{"loaded scripts of all clients, compiled", size(redisapi.ScriptCacheBytes), "the client with the most loses one: `NOSCRIPT`"},
 	}
 }
 

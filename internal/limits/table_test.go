@@ -66,6 +66,7 @@ func table() []section {
 			{"unread messages of a subscriber", size(redisapi.MaxPending), "closed, with a warning in the log"},
 			{"memory for connections, commands, replies and subscriptions", "the client's share, as for requests", "`ERR memory_share`"},
 		}},
+		{"Lua scripts", scriptLimits()},
 		{"Tokens and audit", []limit{
 			{"a token", size(token.MaxBytes), "`token_invalid`"},
 			{"a token of an identity provider", size(token.MaxProviderBytes), "`token_invalid`"},
