@@ -78,16 +78,16 @@ func (m *machine) gsub(L *lua.LState) int {
 
 // replace adds what string.gsub puts in the place of a match.
 func (x *matcher) replace(out *text, with lua.LValue, start, end int) {
-	whole, captures := x.subject[start:end], x.results(start, end)
+	whole := x.subject[start:end]
 	var v lua.LValue
 	switch with.Type() {
 	case lua.LTFunction:
-		v = call1(x.L, with, captures...)
+		v = call1(x.L, with, x.results(start, end)...)
 	case lua.LTTable:
-		v = x.L.GetTable(with, captures[0])
+		v = x.L.GetTable(with, x.results(start, end)[0])
 	default:
 		template, _ := toText(with)
-		x.expand(out, template, whole, captures)
+		x.expand(out, template, whole)
 		return
 	}
 	x.m.check()
@@ -101,7 +101,7 @@ func (x *matcher) replace(out *text, with lua.LValue, start, end int) {
 }
 
 // expand adds a template in which %0 is the whole match, and %1 to %9 are its captures.
-func (x *matcher) expand(out *text, template, whole string, captures []lua.LValue) {
+func (x *matcher) expand(out *text, template, whole string) {
 	for {
 		plain, rest, _ := strings.Cut(template, "%")
 		x.spend(1 + len(plain))
@@ -109,14 +109,14 @@ func (x *matcher) expand(out *text, template, whole string, captures []lua.LValu
 			return
 		}
 		switch n := int(rest[0]) - '0'; {
-		case n == 0:
+		case n == 0, n == 1 && len(x.captures) == 0:
 			out.add(whole)
 		case n < 0 || n > 9:
 			out.add(rest[:1])
-		case n > len(captures):
+		case n > len(x.captures):
 			x.L.RaiseError("invalid capture index")
 		default:
-			s, _ := toText(captures[n-1])
+			s, _ := toText(x.capture(n - 1))
 			out.add(s)
 		}
 		template = rest[1:]
