@@ -19,6 +19,17 @@ type SetExpiry struct {
 
 func (SetExpiry) isAction() {}
 
+// ExpiryOf returns when a session expires, or nil for never, without reading its context. idle
+// reports that the time comes from the session's idle time, so that each write moves it.
+func ExpiryOf(r Reader, space, session string) (at *time.Time, idle bool, err error) {
+	m, err := shownMeta(r, space, session)
+	if err != nil || m.expiresAt() == 0 {
+		return nil, false, err
+	}
+	_, fixed := m.deadline()
+	return new(time.UnixMilli(int64(m.expiresAt())).UTC()), !fixed, nil
+}
+
 // neverExpires is how a [CopiedChange] says that.
 const neverExpires = "never"
 

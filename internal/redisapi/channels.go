@@ -1,7 +1,9 @@
 package redisapi
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -9,9 +11,6 @@ import (
 
 // publish carries out PUBLISH in the selected space.
 func (c *conn) publish(r *request) any {
-	if len(r.args) != 2 {
-		return failureOf(errArity(r.name))
-	}
 	if len(r.args[0]) > MaxName {
 		return failureOf(errName)
 	}
@@ -25,9 +24,6 @@ func (c *conn) publish(r *request) any {
 // subscribe carries out SUBSCRIBE and PSUBSCRIBE in the selected space. The hub queues the
 // confirmations. As in Redis, one channel that is not allowed refuses the whole command.
 func (c *conn) subscribe(r *request, glob bool) any {
-	if len(r.args) == 0 {
-		return failureOf(errArity(r.name))
-	}
 	space := c.server.Spaces[c.space]
 	channelOf := func(name []byte) string {
 		if glob {
@@ -77,4 +73,44 @@ func (c *conn) unsubscribe(r *request, glob bool) any {
 		c.server.hub.exit(c, subject{name, glob})
 	}
 	return several{}
+}
+
+// pubsub carries out PUBSUB in the selected space. It tells only of channels that the client may read.
+func (c *conn) pubsub(args [][]byte) any {
+	space, word := c.server.Spaces[c.space], strings.ToLower(string(args[0]))
+	var action service.Action = service.Enter{Right: token.Read, Space: space}
+	if word == "numpat" { // patterns belong to no session
+		action = service.Read{Space: space}
+	}
+	if err := c.may(action); err != nil {
+		return c.refuse("pubsub", space, "", err)
+	}
+	list := []any{}
+	switch {
+	case word == "numpat" && len(args) == 1:
+		return c.server.hub.countPatterns(space)
+	case word == "numsub":
+		for _, name := range args[1:] {
+			if err := c.may(service.Subscribe{Space: space, Channel: string(name)}); err != nil {
+				return c.refuse("pubsub", space, string(name), err)
+			}
+			list = append(list, name, c.server.hub.countSubscribers(space, string(name)))
+		}
+	case word == "channels" && len(args) <= 2:
+		match, err := pattern(string(append(args[1:len(args):len(args)], []byte("*"))[0]))
+		if err != nil {
+			return failureOf(err)
+		}
+		for _, name := range c.server.hub.channelsOf(space) {
+			if match.matches(name) && c.hears(space, name) {
+				list = append(list, []byte(name))
+			}
+		}
+		if err := c.replies.add(sizeOf(list)); err != nil {
+			return failureOf(err)
+		}
+	default:
+		return failure(fmt.Sprintf("ERR unknown subcommand or wrong number of arguments for '%.80s'", word))
+	}
+	return list
 }

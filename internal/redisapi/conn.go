@@ -47,7 +47,7 @@ type conn struct {
 
 	queued      []request // nil: no MULTI
 	spoilt      bool      // a queued command was refused
-	watched     map[string]string
+	watched     map[watchedKey]string
 	queueMemory meter
 	watchMemory meter
 
@@ -255,15 +255,18 @@ type noWriting struct {
 func (n noWriting) Write(session.Command) (drive.Answer, error) { return drive.Answer{}, n.why }
 
 // begin returns a transaction of the connection; w is nil if it only reads. Commands get the store only behind its guard.
-func (c *conn) begin(r session.Reader, w loop.Writing) *txn {
+func (c *conn) begin(r session.Reader, w loop.Writing) *txn { return c.beginIn(c.space, r, w) }
+
+// beginIn is begin for the space with a number.
+func (c *conn) beginIn(db int, r session.Reader, w loop.Writing) *txn {
 	s, who := c.server, c.present.Load().who
-	space := s.Spaces[c.space]
+	space := s.Spaces[db]
 	if r = service.GuardReader(who, space, r); w != nil {
 		w = service.GuardWriting(who, space, w)
 	}
 	return &txn{
-		Reader: r, w: w, space: space, now: time.Now(), origin: s.Store.Origin(),
-		who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
+		Reader: r, w: w, space: space, now: s.now(), origin: s.Store.Origin(),
+		db: db, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }
 
@@ -310,7 +313,7 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 func (t *txn) command(r request) (any, error) {
 	e := commands[r.name]
 	t.call, t.missed, t.wrote, t.listing = r.name, t.missed[:0], false, false
-	if len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most {
+	if !e.takes(r.args) {
 		return nil, errArity(r.name)
 	}
 	t.reveals = !e.writes || r.name == "getdel" || r.name == "lpop" || r.name == "rpop" // other commands set it themselves

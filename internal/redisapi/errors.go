@@ -22,7 +22,9 @@ const (
 	errIndex      redisError = "ERR index out of range"
 	errOverflow   redisError = "ERR increment or decrement would overflow"
 	errExpire     redisError = "ERR invalid expire time"
-	errText       redisError = "ERR names of fields are UTF-8 here"
+	errNotFloat   redisError = "ERR value is not a valid float"
+	errPositive   redisError = "ERR value is out of range, must be positive"
+	errStringSize redisError = "ERR string exceeds maximum allowed size"
 	errCursor     redisError = "ERR invalid cursor"
 	errOldCursor  redisError = "ERR invalid cursor: it is of another node, or too old"
 )

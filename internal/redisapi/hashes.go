@@ -1,71 +1,66 @@
 package redisapi
 
 import (
-	"maps"
 	"slices"
-	"unicode/utf8"
+	"strconv"
+	"strings"
 
 	"github.com/causeway-sync/causeway/session"
 )
 
-// fields lists a hash, by field.
-func (t *txn) fields(key []byte) (map[string][]byte, error) {
-	_, p, err := t.get(key, kindHash)
-	if err != nil || p == nil {
-		return nil, err
-	}
-	all := map[string][]byte{}
-	for name, v := range p.Hash {
-		all[name] = sum(v, p.Sums[name])
-	}
-	for name, added := range p.Sums {
-		if _, there := all[name]; !there && len(added) > 0 {
-			all[name] = sum(nil, added)
-		}
-	}
-	return all, nil
+// text is the value of a field; nil if there is none.
+func (r row) text() []byte { return sum(r.value, r.added) }
+
+// field returns a field of the hash at a key. If there is none, the row has only its name.
+func (t *txn) field(key, name []byte) (row, error) {
+	all, err := t.table(key, kindHash)
+	r, _ := all.find(string(name))
+	return r, err
 }
 
-// field is one of a hash; nil if there is none.
-func (p *part) field(name []byte) []byte {
-	if p == nil {
-		return nil
+// writable returns the hash or set of a key that is about to get a row.
+func (t *txn) writable(key []byte, kind string) (table, error) {
+	all, err := t.table(key, kind)
+	if err == nil && all.len() == 0 {
+		err = t.readyValue(key)
 	}
-	return sum(p.Hash[string(name)], p.Sums[string(name)])
+	return all, err
 }
 
 func hset(t *txn, args [][]byte) (any, error) {
 	if len(args)%2 != 1 {
 		return nil, errArity("hset")
 	}
-	_, p, err := t.get(args[0], kindHash)
+	key, at := args[0], placeOf(string(args[0]))
+	all, err := t.writable(key, kindHash)
 	if err != nil {
 		return nil, err
 	}
-	var sums map[string]tallies
-	if p != nil {
-		sums = p.Sums
-	}
-	fresh, known := 0, map[string]bool{}
-	for i := 1; i < len(args); i += 2 {
-		if !utf8.Valid(args[i]) {
-			return nil, errText
-		}
-		if !known[string(args[i])] && p.field(args[i]) == nil {
-			fresh++
-		}
-		known[string(args[i])] = true
-	}
+	fresh := map[string]bool{}
 	for some := range parts(args[1:], 2) {
-		hash := map[string]any{}
+		hash, names := map[string]any{}, map[string]any{}
+		var rows []row
 		for i := 0; i < len(some); i += 2 {
-			hash[string(some[i])] = setAfter(some[i+1], sums[string(some[i])])
+			r, there := all.find(string(some[i]))
+			if !there {
+				fresh[r.name] = true
+			}
+			stored := storedField(at, r.name)
+			if stored != r.name {
+				names[stored] = valueOf(some[i])
+			}
+			r.value = encode(setAfter(some[i+1], r.added))
+			hash[stored], rows = r.value, append(rows, r)
 		}
-		if err := t.patch(args[0], map[string]any{"hash": hash}); err != nil {
+		change := map[string]any{"hash": hash}
+		if len(names) > 0 {
+			change["names"] = names
+		}
+		if err := t.patch(key, change, func(p *part) { p.Hash = p.Hash.with(rows) }); err != nil {
 			return nil, err
 		}
 	}
-	return fresh, nil
+	return len(fresh), nil
 }
 
 func hmset(t *txn, args [][]byte) (any, error) {
@@ -74,27 +69,36 @@ func hmset(t *txn, args [][]byte) (any, error) {
 }
 
 func hsetnx(t *txn, args [][]byte) (any, error) {
-	_, p, err := t.get(args[0], kindHash)
-	if err != nil || p.field(args[1]) != nil {
+	if r, err := t.field(args[0], args[1]); err != nil || r.text() != nil {
 		return 0, err
 	}
 	return hset(t, args)
 }
 
 func hget(t *txn, args [][]byte) (any, error) {
-	_, p, err := t.get(args[0], kindHash)
-	return bulk(p.field(args[1]), err)
+	r, err := t.field(args[0], args[1])
+	return bulk(r.text(), err)
+}
+
+func hstrlen(t *txn, args [][]byte) (any, error) {
+	r, err := t.field(args[0], args[1])
+	return len(r.text()), err
+}
+
+func hexists(t *txn, args [][]byte) (any, error) {
+	r, err := t.field(args[0], args[1])
+	return boolean(r.text() != nil), err
 }
 
 func hmget(t *txn, args [][]byte) (any, error) {
-	_, p, err := t.get(args[0], kindHash)
+	all, err := t.table(args[0], kindHash)
 	list := make([]any, len(args)-1)
 	for i, name := range args[1:] {
-		if b := p.field(name); b != nil {
-			if err := t.reserve(sizeOf(b)); err != nil {
+		if r, there := all.find(string(name)); there {
+			list[i] = r.text()
+			if err := t.reserve(sizeOf(list[i])); err != nil {
 				return nil, err
 			}
-			list[i] = b
 		}
 	}
 	return list, err
@@ -103,16 +107,11 @@ func hmget(t *txn, args [][]byte) (any, error) {
 // listing makes HGETALL, HKEYS and HVALS.
 func listing(names, values bool) command {
 	return func(t *txn, args [][]byte) (any, error) {
-		all, err := t.fields(args[0])
-		list := []any{}
-		for _, name := range slices.Sorted(maps.Keys(all)) {
-			if names {
-				list = append(list, []byte(name))
-			}
-			if values {
-				list = append(list, all[name])
-			}
+		all, err := t.table(args[0], kindHash)
+		if err != nil {
+			return nil, err
 		}
+		list, err := t.rows(byName(slices.Collect(all.from(0))), names, values)
 		if names && values {
 			return pairs(list), err
 		}
@@ -121,36 +120,51 @@ func listing(names, values bool) command {
 }
 
 func hlen(t *txn, args [][]byte) (any, error) {
-	all, err := t.fields(args[0])
-	return len(all), err
-}
-
-func hexists(t *txn, args [][]byte) (any, error) {
-	_, p, err := t.get(args[0], kindHash)
-	return boolean(p.field(args[1]) != nil), err
+	all, err := t.table(args[0], kindHash)
+	return all.len(), err
 }
 
 func hdel(t *txn, args [][]byte) (any, error) {
-	all, err := t.fields(args[0])
+	all, err := t.table(args[0], kindHash)
 	if err != nil {
 		return nil, err
 	}
-	n := 0
-	for some := range parts(args[1:], 1) {
-		gone := map[string]any{}
-		for _, name := range some {
-			if all[string(name)] != nil {
-				gone[string(name)] = nil
-				delete(all, string(name))
+	return t.dropFields(args[0], all, args[1:])
+}
+
+// dropFields removes fields from the hash of a key, and returns how many it had.
+func (t *txn) dropFields(key []byte, all table, fields [][]byte) (int, error) {
+	at, dropped := placeOf(string(key)), map[string]bool{}
+	for some := range parts(fields, 1) {
+		change := map[string]any{}
+		drop := func(member, field string) {
+			if change[member] == nil {
+				change[member] = map[string]any{}
 			}
+			change[member].(map[string]any)[field] = nil
 		}
-		if n += len(gone); len(gone) > 0 {
-			if err := t.patch(args[0], map[string]any{"hash": gone, "sums": gone}); err != nil {
-				return nil, err
+		var rows []row
+		for _, name := range some {
+			r, there := all.find(string(name))
+			if !there || dropped[r.name] {
+				continue
+			}
+			stored := storedField(at, r.name)
+			if drop("hash", stored); len(r.added) > 0 {
+				drop("sums", stored)
+			}
+			if stored != r.name {
+				drop("names", stored)
+			}
+			dropped[r.name], rows = true, append(rows, row{order: r.order, name: r.name})
+		}
+		if len(rows) > 0 {
+			if err := t.patch(key, change, func(p *part) { p.Hash = p.Hash.with(rows) }); err != nil {
+				return 0, err
 			}
 		}
 	}
-	return n, nil
+	return len(dropped), nil
 }
 
 func hincrby(t *txn, args [][]byte) (any, error) {
@@ -158,78 +172,52 @@ func hincrby(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !utf8.Valid(args[1]) {
-		return nil, errText
-	}
-	_, p, err := t.get(args[0], kindHash)
+	key, at := args[0], placeOf(string(args[0]))
+	all, err := t.writable(key, kindHash)
 	if err != nil {
 		return nil, err
 	}
-	if p == nil {
-		p = &part{}
+	r, _ := all.find(string(args[1]))
+	n, err := total(r.value, r.added, by)
+	if err == errNotInteger {
+		err = redisError("ERR hash value is not an integer")
 	}
-	name := string(args[1])
-	n, err := total(p.Hash[name], p.Sums[name], by)
 	if err != nil {
 		return nil, err
 	}
-	added := tallies{t.origin: p.Sums[name][t.origin] + tally(by)}
-	return n, t.patch(args[0], map[string]any{"sums": map[string]tallies{name: added}})
+	stored := storedField(at, r.name)
+	if pathBytes(at, stored)+pathBytes(place{}, string(t.origin)) > session.MaxPathBytes { // the path has no room for the origin
+		_, err := hset(t, [][]byte{key, args[1], strconv.AppendInt(nil, n, 10)})
+		return n, err
+	}
+	added := tallies{t.origin: r.added[t.origin] + tally(by)}
+	change := map[string]any{"sums": map[string]tallies{stored: added}}
+	if stored != r.name {
+		change["names"] = map[string]any{stored: valueOf(args[1])}
+	}
+	r.added = merged(r.added, added)
+	return n, t.patch(key, change, func(p *part) { p.Hash = p.Hash.with([]row{r}) })
 }
 
-// Sets.
-
-func (t *txn) elements(key []byte) (elements, error) {
-	_, p, err := t.get(key, kindSet)
-	if p == nil {
+func hincrbyfloat(t *txn, args [][]byte) (any, error) {
+	if _, err := addFloats(nil, args[2]); err == errNotFloat {
 		return nil, err
 	}
-	return p.Set, err
-}
-
-// change makes SADD and SREM.
-func change(kind session.ChangeKind) command {
-	return func(t *txn, args [][]byte) (any, error) {
-		all, err := t.elements(args[0])
-		if err != nil {
-			return nil, err
-		}
-		n, known := 0, map[string]bool{}
-		for some := range parts(args[1:], 1) {
-			list := elements{}
-			for _, v := range some {
-				_, there := all[string(v)]
-				if there == (kind == session.SetRemove) && !known[string(v)] {
-					list[string(v)] = encode(valueOf(v))
-				}
-				known[string(v)] = true
-			}
-			if n += len(list); len(list) > 0 {
-				if err := t.adjust(args[0], kind, list); err != nil {
-					return nil, err
-				}
-			}
-		}
-		return n, nil
+	t.reveals = true
+	r, err := t.field(args[0], args[1])
+	if err != nil {
+		return nil, err
 	}
-}
-
-func smembers(t *txn, args [][]byte) (any, error) {
-	all, err := t.elements(args[0])
-	list := members{}
-	for _, v := range slices.Sorted(maps.Keys(all)) {
-		list = append(list, []byte(v))
+	b, err := addFloats(r.text(), args[2])
+	if err == nil {
+		_, err = hset(t, [][]byte{args[0], args[1], b})
 	}
-	return list, err
+	return b, err
 }
 
-func sismember(t *txn, args [][]byte) (any, error) {
-	all, err := t.elements(args[0])
-	_, there := all[string(args[1])]
-	return boolean(there), err
-}
-
-func scard(t *txn, args [][]byte) (any, error) {
-	all, err := t.elements(args[0])
-	return len(all), err
+func hrandfield(t *txn, args [][]byte) (any, error) {
+	if len(args) > 3 || len(args) == 3 && !strings.EqualFold(string(args[2]), "WITHVALUES") {
+		return nil, errSyntax
+	}
+	return t.drawReply(args, kindHash, len(args) == 3)
 }

@@ -1,9 +1,6 @@
 package redisapi
 
-import (
-	"regexp"
-	"sync"
-)
+import "sync"
 
 // hub passes messages between the clients of this node. It never waits for a client.
 type hub struct {
@@ -30,7 +27,7 @@ type listeners map[*conn]struct{}
 // matcher is a pattern and its subscribers.
 type matcher struct {
 	glob  string
-	match *regexp.Regexp // nil: nothing
+	match glob
 	conns listeners
 }
 
@@ -51,7 +48,7 @@ func (h *hub) publish(space, channel string, message []byte) int {
 func (h *hub) reach(space, channel string, send func(*conn, *matcher) bool) int {
 	var matching []*matcher
 	for _, m := range h.candidates(space, channel) {
-		if m.match.MatchString(channel) { // without the lock, so that costly patterns delay nobody else
+		if m.match.matches(channel) { // without the lock, so that costly patterns delay nobody else
 			matching = append(matching, m)
 		}
 	}
@@ -82,7 +79,7 @@ func (h *hub) candidates(space, channel string) (list []*matcher) {
 			if _, asked := hears[c]; !asked {
 				hears[c] = c.hears(space, channel)
 			}
-			if hears[c] && m.match != nil {
+			if hears[c] {
 				list = append(list, m)
 				break
 			}
@@ -93,7 +90,7 @@ func (h *hub) candidates(space, channel string) (list []*matcher) {
 
 // enter subscribes to a topic, and queues the confirmation before any message of the topic.
 func (h *hub) enter(c *conn, to topic) (err error) {
-	var match *regexp.Regexp
+	var match glob
 	if to.glob {
 		if match, err = pattern(to.name); err != nil {
 			return err
@@ -125,7 +122,7 @@ func (h *hub) enter(c *conn, to topic) (err error) {
 	return nil
 }
 
-func (h *hub) addPattern(c *conn, client string, to topic, match *regexp.Regexp) {
+func (h *hub) addPattern(c *conn, client string, to topic, match glob) {
 	inSpace, owned := h.patterns[to.space], h.owned[client]
 	if inSpace[to.name] == nil {
 		put(&inSpace, to.name, &matcher{to.name, match, listeners{}})
@@ -187,6 +184,30 @@ func (h *hub) leave(c *conn) {
 	}
 	c.topics = nil
 	c.topicMemory.release()
+}
+
+func (h *hub) countPatterns(space string) int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.patterns[space])
+}
+
+func (h *hub) countSubscribers(space, channel string) int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.channels[topic{space, subject{name: channel}}])
+}
+
+// channelsOf returns the channels of a space that have subscribers.
+func (h *hub) channelsOf(space string) (names []string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for to := range h.channels {
+		if to.space == space {
+			names = append(names, to.name)
+		}
+	}
+	return names
 }
 
 // prefix is the letter by which commands about patterns differ from those about channels.

@@ -97,9 +97,12 @@ func (c *conn) identify() error {
 }
 
 // auth takes a token as the password. The name of the user says nothing: the token does.
-func (c *conn) auth(password []byte) any {
+func (c *conn) auth(args ...[]byte) any {
+	password := args[len(args)-1]
 	who, err := c.server.check(string(password))
 	switch {
+	case err == nil && who == nil && len(args) == 2 && string(args[0]) == "default": // as in a Redis without passwords
+		return "OK"
 	case err != nil:
 		return c.refuse("auth", "", "", err)
 	case who == nil:

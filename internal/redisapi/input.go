@@ -79,6 +79,9 @@ func (c *conn) readUntil(reading context.Context, deadline time.Time) bool {
 	return c.nc.SetReadDeadline(deadline) == nil && reading.Err() == nil
 }
 
+// tooLarge stands for the name of a command that was skipped. Real names are in lower case.
+const tooLarge = "TOO LARGE"
+
 // read waits for a command, and returns it with those that came with it. The commands before an
 // error are returned too. A guest's commands come one by one, because AUTH changes the limits.
 func (c *conn) read(reading context.Context) (list []request, err error) {
@@ -98,6 +101,9 @@ func (c *conn) read(reading context.Context) (list []request, err error) {
 	}
 	for {
 		args, err := c.in.command()
+		if err == errTooLarge {
+			return append(list, request{name: tooLarge}), nil
+		}
 		if err != nil {
 			return list, err
 		}

@@ -70,6 +70,7 @@ const (
 // Refusals past a limit.
 var (
 	errReply         = tooMuch("reply too large", MaxReply, "bytes; ask for a part")
+	errTooLarge      = redisError(fmt.Sprintf("ERR command too large: at most %d bytes, and %d for each argument", MaxCommand, MaxArg))
 	errPattern       = tooMuch("pattern too long", MaxPattern, "bytes")
 	errWildcards     = tooMuch("pattern too complex", MaxWildcards, "wildcards")
 	errName          = tooMuch("name too long", MaxName, "bytes")
@@ -77,6 +78,7 @@ var (
 	errQueuedBytes   = tooMuch("transaction too large", MaxQueuedBytes, "bytes")
 	errWatched       = tooMuch("too many watched keys", MaxWatchedBytes, "bytes")
 	errVisits        = tooMuch("transaction reads too much", MaxVisits, "messages and sessions")
+	errMembers       = tooMuch("sets too large to combine", MaxVisits, "members")
 	errSubscriptions = tooMuch("too many subscriptions", MaxSubscriptions, "for a connection")
 	errPatterns      = tooMuch("too many patterns", MaxPatterns, "for a client")
 	errPending       = tooMuch("subscriber too slow", MaxPending, "unread bytes")
@@ -146,6 +148,8 @@ func sizeOf(reply any) int {
 	case []any:
 		parts = v
 	case pairs:
+		parts = v
+	case couples:
 		parts = v
 	case members:
 		parts = v

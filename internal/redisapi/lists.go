@@ -183,7 +183,7 @@ func push(head, there bool) command {
 		}
 		at := placeOf(string(args[0]))
 		if p := h.parts[at.part]; p == nil || !p.List {
-			if err := t.patch(args[0], map[string]any{"list": true}); err != nil {
+			if err := t.patch(args[0], map[string]any{"list": true}, func(p *part) { p.List = true }); err != nil {
 				return nil, err
 			}
 		}

@@ -2,8 +2,11 @@ package redisapi
 
 import (
 	"encoding/json"
+	"maps"
 	"math"
+	"math/big"
 	"strconv"
+	"strings"
 
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -78,4 +81,58 @@ func total(v json.RawMessage, added tallies, by int64) (int64, error) {
 		return 0, errOverflow
 	}
 	return n + by, nil
+}
+
+// merged returns the tallies after some origins have added more.
+func merged(old, more tallies) tallies {
+	all := tallies{}
+	maps.Copy(all, old)
+	maps.Copy(all, more)
+	return all
+}
+
+// Redis adds floats as the long double of x86.
+const (
+	floatBits     = 64 // of the mantissa
+	floatExponent = 16384
+	floatText     = 5 << 10 // bytes
+)
+
+func float(b []byte) (*big.Float, error) {
+	text := strings.ToLower(string(b))
+	base := 10
+	if strings.HasPrefix(strings.TrimLeft(text, "+-"), "0x") {
+		base = 0
+	}
+	if len(b) >= floatText || strings.Contains(text, "_") || base == 10 && strings.Contains(text, "p") {
+		return nil, errNotFloat
+	}
+	f, _, err := big.ParseFloat(text, base, floatBits, big.ToNearestEven)
+	if err != nil || f.MantExp(nil) > floatExponent || f.MantExp(nil) < -floatExponent-floatBits {
+		return nil, errNotFloat
+	}
+	return f, nil
+}
+
+// addFloats returns the sum of a stored number, or of 0 if that is nil, and an increment.
+func addFloats(stored, by []byte) ([]byte, error) {
+	if stored == nil {
+		stored = []byte("0")
+	}
+	a, err := float(stored)
+	if err != nil {
+		return nil, err
+	}
+	b, err := float(by)
+	if err != nil {
+		return nil, err
+	}
+	if a.IsInf() || b.IsInf() || a.Add(a, b).MantExp(nil) > floatExponent {
+		return nil, redisError("ERR increment would produce NaN or Infinity")
+	}
+	text := strings.TrimSuffix(strings.TrimRight(a.Text('f', 17), "0"), ".")
+	if text == "-0" {
+		text = "0"
+	}
+	return []byte(text), nil
 }

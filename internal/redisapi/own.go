@@ -18,7 +18,14 @@ func (c *conn) own(ctx context.Context, r *request) (reply any, goes bool) {
 	if c.queued != nil && !slices.Contains([]string{"exec", "discard", "multi", "watch", "quit", "reset"}, r.name) {
 		return c.queue(r), true
 	}
+	if e, known := connCommands[r.name]; known && !e.takes(r.args) {
+		return failureOf(errArity(r.name)), true
+	}
 	switch r.name {
+	case tooLarge:
+		return failureOf(errTooLarge), true
+	case "pubsub":
+		return c.pubsub(r.args), true
 	case "multi":
 		if c.queued != nil {
 			return failure("ERR MULTI calls can not be nested"), true
@@ -50,15 +57,28 @@ func (c *conn) own(ctx context.Context, r *request) (reply any, goes bool) {
 	return c.about(ctx, r), true
 }
 
-// queueable are the commands between MULTI and EXEC that are about no key.
-var queueable = map[string]entry{
-	"publish": {least: 2, most: 2}, "ping": {most: 1}, "echo": {least: 1, most: 1}, "time": {},
+// connCommands are the commands that are about no key.
+var connCommands = map[string]entry{
+	"multi": {}, "exec": {}, "discard": {}, "watch": {least: 1, most: -1}, "unwatch": {},
+	"subscribe": {least: 1, most: -1}, "psubscribe": {least: 1, most: -1}, "unsubscribe": {most: -1}, "punsubscribe": {most: -1},
+	"publish": {least: 2, most: 2}, "pubsub": {least: 1, most: -1},
+	"ping": {most: -1}, "echo": {least: 1, most: 1}, "time": {}, "select": {least: 1, most: 1}, "quit": {most: -1}, "reset": {},
+	"hello": {most: -1}, "auth": {least: 1, most: -1}, "client": {least: 1, most: -1},
+	"info": {most: -1}, "command": {most: -1}, "config": {least: 1, most: -1},
+}
+
+// queueable are those of them that may stand between MULTI and EXEC.
+var queueable = []string{"publish", "pubsub", "ping", "echo", "time", "select", "unwatch", "info", "client", "command", "config"}
+
+// takes reports whether the command may have that many arguments.
+func (e entry) takes(args [][]byte) bool {
+	return len(args) >= e.least && (e.most < 0 || len(args) <= e.most)
 }
 
 func (c *conn) queue(r *request) any {
 	e, known := commands[r.name]
 	if !known {
-		e, known = queueable[r.name]
+		e, known = connCommands[r.name], slices.Contains(queueable, r.name)
 	}
 	size := valueBytes
 	for _, arg := range r.args {
@@ -66,9 +86,11 @@ func (c *conn) queue(r *request) any {
 	}
 	var err error
 	switch {
+	case r.name == tooLarge:
+		err = errTooLarge
 	case !known:
 		err = redisError("ERR unknown command, or one that cannot be queued: '" + r.name + "'")
-	case len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most:
+	case !e.takes(r.args):
 		err = errArity(r.name)
 	case c.spoilt: // EXEC will carry out nothing, so nothing is kept
 		return "QUEUED"
@@ -110,32 +132,35 @@ func (c *conn) exec(ctx context.Context) any {
 		return failure("ERR EXEC without MULTI")
 	case spoilt:
 		return failure("EXECABORT Transaction discarded because of previous errors.")
-	case len(list) == 0:
-		return []any{}
 	}
-	var keys []request
-	for _, r := range list {
-		if commands[r.name].do != nil {
-			keys = append(keys, r)
-		}
+	keys, space, err := c.keyCommands(list)
+	if err != nil {
+		return "EXECABORT Transaction discarded because of: " + failureOf(err)
 	}
+	selected := c.space
+	c.space = space
 	replies, err := c.together(ctx, batch{list: keys, atomic: true, before: func(t *txn) error {
-		t.call = "exec"
-		for key, then := range watched {
-			if now, err := t.stateOf(key); err != nil || now != then {
+		for w, then := range watched {
+			in := t
+			if w.db != t.db {
+				in = c.beginIn(w.db, t.Reader, nil)
+			}
+			in.call = "exec"
+			if now, err := in.stateOf(w.key); err != nil || now != then {
 				return errors.Join(err, errChanged)
 			}
 		}
 		return nil
 	}})
+	c.space = selected
 	if errors.Is(err, errChanged) {
 		return noArray{}
 	}
 	if half, ok := errors.AsType[*halfDone](err); ok {
-		return "EXECABORT Transaction discarded because of: " + c.refuse(keys[half.index].name, c.server.Spaces[c.space], half.session, half.err)
+		return "EXECABORT Transaction discarded because of: " + c.refuse(keys[half.index].name, c.server.Spaces[space], half.session, half.err)
 	}
 	if err != nil {
-		return c.refuse("exec", c.server.Spaces[c.space], "", err)
+		return c.refuse("exec", c.server.Spaces[space], "", err)
 	}
 	for i := range list { // what others hear of is stored
 		if commands[list[i].name].do == nil {
@@ -146,25 +171,58 @@ func (c *conn) exec(ctx context.Context) any {
 	return replies
 }
 
+// keyCommands returns the commands about keys in a transaction, and the number of their space.
+func (c *conn) keyCommands(list []request) (keys []request, space int, err error) {
+	space, selected := c.space, c.space
+	for _, r := range list {
+		if r.name == "select" {
+			if n, err := c.spaceAt(r.args[0]); err == nil { // else SELECT gets the error as its reply
+				selected = n
+			}
+		}
+		if commands[r.name].do == nil {
+			continue
+		}
+		if len(keys) > 0 && selected != space {
+			return nil, 0, redisError("ERR the keys of a transaction must be in one database")
+		}
+		keys, space = append(keys, r), selected
+	}
+	return keys, space, nil
+}
+
+// spaceAt reads the argument of SELECT.
+func (c *conn) spaceAt(arg []byte) (int, error) {
+	n, err := integer(arg)
+	if err == nil && (n < 0 || n >= int64(len(c.server.Spaces))) {
+		err = redisError("ERR DB index is out of range")
+	}
+	return int(n), err
+}
+
+// watchedKey is a key in the space that was selected at WATCH.
+type watchedKey struct {
+	db  int
+	key string
+}
+
 func (c *conn) watch(ctx context.Context, keys [][]byte) any {
 	if c.queued != nil {
 		return failure("ERR WATCH inside MULTI is not allowed")
 	}
-	if len(keys) == 0 {
-		return failureOf(errArity("watch"))
-	}
-	var more map[string]string
+	var more map[watchedKey]string
 	size := 0
 	_, err := c.attempt(ctx, batch{before: func(t *txn) error {
-		t.call, more, size = "watch", map[string]string{}, 0
+		t.call, more, size = "watch", map[watchedKey]string{}, 0
 		for _, key := range keys {
 			state, err := t.stateOf(string(key))
 			if err != nil {
 				return err
 			}
-			_, before := c.watched[string(key)]
-			if _, now := more[string(key)]; !before && !now {
-				more[string(key)] = state
+			w := watchedKey{c.space, string(key)}
+			_, before := c.watched[w]
+			if _, now := more[w]; !before && !now {
+				more[w] = state
 				size += entryBytes + len(key) + len(state)
 			}
 			if c.watchMemory.used+size > MaxWatchedBytes {
@@ -185,13 +243,13 @@ func (c *conn) watch(ctx context.Context, keys [][]byte) any {
 	return "OK"
 }
 
-// stateOf changes with everything that is written to the session of a key.
+// stateOf changes with everything that is written to the session of a key, and at the key's deadline.
 func (t *txn) stateOf(key string) (string, error) {
-	h, err := t.hold(placeOf(key).session)
-	if err != nil || !h.there {
+	kind, h, err := t.kind([]byte(key))
+	if err != nil {
 		return "", err
 	}
-	return h.id + " " + h.version, nil
+	return h.id + " " + h.version + " " + kind, nil
 }
 
 // about answers what clients ask of the server when they connect, and from time to time.
@@ -202,14 +260,8 @@ func (c *conn) about(ctx context.Context, r *request) any {
 	}
 	switch r.name {
 	case "ping":
-		if len(r.args) > 0 {
-			return r.args[0]
-		}
-		return "PONG"
+		return c.ping(r.args)
 	case "echo":
-		if len(r.args) != 1 {
-			return failureOf(errArity(r.name))
-		}
 		return r.args[0]
 	case "hello":
 		return c.hello(r.args)
@@ -217,11 +269,11 @@ func (c *conn) about(ctx context.Context, r *request) any {
 		if len(r.args) != 1 && len(r.args) != 2 {
 			return failureOf(errArity(r.name))
 		}
-		return c.auth(r.args[len(r.args)-1])
+		return c.auth(r.args...)
 	case "select":
-		n, err := strconv.Atoi(word)
-		if err != nil || n < 0 || n >= len(c.server.Spaces) {
-			return failure("ERR DB index is out of range")
+		n, err := c.spaceAt(r.args[0])
+		if err != nil {
+			return failureOf(err)
 		}
 		c.space = n
 		return "OK"
@@ -232,7 +284,7 @@ func (c *conn) about(ctx context.Context, r *request) any {
 		return c.info(ctx)
 	case "command":
 		if word == "count" {
-			return len(commands)
+			return len(commands) + len(connCommands)
 		}
 		return []any{}
 	case "config":
@@ -249,6 +301,22 @@ func (c *conn) about(ctx context.Context, r *request) any {
 		return failure("ERR functions are not supported: use EVAL")
 	}
 	return failure(fmt.Sprintf("ERR unknown command '%.80s', with args beginning with: ", r.name))
+}
+
+// ping answers a subscriber that speaks RESP2 in the form of a message, as that is all it reads.
+func (c *conn) ping(args [][]byte) any {
+	c.out.writing.Lock()
+	subscribed := len(c.topics) > 0 && c.out.version == 2
+	c.out.writing.Unlock()
+	switch {
+	case len(args) > 1:
+		return failureOf(errArity("ping"))
+	case subscribed:
+		return []any{[]byte("pong"), slices.Concat(args...)}
+	case len(args) == 1:
+		return args[0]
+	}
+	return "PONG"
 }
 
 // reset makes the connection like a new one, except for its name.
@@ -288,7 +356,7 @@ func (c *conn) hello(args [][]byte) any {
 				return reply
 			}
 		case word == "AUTH" && i+2 < len(args):
-			if reply := c.auth(args[i+2]); reply != "OK" {
+			if reply := c.auth(args[i+1], args[i+2]); reply != "OK" {
 				return reply
 			}
 			i += 2

@@ -3,13 +3,19 @@ package redisapi
 import (
 	"bufio"
 	"bytes"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
+	"strings"
 )
 
 var errProtocol = errors.New("protocol error")
+
+// maxSkipped is the longest argument that is read only to be refused. Redis takes no longer one either.
+const maxSkipped = 512 << 20
 
 // reader reads commands: arrays of bulk strings, or lines as people type them.
 type reader struct {
@@ -18,7 +24,8 @@ type reader struct {
 	memory *meter // of the commands that were read
 }
 
-// command reads the next one. It is empty for an empty line.
+// command reads the next one. It is empty for an empty line. A command that is too large is read to its
+// end and gives errTooLarge, so that the connection can go on.
 func (r reader) command() ([][]byte, error) {
 	first, err := r.line()
 	if err != nil {
@@ -35,7 +42,7 @@ func (r reader) command() ([][]byte, error) {
 	if err != nil || n < 1 {
 		return nil, err
 	}
-	args, total := make([][]byte, 0, min(n, 64)), 0
+	args, total, skips := make([][]byte, 0, min(n, 64)), 0, false
 	for range n {
 		line, err := r.line()
 		if err != nil {
@@ -44,13 +51,21 @@ func (r reader) command() ([][]byte, error) {
 		if len(line) == 0 || line[0] != '$' {
 			return nil, fmt.Errorf("%w: expected '$', got %.1q", errProtocol, line)
 		}
-		size, err := length(line[1:], MaxArg, whose+"bulk")
+		size, err := length(line[1:], maxSkipped, whose+"bulk")
 		if err != nil {
 			return nil, err
 		}
-		if total += size; size < 0 || total > mostBytes {
+		skips = skips || size > MaxArg || total+size > mostBytes
+		if size < 0 || skips && r.guest {
 			return nil, fmt.Errorf("%w: invalid %sbulk length", errProtocol, whose)
 		}
+		if skips {
+			if _, err := r.Discard(size + 2); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		total += size
 		if err := r.memory.add(valueBytes + size); err != nil {
 			return nil, err
 		}
@@ -63,22 +78,65 @@ func (r reader) command() ([][]byte, error) {
 		}
 		args = append(args, arg[:size])
 	}
+	if skips {
+		return nil, errTooLarge
+	}
 	return args, nil
 }
 
 // inline splits a line into at most so many arguments.
 func (r reader) inline(line []byte, most int) (args [][]byte, err error) {
-	for word := range bytes.FieldsSeq(line) {
+	for line = bytes.TrimLeft(line, spaces); len(line) > 0; line = bytes.TrimLeft(line, spaces) {
+		var word []byte
+		if word, line, err = inlineWord(line); err != nil {
+			return nil, err
+		}
 		if len(args) == most {
 			return nil, fmt.Errorf("%w: too big inline request", errProtocol)
 		}
 		if err := r.memory.add(valueBytes + len(word)); err != nil {
 			return nil, err
 		}
-		args = append(args, bytes.Clone(word))
+		args = append(args, word)
 	}
 	return args, nil
 }
+
+const spaces = " \t\r\n\v\f"
+
+// inlineWord reads the first word of a line. Quotes keep spaces in a word, and a backslash within them escapes.
+func inlineWord(line []byte) (word, rest []byte, err error) {
+	word = []byte{}
+	var quote byte
+	for i := 0; i < len(line); i++ {
+		c, rest := line[i], line[i+1:]
+		switch {
+		case quote == 0 && strings.IndexByte(spaces, c) >= 0:
+			return word, rest, nil
+		case quote == 0 && (c == '"' || c == '\''):
+			quote = c
+			continue
+		case quote != 0 && c == quote && (len(rest) == 0 || strings.IndexByte(spaces, rest[0]) >= 0):
+			return word, rest, nil
+		case quote != 0 && c == quote:
+			return nil, nil, errQuotes
+		case c == '\\' && len(rest) > 0 && (quote == '"' || quote == '\'' && rest[0] == quote):
+			c, i = rest[0], i+1
+			if at := strings.IndexByte("nrtba", c); at >= 0 {
+				c = "\n\r\t\b\a"[at]
+			} else if b, err := hex.DecodeString(string(rest[1:min(3, len(rest))])); c == 'x' && err == nil && len(b) == 1 {
+				c, i = b[0], i+2
+			}
+		}
+		word = append(word, c)
+	}
+	if quote != 0 {
+		return nil, nil, errQuotes
+	}
+	return word, nil, nil
+}
+
+var errQuotes = fmt.Errorf("%w: unbalanced quotes in request", errProtocol)
 
 // line reads up to the end of a line. It holds until the next read.
 func (r reader) line() ([]byte, error) {
@@ -139,6 +197,7 @@ func length(digits []byte, most int, what string) (int, error) {
 type (
 	failure string          // with its code first, like "ERR no"
 	pairs   []any           // a map: names and values in turn
+	couples []any           // names and values in turn; version 3 has an array for each couple
 	members []any           // a set
 	pushed  []any           // what comes without having been asked for
 	several []any           // replies of their own, one after the other
@@ -213,6 +272,15 @@ func (w *writer) reply(v any) {
 		}
 		w.head('%', int64(len(v)/2))
 		w.each(v)
+	case couples:
+		if w.version != 3 {
+			w.list('*', v)
+			return
+		}
+		w.head('*', int64(len(v)/2))
+		for couple := range slices.Chunk(v, 2) {
+			w.list('*', couple)
+		}
 	case several:
 		w.each(v)
 	case version:

@@ -57,8 +57,9 @@ type Server struct {
 	Clients int // connections at a time; 0: [MaxClients]
 	Guests  int // of those, connections that have yet to show a token; 0: [MaxGuests]
 
-	guestTime  time.Duration // 0: [GuestTime]
-	scriptTime time.Duration // 0: [ScriptTime]
+	guestTime  time.Duration    // 0: [GuestTime]
+	scriptTime time.Duration    // 0: [ScriptTime]
+	clock      func() time.Time // by which keys expire; nil: the system's
 
 	hub     hub
 	views   views
@@ -74,6 +75,13 @@ type Server struct {
 	last    int64      // id of a connection
 	clients int
 	guests  list.List // of *conn, the oldest first
+}
+
+func (s *Server) now() time.Time {
+	if s.clock != nil {
+		return s.clock()
+	}
+	return time.Now()
 }
 
 // lastReplies is how long a server that stops waits for clients to take their replies.

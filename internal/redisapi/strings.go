@@ -2,10 +2,11 @@ package redisapi
 
 import (
 	"encoding/json"
+	"errors"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 )
 
@@ -40,7 +41,7 @@ func integer(b []byte) (int64, error) {
 
 func (t *txn) str(key []byte) ([]byte, error) {
 	_, p, err := t.get(key, kindString)
-	if err != nil || p.kind() == kindNone {
+	if err != nil || p == nil {
 		return nil, err
 	}
 	return sum(p.String, p.Added), nil
@@ -85,130 +86,225 @@ func strlen(t *txn, args [][]byte) (any, error) {
 	return len(b), err
 }
 
-// put writes a string, whatever was there. Additions to the former one are dropped.
+// vacate prepares a key for a new value of a kind. It deletes a value of another kind.
+// Messages that were not pushed through the key stay: the value is stored beside them.
+func (t *txn) vacate(key []byte, kind string) (*part, error) {
+	_, p, err := t.get(key, kind)
+	if errors.Is(err, errWrongType) {
+		_, err = del(t, [][]byte{key})
+	}
+	if err != nil || p != nil {
+		return p, err
+	}
+	return &part{}, t.readyValue(key)
+}
+
+// put writes a string, whatever was there. Additions to the former one are dropped, and its deadline stays.
 func (t *txn) put(key, value []byte) error {
-	h, p, err := t.get(key, "")
+	p, err := t.vacate(key, kindString)
 	if err != nil {
 		return err
 	}
-	kind, err := t.kindOf(h, placeOf(string(key)))
-	if err != nil {
-		return err
-	}
-	if kind != kindNone && kind != kindString {
-		if _, err := del(t, [][]byte{key}); err != nil {
-			return err
-		}
-	}
-	var added tallies
-	if kind == kindString {
-		added = p.Added
-	}
-	return t.patch(key, map[string]any{"string": setAfter(value, added)})
+	stored := encode(setAfter(value, p.Added))
+	return t.patch(key, map[string]any{"string": stored}, func(p *part) { p.String = stored })
 }
 
-// setting is what SET was asked for beside the value.
+// setting is what SET or GETEX was asked for beside the value.
 type setting struct {
-	nx, xx, keep, get bool
-	until             *time.Time
+	nx, xx, get bool
+	expiry      string // the option about the deadline; empty: none
+	arg         []byte // of that option
 }
 
-func (t *txn) settings(args [][]byte) (s setting, err error) {
+// settings reads options, of which only the allowed ones may be given.
+func settings(args [][]byte, allowed ...string) (s setting, err error) {
 	for i := 0; i < len(args); i++ {
-		switch word := strings.ToUpper(string(args[i])); word {
-		case "NX":
-			s.nx = true
-		case "XX":
-			s.xx = true
-		case "KEEPTTL":
-			s.keep = true
-		case "GET":
-			s.get = true
-		case "EX", "PX", "EXAT", "PXAT":
-			if i++; i == len(args) || s.until != nil {
-				return s, errSyntax
-			}
-			if s.until, err = t.moment(args[i], word); err != nil {
-				return s, err
-			}
-		default:
+		word := strings.ToUpper(string(args[i]))
+		timed := slices.Contains([]string{"EX", "PX", "EXAT", "PXAT"}, word)
+		switch {
+		case timed && i+1 == len(args), !timed && !slices.Contains(allowed, word):
 			return s, errSyntax
+		case word == "NX":
+			s.nx = true
+		case word == "XX":
+			s.xx = true
+		case word == "GET":
+			s.get = true
+		case s.expiry != "" && s.expiry != word:
+			return s, errSyntax
+		case timed:
+			i++
+			s.expiry, s.arg = word, args[i]
+		default:
+			s.expiry = word
 		}
 	}
-	if s.nx && s.xx || s.keep && s.until != nil {
+	if s.nx && s.xx {
 		return s, errSyntax
 	}
 	return s, nil
 }
 
-// moment reads a time: in seconds or milliseconds, from now or since 1970.
-func (t *txn) moment(arg []byte, word string) (*time.Time, error) {
-	n, err := integer(arg)
+// deadline returns the deadline that the options ask for, or [never].
+func (s setting) deadline(t *txn) (int64, error) {
+	if s.arg == nil {
+		return never, nil
+	}
+	n, err := integer(s.arg)
 	if err != nil {
-		return nil, err
+		return 0, err
 	}
-	if !strings.HasPrefix(word, "P") {
-		if n > math.MaxInt64/1000 || n < math.MinInt64/1000 {
-			return nil, errExpire
-		}
-		n *= 1000
+	if n <= 0 {
+		return 0, errExpire
 	}
-	if !strings.HasSuffix(word, "AT") {
-		if n <= 0 || n > math.MaxInt64-t.now.UnixMilli() {
-			return nil, errExpire
-		}
-		n += t.now.UnixMilli()
-	}
-	if n <= 0 || n > maxMillis {
-		return nil, errExpire
-	}
-	return new(time.UnixMilli(n)), nil
+	return t.moment(n, s.expiry)
 }
 
-const maxMillis = 253402300799000 // the end of the year 9999
-
 func set(t *txn, args [][]byte) (any, error) {
-	s, err := t.settings(args[2:])
+	s, err := settings(args[2:], "NX", "XX", "GET", "KEEPTTL")
 	if err != nil {
 		return nil, err
 	}
+	until, err := s.deadline(t)
+	if err != nil {
+		return nil, err
+	}
+	key := args[0]
 	t.reveals = t.reveals || s.get
-	h, p, err := t.get(args[0], "")
-	if err != nil {
-		return nil, err
-	}
-	kind, err := t.kindOf(h, placeOf(string(args[0])))
+	h, p, err := t.get(key, "")
 	if err != nil {
 		return nil, err
 	}
 	var before any
-	if s.get {
-		if kind != kindNone && kind != kindString {
+	if s.get && p != nil {
+		if t.valueKind(p) != kindString {
 			return nil, errWrongType
 		}
-		if kind == kindString {
-			before = sum(p.String, p.Added)
-			if err := t.reserve(sizeOf(before)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if s.nx && kind != kindNone || s.xx && kind == kindNone {
-		return before, nil
-	}
-	lasts := h.expires == nil || h.left() // see write
-	if err := t.put(args[0], args[1]); err != nil {
-		return nil, err
-	}
-	if !s.keep && !(lasts && s.until == nil) {
-		if err := t.expire(args[0], s.until); err != nil {
+		before = sum(p.String, p.Added)
+		if err := t.reserve(sizeOf(before)); err != nil {
 			return nil, err
 		}
 	}
-	if s.get {
+	if s.nx && p != nil || s.xx && p == nil {
 		return before, nil
 	}
+	if s.expiry == "KEEPTTL" && p != nil {
+		until = t.deadlineOf(h, placeOf(string(key)))
+	}
+	if err := t.put(key, args[1]); err != nil {
+		return nil, err
+	}
+	if err := t.expire(key, until); err != nil || s.get {
+		return before, err
+	}
 	return "OK", nil
+}
+
+func getset(t *txn, args [][]byte) (any, error) {
+	return set(t, [][]byte{args[0], args[1], []byte("GET")})
+}
+
+func getex(t *txn, args [][]byte) (any, error) {
+	s, err := settings(args[1:], "PERSIST")
+	if err != nil {
+		return nil, err
+	}
+	t.reveals = true
+	b, err := t.str(args[0])
+	if err != nil || b == nil {
+		return nil, err
+	}
+	until, err := s.deadline(t)
+	if err == nil {
+		err = t.reserve(sizeOf(b))
+	}
+	if err == nil && s.expiry != "" {
+		err = t.expire(args[0], until)
+	}
+	return b, err
+}
+
+func msetnx(t *txn, args [][]byte) (any, error) {
+	if len(args)%2 != 0 {
+		return nil, errArity("msetnx")
+	}
+	for i := 0; i < len(args); i += 2 {
+		if _, p, err := t.get(args[i], ""); err != nil || p != nil {
+			return 0, err
+		}
+	}
+	_, err := mset(t, args)
+	return 1, err
+}
+
+func getrange(t *txn, args [][]byte) (any, error) {
+	from, err := integer(args[1])
+	to, err2 := integer(args[2])
+	if err != nil || err2 != nil {
+		return nil, errNotInteger
+	}
+	b, err := t.str(args[0])
+	first, last := within(from, to, int64(len(b)))
+	return append([]byte{}, b[first:last]...), err
+}
+
+// within returns the half-open range that two places in a string of length n enclose. Both may count from the end.
+func within(from, to, n int64) (first, last int64) {
+	if from < 0 && to < 0 && from > to {
+		return 0, 0
+	}
+	if from < 0 {
+		from = max(from+n, 0)
+	}
+	if to < 0 {
+		to = max(to+n, 0)
+	}
+	if to = min(to, n-1); from > to {
+		return 0, 0
+	}
+	return from, to + 1
+}
+
+// grown returns a copy of a string that is padded with zeros to at least n bytes.
+func (t *txn) grown(b []byte, n int64) ([]byte, error) {
+	if n = max(n, int64(len(b))); n > int64(max(MaxArg, len(b))) {
+		return nil, errStringSize
+	}
+	if err := t.memory.add(int(n)); err != nil {
+		return nil, err
+	}
+	return append(make([]byte, 0, n), b...)[:n], nil
+}
+
+func setrange(t *txn, args [][]byte) (any, error) {
+	at, err := integer(args[1])
+	if err != nil {
+		return nil, err
+	}
+	if at < 0 {
+		return nil, redisError("ERR offset is out of range")
+	}
+	b, err := t.str(args[0])
+	if err != nil || len(args[2]) == 0 {
+		return len(b), err
+	}
+	if b, err = t.grown(b, min(at, math.MaxInt32)+int64(len(args[2]))); err != nil {
+		return nil, err
+	}
+	copy(b[at:], args[2])
+	return len(b), t.put(args[0], b)
+}
+
+func incrbyfloat(t *txn, args [][]byte) (any, error) {
+	t.reveals = true
+	b, err := t.str(args[0])
+	if err == nil {
+		b, err = addFloats(b, args[1])
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b, t.put(args[0], b)
 }
 
 func setnx(t *txn, args [][]byte) (any, error) {
@@ -270,12 +366,15 @@ func add(sign int64, by bool) command {
 			return nil, err
 		}
 		if p == nil {
-			p = &part{}
+			if p, err = t.vacate(args[0], kindString); err != nil {
+				return nil, err
+			}
 		}
 		total, err := total(p.String, p.Added, sign*n)
 		if err != nil {
 			return nil, err
 		}
-		return total, t.patch(args[0], map[string]any{"added": tallies{t.origin: p.Added[t.origin] + tally(sign*n)}})
+		added := tallies{t.origin: p.Added[t.origin] + tally(sign*n)}
+		return total, t.patch(args[0], map[string]any{"added": added}, func(p *part) { p.Added = merged(p.Added, added) })
 	}
 }

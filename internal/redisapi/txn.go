@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/loop"
@@ -21,6 +19,7 @@ type txn struct {
 	session.Reader
 	w      loop.Writing // nil: only reading
 	space  string
+	db     int // the number of the space, as SELECT has it
 	now    time.Time
 	origin vclock.Origin    // of what is written here
 	held   map[string]*held // by name of the session; forgotten with each write
@@ -54,40 +53,13 @@ type held struct {
 	there    bool // and its deadline has not come
 	unknown  bool // the store has no such session, not even one that is over
 	expires  *time.Time
+	idle     bool             // the deadline comes from the idle time that the session was opened with
 	messages int              // those that were taken away included
 	count    int              // of the others; -1: not counted
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
-	bare     bool             // its context has no member at all
 	size     int              // about
 }
-
-// part is what the context says of a key.
-type part struct {
-	Key    string                     `json:"key"` // where the name of the session does not tell it
-	String json.RawMessage            `json:"string,omitempty"`
-	Added  tallies                    `json:"added,omitempty"` // to the string
-	Hash   map[string]json.RawMessage `json:"hash,omitempty"`
-	Sums   map[string]tallies         `json:"sums,omitempty"` // were added to fields of the hash
-	Set    elements                   `json:"set,omitempty"`
-	List   bool                       `json:"list,omitempty"`
-}
-
-// elements are those of a set, by what clients call them.
-type elements map[string]json.RawMessage
-
-// UnmarshalJSON implements [json.Unmarshaler].
-func (e *elements) UnmarshalJSON(b []byte) error {
-	var list []json.RawMessage
-	err := json.Unmarshal(b, &list)
-	*e = make(elements, len(list))
-	for _, v := range list {
-		(*e)[string(bytesOf(v))] = v
-	}
-	return err
-}
-
-const root = "redis"
 
 // encode is for values that can always be encoded.
 func encode(v any) json.RawMessage {
@@ -179,74 +151,95 @@ func (t *txn) look(name, id, version string) (*held, error) {
 		return nil, err
 	}
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)
+	if h.expires != nil {
+		if _, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
+			return nil, err
+		}
+	}
 	var context map[string]json.RawMessage
 	if err := json.Unmarshal(doc.Context, &context); err != nil {
 		return nil, err
 	}
-	h.bare, h.others = len(context) == 0, len(doc.Texts) > 0
+	h.others = len(doc.Texts) > 0
 	for member := range context {
 		h.others = h.others || member != root
 	}
 	if context[root] != nil {
-		_ = json.Unmarshal(context[root], &h.parts) // what people wrote there by hand is none of ours
-		if p := h.parts[own]; p != nil && p.Key == "" {
-			p.Key = name
-		}
+		h.parts = partsOf(name, context[root])
 	}
 	return h, nil
 }
 
-// kinds of keys, as TYPE names them.
-const (
-	kindNone   = "none"
-	kindString = "string"
-	kindHash   = "hash"
-	kindSet    = "set"
-	kindList   = "list"
-)
-
-func (p *part) kind() string {
-	switch {
-	case p == nil:
-		return kindNone
-	case p.String != nil || len(p.Added) > 0:
-		return kindString
-	case len(p.Hash)+len(p.Sums) > 0:
-		return kindHash
-	case len(p.Set) > 0:
-		return kindSet
-	}
-	return kindNone
-}
-
-// get gives what is held of a key of a kind, nil if there is nothing. Another kind is an error.
+// get gives what is held of a key of a kind; the part is nil if the key does not exist. Another kind is an error.
 func (t *txn) get(key []byte, want string) (*held, *part, error) {
 	at := placeOf(string(key))
 	h, err := t.hold(at.session)
 	if err != nil {
 		return nil, nil, err
 	}
-	kind, err := t.kindOf(h, at)
-	if err != nil {
-		return nil, nil, err
+	p := h.parts[at.part]
+	kind := t.valueKind(p)
+	if kind == kindNone && want != kindList && p != nil && p.List { // other keys only show the list to list commands
+		if kind, err = t.kindOf(h, at); err != nil {
+			return nil, nil, err
+		}
 	}
-	if want != "" && kind != kindNone && kind != want {
+	switch {
+	case want != "" && kind != kindNone && kind != want:
 		return nil, nil, errWrongType
+	case want == kindList && t.lapsed(h.parts[conversation]):
+		return &held{id: h.id, version: h.version}, nil, nil
+	case kind == kindNone:
+		return h, nil, nil
 	}
-	return h, h.parts[at.part], nil
+	return h, p, nil
 }
 
-// kindOf looks for messages where the context knows nothing: others may have written them.
+// valueKind is the kind of a part whose deadline has not come.
+func (t *txn) valueKind(p *part) string {
+	if t.lapsed(p) {
+		return kindNone
+	}
+	return p.kind()
+}
+
+// kindOf returns the kind of a key. A key that holds no value may stand for the messages of its session.
 func (t *txn) kindOf(h *held, at place) (string, error) {
-	p := h.parts[at.part]
-	if kind := p.kind(); kind != kindNone || !h.there || h.messages == 0 || !at.list && (p == nil || !p.List) {
+	if kind := t.valueKind(h.parts[at.part]); kind != kindNone || !h.standsForList(at) {
 		return kind, nil
 	}
-	some, err := t.hasMessages(h)
+	some, err := t.hasList(h)
 	if some {
 		return kindList, err
 	}
 	return kindNone, err
+}
+
+// standsForList reports whether commands such as DEL and EXPIRE on a key act on the session's messages. They do if
+// elements were pushed through the key, or if it is a framework's key for a conversation. The bare name of the
+// session stands for them only as long as nothing shows that the client means another key by it.
+func (h *held) standsForList(at place) bool {
+	p := h.parts[at.part]
+	switch {
+	case p != nil && (p.List || p.Apart):
+		return p.List
+	case at.part != own:
+		return at.list
+	}
+	for _, other := range h.parts {
+		if other.List {
+			return false
+		}
+	}
+	return true
+}
+
+// hasList reports whether the session has messages whose deadline has not come.
+func (t *txn) hasList(h *held) (bool, error) {
+	if !h.there || h.messages == 0 || t.lapsed(h.parts[conversation]) {
+		return false, nil
+	}
+	return t.hasMessages(h)
 }
 
 // write has a command carried out about the session of a key. after does to what is held what
@@ -264,41 +257,25 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 			return err
 		}
 	}
-	if _, sets := do.(session.SetExpiry); !sets && h.left() { // see kept
-		if _, err := t.say(h.id, session.SetExpiry{Never: true}); err != nil {
-			return err
-		}
-		after = nil
-	}
 	done, err := t.say(h.id, do)
 	delete(t.held, name)
-	if err != nil || after == nil || h.expires != nil { // a deadline can move with each write
+	if err != nil || after == nil {
 		return err
 	}
 	next := *h
+	if _, sets := do.(session.SetExpiry); sets || h.idle { // an idle time moves the deadline with each write
+		if next.expires, next.idle, err = session.ExpiryOf(t, t.space, done.Session); err != nil {
+			return err
+		}
+		if next.expires != nil && !next.expires.After(t.now) {
+			return nil
+		}
+	}
 	next.id, next.version = done.Session, done.Version.String()
 	after(&next)
 	t.keep(name, &next)
 	t.noteAt(&next, done.Grown)
 	return nil
-}
-
-// ready prepares a key for a write that may create it. A new key does not get the deadline that an
-// emptied key has left in the session.
-func (t *txn) ready(key []byte) error {
-	kind, h, err := t.kind(key)
-	if err != nil || kind != kindNone || !h.there || h.expires == nil || h.others {
-		return err
-	}
-	for _, p := range h.parts {
-		if p.kind() != kindNone {
-			return nil
-		}
-	}
-	if some, err := t.hasMessages(h); some || err != nil {
-		return err
-	}
-	return t.expire(key, nil)
 }
 
 // say gives a command, if the client may.
@@ -319,11 +296,6 @@ func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 	return done, err
 }
 
-// left reports whether the session is one of which all keys were deleted.
-func (h *held) left() bool {
-	return h.there && h.expires != nil && h.messages == 0 && h.bare
-}
-
 // begin opens a session, or the next one of the name if the last one is over.
 func (t *txn) begin(h *held, name string) (err error) {
 	if h.expires != nil { // its deadline has come, and nobody has noticed yet
@@ -333,129 +305,4 @@ func (t *txn) begin(h *held, name string) (err error) {
 	}
 	delete(t.held, name)
 	return err
-}
-
-// patch changes what the context says of a key. Members that are nil are taken away.
-func (t *txn) patch(key []byte, change map[string]any) error {
-	at := placeOf(string(key))
-	if !at.named(key) {
-		change["key"] = string(key)
-	}
-	do := session.PatchContext{Patch: encode(map[string]any{root: map[string]any{at.part: change}})}
-	return t.write(at.session, do, func(h *held) {
-		p := h.change(at.part, string(key))
-		h.size += len(do.Patch)
-		for member, v := range change {
-			p.patch(member, v)
-		}
-	})
-}
-
-// change gives a part for a change, which others do not see.
-func (h *held) change(name, key string) *part {
-	p := part{Key: key}
-	if old := h.parts[name]; old != nil {
-		p = *old
-	}
-	h.bare, h.parts = false, maps.Clone(h.parts)
-	h.parts[name] = &p
-	return &p
-}
-
-// patch does what the session does with a member of a patch.
-func (p *part) patch(member string, v any) {
-	switch v := v.(type) {
-	case tallies: // added
-		p.Added = merged(p.Added, v)
-	case map[string]tallies: // sums
-		p.Sums = maps.Clone(p.Sums)
-		for field, added := range v {
-			if p.Sums == nil {
-				p.Sums = map[string]tallies{}
-			}
-			p.Sums[field] = merged(p.Sums[field], added)
-		}
-	case map[string]any:
-		if member == "sums" { // of fields that are taken away
-			p.Sums = maps.Clone(p.Sums)
-			for field := range v {
-				delete(p.Sums, field)
-			}
-			return
-		}
-		if p.Hash = maps.Clone(p.Hash); p.Hash == nil {
-			p.Hash = map[string]json.RawMessage{}
-		}
-		for field, value := range v {
-			if p.Hash[field] = encode(value); value == nil {
-				delete(p.Hash, field)
-			}
-		}
-	case bool: // list
-		p.List = v
-	case string:
-		if member == "key" {
-			p.Key = v
-		} else {
-			p.String = encode(v)
-		}
-	default:
-		p.String = encode(v)
-	}
-}
-
-func merged(old, more tallies) tallies {
-	all := maps.Clone(more)
-	for origin, n := range old {
-		if _, newer := more[origin]; !newer {
-			all[origin] = n
-		}
-	}
-	return all
-}
-
-// adjust adds elements to the set of a key, or takes them out.
-func (t *txn) adjust(key []byte, kind session.ChangeKind, list elements) error {
-	at := placeOf(string(key))
-	h, err := t.hold(at.session)
-	if err != nil {
-		return err
-	}
-	if p := h.parts[at.part]; !at.named(key) && (p == nil || p.Key != string(key)) {
-		if err := t.patch(key, map[string]any{}); err != nil {
-			return err
-		}
-	}
-	var do session.AdjustContext
-	for _, v := range slices.Sorted(maps.Keys(list)) {
-		do.Changes = append(do.Changes, session.Adjustment{Kind: kind, Value: list[v], Path: "/" + root + "/" + at.part + "/set"})
-	}
-	if p := h.parts[at.part]; p != nil && kind == session.SetRemove && len(list) == len(p.Set) {
-		return t.write(at.session, do, nil) // an empty set leaves the context, and so may what holds it
-	}
-	return t.write(at.session, do, func(h *held) {
-		p := h.change(at.part, string(key))
-		if p.Set = maps.Clone(p.Set); p.Set == nil {
-			p.Set = elements{}
-		}
-		for name, v := range list {
-			h.size += len(v)
-			if p.Set[name] = v; kind == session.SetRemove {
-				delete(p.Set, name)
-			}
-		}
-	})
-}
-
-// expire sets the deadline of a session; nil: none.
-func (t *txn) expire(key []byte, at *time.Time) error {
-	name := placeOf(string(key)).session
-	h, err := t.hold(name)
-	if err != nil || h.expires == nil && at == nil {
-		return err
-	}
-	if at == nil {
-		return t.write(name, session.SetExpiry{Never: true}, nil)
-	}
-	return t.write(name, session.SetExpiry{At: *at}, nil)
 }

@@ -2,9 +2,8 @@ package redisapi
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
-	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,21 +15,15 @@ import (
 
 // sight is what commands go by in what is held of a session.
 func (h *held) sight() string {
-	parts := map[string]part{}
+	parts := map[string]string{}
 	for name, p := range h.parts {
-		if p == nil {
+		if p.kind() == kindNone && !p.List && !p.Apart && p.Until == 0 { // empty is as good as absent
 			continue
 		}
-		q := *p
-		q.Hash, q.Sums, q.Set, q.Added = maps.Clone(p.Hash), maps.Clone(p.Sums), maps.Clone(p.Set), maps.Clone(p.Added)
-		for _, m := range []any{&q.Hash, &q.Sums, &q.Set, &q.Added} { // empty is as good as absent
-			if v := reflect.ValueOf(m).Elem(); v.Len() == 0 {
-				v.SetZero()
-			}
-		}
-		parts[name] = q
+		parts[name] = fmt.Sprintf("%q %s %v %v %v %v %v %v",
+			p.Key, p.String, p.Added, slices.Collect(p.Hash.from(0)), slices.Collect(p.Set.from(0)), p.List, p.Apart, p.Until)
 	}
-	return fmt.Sprintf("%s %s %v %v %d %v %v %+v", h.id, h.version, h.there, h.expires, h.messages, h.others, h.bare, parts)
+	return fmt.Sprintf("%s %s %v %v %d %v %v %+v", h.id, h.version, h.there, h.expires, h.messages, h.others, h.idle, parts)
 }
 
 // What is remembered of a session is what the session shows, whatever was written.
@@ -40,7 +33,7 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	m := newMemory(t)
 	var known views
-	keys := []string{"a", "agents:session:b", "agents:session:b:messages", "message_store:c", "odd key\x00"}
+	keys := []string{"a", "agents:session:b", "agents:session:b:messages", "message_store:c", "c", "odd key\x00"}
 	values := []string{"7", "tröt", "\xff\x00", "", "x y"}
 	lines := []string{
 		"set K V", "set K V ex 100", "set K V keepttl", "append K V", "incr K", "incrby K 5", "getdel K", "del K", "expire K 100",

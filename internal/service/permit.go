@@ -172,7 +172,10 @@ func mayWrite(who *token.Claims, cmd *session.Command) error {
 	if err := maySpeak(who, cmd); err != nil {
 		return err
 	}
-	if what := removal(cmd.Do); what != "" && !mayRemove(who, cmd.Space, name) {
+	if mayRemove(who, cmd.Space, name) {
+		return nil
+	}
+	if what := removal(cmd.Do); what != "" {
 		return fmt.Errorf("%s: %w", what, lacks(who, place(token.Erase, cmd.Space, name)))
 	}
 	return nil
@@ -196,6 +199,13 @@ func removal(do session.Action) string {
 		if do.TTL != 0 {
 			return "ttl"
 		}
+		if setsRedisDeadline(do.Context) {
+			return "expiry"
+		}
+	case session.PatchContext:
+		if setsRedisDeadline(do.Patch) {
+			return "expiry"
+		}
 	case session.SetExpiry:
 		if !do.Never {
 			return "expiry"
@@ -206,14 +216,15 @@ func removal(do session.Action) string {
 		}
 		for i := range do.Changes {
 			c := &do.Changes[i]
-			if c.Open != nil || c.Expiry != "" && c.Expiry != "never" || c.Edit != nil || c.Redact != "" || c.Again != nil {
+			if c.Open != nil || c.Expiry != "" && c.Expiry != "never" || c.Edit != nil || c.Redact != "" || c.Again != nil ||
+				importsRedisDeadline(c) {
 				return fmt.Sprintf("changes[%d]", i)
 			}
 		}
 	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession:
 		return "erasure"
 	case session.Append, session.EditMessage, session.RedactMessage: // see [session.Protection]
-	case session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
+	case session.Move, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
 		session.CarryLate, session.Checkpoint:
 	}
 	return ""

@@ -1,0 +1,316 @@
+package redisapi
+
+import (
+	"math"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Most keys are alone in their session, and the session's deadline is theirs. Where keys share a session, the
+// session lasts as long as its longest key, and a key that ends earlier has its own deadline in its part. Such a
+// key is hidden from its deadline on. Its data is removed when the key is written again, or with the session.
+//
+// Deadlines are milliseconds since 1970.
+
+// never is the deadline of a key that has none.
+const never int64 = math.MaxInt64
+
+// conversation is the part that has the deadline of the session's messages, whichever key shows them.
+const conversation = service.RedisMessages
+
+// farthest is the longest time to a session's deadline. A time.Duration holds little more.
+const farthest = 200 * 365 * 24 * time.Hour
+
+// lapsed reports whether the part's own deadline has come.
+func (t *txn) lapsed(p *part) bool { return p != nil && p.Until != 0 && p.Until <= t.now.UnixMilli() }
+
+// deadline returns the deadline of a part.
+func (h *held) deadline(name string) int64 {
+	at := never
+	if h.expires != nil {
+		at = h.expires.UnixMilli()
+	}
+	if p := h.parts[name]; p != nil && p.Until != 0 {
+		return min(at, p.Until)
+	}
+	return at
+}
+
+// holder returns the part that has the deadline of a key which exists.
+func (t *txn) holder(h *held, at place) string {
+	if t.valueKind(h.parts[at.part]) == kindNone {
+		return conversation
+	}
+	return at.part
+}
+
+// deadlineOf returns the deadline of a key that exists.
+func (t *txn) deadlineOf(h *held, at place) int64 { return h.deadline(t.holder(h, at)) }
+
+// deadlines returns the deadlines of all that is alive in a session, by part. What other clients
+// wrote to the session belongs to its conversation.
+func (t *txn) deadlines(h *held) (map[string]int64, error) {
+	all := map[string]int64{}
+	for name, p := range h.parts {
+		if t.valueKind(p) != kindNone {
+			all[name] = h.deadline(name)
+		}
+	}
+	some, err := t.hasList(h)
+	if some || h.others && !t.lapsed(h.parts[conversation]) {
+		all[conversation] = h.deadline(conversation)
+	}
+	return all, err
+}
+
+// mayExpire returns why the client may not give a deadline to anything in a session, or nil.
+func (t *txn) mayExpire(h *held) error {
+	cmd := session.Command{Space: t.space, Session: h.id, Do: session.SetExpiry{In: time.Second}}
+	return service.Permit(t.who, service.Write{Command: &cmd})
+}
+
+// expire sets the deadline of a key that exists. A deadline that has come deletes the key.
+func (t *txn) expire(key []byte, until int64) error {
+	at := placeOf(string(key))
+	h, err := t.hold(at.session)
+	if err != nil {
+		return err
+	}
+	if until <= t.now.UnixMilli() {
+		_, err := del(t, [][]byte{key})
+		return err
+	}
+	holder := t.holder(h, at)
+	if h.deadline(holder) == until {
+		return nil
+	}
+	if until != never {
+		if err := t.mayExpire(h); err != nil {
+			t.noteRefusal(at.session, err)
+			return err
+		}
+	}
+	return t.settle(at.session, holder, until)
+}
+
+// settle gives one part a deadline, if a part is named, and leaves all other parts of the session theirs.
+func (t *txn) settle(name, part string, until int64) error {
+	h, err := t.hold(name)
+	if err != nil {
+		return err
+	}
+	want, err := t.deadlines(h)
+	if err != nil {
+		return err
+	}
+	if part != "" {
+		want[part] = until
+	}
+	first, last := never, int64(0)
+	for _, at := range want {
+		first, last = min(first, at), max(last, at)
+	}
+	if last > t.now.Add(farthest).UnixMilli() {
+		last = never
+	}
+	_, talks := want[conversation]
+	switch {
+	case h.idle && talks && part != conversation, first != never && t.mayExpire(h) != nil:
+		// The session keeps its idle time, or a deadline that this client could not give to the other parts.
+		if want = (map[string]int64{}); part != "" {
+			want[part] = until
+		}
+	case last != h.deadline(""):
+		do := session.SetExpiry{Never: true}
+		if last != never {
+			do = session.SetExpiry{At: time.UnixMilli(last)}
+		}
+		if err := t.write(name, do, func(*held) {}); err != nil {
+			return err
+		}
+		if h, err = t.hold(name); err != nil {
+			return err
+		}
+	}
+	return t.writeUntils(name, h, want)
+}
+
+// writeUntils stores those of the deadlines that come before the session's, and removes the others from their parts.
+func (t *txn) writeUntils(name string, h *held, want map[string]int64) error {
+	patch, changed := map[string]any{}, map[string]int64{}
+	for member, until := range want {
+		if until == never || until >= h.deadline("") && !h.idle {
+			until = 0
+		}
+		if p := h.parts[member]; p == nil && until == 0 || p != nil && p.Until == until {
+			continue
+		}
+		switch changed[member] = until; {
+		case until != 0:
+			patch[member] = map[string]any{"until": tally(until)}
+		case member == conversation:
+			patch[member] = nil
+		default:
+			patch[member] = map[string]any{"until": nil}
+		}
+	}
+	if len(patch) == 0 {
+		return nil
+	}
+	return t.write(name, session.PatchContext{Patch: encode(map[string]any{root: patch})}, func(h *held) {
+		for member, until := range changed {
+			key := ""
+			if p := h.parts[member]; p != nil {
+				key = p.Key
+			}
+			if h.change(member, key).Until = until; member == conversation && until == 0 {
+				delete(h.parts, member)
+			}
+		}
+	})
+}
+
+// ready prepares a key for a push that may create its list: the list begins without the messages and the
+// deadline of an earlier one.
+func (t *txn) ready(key []byte) error {
+	at := placeOf(string(key))
+	h, err := t.hold(at.session)
+	if err != nil || !h.there || t.valueKind(h.parts[at.part]) != kindNone {
+		return err
+	}
+	if p := h.parts[at.part]; p != nil && p.Until != 0 {
+		if err := t.wipe(at.session, at.part); err != nil {
+			return err
+		}
+	}
+	if some, err := t.hasList(h); err != nil || some {
+		return err
+	}
+	if err := t.endList(at.session, at.part); err != nil {
+		return err
+	}
+	if h, err = t.hold(at.session); err != nil || h.expires == nil || h.others || h.idle {
+		return err
+	}
+	if some, err := t.hasList(h); err != nil || some { // written over HTTP after the deadline of the last list
+		return err
+	}
+	return t.settle(at.session, conversation, never)
+}
+
+// readyValue prepares a key that does not exist for a string, hash or set: the key begins without
+// the value and the deadline of an earlier one.
+func (t *txn) readyValue(key []byte) error {
+	at := placeOf(string(key))
+	h, err := t.hold(at.session)
+	if err != nil || !h.there {
+		return err
+	}
+	p := h.parts[at.part]
+	if p != nil && (p.Until != 0 || p.List) {
+		if err := t.wipe(at.session, at.part); err != nil {
+			return err
+		}
+		p = nil
+	}
+	some, err := t.hasList(h)
+	if err == nil && some && (p == nil || !p.Apart) {
+		err = t.patch(key, map[string]any{"apart": true}, func(p *part) { p.Apart = true })
+	}
+	if err != nil || h.expires == nil || h.idle {
+		return err
+	}
+	return t.settle(at.session, at.part, never)
+}
+
+// moment returns the time that a number means: seconds or milliseconds, from now or since 1970.
+// word is the option of SET that says which.
+func (t *txn) moment(n int64, word string) (int64, error) {
+	if !strings.HasPrefix(word, "P") {
+		if n > math.MaxInt64/1000 || n < math.MinInt64/1000 {
+			return 0, errExpire
+		}
+		n *= 1000
+	}
+	if !strings.HasSuffix(word, "AT") {
+		if n > math.MaxInt64-t.now.UnixMilli() {
+			return 0, errExpire
+		}
+		n += t.now.UnixMilli()
+	}
+	return min(n, never-1), nil
+}
+
+// keyDeadline returns the deadline of a key, and whether the key exists.
+func (t *txn) keyDeadline(key []byte) (until int64, there bool, err error) {
+	kind, h, err := t.kind(key)
+	if err != nil || kind == kindNone {
+		return 0, false, err
+	}
+	return t.deadlineOf(h, placeOf(string(key))), true, nil
+}
+
+// ttl makes TTL and PTTL.
+func ttl(unit time.Duration) command {
+	return func(t *txn, args [][]byte) (any, error) { return t.timeLeft(args[0], t.now.UnixMilli(), unit) }
+}
+
+// expireTime makes EXPIRETIME and PEXPIRETIME.
+func expireTime(unit time.Duration) command {
+	return func(t *txn, args [][]byte) (any, error) { return t.timeLeft(args[0], 0, unit) }
+}
+
+// timeLeft is the reply that gives the time from a moment to the deadline of a key.
+func (t *txn) timeLeft(key []byte, from int64, unit time.Duration) (any, error) {
+	until, there, err := t.keyDeadline(key)
+	switch {
+	case !there:
+		return -2, err
+	case until == never:
+		return -1, nil
+	}
+	left, ms := until-from, unit.Milliseconds()
+	return left/ms + (left%ms+ms/2)/ms, nil
+}
+
+// expire makes EXPIRE and its kin; word is the option of SET that means the same.
+func expire(word string) command {
+	return func(t *txn, args [][]byte) (any, error) {
+		asked := map[string]bool{}
+		for _, option := range args[2:] {
+			name := strings.ToUpper(string(option))
+			if asked[name] = true; name != "NX" && name != "XX" && name != "GT" && name != "LT" {
+				return nil, redisError("ERR Unsupported option " + string(option))
+			}
+		}
+		if asked["NX"] && len(asked) > 1 {
+			return nil, redisError("ERR NX and XX, GT or LT options at the same time are not compatible")
+		}
+		if asked["GT"] && asked["LT"] {
+			return nil, redisError("ERR GT and LT options at the same time are not compatible")
+		}
+		until, err := integer(args[1])
+		if err == nil {
+			until, err = t.moment(until, word)
+		}
+		if err != nil {
+			return nil, err
+		}
+		old, there, err := t.keyDeadline(args[0])
+		if !there || asked["NX"] && old != never || asked["XX"] && old == never || asked["GT"] && until <= old || asked["LT"] && until >= old {
+			return 0, err
+		}
+		return 1, t.expire(args[0], until)
+	}
+}
+
+func persist(t *txn, args [][]byte) (any, error) {
+	until, there, err := t.keyDeadline(args[0])
+	if !there || until == never {
+		return 0, err
+	}
+	return 1, t.expire(args[0], never)
+}

@@ -1,0 +1,170 @@
+package redisapi
+
+import (
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// kept is how long the empty session stays of which a key was deleted: what other sites wrote
+// meanwhile comes to it.
+const kept = 24 * time.Hour
+
+func del(t *txn, args [][]byte) (any, error) {
+	count, gone := 0, map[string]map[string]bool{} // the holders of the keys, by session
+	var order []string
+	for _, key := range args {
+		at := placeOf(string(key))
+		kind, h, err := t.kind(key)
+		if err != nil {
+			return nil, err
+		}
+		if kind == kindNone || gone[at.session][t.holder(h, at)] {
+			continue
+		}
+		if gone[at.session] == nil {
+			gone[at.session] = map[string]bool{}
+			order = append(order, at.session)
+		}
+		gone[at.session][t.holder(h, at)] = true
+		count++
+	}
+	for _, name := range order {
+		if err := t.remove(name, gone[name]); err != nil {
+			return nil, err
+		}
+	}
+	return count, nil
+}
+
+// remove takes parts of a session away; all of the session if nothing else is there.
+func (t *txn) remove(name string, parts map[string]bool) error {
+	h, err := t.hold(name)
+	if err != nil {
+		return err
+	}
+	if t.lapsed(h.parts[conversation]) { // its messages must not outlast the last key
+		if err := t.endList(name, ""); err != nil {
+			return err
+		}
+		if h, err = t.hold(name); err != nil {
+			return err
+		}
+	}
+	alone := !h.others
+	for member, p := range h.parts {
+		alone = alone && (parts[member] || t.valueKind(p) == kindNone)
+	}
+	if alone && !parts[conversation] && h.messages > 0 {
+		some, err := t.hasMessages(h)
+		if err != nil {
+			return err
+		}
+		alone = !some
+	}
+	if alone {
+		if err := t.write(name, session.ClearSession{}, nil); err != nil {
+			return err
+		}
+		return t.write(name, session.SetExpiry{In: kept}, nil)
+	}
+	for member := range parts {
+		if member == conversation {
+			err = t.dropList(name)
+		} else {
+			err = t.wipe(name, member)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if h, err = t.hold(name); err != nil {
+		return err
+	}
+	if left, err := t.deadlines(h); err != nil || len(left) == 0 {
+		return err
+	}
+	return t.settle(name, "", 0) // the session may have lasted only for what was removed
+}
+
+// wipe removes the value and the deadline of a part, and leaves the rest of the session.
+func (t *txn) wipe(name, member string) error {
+	h, err := t.hold(name)
+	if err != nil {
+		return err
+	}
+	p := h.parts[member]
+	if p.Hash.len() > partArgs/2 { // more than one write may remove
+		var fields [][]byte
+		for r := range p.Hash.from(0) {
+			fields = append(fields, []byte(r.name))
+		}
+		if _, err := t.dropFields([]byte(p.Key), p.Hash, fields); err != nil {
+			return err
+		}
+	}
+	if err := t.write(name, session.PatchContext{Patch: encode(map[string]any{root: map[string]any{member: nil}})}, nil); err != nil {
+		return err
+	}
+	if some, err := t.hasList(h); err != nil || !some || member != own {
+		return err
+	}
+	apart := map[string]any{root: map[string]any{member: map[string]any{"apart": true}}} // a second DEL must not take the messages
+	return t.write(name, session.PatchContext{Patch: encode(apart)}, nil)
+}
+
+// dropList removes the messages of a session, and leaves its other keys.
+func (t *txn) dropList(name string) error {
+	if err := t.redactUntil(name, never); err != nil {
+		return err
+	}
+	return t.endList(name, "")
+}
+
+// redactUntil removes the messages that were written up to a time.
+func (t *txn) redactUntil(name string, until int64) error {
+	h, err := t.hold(name)
+	if err != nil {
+		return err
+	}
+	var ids []string
+	err = t.eachMessage(h, func(m *session.Message) error {
+		if m.Redacted || m.At.UnixMilli() >= until {
+			return nil
+		}
+		ids = append(ids, strings.Clone(m.ID))
+		return t.memory.add(valueBytes + len(m.ID))
+	})
+	for i := 0; err == nil && i < len(ids); i++ {
+		err = t.write(name, session.RedactMessage{ID: ids[i]}, func(h *held) { h.count = -1 })
+	}
+	return err
+}
+
+// endList removes what is left of a list that is empty or past its deadline. The part named next is
+// about to begin a new list, and keeps its mark.
+func (t *txn) endList(name, next string) error {
+	h, err := t.hold(name)
+	if err != nil {
+		return err
+	}
+	patch := map[string]any{}
+	for member, p := range h.parts {
+		switch {
+		case member == conversation:
+			patch[member] = nil
+		case p.List && member != next && p.kind() == kindNone:
+			patch[member] = nil
+		}
+	}
+	if p := h.parts[conversation]; t.lapsed(p) { // what other clients wrote after the deadline stays
+		if err := t.redactUntil(name, p.Until); err != nil {
+			return err
+		}
+	}
+	if len(patch) == 0 {
+		return nil
+	}
+	return t.write(name, session.PatchContext{Patch: encode(map[string]any{root: patch})}, nil)
+}
