@@ -24,6 +24,10 @@ func (c *conn) own(ctx context.Context, r *request) (reply any, goes bool) {
 	switch r.name {
 	case tooLarge:
 		return failureOf(errTooLarge), true
+	case "ping":
+		c.out.writing.Lock()
+		defer c.out.writing.Unlock()
+		return ping(r.args, len(c.topics) > 0 && c.out.version == 2), true
 	case "pubsub":
 		return c.pubsub(r.args), true
 	case "multi":
@@ -260,7 +264,7 @@ func (c *conn) about(ctx context.Context, r *request) any {
 	}
 	switch r.name {
 	case "ping":
-		return c.ping(r.args)
+		return ping(r.args, false)
 	case "echo":
 		return r.args[0]
 	case "hello":
@@ -304,10 +308,7 @@ func (c *conn) about(ctx context.Context, r *request) any {
 }
 
 // ping answers a subscriber that speaks RESP2 in the form of a message, as that is all it reads.
-func (c *conn) ping(args [][]byte) any {
-	c.out.writing.Lock()
-	subscribed := len(c.topics) > 0 && c.out.version == 2
-	c.out.writing.Unlock()
+func ping(args [][]byte, subscribed bool) any {
 	switch {
 	case len(args) > 1:
 		return failureOf(errArity("ping"))

@@ -142,14 +142,14 @@ func (h *scriptHost) Call(args [][]byte) (any, error) {
 func (h *scriptHost) command(r request) (any, error) {
 	e, known := commands[r.name]
 	if !known {
-		e, known = queueable[r.name]
+		e, known = connCommands[r.name]
 	}
 	switch {
 	case !known:
 		return nil, errScriptUnknown
 	case isScript(r):
 		return nil, errScriptExcluded
-	case len(r.args) < e.least || e.most >= 0 && len(r.args) > e.most:
+	case !e.takes(r.args):
 		return nil, errScriptArity
 	case h.readOnly && (e.writes || r.name == "publish"):
 		return nil, errScriptWrites
