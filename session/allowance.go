@@ -1,5 +1,7 @@
 package session
 
+import "github.com/causeway-sync/causeway/internal/large"
+
 // Allowance bounds the memory of one page of messages or sessions. It serves one read at a
 // time. A nil Allowance bounds nothing.
 type Allowance struct {
@@ -52,19 +54,19 @@ func (a *Allowance) halfSpent() bool { return a != nil && a.Bytes > 0 && a.taken
 
 func (m *Message) weight() int {
 	return itemBytes + len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More) + len(m.Name) +
-		len(m.ToolCallID) + len(m.Version)
+		len(m.ToolCallID) + len(m.Version) + large.Size(m.Content, m.ToolCalls, m.Metadata, m.More)
 }
 
 func (d *Document) weight() int {
-	n := itemBytes + len(d.Context) + len(d.Version)
+	n := itemBytes + len(d.Context) + large.Size(d.Context) + len(d.Version)
 	for name, value := range d.Labels {
 		n += len(name) + len(value)
 	}
 	for i := range d.Conflicts {
 		c := &d.Conflicts[i]
-		n += itemBytes + len(c.Shown.Value)
+		n += itemBytes + len(c.Shown.Value) + large.Size(c.Shown.Value)
 		for j := range c.Others {
-			n += len(c.Others[j].Value)
+			n += len(c.Others[j].Value) + large.Size(c.Others[j].Value)
 		}
 	}
 	return n

@@ -22,7 +22,7 @@ type callMatcher struct {
 	batch []caller // the messages of the batch so far
 	fresh int      // from here on they follow one another; what is before has another branch
 	base  string   // what the first of these follows
-	done  []callRef
+	done  map[callRef]bool
 }
 
 type callRef struct {
@@ -41,8 +41,7 @@ type caller struct {
 // closes, and remembers what it opens. branches says that its client named the
 // parent.
 func (c *callMatcher) take(put *Put, id string, branches bool) error {
-	inBatch := slices.ContainsFunc(c.batch, func(m caller) bool { return m.id == put.Parent })
-	if len(c.batch) == 0 || branches && !inBatch {
+	if len(c.batch) == 0 || branches && !c.inBatch(put.Parent) {
 		c.fresh, c.base = len(c.batch), put.Parent
 	}
 	if put.Role == roleTool {
@@ -52,11 +51,24 @@ func (c *callMatcher) take(put *Put, id string, branches bool) error {
 		}
 		if ok {
 			put.CallOf, put.CallIndex = ref.message, ref.index
-			c.done = append(c.done, ref)
+			if c.done == nil {
+				c.done = map[callRef]bool{}
+			}
+			c.done[ref] = true
 		}
 	}
 	c.batch = append(c.batch, caller{id: id, role: put.Role, calls: callsOf(put)})
 	return nil
+}
+
+// inBatch reports whether a message is one of the batch. Most parents are the last one.
+func (c *callMatcher) inBatch(id string) bool {
+	for i := range slices.Backward(c.batch) {
+		if c.batch[i].id == id {
+			return true
+		}
+	}
+	return false
 }
 
 // find gives the call that a result closes; ok is false if it closes none.
@@ -179,7 +191,7 @@ func (rd *reading) callers(call string) ([]string, error) {
 }
 
 func (c *callMatcher) open(m *caller, index uint32) bool {
-	return !slices.Contains(m.done, index) && !slices.Contains(c.done, callRef{m.id, index})
+	return !slices.Contains(m.done, index) && !c.done[callRef{m.id, index}]
 }
 
 // callerAt reads a message of the session by its id.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/large"
 )
 
 // ContextSizes lets [Author] keep contexts within [MaxContextBytes] without reading a whole
@@ -44,7 +45,9 @@ func (c *ContextSizes) admit(r Reader, space, session string, m *meta, ops []Op)
 	return nil
 }
 
-func valueSize(path string, value []byte) int { return ContextValueBytes + len(path) + len(value) }
+func valueSize(path string, value []byte) int {
+	return ContextValueBytes + len(path) + len(value) + large.Size(value)/largeShare
+}
 
 // contextAdded returns the size of all values that ops write to a context.
 func contextAdded(ops []Op) (size int) {

@@ -42,8 +42,8 @@ func (do *Append) check() error {
 	switch n := len(do.Messages); {
 	case n == 0:
 		return fmt.Errorf("no messages: %w", ErrInvalid)
-	case n > MaxBatchMessages:
-		return &LimitError{Err: ErrBatchTooBig, What: "messages", Got: n, Max: MaxBatchMessages}
+	case n > MaxAppendMessages:
+		return &LimitError{Err: ErrBatchTooBig, What: "messages", Got: n, Max: MaxAppendMessages}
 	}
 	total := 0
 	for i := range do.Messages {
@@ -54,8 +54,8 @@ func (do *Append) check() error {
 		put := d.put("")
 		total += put.bytes()
 	}
-	if total > MaxBatchBytes {
-		return &LimitError{Err: ErrBatchTooBig, What: "messages together", Got: total, Max: MaxBatchBytes}
+	if total > MaxAppendBytes {
+		return &LimitError{Err: ErrBatchTooBig, What: "messages together", Got: total, Max: MaxAppendBytes}
 	}
 	return nil
 }

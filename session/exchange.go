@@ -64,6 +64,9 @@ func (rd *reading) exchange(g group, ledger bool) (x exchange, err error) {
 		if x.tools[i], err = rd.recorded(x.head.ID, uint32(i), c); err != nil {
 			return x, err
 		}
+		if err := rd.expandTool(&x.tools[i]); err != nil {
+			return x, err
+		}
 	}
 	return x, nil
 }
@@ -85,6 +88,9 @@ func (rd *reading) shown(at stop) (Message, []Call, error) {
 	put, ok := op.Body.(Put)
 	if !ok {
 		return msg, nil, nil
+	}
+	if msg.EditedAt == nil { // with their large values
+		put.Content, put.ToolCalls, put.More = msg.Content, msg.ToolCalls, msg.More
 	}
 	return msg, callsOf(&put), nil
 }

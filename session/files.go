@@ -27,21 +27,28 @@ func (m *Message) FilesIn() (ids []string) {
 // FilesShown gives the files that parts of a message's content show, each once.
 func (m *Message) FilesShown() []string { return modelapi.FilesIn(m.Content) }
 
-// FilesNamed gives the files that messages and the context of a session name as they stand. gone
-// says that nobody will read any of them again: the session was erased or forgotten.
+// FilesNamed gives the files that the messages, the context, the conflicts and the results of tools in a session name as
+// they stand. gone says that the session was erased or forgotten: then only the large values of late writes are named.
 func FilesNamed(r Reader, space, session string) (named map[string]bool, gone bool, err error) {
 	doc, err := View(r, space, session)
 	switch {
 	case errors.Is(err, ErrSessionErased):
-		return nil, true, nil
+		named, err = lateFiles(r, space, session)
+		return named, err == nil, err
 	case errors.Is(err, ErrNoSession), errors.Is(err, ErrSessionExpired):
 		return nil, false, err
 	case err != nil:
 		return nil, false, err
 	}
 	named = map[string]bool{}
-	for _, id := range filesNamed.FindAll(doc.Context, -1) {
-		named[string(id)] = true
+	nameFiles(named, doc.Context)
+	for _, c := range doc.Conflicts {
+		for _, v := range append(c.Others, c.Shown) {
+			nameFiles(named, v.Value)
+		}
+	}
+	if err := resultFiles(r, space, session, named); err != nil {
+		return nil, false, err
 	}
 	for after := ""; ; {
 		page, next, err := Messages(r, space, session, Query{Limit: 1000, Tree: true, After: after})
@@ -55,6 +62,15 @@ func FilesNamed(r Reader, space, session string) (named map[string]bool, gone bo
 		}
 		if after = next; next == "" {
 			return named, false, nil
+		}
+	}
+}
+
+// nameFiles adds the files that JSON texts name.
+func nameFiles(named map[string]bool, texts ...[]byte) {
+	for _, text := range texts {
+		for _, id := range filesNamed.FindAll(text, -1) {
+			named[string(id)] = true
 		}
 	}
 }

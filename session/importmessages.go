@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/large"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -62,7 +63,7 @@ func (im *importer) message(msg *ImportedMessage) (here bool, err error) {
 
 // sameJSON compares values; absent, null and the empty text are alike.
 func sameJSON(a, b []byte) bool {
-	if bytes.Equal(a, b) {
+	if a, b = large.Unplaced(a), large.Unplaced(b); bytes.Equal(a, b) {
 		return true
 	}
 	empty := func(b []byte) bool { return len(b) == 0 || string(b) == "null" || string(b) == `""` }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/large"
 	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -196,7 +197,15 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 			return Message{}, err
 		}
 	}
-	return msg, rd.allowance.take(msg.weight())
+	if err := rd.allowance.take(msg.weight()); err != nil {
+		return msg, err
+	}
+	if _, expands := rd.r.(large.Expander); expands && msg.marked() {
+		whole := msg // only this copy goes to the heap
+		err = rd.expand(&whole.Content, &whole.ToolCalls, &whole.Metadata, &whole.More)
+		return whole, err
+	}
+	return msg, nil
 }
 
 func (rd *reading) children(slot uint64) ([]string, error) {

@@ -118,6 +118,9 @@ func (rd *reading) formerCalls(t *modelMessage) error {
 		return err
 	}
 	if put, ok := op.Body.(Put); ok {
+		if err := rd.expandCalls(&put); err != nil {
+			return err
+		}
 		t.SetCalls(modelapi.Calls(storedPut(&put)))
 	}
 	return nil

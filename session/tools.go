@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/large"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -308,7 +310,7 @@ func (w *author) completeTool(do *CompleteTool) ([]Body, error) {
 		if err != nil {
 			return nil, err
 		}
-		if done, ok := op.Body.(Complete); ok && done.Failed == do.Failed && string(done.Result) == string(do.Result) {
+		if done, ok := op.Body.(Complete); ok && done.Failed == do.Failed && bytes.Equal(large.Unplaced(done.Result), large.Unplaced(do.Result)) {
 			w.found = dot
 			return nil, nil
 		}

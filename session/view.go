@@ -23,6 +23,8 @@ type Document struct {
 	Labels       map[string]string `json:"labels"`          // never nil
 	Texts        []string          `json:"texts,omitempty"` // names, sorted
 	Owner        *Owner            `json:"owner,omitempty"` // nil until a person has spoken
+	// MissingFiles, in the answer to a write, hold large values of the context and could not be fetched. Null stands for those.
+	MissingFiles []string `json:"missing_files,omitempty"`
 }
 
 // Conflict lists what concurrent writes left beside the value that is shown.
@@ -104,6 +106,8 @@ type Change struct {
 	Repeats string `json:"repeats,omitempty"`
 	// Early says, in the changes of a space, that the follower has not got all that the author had seen in the session.
 	Early bool `json:"early,omitempty"`
+	// MissingFiles held large values of the change that a later change has replaced. Null stands for those.
+	MissingFiles []string `json:"missing_files,omitempty"`
 }
 
 // ToolChange is a claim of a tool call or its outcome, in a list of changes.

@@ -27,7 +27,7 @@ type Caller func(ctx context.Context, method, path, key string, body []byte) (st
 
 // agents lets those in who may use the API at all.
 func (a *api) agents(serve Agents) http.Handler {
-	tools := serve(MaxBodyBytes, a.as)
+	tools := serve(int64(a.largeBody()), a.as)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		known, err := a.authorized(r, toEnter)
 		if err != nil {
@@ -37,7 +37,7 @@ func (a *api) agents(serve Agents) http.Handler {
 		hold := a.budget.Hold(clientOf(known))
 		defer hold.Release()
 		own := &watchedWriter{ResponseWriter: w, account: account{hold: hold}}
-		body, err := receive(own, r)
+		body, err := receive(own, r, a.largeBody())
 		if err != nil {
 			writeProblem(w, r, a.log, err)
 			return

@@ -178,22 +178,17 @@ func readAppend(b []byte) (a session.Append, batch bool, err error) {
 		a.Messages = []session.Draft{d}
 		return a, false, err
 	}
-	total := 0
 	err = rd.members(b, "", func(name string, v []byte) error {
 		if name != "messages" {
 			return unknownField(name)
 		}
 		return rd.elements(v, name, func(i int, v []byte) error {
-			if i == session.MaxBatchMessages {
+			if i == session.MaxAppendMessages {
 				return problem("batch_too_large", "more messages than one call takes").at(name).limit(i)
 			}
 			d, err := rd.draft(v, "messages["+strconv.Itoa(i)+"]")
 			if err != nil {
 				return err
-			}
-			if total += draftBytes(&d); total > session.MaxBatchBytes {
-				return problem("batch_too_large", "messages are %d bytes together", total).
-					at(name).limit(session.MaxBatchBytes)
 			}
 			a.Messages = append(a.Messages, d)
 			return nil
@@ -324,12 +319,6 @@ func checkDraft(d *session.Draft, path string) error {
 	case d.Content == nil && d.ToolCalls == nil && !modelapi.Says(d.More):
 		return problem("invalid_body", "%s is missing", join(path, "content")).at(join(path, "content"))
 	}
-	if n := draftBytes(d); n > maxDraftBytes {
-		if path == "" {
-			path = "message"
-		}
-		return problem("message_too_large", "%s is %d bytes", path, n).at(path).limit(maxDraftBytes)
-	}
 	return nil
 }
 
@@ -363,9 +352,6 @@ func readEdit(b []byte, id string) (session.EditMessage, error) {
 	}
 	if len(e.Content)+len(e.Metadata) > session.MaxMessageBytes {
 		e.Content, e.Metadata = modelapi.Unescaped(e.Content), modelapi.Unescaped(e.Metadata)
-	}
-	if n := len(e.Content) + len(e.Metadata); n > session.MaxMessageBytes {
-		return e, problem("message_too_large", "message is %d bytes", n).limit(session.MaxMessageBytes)
 	}
 	return e, nil
 }

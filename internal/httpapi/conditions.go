@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -120,7 +121,7 @@ func (a *api) ifNoneMatch(r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	doc, err := a.svc.Session(r.Context(), space, id)
+	doc, err := a.svc.Session(service.WithBrief(r.Context()), space, id)
 	if err != nil || !a.has(r, doc.Version) {
 		return nil // the write reports a fault
 	}

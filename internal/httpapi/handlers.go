@@ -76,6 +76,9 @@ func (a *api) write(w http.ResponseWriter, r *http.Request, read reading) (servi
 	if cmd.Do, err = read(body, &cmd); err != nil {
 		return service.Answer{}, err
 	}
+	if err := a.checkSizes(cmd.Do); err != nil {
+		return service.Answer{}, err
+	}
 	write := a.svc.Write
 	if r.PathValue("rollout") != "" {
 		write = a.svc.WriteRollout

@@ -67,23 +67,28 @@ func (c *account) leavePlace() {
 
 // readAhead reads the body of a request before the request takes a place among the writes, so
 // that a slow client keeps nobody out. [readBody] returns the result.
-func readAhead(w http.ResponseWriter, r *http.Request) {
+func readAhead(w http.ResponseWriter, r *http.Request, most int) {
 	c := accountOf(w)
-	c.body, c.bodyErr = readBody(w, r)
+	if c.bodyErr = checkMediaType(r); c.bodyErr == nil {
+		c.body, c.bodyErr = receive(w, r, most)
+	}
 	c.read = true
 }
 
-// receive reads a whole body of at most MaxBodyBytes, and counts it against its client.
-func receive(w http.ResponseWriter, r *http.Request) ([]byte, error) {
+// receive reads a whole body of at most so many bytes, and counts it against its client.
+func receive(w http.ResponseWriter, r *http.Request, most int) ([]byte, error) {
 	if r.ContentLength == 0 {
 		return []byte{}, nil
 	}
 	var b []byte
-	var err error = &http.MaxBytesError{Limit: MaxBodyBytes}
-	if hold := accountOf(w).hold; r.ContentLength <= MaxBodyBytes {
+	var err error = &http.MaxBytesError{Limit: int64(most)}
+	if hold := accountOf(w).hold; r.ContentLength <= int64(most) {
 		if err = hold.Grow(waitingBytes); err == nil {
-			b, err = readAll(http.MaxBytesReader(w, r.Body, MaxBodyBytes), r.ContentLength, hold.Grow)
+			b, err = readAll(http.MaxBytesReader(w, r.Body, int64(most)), r.ContentLength, hold.Grow)
 			hold.Shrink(waitingBytes)
+		}
+		if err == nil && len(b) > MaxBodyBytes {
+			err = hold.Stretch(largeCopies * len(b))
 		}
 	}
 	if err == nil {
@@ -91,7 +96,7 @@ func receive(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	}
 	w.Header().Set("Connection", "close") // the rest of the body is not read
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return nil, problem("body_too_large", "a body may be %d bytes", MaxBodyBytes).limit(MaxBodyBytes)
+		return nil, problem("body_too_large", "a body may be %d bytes", most).limit(most)
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return nil, problem("too_slow", "a request must come within %v", BodyTimeout)

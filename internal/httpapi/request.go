@@ -71,7 +71,7 @@ func readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	if err := checkMediaType(r); err != nil {
 		return nil, err
 	}
-	return receive(w, r)
+	return receive(w, r, MaxBodyBytes)
 }
 
 func checkMediaType(r *http.Request) error {

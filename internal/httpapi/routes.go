@@ -83,7 +83,9 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 		}
 		defer a.openAccount(w, r).close()
 		if err == nil && rt.write {
-			readAhead(w, r)
+			readAhead(w, r, a.bodyLimit(rt.name))
+		} else if err == nil {
+			r = reserving(w, r)
 		}
 		stay, name := visit{}, r.PathValue("session")
 		if err == nil && rt.visits {
@@ -178,7 +180,7 @@ type (
 		Metadata   any     `json:"metadata,omitempty" doc:"any JSON"`
 	}
 	batchSchema struct {
-		Messages []messageSchema `json:"messages" minItems:"1" maxItems:"256"`
+		Messages []messageSchema `json:"messages" minItems:"1" maxItems:"10000"`
 	}
 	editSchema struct {
 		Content  any `json:"content" doc:"any JSON"`

@@ -20,7 +20,7 @@ import (
 
 // Limits of the HTTP side. Those of sessions and messages are in package session.
 const (
-	MaxBodyBytes   = 2 << 20  // of one request: a full batch and its JSON around it
+	MaxBodyBytes   = 2 << 20  // of one request, unless it may carry large values; see [api.bodyLimit]
 	MaxHeaderBytes = 32 << 10 // of all fields of a request's header
 	DefaultPage    = 100
 	MaxWait        = 5 * time.Minute // of a long poll; more is treated as this long

@@ -175,7 +175,10 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		open.Renew = !session.IsExact(name)
 		cmd.Do = open
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return a.checkSizes(cmd.Do)
 }
 
 func readAction(kind, message string, body []byte) (session.Action, error) {

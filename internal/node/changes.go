@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -111,12 +112,21 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 	if err := n.carried(space); err != nil {
 		return msg, err
 	}
-	err = n.show(ctx, func(r session.Reader) error {
-		msg, err = session.MessageByID(r, space, id, message)
-		return err
+	found := make([]session.Message, 1)
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
+		m := &found[0]
+		if *m, err = session.MessageByID(r, space, id, message); err != nil {
+			return err
+		}
+		if service.Brief(ctx) {
+			m.Content, m.ToolCalls, m.Metadata, m.More = nil, nil, nil, nil
+		}
+		if err := x.all(id, messageTexts(m)); err != nil {
+			return err
+		}
+		return n.noteDurability(r, space, found)
 	})
-	msg.Durability = n.durability(space, msg.Dot)
-	return msg, err
+	return found[0], err
 }
 
 // Follow implements [service.Service].
@@ -151,8 +161,8 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	changes []session.Change, next vclock.Vector, more bool, err error,
 ) {
 	next = since
-	set := n.ahead.Load() // first, as in show
-	err = n.read(ctx, func(r session.Reader) error {
+	var set *ahead.Set
+	list := func(r session.Reader, x *largeRead) error {
 		if id == "" { // in the order in which ops came to the store
 			var p drive.Page
 			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.now())
@@ -163,8 +173,26 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 		} else {
 			changes, next, more, err = drive.Changes(set.Over(r), space, id, since, b)
 		}
+		if err != nil {
+			return err
+		}
+		if id != "" {
+			r = set.Over(r)
+		}
+		kept, err := x.changes(r, id, changes, b.Bytes)
+		if err == nil && kept < len(changes) {
+			changes, more = changes[:kept], true
+			next, err = cursorBehind(since, changes)
+		}
 		return err
+	}
+	err = n.withLarge(ctx, space, func(x *largeRead) error {
+		set = n.ahead.Load() // first, as in show
+		return n.read(ctx, func(r session.Reader) error { return list(r, x) })
 	})
+	if err != nil {
+		return nil, since, false, err
+	}
 	n.traces.Mark(space, changes)
 	return changes, next, more, err
 }

@@ -12,13 +12,19 @@ import (
 )
 
 // Tool implements [service.Service].
-func (n *Node) Tool(_ context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
+func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
 	if err := n.carried(space); err != nil {
 		return t, err
 	}
-	err = n.look(func(r session.Reader) error {
-		t, err = session.ToolOf(r, space, id, do)
-		return err
+	err = n.withLarge(ctx, space, func(x *largeRead) error {
+		err := n.look(func(r session.Reader) error {
+			t, err = session.ToolOf(r, space, id, do)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return x.all(id, toolTexts(&t))
 	})
 	return t, err
 }

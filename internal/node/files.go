@@ -103,7 +103,7 @@ func (k *fileKeeper) told(err error) error {
 
 // readable returns an error for a session whose files nobody may read.
 func (k *fileKeeper) readable(ctx context.Context, space, id string) error {
-	_, err := k.node.Session(ctx, space, id)
+	_, err := k.node.Session(service.WithBrief(ctx), space, id)
 	return err
 }
 

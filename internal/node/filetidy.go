@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/files"
@@ -120,10 +119,6 @@ func (k *fileKeeper) dropUnneeded(space, id string) error {
 		return err
 	}
 	entries = append(entries, damaged...)
-	old := func(e files.Entry) bool { return time.Since(e.Since) > filesGrace }
-	if !slices.ContainsFunc(entries, old) && !k.erased(space, id) {
-		return nil // no need to read the messages
-	}
 	need, err := k.needOf(space, id)
 	if err != nil {
 		return err
@@ -139,7 +134,7 @@ func (k *fileKeeper) dropUnneeded(space, id string) error {
 	if len(damaged) > 0 {
 		nudge(k.mending)
 	}
-	if need.gone {
+	if need.gone && len(need.named) == 0 {
 		return k.disk.DropAll(space, id)
 	}
 	return nil
@@ -158,11 +153,13 @@ type fileNeed struct {
 	gone  bool            // the session was erased or forgotten
 	known bool            // named is all that the session names
 	named map[string]bool // by id
+	// referred are files of large values whose ops are here. If such a file is not named, its values were replaced.
+	referred map[string]bool
 }
 
 // keeps reports whether a file that was stored so long ago is needed. A young one may still be named by a message.
 func (n fileNeed) keeps(id string, age time.Duration) bool {
-	return !n.gone && (!n.known || n.named[id] || age <= filesGrace)
+	return n.named[id] || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
 }
 
 func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
@@ -170,6 +167,9 @@ func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
 		need.named, need.gone, err = session.FilesNamed(r, space, id)
 		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
 			return nil
+		}
+		if err == nil && !need.gone {
+			need.referred, err = session.FilesReferred(r, space, id)
 		}
 		own := func(o vclock.Origin) bool { return o.Node() == k.node.cfg.Name }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones

@@ -45,8 +45,8 @@ func (n *Node) lookForLate() {
 }
 
 // Late implements [service.Service].
-func (n *Node) Late(_ context.Context, space, id string, after vclock.Dot, limit int) (late service.Late, err error) {
-	err = n.View(func(r session.Reader) error {
+func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, limit int) (late service.Late, err error) {
+	list := func(r session.Reader, x *largeRead) error {
 		if late.Version, err = session.Vector(r, space, id); err != nil {
 			return err
 		}
@@ -54,7 +54,18 @@ func (n *Node) Late(_ context.Context, space, id string, after vclock.Dot, limit
 		if err != nil {
 			return err
 		}
+		kept, err := x.changes(r, id, late.Writes, maxChangesBytes)
+		if err == nil && kept < len(late.Writes) {
+			late.Writes = late.Writes[:kept]
+			late.Next, err = vclock.ParseDot(late.Writes[kept-1].Dot)
+		}
+		if err != nil {
+			return err
+		}
 		return drive.NameChanges(r, space, late.Writes)
+	}
+	err = n.withLarge(ctx, space, func(x *largeRead) error {
+		return n.View(func(r session.Reader) error { return list(r, x) })
 	})
 	return late, err
 }

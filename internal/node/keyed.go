@@ -35,16 +35,18 @@ func (s KeyStore) Meet(ctx context.Context, space, id string) (loop.Gaps, error)
 	return loop.Gaps{Filling: s.node.MayLack(space, id), Seen: seen}, nil
 }
 
-// Look calls read with a view of the store.
+// Look calls read with a view of the store, perhaps more than once. The reader is a [large.Expander] too.
 func (s KeyStore) Look(ctx context.Context, space string, read func(session.Reader) error) error {
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
-	if s.node.mayHide(space) {
-		set := s.node.ahead.Load()
-		return s.node.read(ctx, func(r session.Reader) error { return read(set.Guarded(r, s.node.cfg.Name, space)) })
-	}
-	return s.node.show(ctx, read)
+	return s.node.withLarge(ctx, space, func(x *largeRead) error {
+		if s.node.mayHide(space) {
+			set := s.node.ahead.Load()
+			return s.node.read(ctx, func(r session.Reader) error { return read(expanding{set.Guarded(r, s.node.cfg.Name, space), x}) })
+		}
+		return s.node.show(ctx, func(r session.Reader) error { return read(expanding{r, x}) })
+	})
 }
 
 // Together admits a write of the named client and carries out do in one commit.

@@ -67,9 +67,16 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	if err := n.roomFor(class); err != nil {
 		return a, err
 	}
-	w := loop.Write{Host: n.writing(ctx, class, cmd.Space, cmd.Session), Cmd: cmd, Core: n.level(&cmd, level) == service.Core,
-		Brief: service.Brief(ctx)}
-	w.Do(func(out loop.Outcome, e error) { a, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), e })
+	host := n.writing(ctx, class, cmd.Space, cmd.Session)
+	if cmd, err = host.large.pack(cmd); err != nil {
+		return a, err
+	}
+	w := loop.Write{Host: host, Cmd: cmd, Core: n.level(&cmd, level) == service.Core, Brief: service.Brief(ctx)}
+	id := cmd.Session
+	w.Do(func(out loop.Outcome, e error) {
+		a, id, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), cmp.Or(out.Session, id), e
+	})
+	err = n.expandAnswer(ctx, cmd.Space, id, &a, err)
 	return a, err
 }
 
@@ -101,10 +108,11 @@ type writeHost struct {
 	ctx       context.Context
 	class     store.Class // how full the disk may be; see classOf
 	begun     int64       // see [telemetry.Tracer.Now]
+	large     *largeWrite
 }
 
 func (n *Node) writing(ctx context.Context, class store.Class, space, id string) writeHost {
-	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now()}
+	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: &largeWrite{files: n.files}}
 }
 
 // View outlives the request's context: a write that is committed must not fail while its answer is read.
@@ -114,10 +122,18 @@ func (h writeHost) View(read func(session.Reader) error) error {
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set
-	err := h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
-		now := h.now()
-		set = h.ahead.Load()
-		return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error { return do(tx, h.replica, now) })
+	err := h.large.commit(h.ctx, h.id, func(ready func() error) error {
+		return h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
+			now := h.now()
+			set = h.ahead.Load()
+			return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {
+				clear(h.large.needed)
+				if err := do(tx, h.replica, now); err != nil {
+					return err
+				}
+				return ready()
+			})
+		})
 	})
 	switch {
 	case err != nil:
@@ -135,7 +151,10 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
-func (h writeHost) Tried(_ session.Reader, now replica.Now, _ *drive.Answer, _ error) {
+func (h writeHost) Tried(_ session.Reader, now replica.Now, a *drive.Answer, err error) {
+	if err == nil {
+		h.large.note(a)
+	}
 	if drive.RunsAhead(h.replica, now) {
 		h.clockAhead.Store(true)
 	}
@@ -159,7 +178,11 @@ func (h writeHost) Stored() { service.Committed(h.ctx) }
 func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
 
 func (h writeHost) AwaitCore(space string, d vclock.Dot, then func(fallback string)) {
-	then(h.firmly(h.ctx, space, d))
+	fallback := h.firmly(h.ctx, space, d)
+	if fallback == "" {
+		fallback = h.large.awaitCore(h.ctx)
+	}
+	then(fallback)
 }
 
 func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold, fallback string)) {
@@ -181,12 +204,17 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 	if err := n.carried(space); err != nil {
 		return doc, err
 	}
-	err = n.show(ctx, func(r session.Reader) error {
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
 		if doc, err = session.View(r, space, id); err != nil {
 			return err
 		}
-		doc.ID, err = session.ShownName(r, space, id)
-		return err
+		if doc.ID, err = session.ShownName(r, space, id); err != nil {
+			return err
+		}
+		if service.Brief(ctx) {
+			doc.Context, doc.Conflicts = nil, nil
+		}
+		return x.all(id, documentTexts(&doc))
 	})
 	return doc, err
 }
@@ -198,6 +226,15 @@ func (n *Node) Sessions(ctx context.Context, space string, q service.ListQuery) 
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
+	err = n.withLarge(ctx, space, func(x *largeRead) error {
+		x.reserve = nil // the allowance counts the memory
+		docs, next, err = n.sessions(ctx, space, q, x)
+		return err
+	})
+	return docs, next, err
+}
+
+func (n *Node) sessions(ctx context.Context, space string, q service.ListQuery, x *largeRead) (docs []session.Document, next string, err error) {
 	set := n.ahead.Load() // first, as in show
 	front := n.store.recentOf(space)
 	if set.Of(space, "") != nil { // their heads do not go through the store
@@ -221,6 +258,11 @@ func (n *Node) Sessions(ctx context.Context, space string, q service.ListQuery) 
 		if known.Wanted && set.Of(space, "") == nil && front == n.store.recentOf(space) { // else it was read meanwhile
 			n.store.want(space)
 		}
+		for i := range docs {
+			if err := x.all(docs[i].ID, documentTexts(&docs[i])); err != nil {
+				return err
+			}
+		}
 		return nameDocuments(set.Over(r), docs)
 	})
 	return docs, next, err
@@ -233,12 +275,13 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
-	err = n.show(ctx, func(r session.Reader) error {
-		msgs, next, err = session.Messages(r, space, id, session.Query(q))
-		return err
+	err = n.showLarge(ctx, space, func(r session.Reader) error {
+		if msgs, next, err = session.Messages(r, space, id, session.Query(q)); err != nil {
+			return err
+		}
+		return n.noteDurability(r, space, msgs)
 	})
 	for i := range msgs {
-		msgs[i].Durability = n.durability(space, msgs[i].Dot)
 		msgs[i].MissingFiles = n.files.missing(space, id, msgs[i].FilesShown())
 	}
 	return msgs, next, err
@@ -254,14 +297,13 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 		q.Files = kept
 	}
 	view := func(r session.Reader) (err error) {
-		p, err = session.ModelView(r, space, id, session.Query(q))
-		return err
+		if p, err = session.ModelView(r, space, id, session.Query(q)); err != nil {
+			return err
+		}
+		return n.noteDurability(r, space, p.Messages)
 	}
-	if err = n.show(ctx, view); err == nil {
-		kept.refetch(ctx, func() { err = n.show(ctx, view) })
-	}
-	for i := range p.Messages {
-		p.Messages[i].Durability = n.durability(space, p.Messages[i].Dot)
+	if err = n.showLarge(ctx, space, view); err == nil {
+		kept.refetch(ctx, func() { err = n.showLarge(ctx, space, view) })
 	}
 	return p, err
 }
@@ -271,11 +313,14 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 	if err := n.carried(space); err != nil {
 		return part, err
 	}
-	err = n.show(ctx, func(r session.Reader) error {
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
 		if part, err = session.CopyOf(r, space, id, after, limit); err == nil && part.Session != nil {
 			part.Session.ID, err = session.ShownName(r, space, id)
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		return x.copy(id, &part)
 	})
 	return part, err
 }

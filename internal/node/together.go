@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/ahead"
 	"github.com/causeway-sync/causeway/internal/loop"
@@ -15,10 +16,18 @@ import (
 
 // WriteAll implements [service.Service].
 func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level service.Durability) ([]service.Answer, error) {
+	host := n.writingTogether(ctx, cmds[0].Space)
+	cmds = slices.Clone(cmds)
+	for i := range cmds { // before the commit, which other writes wait for
+		var err error
+		if cmds[i], err = host.large.pack(cmds[i]); err != nil {
+			return nil, fmt.Errorf("write %d: %w", i, err)
+		}
+	}
 	var answers []service.Answer
-	last, err := n.Together(ctx, cmds[0].Space, level, func(w loop.Writing) error {
+	last, err := n.together(host, level, func(w loop.Writing) error {
 		answers = answers[:0]
-		opened := map[string]string{} // sessions that are over, and those that were opened under their names
+		opened := map[string]string{} // after an opening or a clearing, writes go to the session that it began
 		for i := range cmds {
 			cmd := n.usual(cmds[i])
 			cmd.Session = cmp.Or(opened[cmd.Session], cmd.Session)
@@ -26,9 +35,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 			if err != nil {
 				return fmt.Errorf("write %d: %w", i, err)
 			}
-			if _, open := cmd.Do.(session.OpenSession); open && len(a.Ops) > 0 {
-				opened[cmds[i].Session] = a.Ops[0].Session
-			}
+			opened[cmds[i].Session] = a.Session
 			answers = append(answers, service.AnswerOf(&a, false, ""))
 		}
 		return nil
@@ -42,16 +49,33 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 
 // Together writes several commands about one space in one commit, all or none; see
 // [loop.Together]. do may run more than once. Without a level one command that is to wait for the
-// core has all wait. The answer says how durable they are.
+// core has all wait. The answer says how durable they are. What do is given is a [large.Expander] too.
 func (n *Node) Together(ctx context.Context, space string, level service.Durability, do func(loop.Writing) error) (
 	a service.Answer, err error,
 ) {
+	host := n.writingTogether(ctx, space)
+	err = n.withLarge(ctx, space, func(x *largeRead) error {
+		x.pending = host.large
+		a, err = n.together(host, level, func(w loop.Writing) error { return do(packedWriting{w, x, host.large}) })
+		return err
+	})
+	return a, err
+}
+
+// writingTogether returns the host of a commit with several commands. The store admits the commit as it would an
+// erasure; withRoom judges each command.
+func (n *Node) writingTogether(ctx context.Context, space string) writeHost {
+	return n.writing(ctx, store.Erase, space, "")
+}
+
+// together is [Node.Together] for commands that are packed already.
+func (n *Node) together(host writeHost, level service.Durability, do func(loop.Writing) error) (a service.Answer, err error) {
+	space := host.space
 	if err := n.writable(space); err != nil {
 		return a, err
 	}
 	core, hides := false, n.mayHide(space)
-	// The store admits the commit as it would an erasure; withRoom judges each command.
-	t := loop.Together{Host: n.writing(ctx, store.Erase, space, ""), Core: func() bool { return core }}
+	t := loop.Together{Host: host, Core: func() bool { return core }}
 	t.Do(func(w loop.Writing) error {
 		if core = level == service.Core; hides {
 			w = guardedWriting{w, n.cfg.Name, space}

@@ -24,6 +24,7 @@ var layers = map[string]int{
 	"internal/rawjson":             0,
 	"conflict":                     10,
 	"internal/modelapi":            10, // how messages look in the requests of models
+	"internal/large":               10, // values that lie in files
 	"internal/wire":                10, // how messages are written as bytes
 	"session":                      20,
 	"client":                       30, // for programs outside: it brings nothing but the types of sessions
@@ -81,7 +82,7 @@ var layers = map[string]int{
 var pure = []string{
 	"vclock", "clocksync", "conflict", "session", "protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive", "sim/netem",
 	"internal/ahead", "internal/loop", "internal/intake", "internal/refusal", "internal/rollout", "internal/fedavg", "internal/chatfile", "internal/modelapi",
-	"internal/redislist", "internal/token", "internal/trust", "internal/wire", "internal/rawjson", "internal/store/kv", "internal/store/journal",
+	"internal/large", "internal/redislist", "internal/token", "internal/trust", "internal/wire", "internal/rawjson", "internal/store/kv", "internal/store/journal",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds

@@ -51,7 +51,8 @@ func Committed(ctx context.Context) {
 
 type briefKey struct{}
 
-// Brief reports whether the answer to a write needs no [Answer.Document], and changes need no versions.
+// Brief reports whether the answer to a write needs no [Answer.Document], and changes need no versions. A session or a
+// message that is read alone then comes without its context or content, so no file has to be fetched for it.
 func Brief(ctx context.Context) bool { return ctx.Value(briefKey{}) != nil }
 
 // Host is a [Service] that also carries spaces for visiting clients: it fetches a
@@ -71,3 +72,17 @@ type Host interface {
 
 // WithBrief returns a context for which [Brief] is true.
 func WithBrief(ctx context.Context) context.Context { return context.WithValue(ctx, briefKey{}, true) }
+
+type reserverKey struct{}
+
+// WithReserver returns a context for which the node calls reserve before it reads a large value into memory. An error of
+// reserve ends the read.
+func WithReserver(ctx context.Context, reserve func(bytes int) error) context.Context {
+	return context.WithValue(ctx, reserverKey{}, reserve)
+}
+
+// Reserver returns the function of [WithReserver], or nil.
+func Reserver(ctx context.Context) func(bytes int) error {
+	reserve, _ := ctx.Value(reserverKey{}).(func(int) error)
+	return reserve
+}

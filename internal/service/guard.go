@@ -72,7 +72,7 @@ func (g *Guard) authorize(ctx context.Context, cmds ...*session.Command) error {
 		return err
 	}
 	err = Authorize(who, func(cmd *session.Command, id string) (session.Message, error) {
-		return g.node.MessageByID(ctx, cmd.Space, cmd.Session, id)
+		return g.node.MessageByID(WithBrief(ctx), cmd.Space, cmd.Session, id)
 	}, cmds...)
 	if err == nil {
 		noteRemovals(ctx, who, cmds)

@@ -21,7 +21,7 @@ type Service interface {
 	// the store is over.
 	Write(ctx context.Context, cmd session.Command, level Durability) (Answer, error)
 	// WriteAll carries out commands about one space in one commit, all or none. Nobody asks the core
-	// about claims of tool calls among them.
+	// about claims of tool calls among them. Of the messages in the answers only the ids are to be used.
 	WriteAll(ctx context.Context, cmds []session.Command, level Durability) ([]Answer, error)
 	// Locate gives the session that a client means by a name; see [session.Locate].
 	// All other methods take what it gives.

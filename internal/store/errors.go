@@ -21,7 +21,7 @@ var (
 	ErrFailed = errors.New("store: a commit failed, the store takes no more writes")
 	// ErrGone says that the directory was removed or replaced under the store.
 	ErrGone = errors.New("store: the data directory is gone")
-	// ErrTooBig says that one Update wrote more than one transaction can hold.
+	// ErrTooBig says that one Update wrote more than one commit can hold.
 	ErrTooBig = errors.New("store: write is too big for one transaction")
 	// ErrClosed says that the store is closed or its Run has ended.
 	ErrClosed = errors.New("store: closed")

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"slices"
 	"time"
@@ -85,20 +86,11 @@ func (s *Store) flushed() error {
 // room stays in the journal.
 func (s *Store) flush(m *memtable, salt uint64) {
 	defer close(m.ended)
-	for err := s.room.prepare(m.size.Outside); err != nil; err = s.room.prepare(m.size.Outside) {
-		if s.stuck.Swap(&err) == nil {
-			s.log.Warn("store waits for room", slog.Any("error", err))
-		}
-		select {
-		case <-time.After(roomRetry):
-		case <-s.closing:
-			return
-		}
+	err := s.store(m, salt, s.awaitRoom)
+	if errors.Is(err, ErrClosed) {
+		return
 	}
-	if s.stuck.Swap(nil) != nil {
-		s.log.Info("store has room again")
-	}
-	if err := errors.Join(s.store(m, salt), s.failure()); err != nil {
+	if err := errors.Join(err, s.failure()); err != nil {
 		_ = s.fail(err)
 		return
 	}
@@ -109,9 +101,62 @@ func (s *Store) flush(m *memtable, salt uint64) {
 	})
 }
 
-// store writes the content of a memtable to Badger in one transaction, with the salt that the
-// journal has from then on.
-func (s *Store) store(m *memtable, salt uint64) (err error) {
+// awaitRoom waits until the value log has room for so many bytes, or returns [ErrClosed].
+func (s *Store) awaitRoom(bytes int) error {
+	for err := s.room.prepare(bytes); err != nil; err = s.room.prepare(bytes) {
+		if s.stuck.Swap(&err) == nil {
+			s.log.Warn("store waits for room", slog.Any("error", err))
+		}
+		select {
+		case <-time.After(roomRetry):
+		case <-s.closing:
+			return ErrClosed
+		}
+	}
+	if s.stuck.Swap(nil) != nil {
+		s.log.Info("store has room again")
+	}
+	return nil
+}
+
+// store writes the content of a memtable to Badger, with the salt that the journal has from then on. It calls
+// makeRoom before each transaction.
+//
+// A large commit takes several transactions, and only the last one has the commit's number. Until then readers see
+// Badger as it was before the first, and after a crash the journal has the whole commit written again.
+func (s *Store) store(m *memtable, salt uint64, makeRoom func(bytes int) error) error {
+	write := func(writes iter.Seq[kv.Write], size kv.Size, marks ...kv.Write) error {
+		if err := makeRoom(size.Outside); err != nil {
+			return err
+		}
+		if err := s.transact(writes, size, marks); err != nil {
+			return fmt.Errorf("commit %d: %w", m.last, err)
+		}
+		return nil
+	}
+	number := binary.BigEndian.AppendUint64(nil, m.last)
+	marks := []kv.Write{
+		{Key: string(commitKey), Value: number}, {Key: string(journalKey), Value: binary.BigEndian.AppendUint64(slices.Clip(number), salt)},
+	}
+	if s.fits(m.size) {
+		return write(m.all(), m.size, marks...)
+	}
+	var part []kv.Write
+	var size kv.Size
+	for w := range m.all() {
+		if !s.fits(size.With(w, s.limits.threshold)) {
+			if err := write(slices.Values(part), size); err != nil {
+				return err
+			}
+			part, size = part[:0], kv.Size{}
+		}
+		part, size = append(part, w), size.With(w, s.limits.threshold)
+	}
+	return write(slices.Values(part), size, marks...)
+}
+
+// transact writes one transaction of Badger: writes that have so much in them, and the store's own marks.
+func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Write) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("badger panicked: %v", cause)
@@ -119,9 +164,8 @@ func (s *Store) store(m *memtable, salt uint64) (err error) {
 	}()
 	txn := s.db.NewTransaction(true)
 	defer txn.Discard()
-	set := func(key, value []byte) error { return txn.Set(key, kv.Seal(key, value)) }
-	entries, buf := make([]badger.Entry, 0, len(m.latest)), make([]byte, 0, m.size.Payload)
-	for w := range m.all() {
+	entries, buf := make([]badger.Entry, 0, size.Entries), make([]byte, 0, size.Payload)
+	for w := range writes {
 		at := len(buf)
 		buf = append(buf, w.Key...)
 		key := slices.Clip(buf[at:])
@@ -136,14 +180,12 @@ func (s *Store) store(m *memtable, salt uint64) (err error) {
 			return fmt.Errorf("write %q: %w", key, err)
 		}
 	}
-	number := binary.BigEndian.AppendUint64(nil, m.last)
-	if err := errors.Join(set(commitKey, number), set(journalKey, binary.BigEndian.AppendUint64(number, salt))); err != nil {
-		return fmt.Errorf("write commit number: %w", err)
+	for _, w := range marks {
+		if err := txn.Set([]byte(w.Key), kv.Seal([]byte(w.Key), w.Value)); err != nil {
+			return fmt.Errorf("write %q: %w", w.Key, err)
+		}
 	}
-	if err := txn.Commit(); err != nil {
-		return fmt.Errorf("commit %d: %w", m.last, err)
-	}
-	return nil
+	return txn.Commit()
 }
 
 // settle has Badger take what it does not have yet, if there is room: the next start reads the rest

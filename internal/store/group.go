@@ -170,7 +170,7 @@ func (s *Store) run(g *group, r *request) {
 		g.full = true
 		return
 	default: // a long session that is built again writes most of its records as they were
-		if changed := g.batch.Changed(); s.fits(changed.Size()) {
+		if changed := g.batch.Changed(); needs(changed.Size()) <= maxCommitBytes {
 			g.batch = changed
 		} else {
 			g.batch.Rollback(mark)
@@ -179,7 +179,7 @@ func (s *Store) run(g *group, r *request) {
 	}
 	g.batch.Keep()
 	g.ran = append(g.ran, r)
-	g.full = g.batch.Size().Payload >= s.opt.MaxGroupBytes
+	g.full = g.batch.Size().Payload >= s.opt.MaxGroupBytes || !s.fits(g.batch.Size())
 }
 
 // begin takes the request unless its caller has given up.
@@ -188,6 +188,10 @@ func (r *request) begin() bool {
 	return r.ours
 }
 
+// maxCommitBytes bounds the memory of a commit that Badger has to take in several transactions; see [Store.store].
+const maxCommitBytes = 64 << 20
+
+// fits reports whether one transaction of Badger holds so much.
 func (s *Store) fits(size kv.Size) bool {
 	return size.Entries <= s.limits.entries &&
 		size.Inline+size.Entries*s.limits.entryBytes <= s.limits.inline

@@ -101,10 +101,7 @@ func (s *Store) batchOf(r journal.Record) (*kv.Batch, error) {
 
 // take is [Store.flush] while the store is opened.
 func (s *Store) take(m *memtable, salt uint64) error {
-	if err := s.room.prepare(m.size.Outside); err != nil {
-		return err
-	}
-	if err := errors.Join(s.store(m, salt), s.failure()); err != nil {
+	if err := errors.Join(s.store(m, salt, s.room.prepare), s.failure()); err != nil {
 		return err
 	}
 	s.commit = m.last

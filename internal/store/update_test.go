@@ -116,7 +116,7 @@ func TestABigWriteTakesAGroupOfItsOwn(t *testing.T) {
 			return nil
 		}
 	}
-	errs := together(t, s, many("a", 4000), many("b", 4000), many("c", 20000), many("d", 10))
+	errs := together(t, s, many("a", 4000), many("b", 4000), many("c", 500000), many("d", 10))
 	if errs[0] != nil || errs[1] != nil || !errors.Is(errs[2], store.ErrTooBig) || errs[3] != nil {
 		t.Errorf("Updates = %v, want nil, nil, ErrTooBig, nil", errs)
 	}

@@ -231,18 +231,26 @@ func (b *Batch) set(key []byte, w Write) {
 }
 
 // count adds an entry to the size, or takes it off with sign -1.
-func (b *Batch) count(w Write, sign int) {
+func (b *Batch) count(w Write, sign int) { b.size.count(w, sign, b.inline) }
+
+// With returns the size with one more entry; inline is as in [NewBatch].
+func (s Size) With(w Write, inline int) Size {
+	s.count(w, 1, inline)
+	return s
+}
+
+func (s *Size) count(w Write, sign, inline int) {
 	key, value := len(w.Key), len(w.Value)+Overhead
 	if w.Deleted {
 		value = 0
 	}
-	b.size.Entries += sign
-	b.size.Payload += sign * (key + value)
-	if outside := Outside(key, value, b.inline); outside > 0 {
-		b.size.Outside += sign * outside
+	s.Entries += sign
+	s.Payload += sign * (key + value)
+	if outside := Outside(key, value, inline); outside > 0 {
+		s.Outside += sign * outside
 		value = pointerBytes
 	}
-	b.size.Inline += sign * (key + value)
+	s.Inline += sign * (key + value)
 }
 
 // Outside is the most that an entry takes where values of at least so many bytes are stored, with the

@@ -1,0 +1,350 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/large"
+	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// largeWrite puts the values of one client's write that are too large for ops into files; see package large.
+//
+// Only the commit tells which session an op goes to, and whether the write is refused or a repeat. So the commit runs
+// once to find the files that it needs, is taken back, and runs again when these are on the disk. A refused write
+// leaves no file, and no op is committed before its file is durable.
+type largeWrite struct {
+	files   *fileKeeper
+	packer  large.Packer
+	nonce   string                 // salts the files of commands without an idempotency key
+	needed  map[protocol.File]bool // by the present run of the commit; true: its op is new
+	written map[protocol.File]bool
+}
+
+// errFilesFirst takes a commit back whose files are not on the disk yet.
+var errFilesFirst = errors.New("the files of the write have to be stored first")
+
+// pack returns a command that fits into ops. The command of the caller is not changed.
+func (w *largeWrite) pack(cmd session.Command) (_ session.Command, err error) {
+	if isRollout(cmd.Session) {
+		return cmd, nil // nodes read the versions of a rollout straight from the store
+	}
+	p := packing{largeWrite: w, cmd: &cmd}
+	switch do := cmd.Do.(type) {
+	case session.OpenSession:
+		p.patch("context", &do.Context)
+		cmd.Do = do
+	case session.PatchContext:
+		p.patch("patch", &do.Patch)
+		cmd.Do = do
+	case session.AdjustContext:
+		do.Changes = slices.Clone(do.Changes)
+		for i := range do.Changes { // an element is found by its bytes, so it cannot lie in a file of its own
+			do.Changes[i].Value = large.Quote(do.Changes[i].Value)
+		}
+		cmd.Do = do
+	case session.Append:
+		do.Messages = slices.Clone(do.Messages)
+		for i := range do.Messages {
+			p.draft(&do.Messages[i])
+		}
+		cmd.Do = do
+	case session.EditMessage:
+		p.fit("content", session.MaxMessageBytes, large.Part{JSON: &do.Content}, large.Part{JSON: &do.Metadata})
+		cmd.Do = do
+	case session.CompleteTool:
+		p.fit("result", session.MaxMessageBytes, large.Part{JSON: &do.Result})
+		cmd.Do = do
+	case session.Import:
+		do.Messages, do.Changes = slices.Clone(do.Messages), slices.Clone(do.Changes)
+		for i := range do.Messages {
+			p.draft(&do.Messages[i].Draft)
+		}
+		for i := range do.Changes {
+			p.change(&do.Changes[i])
+		}
+		cmd.Do = do
+	case session.Move, session.RedactMessage, session.EditText, session.ClaimTool, session.ExpireSession, session.SetExpiry,
+		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint:
+	}
+	return cmd, p.err
+}
+
+// packing packs the parts of one command, and keeps the first error.
+type packing struct {
+	*largeWrite
+	cmd *session.Command
+	err error
+}
+
+// admits checks the size of what goes into one op, and chooses the salt if the op needs a file. With an idempotency
+// key every node makes the same file, so a repeat at another node makes the same op.
+func (p *packing) admits(what string, size int) bool {
+	if size <= session.MaxMessageBytes/4 { // it fits even if each of its strings is quoted
+		return true
+	}
+	if most := max(int(p.files.Largest()), session.MaxOpBytes); size > most && p.err == nil {
+		p.err = &session.LimitError{Err: session.ErrTooBig, What: what, Got: size, Max: most}
+	}
+	if p.nonce == "" {
+		p.nonce = rand.Text()
+	}
+	seed := p.nonce
+	if p.cmd.Key != "" {
+		seed = max(p.cmd.Key, p.cmd.KeyToo) + string(p.cmd.Request[:])
+	}
+	p.packer.Salt = fmt.Appendf(nil, "causeway values %x\n", sha256.Sum256([]byte(seed)))
+	return p.err == nil
+}
+
+func (p *packing) fit(what string, room int, parts ...large.Part) {
+	size := 0
+	for _, part := range parts {
+		size += len(*part.JSON)
+	}
+	if p.admits(what, size) {
+		p.packer.Fit(room, parts...)
+	}
+}
+
+func (p *packing) patch(what string, patch *[]byte) {
+	if p.admits(what, len(*patch)) {
+		p.packer.FitPatch(session.MaxMessageBytes, patch)
+	}
+}
+
+func (p *packing) draft(d *session.Draft) {
+	// The id counts at its longest, so that a message is cut in the same way when it is imported under another one.
+	room := session.MaxMessageBytes - 2*session.MaxNameBytes - len(d.Role) - len(d.Name) - len(d.ToolCallID)
+	p.fit("message", room, large.Part{JSON: &d.Content}, large.Part{JSON: &d.ToolCalls}, large.Part{JSON: &d.Metadata},
+		large.Part{JSON: &d.More, Object: true})
+}
+
+func bytesOf(raw *json.RawMessage) *[]byte { return (*[]byte)(raw) }
+
+// change packs a change of an import. It replaces what the change points to by copies.
+func (p *packing) change(c *session.CopiedChange) {
+	if c.Edit != nil {
+		c.Edit = new(*c.Edit)
+		p.fit("content", session.MaxMessageBytes, large.Part{JSON: bytesOf(&c.Edit.Content)}, large.Part{JSON: bytesOf(&c.Edit.Metadata)})
+	}
+	if c.Tool != nil {
+		c.Tool = new(*c.Tool)
+		p.fit("result", session.MaxMessageBytes, large.Part{JSON: bytesOf(&c.Tool.Result)})
+	}
+	if c.Again != nil {
+		c.Again = new(*c.Again)
+		m := &c.Again.Message
+		d := session.Draft{Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID,
+			Content: m.Content, ToolCalls: m.ToolCalls, Metadata: m.Metadata, More: m.More}
+		p.draft(&d)
+		m.Content, m.ToolCalls, m.Metadata, m.More = d.Content, d.ToolCalls, d.Metadata, d.More
+	}
+	if len(c.Set) > 0 {
+		c.Set = p.values(c.Set)
+	}
+	if len(c.Insert) > 0 {
+		quoted := map[string][]json.RawMessage{}
+		for path, elements := range c.Insert {
+			for _, element := range elements {
+				quoted[path] = append(quoted[path], large.Quote(element))
+			}
+		}
+		c.Insert = quoted
+	}
+}
+
+// values packs the values of a context that one op sets.
+func (p *packing) values(byPath map[string]json.RawMessage) map[string]json.RawMessage {
+	paths, room := make([]string, 0, len(byPath)), session.MaxMessageBytes
+	for path := range byPath {
+		paths, room = append(paths, path), room-len(path)-leafBytes
+	}
+	slices.Sort(paths)
+	parts := make([]large.Part, len(paths))
+	for i, path := range paths {
+		parts[i].JSON = new([]byte(byPath[path]))
+	}
+	p.fit("context", room, parts...)
+	packed := make(map[string]json.RawMessage, len(paths))
+	for i, path := range paths {
+		packed[path] = *parts[i].JSON
+	}
+	return packed
+}
+
+// leafBytes is the most that a value of a context takes in an op beside its path and itself.
+const leafBytes = 12
+
+// packedWriting packs each command of a commit, and reads large values.
+type packedWriting struct {
+	loop.Writing
+	*largeRead
+	large *largeWrite
+}
+
+func (p packedWriting) Write(cmd session.Command) (drive.Answer, error) {
+	cmd, err := p.large.pack(cmd)
+	if err != nil {
+		return drive.Answer{}, err
+	}
+	return p.Writing.Write(cmd)
+}
+
+// filesOf yields the files that hold values of an op.
+func filesOf(op *session.Op) iter.Seq[protocol.File] {
+	return func(yield func(protocol.File) bool) {
+		for _, text := range op.JSON() {
+			for ref := range large.Refs(text) {
+				if !yield(protocol.File{Space: op.Space, Session: op.Session, ID: ref.File}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// note takes the files of a command that was carried out in the commit.
+func (w *largeWrite) note(a *drive.Answer) {
+	for i := range a.Ops {
+		for f := range filesOf(&a.Ops[i]) {
+			if w.needed == nil {
+				w.needed = map[protocol.File]bool{}
+			}
+			w.needed[f] = w.needed[f] || !a.Replayed
+		}
+	}
+}
+
+// lacking lists the files that the new ops need and that this write has not stored.
+func (w *largeWrite) lacking() (list []protocol.File) {
+	for f, fresh := range w.needed {
+		if fresh && !w.written[f] {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+// commit carries out update, and stores the files that its ops need before. update calls ready as the last step of its
+// transaction. from is the session that the write was addressed to.
+func (w *largeWrite) commit(ctx context.Context, from string, update func(ready func() error) error) error {
+	err := update(func() error {
+		if len(w.lacking()) > 0 {
+			return errFilesFirst
+		}
+		return nil
+	})
+	if !errors.Is(err, errFilesFirst) {
+		return err
+	}
+	w.files.storing.Add(1)
+	defer w.files.storing.Add(-1)
+	defer w.send()
+	if err := w.store(ctx, from, true); err != nil {
+		return err
+	}
+	// Other values than in the first run are rare: they come from a Redis command that builds on what another client has
+	// just changed. Storing them here holds up other writes, but a third run could meet the same again.
+	return update(func() error { return w.store(ctx, from, false) })
+}
+
+// store writes the lacking files to the disk.
+func (w *largeWrite) store(ctx context.Context, from string, mayWait bool) error {
+	for _, f := range w.lacking() {
+		content, err := w.content(ctx, f, from, mayWait)
+		if err != nil {
+			return err
+		}
+		size, readers := 0, make([]io.Reader, len(content))
+		for i, part := range content {
+			size, readers[i] = size+len(part), bytes.NewReader(part)
+		}
+		if err := w.files.roomFor(0); err != nil { // before the session gets a directory
+			return w.files.told(err)
+		}
+		if _, _, err := w.files.disk.Put(f.Space, f.Session, io.MultiReader(readers...), int64(size), f.ID); err != nil {
+			return w.files.told(err)
+		}
+		if w.written == nil {
+			w.written = map[protocol.File]bool{}
+		}
+		w.written[f] = true
+	}
+	return nil
+}
+
+// content gives the bytes of a file. One that this write has not packed belongs to a late write, which is carried over
+// from a cleared session to the next one.
+func (w *largeWrite) content(ctx context.Context, f protocol.File, from string, mayWait bool) ([][]byte, error) {
+	if content, ok := w.packer.Files[f.ID]; ok {
+		return content, nil
+	}
+	f.Session = from
+	defer w.files.pin(f)()
+	if mayWait && !w.files.disk.Holds(f) {
+		if err := w.files.get(ctx, f); err != nil {
+			return nil, err
+		}
+	}
+	size, err := w.files.disk.Size(f)
+	if err != nil {
+		return nil, w.files.told(err)
+	}
+	content, _, err := w.files.disk.ReadPart(f, 0, int(size))
+	return [][]byte{content}, w.files.told(err)
+}
+
+// send has the stored files brought to the core. That begins after the commit, so that they go behind their ops.
+func (w *largeWrite) send() {
+	for f := range w.written {
+		if size, err := w.files.disk.Size(f); err == nil { // else it was erased or found damaged meanwhile
+			w.files.stored(f, size)
+		}
+		w.files.changed(f.Space, f.Session)
+	}
+}
+
+// awaitCore waits until the core's quorum has the files of the write, and says why if it does not have them in time.
+func (w *largeWrite) awaitCore(ctx context.Context) (fallback string) {
+	if len(w.needed) == 0 {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, w.files.node.cfg.CoreTimeout)
+	defer cancel()
+	tick := time.NewTicker(largePoll)
+	defer tick.Stop()
+	for f := range w.needed {
+		for !w.files.atCore(f) {
+			select {
+			case <-tick.C:
+			case <-ctx.Done():
+				return fallbackTimeout
+			}
+		}
+	}
+	return ""
+}
+
+// largePoll is the time between two looks at whether a file has reached the core.
+const largePoll = 5 * time.Millisecond
+
+// atCore reports whether this node has no reason to think that the core's quorum lacks a file.
+func (k *fileKeeper) atCore(f protocol.File) bool {
+	if cores := k.node.cfg.Cores; cores > 0 {
+		return k.cores(f) > cores/2
+	}
+	return !k.disk.Waits(f)
+}
