@@ -28,7 +28,7 @@ const (
 	unheardRounds  = 6                // that a refusal is doubted while some node does not answer: some seconds
 	dialPatience   = 5 * time.Second  // until a connection stands
 	answerPatience = 30 * time.Second // until an answer begins
-	maxAnswerBytes = 512 << 20        // a page of 1,000 messages of the largest size fits
+	maxAnswerBytes = 512 << 20        // several times a page, a whole context, or a file of the usual limit
 	problemBytes   = 64 << 10
 	maxIdle        = 1024 // connections that are kept; there are as many as calls were made at a time
 )

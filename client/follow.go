@@ -26,10 +26,10 @@ import (
 const (
 	silence        = 30 * time.Second // a node sends something each 20 s
 	pollWait       = 20 * time.Second // of a long poll; below answerPatience
-	maxEventBytes  = 16 << 20
-	sessionAwaited = "5m" // how long a node is to wait for a session that it does not have
-	barredRounds   = 16   // that a refusal on the way to the nodes is waited out: a quarter of a minute
-	longSince      = 2000 // bytes of a version that goes into a body: proxies take addresses of 8,000 or less
+	maxEventBytes  = maxAnswerBytes   // a change may hold a value as large as a file
+	sessionAwaited = "5m"             // how long a node is to wait for a session that it does not have
+	barredRounds   = 16               // that a refusal on the way to the nodes is waited out: a quarter of a minute
+	longSince      = 2000             // bytes of a version that goes into a body: proxies take addresses of 8,000 or less
 )
 
 // Follow yields every change of the session behind since, once, each after all

@@ -139,8 +139,8 @@ func jsonArg(name, text string) (json.RawMessage, error) {
 	return json.RawMessage(text), nil
 }
 
-// maxInput bounds a message read from standard input; the node's own limit is lower.
-const maxInput = 1 << 20
+// maxInput bounds a message read from standard input: it is the usual limit of a node.
+const maxInput = 64 << 20
 
 func sessionAppend(ctx context.Context, args []string, std streams) error {
 	var w writeFlags

@@ -32,9 +32,6 @@ func (a *api) bodyLimit(call string) int {
 // largeBody returns how large a body with large values may be: as a file and the JSON around it, unless that is more
 // than a client may hold. Such a body would be told to try again for ever.
 func (a *api) largeBody() int {
-	if a.files == nil {
-		return MaxBodyBytes
-	}
 	share := int64(a.budget.Size()) * 3 / 8 // a client alone has half of the budget
 	return int(max(MaxBodyBytes, min(a.files.Largest()+MaxBodyBytes, share)))
 }
@@ -42,10 +39,7 @@ func (a *api) largeBody() int {
 // checkSizes refuses a message that is larger than a file may be.
 func (a *api) checkSizes(do session.Action) error {
 	check := func(at string, size, most int) error {
-		if a.files != nil {
-			most = max(most, int(a.files.Largest()))
-		}
-		if size > most {
+		if most = max(most, int(a.files.Largest())); size > most {
 			return problem("message_too_large", "%s is %d bytes", at, size).at(at).limit(most)
 		}
 		return nil

@@ -32,6 +32,8 @@ func table() []section {
 	return []section{
 		{"Requests", append([]limit{
 			{"a body", size(httpapi.MaxBodyBytes), "`body_too_large`"},
+			{"a body that may carry [large values](API.md#large-values)", "`limits.file_bytes` and " + size(httpapi.MaxBodyBytes) +
+				" more; at most three eighths of the memory for requests", "`body_too_large`"},
 			{"nesting of JSON", count(session.MaxJSONDepth) + " levels", "`too_deep`"},
 			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
 			{"a long poll", span(httpapi.MaxWait), "ends then"},

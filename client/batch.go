@@ -1,0 +1,39 @@
+package client
+
+import (
+	"context"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+type drafts struct {
+	Messages []Draft `json:"messages"`
+}
+
+// AppendAll appends up to [session.MaxAppendMessages] messages in one commit: all or none.
+func (s *Session) AppendAll(ctx context.Context, list []Draft) ([]session.Message, error) {
+	var answer struct{ Messages []session.Message }
+	err := s.write(ctx, "/messages", drafts{list}, &answer)
+	return answer.Messages, err
+}
+
+// Replace clears the session and appends up to [session.MaxAppendMessages] messages in one commit. After an error or a
+// crash the node has the old history or the new one. Clearing also removes the context and the texts, and needs the
+// right to erase.
+func (s *Session) Replace(ctx context.Context, list []Draft) error {
+	type write struct {
+		Session string  `json:"session"`
+		Type    string  `json:"type"`
+		Body    *drafts `json:"body,omitempty"`
+	}
+	writes := []write{{Session: s.ID, Type: "clear"}}
+	if len(list) > 0 {
+		writes = append(writes, write{s.ID, "append", &drafts{list}})
+	}
+	call, err := s.post("", map[string][]write{"writes": writes})
+	if err != nil {
+		return err
+	}
+	call.Path = Path(s.Space, "", "/batch")
+	return s.client.Do(ctx, call, nil)
+}
