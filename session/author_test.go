@@ -57,7 +57,7 @@ func TestRefusals(t *testing.T) {
 		{"adjust ended", Command{Session: "ended", Do: add("/n", 1)}, ErrSessionEnded},
 		{"edit in ended", Command{Session: "ended", Do: EditMessage{ID: "x", Content: []byte(`1`)}}, ErrSessionEnded},
 		{"no messages", Command{Session: "s", Do: Append{}}, ErrInvalid},
-		{"many messages", Command{Session: "s", Do: Append{Messages: make([]Draft, 10_000)}}, ErrTooBig},
+		{"many messages", Command{Session: "s", Do: Append{Messages: make([]Draft, MaxAppendMessages+1)}}, ErrTooBig},
 		{"no role", Command{Session: "s", Do: one(Draft{})}, ErrInvalid},
 		{"long role", Command{Session: "s", Do: one(Draft{Role: long})}, ErrTooBig},
 		{"big message", Command{Session: "s", Do: one(Draft{Role: "user", Content: big})}, ErrTooBig},
