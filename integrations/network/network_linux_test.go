@@ -85,6 +85,23 @@ func TestWaysOut(t *testing.T) {
 		s.work(func() { front.kill(); s.nginx() })
 	})
 
+	// The proxy confirms a long message at once, and needs 25 s to pass it on.
+	t.Run("thin link behind the proxy", func(t *testing.T) {
+		t.Parallel()
+		s := newSite(t, causeway, "", "")
+		s.gateway.must(nil, strings.Fields("tc qdisc add dev core root tbf rate 64kbit burst 4kb latency 400ms")...)
+		s.tinyproxy(7201)
+		s.join(s.invite("10.0.0.5:7201"), proxyEnv(password))
+		s.edge = s.shop.start([]string{proxyEnv(password)}, s.node("edge", "till-1", "--compress", "off")...)
+		s.attached()
+		s.post(s.shop, edgeAPI+"/v1/spaces/default/sessions", "application/json", []byte(`{"id":"talk"}`))
+		s.post(s.shop, edgeAPI+talk+"/messages", "application/json", fmt.Appendf(nil, `{"role":"user","content":"%200000s"}`, "the end"))
+		s.await("the long message has arrived", func() bool {
+			_, messages := s.core.call("GET", coreAPI+talk+"/messages", "", nil)
+			return bytes.Contains(messages, []byte("the end"))
+		})
+	})
+
 	t.Run("idle behind nginx", func(t *testing.T) {
 		t.Parallel()
 		s := newSite(t, causeway, "10.1.0.1 core.example.com", "")

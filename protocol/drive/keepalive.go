@@ -30,8 +30,7 @@ func (p *Pulse) Beat(read, taken int64) (silent int) {
 // enough, since the connection repeats what got lost. The zero value asks all the time.
 type Keepalive struct {
 	Idle int // intervals without a word after which it asks
-	// Relayed says that the connection ends at a proxy, which confirms bytes long before it has passed them on. A question may
-	// then wait in the proxy's buffer although nothing seems to go out.
+	// Relayed says that the connection ends at a proxy, which confirms bytes long before it has passed them on.
 	Relayed bool
 
 	pulse   Pulse
@@ -46,6 +45,25 @@ type Keepalive struct {
 	answers int64
 	open    bool // nothing has come since the last write, see Unanswered
 	owed    bool // the last interval ended so, after a small write
+	relay   relay
+}
+
+// relay estimates how much a proxy has passed on. An answer proves that everything before its question has arrived. Beyond that
+// the proxy is taken to be behind a thin link, so that a question which waits in its buffer does not end the connection.
+type relay struct {
+	passed  int64
+	open    int64 // questions without an answer
+	askedAt int64 // bytes that were written before the last question
+}
+
+// pass is called once an interval with how many bytes the proxy has confirmed, and how many answers are new.
+func (r *relay) pass(taken, answers int64) (passed int64) {
+	r.passed += smallWrite
+	if r.open = max(r.open-answers, 0); answers > 0 && r.open == 0 {
+		r.passed = max(r.passed, r.askedAt)
+	}
+	r.passed = min(r.passed, taken)
+	return r.passed
 }
 
 // smallWrite is how much even a thin link passes on within an interval. Behind more than that
@@ -76,10 +94,13 @@ const tripEvery = 5
 // written to it, and were confirmed by the other end, and how many questions were answered. It says whether to ask now, and for
 // how many intervals in a row there was no life after a question.
 func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent int) {
+	if k.Relayed {
+		taken = k.relay.pass(taken, answers-k.answers)
+	}
 	switch {
 	case answers > k.answers || read >= k.pulse.read+fewBytes:
 		k.waits, k.deaf = false, 0
-	case k.waits && (k.Relayed || taken >= k.pulse.taken+LeastBytes):
+	case k.waits && taken >= k.pulse.taken+LeastBytes:
 		k.deaf++
 	case k.waits:
 		k.deaf += deafAlready
@@ -98,6 +119,7 @@ func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent 
 		k.silent++
 	case k.Idle <= 1, busy && k.since >= tripEvery, !lively && (said || k.quiet >= k.Idle):
 		k.asked, k.waits, k.since, ask = true, true, 0, true
+		k.relay.open, k.relay.askedAt = k.relay.open+1, written
 	}
 	return ask, max(k.silent, k.deaf/deafFactor)
 }

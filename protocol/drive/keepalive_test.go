@@ -77,12 +77,15 @@ func TestKeepalive(t *testing.T) {
 	if n := die(&lostOut, func() { lostOut.read += 50; lostOut.written += 100; lostOut.taken += 100 }); n > idle+5 {
 		t.Errorf("without an answer for %d intervals while heartbeats came", n)
 	}
-	relayed, cut := *c, *c // the same behind a proxy, whose buffer may hold the question
-	relayed.k.Relayed, cut.k.Relayed = true, true
-	if n := die(&relayed, func() { relayed.read += 50; relayed.written += 100; relayed.taken += 100 }); n < 4*deafFactor || n > 4*deafFactor+2*idle {
-		t.Errorf("behind a proxy without an answer for %d intervals while heartbeats came", n)
+	relayed := &conn{k: Keepalive{Idle: idle, Relayed: true}} // a proxy takes a long message at once, and passes it on slowly
+	live(relayed, 30)
+	relayed.written, relayed.taken = relayed.written+50*smallWrite, relayed.taken+50*smallWrite
+	buffered := *relayed
+	if n := die(&buffered, func() {}); n < 50 || n > 50+idle+5 {
+		t.Errorf("behind a proxy that holds 50 intervals of bytes, silent for %d intervals", n)
 	}
-	if n := die(&cut, func() { cut.written += 100 }); n > 5 {
+	live(relayed, 2*tripEvery) // answers show that the proxy holds nothing
+	if n := die(relayed, func() { relayed.written += 100 }); n > 5 {
 		t.Errorf("behind a proxy used and dead for %d intervals", n)
 	}
 	thin := *c // a long message comes slowly, and the answer behind it
