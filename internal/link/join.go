@@ -39,7 +39,35 @@ func Join(ctx context.Context, data, invitation, name string) (*credentials.Set,
 	}
 	var root atomic.Pointer[x509.Certificate] // the same at all core nodes: the invitation has its fingerprint
 	d := newDialer(ctx, credentials.ToJoin(i, root.Store), ProxyFromEnvironment())
-	var failed error
+	told, err := askAround(ctx, d, i, question)
+	for round := 1; round < joinRounds && errors.Is(err, errUndecided); round++ {
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(joinPause):
+		}
+		var again error
+		if told, again = askAround(ctx, d, i, question); again == nil || ctx.Err() == nil { // else the earlier error says more
+			err = again
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	j.Root = root.Load()
+	return j.Take(told)
+}
+
+// When a core node has just failed, the others need some seconds to elect a leader.
+const (
+	joinRounds = 10
+	joinPause  = time.Second
+)
+
+var errUndecided = errors.New("it cannot decide now")
+
+// askAround asks the core nodes of an invitation in the order in which they answer, until one decides.
+func askAround(ctx context.Context, d dialer, i trust.Invitation, question []byte) (told trust.JoinTold, failed error) {
 	for left := i.Cores; len(left) > 0; {
 		c, won, errs := firstOf(ctx, left, addressHeadStart, func(ctx context.Context, addr string) (*dialled, error) {
 			c, err := d.dial(ctx, addr)
@@ -49,18 +77,17 @@ func Join(ctx context.Context, data, invitation, name string) (*credentials.Set,
 			return c, nil
 		}, (*dialled).discard)
 		if won < 0 {
-			return nil, errors.Join(failed, errors.Join(errs...))
+			return told, errors.Join(failed, errors.Join(errs...))
 		}
 		addr := left[won]
 		left = slices.Delete(slices.Clone(left), won, won+1) // attempts that lost may still read the old one
-		told, err := askToJoin(ctx, c, addr, i, question, len(left) > 0)
+		answer, err := askToJoin(ctx, c, addr, i, question, len(left) > 0)
 		if err == nil {
-			j.Root = root.Load()
-			return j.Take(told)
+			return answer, nil
 		}
 		failed = errors.Join(failed, err)
 	}
-	return nil, failed
+	return told, failed
 }
 
 // joinPatience is how long one core node may take to answer while others are left to ask.
@@ -85,8 +112,11 @@ func askToJoin(ctx context.Context, c *dialled, addr string, i trust.Invitation,
 	if err := json.Unmarshal(answer, &told); err != nil {
 		return told, fmt.Errorf("answer of %s: %w", addr, err)
 	}
-	if err := told.Err(); err != nil && (trust.JoinCode(err) == "" || errors.Is(err, trust.ErrUnknownInvitation)) {
+	switch err := told.Err(); {
+	case errors.Is(err, trust.ErrUnknownInvitation):
 		return told, fmt.Errorf("core node at %s: %w", addr, err)
+	case err != nil && trust.JoinCode(err) == "":
+		return told, fmt.Errorf("core node at %s: %w: %w", addr, errUndecided, err)
 	}
 	return told, nil
 }

@@ -27,6 +27,7 @@ import (
 // secureNATS is a NATS server with the certificate of a core node.
 type secureNATS struct {
 	addr   string
+	root   *x509.Certificate
 	client *tls.Config
 	names  chan string // that clients sent by SNI
 }
@@ -55,7 +56,7 @@ func startSecureNATS(t *testing.T) secureNATS {
 	if !s.ReadyForConnections(linkPatience) {
 		t.Fatal("nats server is not ready")
 	}
-	return secureNATS{addr: s.Addr().String(), client: own.ToCore(), names: names}
+	return secureNATS{addr: s.Addr().String(), root: own.Root, client: own.ToCore(), names: names}
 }
 
 // closedAddress has a host name, and nobody listens there.

@@ -94,8 +94,10 @@ const tripEvery = 5
 // written to it, and were confirmed by the other end, and how many questions were answered. It says whether to ask now, and for
 // how many intervals in a row there was no life after a question.
 func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent int) {
+	unproven := false // the proxy may hold bytes, and no question is on its way to find out
 	if k.Relayed {
-		taken = k.relay.pass(taken, answers-k.answers)
+		passed := k.relay.pass(taken, answers-k.answers)
+		taken, unproven = passed, taken-passed > smallWrite && k.relay.open == 0
 	}
 	switch {
 	case answers > k.answers || read >= k.pulse.read+fewBytes:
@@ -117,7 +119,7 @@ func (k *Keepalive) Beat(read, written, taken, answers int64) (ask bool, silent 
 	switch {
 	case k.asked:
 		k.silent++
-	case k.Idle <= 1, busy && k.since >= tripEvery, !lively && (said || k.quiet >= k.Idle):
+	case k.Idle <= 1, unproven, busy && k.since >= tripEvery, !lively && (said || k.quiet >= k.Idle):
 		k.asked, k.waits, k.since, ask = true, true, 0, true
 		k.relay.open, k.relay.askedAt = k.relay.open+1, written
 	}

@@ -84,7 +84,7 @@ func TestKeepalive(t *testing.T) {
 	if n := die(&buffered, func() {}); n < 50 || n > 50+idle+5 {
 		t.Errorf("behind a proxy that holds 50 intervals of bytes, silent for %d intervals", n)
 	}
-	live(relayed, 2*tripEvery) // answers show that the proxy holds nothing
+	live(relayed, 2) // it asks at once, and the answer shows that the proxy holds nothing
 	if n := die(relayed, func() { relayed.written += 100 }); n > 5 {
 		t.Errorf("behind a proxy used and dead for %d intervals", n)
 	}
