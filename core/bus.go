@@ -157,6 +157,9 @@ func (b *Bus) startServer(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("core: nats server options: %w", err)
 	}
+	if err := b.dropSingleStreams(); err != nil {
+		return err
+	}
 	srv.SetLoggerV2(b.lg, false, false, false)
 	b.srv, b.system.srv = srv, srv
 	srv.Start()

@@ -117,10 +117,15 @@ func next(ctx context.Context, b *Bus, subject string, n int) int {
 // clusterOfThree starts three buses, and waits until all are ready: one alone has no quorum.
 func clusterOfThree(t *testing.T) (configs []BusConfig, buses []*Bus, stops []func() error) {
 	t.Helper()
+	return clusterIn(t, t.TempDir(), t.TempDir(), t.TempDir())
+}
+
+func clusterIn(t *testing.T, dirs ...string) (configs []BusConfig, buses []*Bus, stops []func() error) {
+	t.Helper()
 	addrs := freeAddresses(t, 3)
 	configs, buses, stops = make([]BusConfig, 3), make([]*Bus, 3), make([]func() error, 3)
 	for i := range 3 {
-		c := testConfig(t.TempDir())
+		c := testConfig(dirs[i])
 		c.Name = fmt.Sprintf("core-%d", i+1)
 		c.Replicas, c.ClusterListen, c.Peers = 3, addrs[i], []string{addrs[(i+1)%3]} // the others tell of the rest
 		b, err := StartBus(t.Context(), c)

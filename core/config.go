@@ -209,7 +209,7 @@ func (c Config) alone(own *credentials.Set) error {
 	if c.Nodes() > 1 {
 		return nil
 	}
-	_, err := os.Stat(filepath.Join(c.Data, "streams", "jetstream", "$SYS", "_js_", "_meta_"))
+	_, err := os.Stat(filepath.Join(raftDir(filepath.Join(c.Data, "streams")), "_meta_"))
 	if joined := own != nil && own.Settings.Invitation != ""; err != nil && !joined {
 		return nil
 	}

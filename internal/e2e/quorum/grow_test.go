@@ -15,7 +15,7 @@ import (
 // new nodes begins with a backup of the first. Nothing is lost, the new nodes get everything, and any
 // one of them may then die.
 func TestGrownCluster(t *testing.T) {
-	t.Parallel() // it waits most of its time, until JetStream has cleared the old streams
+	t.Parallel()
 	f := e2etest.NewFleet(t, 1, 1)
 	e2etest.Call(t, "POST", f.Edges[0].URL()+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
 	for range 20 {
