@@ -1,11 +1,13 @@
 package link
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/lxzan/gws"
@@ -100,10 +102,14 @@ type stream struct {
 	socket   *gws.Conn
 	in       *io.PipeReader
 	received *io.PipeWriter // blocks until in is read, so at most one message is held
+
+	ended       chan struct{} // closed when the read loop has ended
+	why         error         // it ended; set before ended is closed
+	writeFailed atomic.Bool
 }
 
 func newStream(below net.Conn) *stream {
-	s := &stream{Conn: below}
+	s := &stream{Conn: below, ended: make(chan struct{})}
 	s.in, s.received = io.Pipe()
 	return s
 }
@@ -117,8 +123,10 @@ func (s *stream) start(socket *gws.Conn) {
 	go func() {
 		defer func() {
 			if r := recover(); r != nil { // the library panics on a frame whose length has its top bit set
-				s.received.CloseWithError(fmt.Errorf("malformed WebSocket frame: %v", r))
+				s.why = fmt.Errorf("malformed WebSocket frame: %v", r)
 			}
+			s.received.CloseWithError(s.why)
+			close(s.ended)
 		}()
 		socket.ReadLoop()
 	}()
@@ -129,6 +137,10 @@ func (s *stream) Read(b []byte) (int, error) { return s.in.Read(b) }
 func (s *stream) Write(b []byte) (n int, err error) {
 	for piece := range slices.Chunk(b, writePiece) {
 		if err := s.socket.WriteMessage(gws.OpcodeBinary, piece); err != nil {
+			if !s.writeFailed.Swap(true) && errors.Is(err, net.ErrClosed) {
+				<-s.ended // the read loop has closed the connection, or Close has, and the loop knows the reason
+				err = s.why
+			}
 			return n, err
 		}
 		n += len(piece)
@@ -162,5 +174,5 @@ func (streamEvents) OnPing(socket *gws.Conn, payload []byte) {
 }
 
 func (streamEvents) OnClose(socket *gws.Conn, err error) {
-	streamOf(socket).received.CloseWithError(err)
+	streamOf(socket).why = err
 }
