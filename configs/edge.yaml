@@ -69,6 +69,11 @@ guest_idle: 10m
 # See docs/operations/edges.md, "Less history at an edge".
 history: 0s
 
+# How many bytes of files are kept here. Above that, files that the core has are removed,
+# the least recently used first. With 0 that happens only when the disk runs short.
+# See docs/operations/files.md.
+file_cache: 0
+
 # Whether versions that name many origins are shortened: short, long or auto. It counts only
 # without a core; else the core decides. See docs/API.md, "Versions".
 versions: auto

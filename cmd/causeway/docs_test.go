@@ -116,6 +116,7 @@ func TestDocs(t *testing.T) {
 			case e.file != "" && e.page == loginPage: // TestLoginExample runs it
 			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
 			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs and TestSoakRestoreWithOneKey run it
+			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
 			case e.notRun != "":
 				left++
 				t.Logf("%s is not run: %s", &e, e.notRun)

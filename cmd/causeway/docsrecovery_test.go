@@ -90,6 +90,7 @@ type fleet struct {
 
 type machine struct {
 	dir, api, cluster string
+	env               []string
 	node              *exec.Cmd // nil: it does not run
 }
 
@@ -102,8 +103,8 @@ type photo struct {
 // fleetPatience is how long one step may take.
 const fleetPatience = 3 * time.Minute
 
-// newFleet starts a core of three.
-func newFleet(t *testing.T) *fleet {
+// noMachines returns a fleet in which nothing runs yet.
+func noMachines(t *testing.T) *fleet {
 	t.Helper()
 	f := &fleet{t: t, root: t.TempDir(), hosts: map[string]*machine{}}
 	f.bin = filepath.Dir(commandHere(t, filepath.Join(f.root, "bin")))
@@ -118,6 +119,13 @@ func newFleet(t *testing.T) *fleet {
 			}
 		}
 	})
+	return f
+}
+
+// newFleet starts a core of three.
+func newFleet(t *testing.T) *fleet {
+	t.Helper()
+	f := noMachines(t)
 	f.does("core-1$ causeway cluster found acme --config core.yaml")
 	f.does("core-1$ causeway core --config core.yaml")
 	for _, name := range []string{"core-2", "core-3"} {
@@ -166,7 +174,7 @@ func (f *fleet) command(ctx context.Context, host, line string) *exec.Cmd {
 	line = clusterAddress.ReplaceAllStringFunc(line, func(addr string) string { return f.host(strings.TrimSuffix(addr, ":7301")).cluster })
 	cmd := exec.CommandContext(ctx, "bash", "-c", "exec "+strings.ReplaceAll(line, "cwi_…", f.invitation))
 	cmd.Dir = f.host(host).dir
-	cmd.Env = append(os.Environ(), "PATH="+f.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = slices.Concat(os.Environ(), f.host(host).env, []string{"PATH=" + f.bin + string(os.PathListSeparator) + os.Getenv("PATH")})
 	return cmd
 }
 
