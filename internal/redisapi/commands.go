@@ -55,4 +55,7 @@ var commands = map[string]entry{
 	"expiretime": {expireTime(time.Second), 1, 1, false}, "pexpiretime": {expireTime(time.Millisecond), 1, 1, false},
 	"touch": {exists, 1, -1, false}, "randomkey": {randomkey, 0, 0, false},
 	"rename": {rename(false), 2, 2, true}, "renamenx": {rename(true), 2, 2, true}, "copy": {copyKey, 2, -1, true},
+	"sort": {sortKey(true), 1, -1, true}, "sort_ro": {sortKey(false), 1, -1, false},
+
+	"pfadd": {pfadd, 1, -1, true}, "pfcount": {pfcount, 1, -1, false}, "pfmerge": {pfmerge, 1, -1, true},
 }

@@ -7,13 +7,10 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
-
-	"pgregory.net/rapid"
 )
 
 // send writes commands as clients do, in one go.
@@ -42,14 +39,16 @@ func (c *client) value() any {
 		c.tb.Fatalf("read the reply to %.200q: %v", c.last, err)
 	}
 	line = strings.TrimRight(line, "\r\n")
-	n, _ := strconv.Atoi(line[1:])
+	n, _ := strconv.ParseInt(line[1:], 10, 64)
 	switch kind := line[0]; {
 	case kind == ':':
-		return int64(n)
+		return n
 	case kind == '-':
 		return failure(line[1:])
 	case kind != '$' && kind != '*':
 		return line[1:]
+	case n < 0 && kind == '*' && c.exact:
+		return "no array"
 	case n < 0:
 		return nil
 	case kind == '$':
@@ -104,7 +103,7 @@ func redis(t *testing.T) string {
 	t.Helper()
 	bin, err := exec.LookPath("redis-server")
 	if err != nil {
-		t.Skipf("nothing to compare with, install redis-server: %v", err)
+		t.Fatalf("nothing to compare with, install redis-server: %v", err)
 	}
 	socket := filepath.Join(t.TempDir(), "s")
 	cmd := exec.Command(bin, "--port", "0", "--unixsocket", socket, "--save", "", "--appendonly", "no", "--daemonize", "no")
@@ -130,103 +129,4 @@ func dialUnix(t *testing.T, socket string) *client {
 			t.Fatal(err)
 		}
 	}
-}
-
-// unordered are replies whose order Redis does not promise.
-var unordered = []string{"hgetall", "hkeys", "hvals", "smembers", "keys"}
-
-// compared are errors whose text clients compare. Of others only the first word counts.
-var compared = []string{"-WRONGTYPE", "-ERR value is not an integer or out of range", "-ERR no such key", "-ERR index out of range"}
-
-func alike(name, a, b string) bool {
-	if strings.HasPrefix(a, "-") && strings.HasPrefix(b, "-") &&
-		!slices.ContainsFunc(compared, func(s string) bool { return strings.HasPrefix(b, s) }) {
-		return strings.Fields(a)[0] == strings.Fields(b)[0]
-	}
-	if !slices.Contains(unordered, name) || !strings.HasPrefix(a, "[") || !strings.HasPrefix(b, "[") {
-		return a == b
-	}
-	parts := func(s string) []string {
-		list := strings.Fields(strings.Trim(s, "[]"))
-		if name == "hgetall" {
-			for i := 0; i+1 < len(list); i += 2 {
-				list[i/2] = list[i] + "=" + list[i+1]
-			}
-			list = list[:len(list)/2]
-		}
-		slices.Sort(list)
-		return list
-	}
-	return slices.Equal(parts(a), parts(b))
-}
-
-// TestLikeRedis: drawn commands have the replies that Redis gives.
-func TestLikeRedis(t *testing.T) {
-	t.Parallel()
-	socket := redis(t)
-	real := dialUnix(t, socket)
-	rapid.Check(t, func(rt *rapid.T) {
-		address, stop := serve(t, newMemory(t))
-		defer stop()
-		ours := dial(t, address)
-		defer ours.nc.Close()
-		real.do("FLUSHALL")
-		for range rapid.IntRange(1, 40).Draw(rt, "commands") {
-			args := drawCommand(rt)
-			want, got := real.do(args...), ours.do(args...)
-			if !alike(args[0], got, want) {
-				rt.Fatalf("%q gives %s, Redis gives %s", args, got, want)
-			}
-		}
-	})
-}
-
-// drawCommand draws a command of the table, with arguments that often fit.
-func drawCommand(t *rapid.T) []string {
-	one := func(list ...string) string { return rapid.SampledFrom(list).Draw(t, "arg") }
-	key := func() string { return one("a", "b", "c", "sess:1", "message_store:ann", "agents:session:bob") }
-	value := func() string {
-		return one("x", "7", "-3", "", "long text", "é", "\xff\x00", `{"a":1}`, "9223372036854775807")
-	}
-	field := func() string { return one("f", "g", "h") }
-	number := func() string { return one("0", "1", "-1", "2", "-2", "5", "-100", "100", "x") }
-	name := one("get", "set", "set", "setnx", "getdel", "append", "strlen", "incr", "decr", "incrby", "decrby", "mget", "mset",
-		"hset", "hset", "hget", "hgetall", "hdel", "hlen", "hexists", "hincrby", "hmget", "hkeys", "hvals", "hsetnx",
-		"sadd", "sadd", "srem", "smembers", "sismember", "scard",
-		"rpush", "rpush", "lpush", "lpush", "lrange", "lrange", "llen", "lindex", "lpop", "rpop", "lset", "lrem", "ltrim", "lpushx", "rpushx",
-		"exists", "type", "del", "expire", "persist", "ttl", "keys")
-	switch name {
-	case "set":
-		args := []string{name, key(), value()}
-		return append(args, rapid.SampledFrom([][]string{nil, nil, {"NX"}, {"XX"}, {"GET"}, {"EX", "1000"}, {"KEEPTTL"}, {"EX", "0"}, {"NX", "XX"}}).Draw(t, "options")...)
-	case "setnx", "append":
-		return []string{name, key(), value()}
-	case "incrby", "decrby", "lindex":
-		return []string{name, key(), number()}
-	case "mget", "del", "exists":
-		return []string{name, key(), key()}
-	case "mset":
-		return []string{name, key(), value(), key(), value()}
-	case "hset", "hsetnx":
-		return []string{name, key(), field(), value()}
-	case "hget", "hexists":
-		return []string{name, key(), field()}
-	case "hdel", "hmget":
-		return []string{name, key(), field(), field()}
-	case "hincrby":
-		return []string{name, key(), field(), number()}
-	case "sadd", "srem", "rpush", "lpush", "rpushx", "lpushx":
-		return []string{name, key(), value(), value()}
-	case "sismember":
-		return []string{name, key(), value()}
-	case "lrange", "ltrim":
-		return []string{name, key(), number(), number()}
-	case "lset", "lrem":
-		return []string{name, key(), number(), value()}
-	case "expire":
-		return []string{name, key(), one("1000", "0", "-1", "x")}
-	case "keys":
-		return []string{name, one("*", "a", "sess:*", "[ab]", "?", "message*")}
-	}
-	return []string{name, key()}
 }

@@ -7,12 +7,11 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// snapshot is a key in the form of the command that writes it again.
+// snapshot is all that a key holds.
 type snapshot struct {
-	write command
-	args  [][]byte // behind the key
+	kind  string
+	args  [][]byte // behind the key, of the command that writes it again
 	until int64
-	list  bool
 }
 
 // snapshot reads a key whole. It returns nil if the key does not exist.
@@ -23,23 +22,21 @@ func (t *txn) snapshot(key []byte) (*snapshot, error) {
 		return nil, err
 	}
 	at := placeOf(string(key))
-	s, p := &snapshot{until: t.deadlineOf(h, at)}, h.parts[at.part]
+	s, p := &snapshot{kind: kind, until: t.deadlineOf(h, at)}, h.parts[at.part]
 	switch kind {
 	case kindString:
-		s.write, s.args = set, [][]byte{sum(p.String, p.Added)}
+		s.args = [][]byte{sum(p.String, p.Added)}
 	case kindHash:
-		s.write = hset
 		for r := range p.Hash.from(0) {
 			s.args = append(s.args, []byte(r.name), r.text())
 		}
 	case kindSet:
-		s.write, s.args = change(session.SetInsert), namesOf(p.Set)
+		s.args = namesOf(p.Set)
 	default:
 		all, err := lrange(t, [][]byte{key, []byte("0"), []byte("-1")})
 		if err != nil {
 			return nil, err
 		}
-		s.write, s.list = push(false, false), true
 		for _, element := range all.([]any) {
 			s.args = append(s.args, element.([]byte))
 		}
@@ -52,7 +49,7 @@ func (t *txn) restore(key []byte, s *snapshot) error {
 	if err := t.overwrite(key); err != nil {
 		return err
 	}
-	if s.list {
+	if s.kind == kindList {
 		h, err := t.hold(placeOf(string(key)).session)
 		if err != nil {
 			return err
@@ -63,7 +60,8 @@ func (t *txn) restore(key []byte, s *snapshot) error {
 			return redisError("ERR the target shares its list with another key, which is not empty")
 		}
 	}
-	if _, err := s.write(t, append([][]byte{key}, s.args...)); err != nil {
+	write := map[string]command{kindString: set, kindHash: hset, kindSet: change(session.SetInsert), kindList: push(false, false)}[s.kind]
+	if _, err := write(t, append([][]byte{key}, s.args...)); err != nil {
 		return err
 	}
 	return t.expire(key, s.until)

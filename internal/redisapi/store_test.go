@@ -20,6 +20,7 @@ import (
 // memory is a node without anything but a replica in memory.
 type memory struct {
 	meet func(id string) (loop.Gaps, error) // nil: the node is not behind
+	now  func() time.Time
 
 	mu  sync.Mutex
 	mem *memstore.Mem
@@ -28,7 +29,7 @@ type memory struct {
 
 func newMemory(tb testing.TB) *memory {
 	tb.Helper()
-	m := &memory{mem: memstore.New()}
+	m := &memory{mem: memstore.New(), now: time.Now}
 	err := m.mem.View(func(r session.Reader) (err error) {
 		m.rep, err = replica.Open(r, "edge-1~test0001")
 		return err
@@ -61,7 +62,7 @@ type commit struct {
 }
 
 func (c commit) Write(cmd session.Command) (drive.Answer, error) {
-	return drive.Write(c.Tx, c.m.rep, replica.Now{Wall: uint64(time.Now().UnixMilli())}, cmd)
+	return drive.Write(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
 }
 
 // serve starts a server, and gives its address. stop ends it, and all connections.
@@ -99,10 +100,11 @@ func start(tb testing.TB, s *Server) (address string, stop func()) {
 
 // client speaks to a server of Redis.
 type client struct {
-	tb   testing.TB
-	nc   net.Conn
-	r    *bufio.Reader
-	last []string
+	tb    testing.TB
+	nc    net.Conn
+	r     *bufio.Reader
+	last  []string
+	exact bool // it tells the two kinds of nil apart
 }
 
 func dial(tb testing.TB, address string) *client {
