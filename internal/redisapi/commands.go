@@ -56,6 +56,7 @@ var commands = map[string]entry{
 	"touch": {exists, 1, -1, false}, "randomkey": {randomkey, 0, 0, false},
 	"rename": {rename(false), 2, 2, true}, "renamenx": {rename(true), 2, 2, true}, "copy": {copyKey, 2, -1, true},
 	"sort": {sortKey(true), 1, -1, true}, "sort_ro": {sortKey(false), 1, -1, false},
+	"dump": {dump, 1, 1, false}, "restore": {restoreKey, 3, -1, true},
 
 	"pfadd": {pfadd, 1, -1, true}, "pfcount": {pfcount, 1, -1, false}, "pfmerge": {pfmerge, 1, -1, true},
 }

@@ -34,7 +34,7 @@ expire K T; expire K T; expire K T NX|XX|GT|LT; expire K T NX|XX|GT XX|LT; expir
 expireat K 1; persist K; ttl K; pttl K; expiretime K; pexpiretime K`, "\n")
 
 // notDrawn are the commands that other tests compare with Redis.
-var notDrawn = []string{"eval", "eval_ro", "evalsha", "evalsha_ro", "script", "randomkey", "pfadd", "pfcount", "pfmerge"}
+var notDrawn = []string{"eval", "eval_ro", "evalsha", "evalsha_ro", "script", "randomkey", "pfadd", "pfcount", "pfmerge", "dump", "restore"}
 
 // The keys with "ann" share one session. Only one of them is used as a list, as a session has one list.
 var (

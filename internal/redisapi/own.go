@@ -68,11 +68,11 @@ var connCommands = map[string]entry{
 	"publish": {least: 2, most: 2}, "pubsub": {least: 1, most: -1},
 	"ping": {most: -1}, "echo": {least: 1, most: 1}, "time": {}, "select": {least: 1, most: 1}, "quit": {most: -1}, "reset": {},
 	"hello": {most: -1}, "auth": {least: 1, most: -1}, "client": {least: 1, most: -1},
-	"info": {most: -1}, "command": {most: -1}, "config": {least: 1, most: -1},
+	"info": {most: -1}, "command": {most: -1}, "config": {least: 1, most: -1}, "wait": {least: 2, most: 2},
 }
 
 // queueable are those of them that may stand between MULTI and EXEC.
-var queueable = []string{"publish", "pubsub", "ping", "echo", "time", "select", "unwatch", "info", "client", "command", "config"}
+var queueable = []string{"publish", "pubsub", "ping", "echo", "time", "select", "unwatch", "info", "client", "command", "config", "wait"}
 
 // takes reports whether the command may have that many arguments.
 func (e entry) takes(args [][]byte) bool {
@@ -284,6 +284,13 @@ func (c *conn) about(ctx context.Context, r *request) any {
 	case "time":
 		now := time.Now()
 		return []any{strconv.AppendInt(nil, now.Unix(), 10), strconv.AppendInt(nil, int64(now.Nanosecond()/1000), 10)}
+	case "wait": // a node has no replicas in the sense of Redis; its rules of durability say what a write waits for
+		for _, arg := range r.args {
+			if _, err := integer(arg); err != nil {
+				return failureOf(err)
+			}
+		}
+		return 0
 	case "info":
 		return c.info(ctx)
 	case "command":

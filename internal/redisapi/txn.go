@@ -50,8 +50,9 @@ type txn struct {
 type held struct {
 	id       string // under which it is stored
 	version  string
-	there    bool // and its deadline has not come
-	unknown  bool // the store has no such session, not even one that is over
+	readAt   string // the version that was read from the store; later ones were made from it in memory
+	there    bool   // and its deadline has not come
+	unknown  bool   // the store has no such session, not even one that is over
 	expires  *time.Time
 	idle     bool             // the deadline comes from the idle time that the session was opened with
 	messages int              // those that were taken away included
@@ -141,7 +142,7 @@ func (t *txn) keep(name string, h *held) {
 
 // look reads a session.
 func (t *txn) look(name, id, version string) (*held, error) {
-	h := &held{id: id, version: version, count: -1, parts: map[string]*part{}}
+	h := &held{id: id, version: version, readAt: version, count: -1, parts: map[string]*part{}}
 	doc, err := session.View(t, t.space, id)
 	switch {
 	case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
@@ -272,7 +273,9 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 		}
 	}
 	next.id, next.version = done.Session, done.Version.String()
-	after(&next)
+	if after(&next); next.size > maxViewBytes*3/4 { // more than a context holds: most of it was written over
+		return nil
+	}
 	t.keep(name, &next)
 	t.noteAt(&next, done.Grown)
 	return nil

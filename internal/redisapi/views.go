@@ -45,16 +45,26 @@ func (v *views) note(name string, n *noted) {
 		v.known, v.size = map[string][]*noted{}, 0
 	}
 	list := v.known[name]
+	v.size -= sizeOfVersions(list)
 	drop := slices.IndexFunc(list, func(o *noted) bool { return o.version == n.version })
 	if drop < 0 && len(list) == maxVersions {
 		drop = 0
 	}
 	if drop >= 0 {
-		v.size -= list[drop].size + entryBytes
 		list = slices.Delete(list, drop, drop+1)
 	}
 	v.known[name] = append(list, n)
-	v.size += n.size + entryBytes
+	v.size += sizeOfVersions(v.known[name])
+}
+
+// sizeOfVersions counts once what versions share that were made from the same reading of the store.
+func sizeOfVersions(list []*noted) (size int) {
+	for i, n := range list {
+		if size += entryBytes; !slices.ContainsFunc(list[i+1:], func(o *noted) bool { return o.readAt == n.readAt }) {
+			size += n.size
+		}
+	}
+	return size
 }
 
 // recall finds a session as it was noted at a version.
