@@ -38,7 +38,7 @@ func agree(ours, theirs side, words ...string) {
 func TestDetailsLikeRedis(t *testing.T) {
 	t.Parallel()
 	ours, theirs := peers(t)
-	for line := range strings.SplitSeq(`randomkey; set a 1; randomkey; watch a; incr a; multi; exec; multi; exec
+	for line := range strings.SplitSeq(`randomkey; dbsize; set a 1; randomkey; dbsize; watch a; incr a; multi; exec; multi; exec
 		; watch a; select 1; set a 5; multi; incr a; exec; select 0; watch a; incr a; select 1; multi; incr a; exec
 		; multi; select 0; incr a; unwatch; select 99; exec; get a; select x; select; auth default any; auth any; wait 0 0; wait x 0
 		; incrby n 5000000000; set n 1 EX 2592000; pttl n; expireat n 999999999999; pexpireat n 999999999999001 GT; expireat n 999999999999 GT

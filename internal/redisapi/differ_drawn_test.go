@@ -28,13 +28,13 @@ sinterstore K K K; sunionstore K K K; sdiffstore K K K
 rpush L V; rpush L V V V; lpush L V V; lpushx L V; rpushx L V; llen L; lrange L N N; lindex L N; lset L N V; lrem L N V; ltrim L N N
 lpop L; rpop L; lpop L N; rpop L N; linsert L BEFORE|AFTER V V; lpos L V; lpos L V RANK|COUNT|MAXLEN N
 lmove L L LEFT|RIGHT LEFT|RIGHT; rpoplpush L L; lmpop 2 L L LEFT|RIGHT; lmpop 1 L LEFT|RIGHT COUNT N
-exists K K; touch K K; type K; del K; del K K; unlink K; keys G; dbsize; scan 0 COUNT 100 MATCH G; scan 0 COUNT 100 TYPE string|list|hash
+exists K K; touch K K; type K; del K; del K K; unlink K; keys G; scan 0 COUNT 100 MATCH G; scan 0 COUNT 100 TYPE string|list|hash
 rename K L; renamenx K L; copy K L; copy K L REPLACE; sort L; sort L ALPHA ASC|DESC LIMIT N N; sort L ALPHA GET #|*|*->f STORE L; sort_ro L ALPHA
 expire K T; expire K T; expire K T NX|XX|GT|LT; expire K T NX|XX|GT XX|LT; expire K 0|-1|x; pexpire K Tms; expireat K @T; pexpireat K @Tms
 expireat K 1; persist K; ttl K; pttl K; expiretime K; pexpiretime K`, "\n")
 
-// notDrawn are the commands that other tests compare with Redis.
-var notDrawn = []string{"eval", "eval_ro", "evalsha", "evalsha_ro", "script", "randomkey", "pfadd", "pfcount", "pfmerge", "dump", "restore"}
+// notDrawn are the commands that other tests compare with Redis. Its DBSIZE counts expired keys until it finds them.
+var notDrawn = []string{"eval", "eval_ro", "evalsha", "evalsha_ro", "script", "randomkey", "dbsize", "pfadd", "pfcount", "pfmerge", "dump", "restore"}
 
 // The keys with "ann" share one session. Only one of them is used as a list, as a session has one list.
 var (
@@ -196,7 +196,7 @@ func TestLikeRedis(t *testing.T) {
 				rt.Logf("%.40q", ours.fill(one))
 			}
 			if got, want := ours.run(steps...), real.run(steps...); !slices.Equal(got, want) {
-				rt.Fatalf("gives %.300s, Redis gives %.300s", got, want)
+				rt.Fatalf("%.40q gives %.300s, Redis gives %.300s", steps[0].words, got, want)
 			}
 		}
 		// rapid prefers small numbers. Scattered, they reach all forms equally often.

@@ -107,6 +107,7 @@ func redis(t *testing.T) string {
 	}
 	socket := filepath.Join(t.TempDir(), "s")
 	cmd := exec.Command(bin, "--port", "0", "--unixsocket", socket, "--save", "", "--appendonly", "no", "--daemonize", "no")
+	cmd.Env = append(cmd.Environ(), "LC_ALL=C") // SORT follows the locale
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
