@@ -2,10 +2,8 @@ module github.com/causeway-sync/causeway/integrations/dapr
 
 go 1.26.10
 
-replace github.com/causeway-sync/causeway => ../..
-
 require (
-	github.com/causeway-sync/causeway v0.0.0-00010101000000-000000000000
+	github.com/causeway-sync/causeway v0.0.0-20261227124631-cadfcd25749e
 	github.com/dapr/components-contrib v1.18.0
 	github.com/dapr/dapr v1.18.1
 	github.com/dapr/kit v0.19.0
