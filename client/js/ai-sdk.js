@@ -1,50 +1,97 @@
 // Chats of the AI SDK that are kept in causeway: see client/js/ai-sdk.md.
 //
 // The SDK saves the whole list of messages each time. What is new is appended and what changed is edited, so that two
-// pages that are open at once do not take each other's messages away. Each message knows the one before it: an answer
-// that was asked for again stands in place of the former, with all that follows.
+// pages that are open at once do not take each other's messages away. ai-sdk-branches.js decides what is shown after an
+// answer was asked for again.
 
 import { GONE, batches, codeOf, digest } from "./adapter.js";
+import { Branches } from "./ai-sdk-branches.js";
+import { locate, textOfId } from "./names.js";
 
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
 
 /** The functions that the guide on persistence has people write. */
 export function chatStore(client, { open = {} } = {}) {
-  const sessionOf = (chatId) => client.session(chatId, { open });
+  const sessionOf = (chatId) => locate(client, textOfId(chatId), open);
 
   async function createChat() {
     const id = crypto.randomUUID();
-    await sessionOf(id).open(open);
+    await (await sessionOf(id)).open(open);
     return id;
   }
 
-  const loadChat = async (chatId) => shown(await read(sessionOf(chatId))).map(uiMessageOf);
+  const loadChat = async (chatId) => new Branches(await read(await sessionOf(chatId))).shown().map(uiMessageOf);
 
   async function saveChat({ chatId, messages }) {
-    const session = sessionOf(chatId);
     for (;;) {
-      const stored = new Map((await read(session)).map((message) => [message.id, message]));
-      const wanted = [];
-      for (const message of messages) wanted.push(messageOf(message, wanted.at(-1)?.id ?? ""));
+      const session = await sessionOf(chatId);
       try {
-        for (const batch of batches(wanted.filter(({ id }) => !stored.has(id)))) await session.append(batch);
+        return await save(session, messages);
       } catch (error) {
-        if (error.code === "message_exists") continue; // another page saved it meanwhile
-        if (!GONE.includes(error.code)) throw error;
-        await session.open(open);
-        continue;
+        if (GONE.includes(error.code)) await (await sessionOf(chatId)).open(open);
+        else if (error.code !== "message_exists") throw error; // else another page saved it meanwhile
       }
-      for (const [i, { id, content, metadata: { ui } }] of wanted.entries()) {
-        const old = stored.get(id);
-        if (!old || old.redacted || textOf(uiMessageOf(old)) === textOf(messages[i])) continue;
-        const metadata = old.metadata?.ui ? { ui: { ...ui, after: old.metadata.ui.after } } : old.metadata;
-        await session.editMessage(id, { content, ...(metadata && { metadata }) });
-      }
-      return;
     }
   }
 
   return { createChat, loadChat, saveChat };
+}
+
+/** Stores a page's list. If a node refuses some messages, it stores the others and then throws the first refusal. */
+async function save(session, messages) {
+  const all = await read(session), branches = new Branches(all);
+  const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
+  const refusals = await appendAll(session, wanted.filter(({ id }) => !stored.has(id)), branches);
+  for (const [i, { id, content, metadata: { ui } }] of wanted.entries()) {
+    const old = stored.get(id);
+    if (!old || old.redacted || textOf(uiMessageOf(old)) === textOf(messages[i])) continue;
+    const metadata = old.metadata?.ui ? { ui: { ...old.metadata.ui, metadata: ui.metadata } } : old.metadata;
+    await session.editMessage(id, { content, ...(metadata && { metadata }) }).catch((error) => {
+      if (!aboutMessage(error)) throw error;
+      refusals.push(error);
+    });
+  }
+  // The page has gone back to an answer that was replaced. Writing a message again makes it the latest.
+  if (hidden(all, wanted).length) {
+    for (const { id, content, metadata } of hidden(await read(session), wanted)) {
+      await session.editMessage(id, { content, metadata });
+    }
+  }
+  if (refusals.length) throw refusals[0];
+}
+
+/** Appends messages and gives the refusals. What follows a refused message is put behind the last one that was stored. */
+async function appendAll(session, messages, branches) {
+  const refusals = [], skipped = new Map(); // the parents of the refused messages
+  const placed = (message) => {
+    const parent = skipped.get(message.parent) ?? message.parent;
+    const replaces = message.role === "assistant" ? branches.replacedBehind(parent) : undefined;
+    return { ...message, parent, metadata: { ui: { ...message.metadata.ui, replaces } } };
+  };
+  const append = async (some) => {
+    try {
+      await session.append(some.map(placed));
+    } catch (error) {
+      if (!aboutMessage(error)) throw error;
+      if (some.length > 1) {
+        for (const one of some) await append([one]);
+        return;
+      }
+      refusals.push(error);
+      skipped.set(some[0].id, placed(some[0]).parent);
+    }
+  };
+  for (const batch of batches(messages)) await append(batch);
+  return refusals;
+}
+
+/** Whether a refusal is about what a message holds, so that other messages may be taken. */
+const aboutMessage = ({ status, code }) => [400, 413, 422].includes(status) || code === "role_not_allowed";
+
+/** The stored messages that a page has in its list and that are not shown. */
+function hidden(stored, wanted) {
+  const shown = new Set(new Branches(stored).shown()), ids = new Set(wanted.map(({ id }) => id));
+  return stored.filter((message) => message.metadata?.ui && ids.has(message.id) && !shown.has(message));
 }
 
 /** What a page can change of a message. */
@@ -66,31 +113,26 @@ async function read(session) {
   }
 }
 
-/** Leaves out what was deleted, and answers that were asked for again with what followed them. */
-function shown(messages) {
-  const answers = new Map(); // by the message before them: the latest
-  for (const { id, role, metadata } of messages) {
-    if (role === "assistant" && metadata?.ui) answers.set(metadata.ui.after, id);
+/** The messages of the SDK as those of causeway. Each has the id under which it is stored, if it is. */
+function messagesOf(messages, stored) {
+  const names = new Map([...stored.values()].reverse().map((message) => [uiMessageOf(message).id, message.id]));
+  const wanted = [], taken = new Set();
+  for (const { id, role, parts, metadata } of messages) {
+    const after = wanted.at(-1)?.id ?? "";
+    let name = names.get(id) ?? (typeof id === "string" && NAME.test(id) ? id : undefined);
+    // Answers have no id if the program gives them none. An id that a list has twice means two messages.
+    if (!name || taken.has(name)) name = `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
+    taken.add(name);
+    const ui = { after, ...(metadata !== undefined && { metadata }), ...(name !== id && { id }) };
+    wanted.push({ id: name, role, content: JSON.parse(JSON.stringify(parts)), parent: after, metadata: { ui } });
   }
-  const gone = new Set();
-  return messages.filter(({ id, role, redacted, metadata }) => {
-    const after = metadata?.ui?.after;
-    if (gone.has(after) || role === "assistant" && metadata?.ui && answers.get(after) !== id) gone.add(id);
-    return !redacted && !gone.has(id) && role !== "tool";
-  });
-}
-
-/** A message of the SDK as one of causeway. Answers have no id if the program gives them none. */
-function messageOf({ id, role, parts, metadata }, after) {
-  const name = NAME.test(id) ? id : `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
-  const ui = { after, ...(metadata !== undefined && { metadata }), ...(name !== id && { id }) };
-  return { id: name, role, content: JSON.parse(JSON.stringify(parts)), parent: after, metadata: { ui } };
+  return wanted;
 }
 
 /** Text is all that is taken from other clients. */
 function uiMessageOf({ id, role, content, metadata }) {
   const ui = metadata?.ui;
-  if (ui) return { id: ui.id || id, role, parts: content, ...(ui.metadata !== undefined && { metadata: ui.metadata }) };
+  if (ui) return { id: ui.id === "" ? id : ui.id ?? id, role, parts: content, ...(ui.metadata !== undefined && { metadata: ui.metadata }) };
   const said = (Array.isArray(content) ? content : [{ text: content }]).filter((part) => typeof part?.text === "string");
   const parts = said.map(({ text }) => ({ type: "text", text }));
   return { id, role: ["assistant", "system"].includes(role) ? role : "user", parts };

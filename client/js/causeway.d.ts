@@ -249,7 +249,8 @@ export class Client extends EventTarget {
   download(path: string, options?: { signal?: AbortSignal }): Promise<Blob>;
   /** Tries again now instead of after the present pause. Pages do it when they are online or seen again. */
   retry(): void;
-  /** Stops sending and following. What waits in the storage is sent by the next client; its promises here stay open. */
+  /** Stops sending and following. What waits in the storage is sent by the next client; its promises here stay open.
+   * Without a storage, the writes that wait and later ones are rejected. */
   close(): void;
 }
 

@@ -8,6 +8,7 @@
 const FIRST_PAUSE = 100; // ms, before all nodes are tried a second time; it doubles up to
 const LONGEST_PAUSE = 10_000;
 const ANSWER = 15_000; // ms that a node may take for an answer
+const SLOWEST = 16; // bytes of a body for each ms that is granted beside that
 const BEAT = 7_000; // ms between signs of life of a WebSocket
 const SILENCE = 45_000; // ms without a sign of life of an event stream; the node gives one every 20 s
 const UNREAD = 1_000; // events that wait for a slow reader before the connection is given up
@@ -89,8 +90,21 @@ export class Client extends EventTarget {
   /** Ends pauses between attempts. Browsers do it when they are online or seen again. */
   retry() { for (const end of [...this.#resting]) end(); }
 
-  /** Stops sending and following. What waits is kept in the storage. */
-  close() { this.#closed.abort(new Error("the client was closed")); }
+  /** Stops sending and following. What waits is kept in the storage; without one, those writes fail. */
+  close() {
+    this.#closed.abort(new Error("the client was closed"));
+    this.#abandon();
+  }
+
+  /** Fails the writes that nobody will send. A program that does not wait for them is not ended by that. */
+  #abandon() {
+    if (!this.#closed.signal.aborted || this.#queue.kept) return;
+    for (const { promise, reject } of this.#answers.values()) {
+      promise.catch(() => {});
+      reject(this.#closed.signal.reason);
+    }
+    this.#answers.clear();
+  }
 
   status() { return this.call("GET", "/v1/status"); }
 
@@ -101,18 +115,19 @@ export class Client extends EventTarget {
 
   /** Makes a write as soon as a node takes it, behind those that wait. */
   write(write) {
-    const { promise, ...settle } = deferred();
+    const answer = deferred();
     try {
       const body = write.body && JSON.stringify(write.body);
       const whole = { key: random(), actor: this.actor, ...write, body, nodes: this.#nodes };
       this.#queue.add(whole);
-      this.#answers.set(whole, settle);
+      this.#answers.set(whole, answer);
     } catch (error) {
       return Promise.reject(error);
     }
     this.#tell();
     this.#send();
-    return promise;
+    this.#abandon();
+    return answer.promise;
   }
 
   async #send() {
@@ -140,7 +155,7 @@ export class Client extends EventTarget {
   }
 
   async #round(call) {
-    let cause, clearest, after = 0, refusals = 0;
+    let cause, clearest, after = 0, refusals = 0, oversized = 0;
     const all = [...this.#nodes.slice(this.#current), ...this.#nodes.slice(0, this.#current)];
     const nodes = call.nodes ? all.filter((node) => call.nodes.includes(node)) : all; // a write goes to those it was made for
     for (const node of nodes) {
@@ -160,6 +175,7 @@ export class Client extends EventTarget {
           refusals++;
           if (LOCAL.indexOf(error.code) > LOCAL.indexOf(clearest?.code)) clearest = error;
         } else if (!limited) this.#leave(node);
+        if (error.status === 413 && ++oversized === nodes.length) throw error; // a proxy before each node: no later try passes
         [cause, after] = [error, Math.max(after, error.after ?? 0)];
         if (limited) break; // other nodes are not there to get round it
       }
@@ -199,7 +215,7 @@ export class Client extends EventTarget {
       if (error.code !== "session_not_found" || !call.open) throw error;
     }
     try {
-      const [key, body] = ["open " + call.session, JSON.stringify({ ...call.open, id: call.session })];
+      const [key, body] = ["open " + (printable(call.session) ? call.session : encodeURIComponent(call.session)), JSON.stringify({ ...call.open, id: call.session })];
       await this.#ask(node, { ...call, method: "POST", path: sessionsPath(call.space), key, body });
     } catch (error) { // somebody else has opened it since
       if (error.code !== "session_exists" && error.code !== "idempotency_key_reused") throw error;
@@ -212,13 +228,14 @@ export class Client extends EventTarget {
    * @param {any} call
    */
   async #ask(node, { method, path, body, key, actor, durability, version, signal }) {
-    const stop = AbortSignal.any([AbortSignal.timeout(ANSWER), this.#closed.signal, signal].filter(Boolean));
+    const limit = AbortSignal.timeout(ANSWER + Math.ceil((body?.length ?? 0) / SLOWEST));
+    const stop = AbortSignal.any([limit, this.#closed.signal, signal].filter(Boolean));
     const headers = { ...bearer(await this.#pass(node, stop)), "Content-Type": body && "application/json", "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": version };
     for (const name in headers) if (!headers[name]) delete headers[name];
-    const response = await fetch(node + path, { method, headers, body, signal: stop });
-    const answer = await response.json();
-    if (response.ok && (!key || answer.version)) return answer; // each write that a node has made has a version
+    const response = await fetch(node + path, { method, headers: checked(headers), body, signal: stop });
+    const answer = await (response.status === 413 ? response.json().catch(() => ({})) : response.json());
+    if (response.ok && (!key || answer.version || answer.writes?.[0]?.version)) return answer; // each write that a node has made has a version
     throw refusal(answer, response.status, retryAfter(response));
   }
 
@@ -492,6 +509,9 @@ class Queue {
     }
   }
 
+  /** Whether the writes outlast the client. */
+  get kept() { return !!this.#storage; }
+
   #name(write) { return this.#prefix + String(write.at).padStart(15, "0") + ":" + write.key; }
 
   add(write) {
@@ -659,6 +679,13 @@ function refusal(body, status, after = 0) {
   return Object.assign(new Problem(body, status), { after: after * 1000 });
 }
 
+/** Refuses headers that fetch cannot send. Its own error would look like a node that is away, and be tried for ever. */
+function checked(headers) {
+  const bad = Object.keys(headers).find((name) => /[^\t -~\x80-\xFF]/.test(headers[name]));
+  if (!bad) return headers;
+  throw new Problem({ status: 400, code: "bad_header", title: "request header is not valid", detail: bad });
+}
+
 /** For which clusters a token is; none if it cannot be read. */
 function clustersOf(token) {
   try {
@@ -671,6 +698,7 @@ function clustersOf(token) {
 const bearer = (token) => (token ? { Authorization: "Bearer " + token } : {});
 const spacePath = (space) => `/v1/spaces/${encodeURIComponent(space)}`;
 const sessionsPath = (space) => `${spacePath(space)}/sessions`;
+const printable = (text) => /^[ -~]*[!-~]$/.test(text); // as a key must be
 const length = (text) => [...text].length; // in code points
 
 /** Seconds after which something may be tried again, of a number of them or a date; a proxy may say anything. */

@@ -8,6 +8,7 @@ import { BaseCheckpointSaver, TASKS, WRITES_IDX_MAP, compareWritesSortKeys, copy
   maxChannelVersion, writesSortKey } from "@langchain/langgraph-checkpoint";
 import { GONE, batches, codeOf, digest } from "./adapter.js";
 import { Unavailable } from "./causeway.js";
+import { locate, textOfId } from "./names.js";
 
 const PREFIX = "lg:"; // of the sessions
 const LABELS = { kind: "langgraph" };
@@ -146,11 +147,11 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   async deleteThread(id) {
     try {
-      await this.#client.session(PREFIX + id).erase();
+      await (await this.#session(id)).erase();
     } catch (error) {
       if (!GONE.includes(error.code)) throw error;
     }
-    this.#threads.delete(id);
+    this.#threads.delete(textOfId(id));
   }
 
   /** As the framework does it, but the thread is read once and not for each checkpoint. */
@@ -213,7 +214,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
     return this.serde.loadsTyped(value.type, new Uint8Array(bytes));
   }
 
-  #path(id) { return `${this.#sessions()}/${encodeURIComponent(PREFIX + id)}`; }
+  #session(id) { return locate(this.#client, PREFIX + textOfId(id)); }
+  async #path(id) { return `${this.#sessions()}/${encodeURIComponent((await this.#session(id)).id)}`; }
   #sessions() { return `/v1/spaces/${encodeURIComponent(this.#client.space)}/sessions`; }
 
   async *#ids() {
@@ -221,13 +223,14 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const query = new URLSearchParams({ label: "kind=langgraph", sort: "name", limit: "1000" });
       if (after) query.set("after", after);
       const page = await this.#client.call("GET", `${this.#sessions()}?${query}`);
-      yield* page.sessions.map((session) => session.id.slice(PREFIX.length));
+      yield* page.sessions.map(({ id, context }) => (context?.id_json ? JSON.parse(context.id_json) : id.slice(PREFIX.length)));
       after = page.next;
     }
   }
 
   /** Reads what came to a thread; one reader after the other. */
-  #read(id) {
+  #read(given) {
+    const id = textOfId(given);
     const known = this.#threads.get(id) ?? Promise.resolve(new Thread());
     const thread = known.then((before) => this.#update(id, before));
     this.#threads.delete(id);
@@ -240,7 +243,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     for (;;) {
       let page;
       try {
-        page = await this.#client.call("GET", `${this.#path(id)}/changes?limit=1000&since=${thread.since}`);
+        page = await this.#client.call("GET", `${await this.#path(id)}/changes?limit=1000&since=${thread.since}`);
       } catch (error) {
         if (GONE.includes(error.code)) return new Thread();
         if (codeOf(error) === "session_not_found") return thread; // the node that has it is away
@@ -262,7 +265,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   /** Appends what make gives, until a node has taken it. */
   async #write(id, role, make) {
     const end = Date.now() + this.#timeout;
-    let thread = await (this.#threads.get(id) ?? this.#read(id)), lacking;
+    let thread = await (this.#threads.get(textOfId(id)) ?? this.#read(id)), lacking;
     const at = thread.clock = Math.max(Date.now(), thread.clock + 1);
     for (let pause = 5; ; pause = Math.min(pause * 2, 2_000)) {
       try {
@@ -283,7 +286,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async #append(id, thread, messages) {
     for (const batch of batches(messages)) {
       const body = { messages: batch.map((one, i) => ({ ...one, ...(!i && thread.last && { parent: thread.last }) })) };
-      await this.#client.call("POST", `${this.#path(id)}/messages`, { body, key: digest(JSON.stringify(body)) });
+      await this.#client.call("POST", `${await this.#path(id)}/messages`, { body, key: digest(JSON.stringify(body)) });
       for (const message of batch) thread.add(message);
     }
   }
@@ -291,8 +294,11 @@ export class CausewaySaver extends BaseCheckpointSaver {
   /** Opens a thread where there is none, and brings a node what it lacks of it, since the one that has it is away. */
   async #mend(id, code) {
     if (GONE.includes(code)) {
+      const text = textOfId(id), body = { ...this.#open, id: (await this.#session(id)).id };
+      // A hashed name does not tell the id, which list needs. As JSON text, the context takes any id.
+      if (body.id !== PREFIX + text) body.context = { ...body.context, id_json: JSON.stringify(text) };
       try {
-        await this.#client.call("POST", this.#sessions(), { body: { ...this.#open, id: PREFIX + id } });
+        await this.#client.call("POST", this.#sessions(), { body });
       } catch (error) {
         if (error.code !== "session_exists") throw error;
       }

@@ -1,4 +1,4 @@
-import type { AgentInputItem, SessionHistoryRewriteArgs, SessionHistoryRewriteAwareSession,
+import type { AgentInputItem, Session, SessionHistoryRewriteArgs, SessionHistoryRewriteAwareSession,
   SessionHistoryTransactionArgs, SessionHistoryTransactionAwareSession } from "@openai/agents-core";
 import type { Client, Opening } from "./causeway.js";
 
@@ -6,14 +6,20 @@ import type { Client, Opening } from "./causeway.js";
 export declare class CausewaySession
   implements SessionHistoryRewriteAwareSession, SessionHistoryTransactionAwareSession {
   /** With open, how the session is opened if it is not there: a ttl, labels. */
-  constructor(client: Client, id: string, options?: { open?: Opening });
+  constructor(client: Client, id: string | number | bigint, options?: { open?: Opening });
   getSessionId(): Promise<string>;
   getItems(limit?: number): Promise<AgentInputItem[]>;
-  /** What the SDK gives at once may arrive in several calls, if it is more than 256 items or 900 kB. */
+  /** Adds items: all or none, unless they are more than a node takes in one call. */
   addItems(items: AgentInputItem[]): Promise<void>;
+  /** Replaces the history in one commit: after a failure or a kill, the old or the new history is there. */
+  replaceItems(items: AgentInputItem[]): Promise<void>;
+  replaceHistoryWithCompaction(items: AgentInputItem[]): Promise<void>;
   /** A message that another client wrote may be several items: they go together. */
   popItem(): Promise<AgentInputItem | undefined>;
   clearSession(): Promise<void>;
   applyHistoryMutations(args: SessionHistoryRewriteArgs): Promise<void>;
   applyHistoryTransaction(args: SessionHistoryTransactionArgs): Promise<void>;
 }
+
+/** Has an OpenAIResponsesCompactionSession over a CausewaySession replace the history in one commit. Gives it back. */
+export declare function atomicCompaction<Compacting extends Session>(compacting: Compacting): Compacting;

@@ -4,37 +4,82 @@
 // read them. What only the SDK reads is in the metadata.
 
 import { MemorySession, UserError } from "@openai/agents-core";
-import { GONE, batches, codeOf, digest } from "./adapter.js";
+import { GONE, codeOf, digest } from "./adapter.js";
+import { locate, textOfId } from "./names.js";
+import { ofEarlierVersion, replaceMessages } from "./replace.js";
 
 const PAGE = { least: 20, most: 1_000 }; // messages
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
 export class CausewaySession {
-  #session;
+  #client;
+  #id;
   #open;
 
   constructor(client, id, { open = {} } = {}) {
-    this.#session = client.session(id, { open });
+    this.#client = client;
+    this.#id = textOfId(id);
     this.#open = open;
   }
 
-  async getSessionId() { return this.#session.id; }
+  #session() { return locate(this.#client, this.#id, this.#open); }
+
+  async getSessionId() { return this.#id; }
 
   async getItems(limit = Infinity) { return (await this.#latest(limit)).map(({ item }) => item); }
 
   async addItems(items) {
-    for (const batch of batches(items.map(messageOf))) await this.#append(batch);
+    if (!items.length) return;
+    try {
+      await this.#append(items.map(messageOf));
+    } catch (error) { // more than the node takes at once goes in halves
+      if (items.length === 1 || error.status !== 413 || error.code === "message_too_large") throw error;
+      const half = items.length >> 1;
+      await this.addItems(items.slice(0, half));
+      await this.addItems(items.slice(half));
+    }
   }
 
   async popItem() {
-    const [last] = await this.#latest(1);
-    if (last) await this.#session.redact(last.id);
-    return last?.item;
+    for (;;) {
+      const [last] = await this.#latest(1);
+      if (!last) return undefined;
+      if (await orNothing((await this.#session()).redact(last.id))) return last.item; // else another caller was first
+    }
   }
 
   async clearSession() {
-    await orNothing(this.#session.clear());
+    const session = await this.#session();
+    try {
+      await orNothing(session.clear());
+    } catch (error) {
+      if (error.code !== "too_large") throw error; // no node clears a session whose name is too long
+      await orNothing(session.erase());
+    }
   }
+
+  async replaceItems(items) {
+    if (!items.length) return this.clearSession();
+    const replace = (messages) => replaceMessages(this.#client, this.#id, this.#open, messages);
+    try {
+      return await replace(items.map(messageOf)).catch((error) => {
+        if (!UNPAIRED.includes(error.code)) throw error;
+        return replace(items.map(messageOf).map(asNote));
+      });
+    } catch (error) {
+      if (!ofEarlierVersion(error)) throw error;
+    }
+    const before = await this.getItems();
+    await this.clearSession();
+    return this.addItems(items).catch(async (error) => {
+      await this.clearSession();
+      await this.addItems(before);
+      throw error;
+    });
+  }
+
+  /** What the SDK's runner calls in place of clearSession and addItems when a model has compacted the history. */
+  replaceHistoryWithCompaction(items) { return this.replaceItems(items); }
 
   async applyHistoryMutations(args) {
     const before = await this.getItems(), memory = new MemorySession({ initialItems: before });
@@ -57,10 +102,11 @@ export class CausewaySession {
     }
     const replaced = Array.isArray(transaction?.expectedSuffix) ? transaction.expectedSuffix.length : 0;
     for (;;) {
-      const version = replaced ? (await orNothing(this.#session.document()))?.version : undefined;
+      const session = await this.#session();
+      const version = replaced ? (await orNothing(session.document()))?.version : undefined;
       const latest = await this.#latest(replaced);
       const { items, mismatch } = await judge(latest.map(({ item }) => item), operationId, transaction);
-      const id = `operation-${digest(operationId)}`, known = await orNothing(this.#session.message(id));
+      const id = `operation-${digest(operationId)}`, known = await orNothing(session.message(id));
       const operation = { transaction: digest(canonical(transaction)), replaces: latest.map((one) => one.id) };
       if (known && !known.redacted && known.metadata.operation.transaction !== operation.transaction) {
         throw new UserError("Session history operation was already applied with a different transaction.");
@@ -75,7 +121,7 @@ export class CausewaySession {
         throw error;
       }
       const old = known ? known.metadata?.operation.replaces ?? [] : operation.replaces;
-      for (const one of old) await orNothing(this.#session.redact(one));
+      for (const one of old) await orNothing(session.redact(one));
       return;
     }
   }
@@ -83,9 +129,10 @@ export class CausewaySession {
   /** The latest items, each with the id of its message. */
   async #latest(limit) {
     const found = [], replaced = new Set(), most = Math.min(Math.max(limit, PAGE.least), PAGE.most);
+    const session = await this.#session();
     for (let before = ""; found.length < limit;) {
       const query = { view: "tree", tail: true, limit: most, ...(before && { before }) };
-      const page = await orNothing(this.#session.messages(query));
+      const page = await orNothing(session.messages(query));
       for (const message of page?.messages.reverse() ?? []) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);
         if (message.redacted || replaced.has(message.id)) continue;
@@ -99,14 +146,27 @@ export class CausewaySession {
 
   async #append(messages, options) {
     try {
-      await this.#session.append(messages, options);
+      await (await this.#session()).append(messages, options);
     } catch (error) {
-      if (GONE.includes(error.code)) await this.#session.open(this.#open);
+      if (GONE.includes(error.code)) await (await this.#session()).open(this.#open);
       else if (UNPAIRED.includes(error.code)) messages = messages.map(asNote);
       else throw error;
       await this.#append(messages, options);
     }
   }
+}
+
+/**
+ * Has an OpenAIResponsesCompactionSession replace the history in one commit. By itself it calls clearSession and then
+ * addItems, and the SDK gives the session below no way to tell that from a real clearing.
+ */
+export function atomicCompaction(compacting) {
+  const session = compacting.underlyingSession;
+  if (!(session instanceof CausewaySession) || typeof compacting.replaceUnderlyingSessionItems !== "function") {
+    throw new TypeError("atomicCompaction needs an OpenAIResponsesCompactionSession over a CausewaySession, of an SDK that it knows");
+  }
+  compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session.replaceItems(outputItems);
+  return compacting;
 }
 
 /** Has the SDK say whether a transaction is valid and fits the latest items, and what it writes. */
@@ -156,18 +216,24 @@ function asNote(message) {
 }
 
 /** The items that a message is: one if the SDK wrote it. */
-function itemsOf({ role, name, content, tool_calls: calls, tool_call_id: callId, metadata }) {
+function itemsOf(message) {
+  const { role, name, content, tool_calls: calls, tool_call_id: callId, metadata } = message;
   if (metadata?.operation) return [];
   if (metadata?.whole) return [revived(metadata.whole)];
   const item = metadata?.item;
-  if (!item) return itemsOfOthers({ role, name, content, calls, callId });
+  // The Python adapter keeps an item of its SDK under the same name, beside a type, with a role or without content.
+  const own = item && typeof item === "object" && !message.type && !item.role && (calls || role === "tool" || content);
+  if (!own) return itemsOfOthers(message);
   if (calls) return [revived({ ...item, callId: calls[0].id, name: calls[0].name, arguments: calls[0].arguments })];
   if (role === "tool") return [revived({ ...item, name, callId, output: metadata.single ? content[0] : content })];
   return [revived({ ...item, role, content })];
 }
 
 /** Reads what another client wrote: text, tool calls and their results. */
-function itemsOfOthers({ role, name, content, calls, callId }) {
+function itemsOfOthers(message) {
+  const { type, id, encrypted_content } = message.metadata?.item ?? message;
+  if (type === "compaction") return [{ type, id, encrypted_content }]; // it has the same form in the SDK for Python
+  const { role, name, content, tool_calls: calls, tool_call_id: callId } = asChatMessage(message);
   const parts = Array.isArray(content) ? content : [{ text: content }];
   const text = parts.map((part) => part?.text).filter((part) => typeof part === "string").join("\n");
   if (role === "tool") {
@@ -181,6 +247,14 @@ function itemsOfOthers({ role, name, content, calls, callId }) {
   if (!text) return items;
   if (role !== "assistant") return [{ type: "message", role: role === "system" ? role : "user", content: text }];
   return [{ type: "message", role, status: "completed", content: [{ type: "output_text", text }] }, ...items];
+}
+
+/** A function call or its output of the Responses API, as the Python adapter stores them, in the form of a chat. */
+function asChatMessage(message) {
+  const { type, call_id: id, name, arguments: input, output } = message;
+  if (type === "function_call") return { role: "assistant", tool_calls: [{ id, name, arguments: input }] };
+  if (type === "function_call_output") return { role: "tool", tool_call_id: id, name, content: output };
+  return type && type !== "message" ? { role: "assistant" } : message;
 }
 
 const textOf = (value) => (typeof value === "string" ? value : JSON.stringify(value ?? {}));

@@ -70,3 +70,69 @@ test("answers without an id, changed messages and those of other clients", async
   const { version, metadata } = await client.session(chatId).message(asked.id);
   assert.deepEqual([version, metadata], [asked.version, colleague.metadata], "it did not change, and is left as it is");
 });
+
+/** A chat whose messages are called by their texts; those that begin with "a" are answers. */
+async function chat(store = chatStore(clientOf(edges[0])), chatId = undefined) {
+  chatId ??= await store.createChat();
+  const said = (id) => ({ id, role: id.startsWith("a") ? "assistant" : "user", parts: [{ type: "text", text: id }] });
+  const load = async () => textsOf(await store.loadChat(chatId)).join(" ");
+  const save = async (ids, change = (message) => message) => {
+    await store.saveChat({ chatId, messages: ids.split(" ").map(said).map(change) });
+    return load();
+  };
+  return { chatId, load, save };
+}
+
+test("what was saved last is shown, also behind an answer that was replaced", async () => {
+  const { save } = await chat();
+  await save("q1 a1 q2 a2");
+  assert.equal(await save("q1 aB"), "q1 aB");
+  assert.equal(await save("q1 a1 q2 a2 q3 a3"), "q1 a1 q2 a2 q3 a3");
+  assert.equal(await save("q1 aB qB aC"), "q1 aB q2 a2 q3 a3 qB aC");
+  assert.equal(await save("q1 a1 q2 a2 q3 a3 q4"), "q1 a1 qB aC q2 a2 q3 a3 q4");
+  assert.equal(await save("q1 aD"), "q1 aD");
+  assert.equal(await save("q1 a1"), "q1 a1");
+  assert.equal(await save("q1 aD"), "q1 aD");
+  assert.equal(await save("q1 a1 q2 a2"), "q1 a1 q2 a2");
+});
+
+test("an answer that is asked for again does not hide what another site said meanwhile", async () => {
+  const here = await chat(), there = await chat(chatStore(clientOf(edges[1])), here.chatId);
+  await here.save("q1 a1");
+  await until(async () => await there.load() === "q1 a1");
+  await link(1, false);
+  await there.save("q1 a1 q2 a2");
+  await here.save("q1 aB");
+  await link(1, true);
+  await until(async () => (await here.load()).endsWith("q2 a2") && await here.load() === await there.load());
+});
+
+test("answers that an earlier version stored replace what was before them", async () => {
+  const { chatId, load } = await chat(), session = clientOf(edges[0]).session(chatId);
+  const store = (id, after) => session.append({ id, role: id.startsWith("a") ? "assistant" : "user", parent: after,
+    content: [{ type: "text", text: id }], metadata: { ui: { after } } });
+  for (const [id, after] of [["q1", ""], ["a1", "q1"], ["q2", "a1"], ["a2", "q2"], ["aB", "q1"], ["qB", "aB"]]) await store(id, after);
+  assert.equal(await load(), "q1 aB qB");
+});
+
+test("a large part comes back, and a refused message does not keep later ones out", async () => {
+  const store = chatStore(clientOf(edges[0])), { chatId, load, save } = await chat(store);
+  const photo = { type: "file", mediaType: "image/jpeg", url: `data:image/jpeg;base64,${"cGhv".repeat(800_000)}` };
+  const tooDeep = JSON.parse("[".repeat(70) + "]".repeat(70));
+  const more = { q1: [photo], q2: [{ type: "data-deep", data: tooDeep }] };
+  const change = (message) => ({ ...message, parts: [...message.parts, ...more[message.id] ?? []] });
+  await assert.rejects(save("q1 a1 q2 a2", change), { code: "too_deep" });
+  await assert.rejects(save("q1 a1 q2 a2 q3 a3", change), { code: "too_deep" });
+  assert.equal(await load(), "q1 a1 a2 q3 a3");
+  assert.deepEqual((await store.loadChat(chatId))[0].parts[1], photo);
+  assert.equal(await save("q1 aB"), "q1 aB");
+});
+
+test("messages of any id are saved once", async () => {
+  const client = clientOf(edges[0]), store = chatStore(client), chatId = await store.createChat();
+  await client.call("POST", `/v1/spaces/default/sessions/${chatId}/messages`, { body: { role: "user", content: "The node names it." } });
+  const ids = /** @type {any[]} */ (["日本", "x".repeat(300), 0, 7, "twice", "twice"]);
+  const messages = [...await store.loadChat(chatId), ...ids.map((id) => ({ ...question(`Of ${id}`), id }))];
+  for (let i = 0; i < 2; i++) await store.saveChat({ chatId, messages });
+  assert.deepEqual(await store.loadChat(chatId), messages);
+});

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Agent, Runner, setTracingDisabled, tool } from "@openai/agents-core";
 import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
+import { OpenAIResponsesCompactionSession } from "@openai/agents-openai";
 import { z } from "zod";
-import { CausewaySession } from "@causeway-sync/client/openai-agents";
+import { CausewaySession, atomicCompaction } from "@causeway-sync/client/openai-agents";
 import { clientOf, edges, link, until } from "./cluster.mjs";
 
 setTracingDisabled(true);
@@ -12,7 +13,7 @@ const parameters = z.object({ who: z.string() });
 const find = tool({ name: "find", description: "finds a parcel", parameters, execute: () => "shelf 3" });
 const finds = [functionCall("find", { who: "Ann" }, { callId: "c1" }), assistantMessage("On shelf 3.")];
 const turn = async (session, input, ...answers) => {
-  const model = new ScriptedModel(answers.map((answer) => [answer]));
+  const model = new ScriptedModel(answers.map((answer) => [answer].flat()));
   await new Runner().run(new Agent({ name: "shop", model, tools: [find] }), input, { session });
   return model.lastCall.request.input;
 };
@@ -76,3 +77,62 @@ test("transactions are applied once, as a whole, and to the history that they we
   await session.addItems([said("again")]);
   assert.deepEqual(await session.getItems(), [said("again")]);
 });
+
+test("callers that pop at once get an item each", async () => {
+  const sessions = Array.from({ length: 8 }, () => new CausewaySession(clientOf(edges[0]), "popped"));
+  await sessions[0].addItems([..."abcdef"].map(said));
+  const popped = await Promise.all(sessions.map((session) => session.popItem()));
+  assert.deepEqual(popped.map((item) => item?.content).sort(), [..."abcdef", undefined, undefined]);
+});
+
+const lines = (count) => Array.from({ length: count }, (_, i) => said(`Line ${i}`));
+
+test("any number and size of items is added in one call", async () => {
+  const session = new CausewaySession(clientOf(edges[0]), "many"), items = [...lines(10_050), said("page ".repeat(700_000))];
+  await session.addItems(items);
+  assert.deepEqual(await session.getItems(), items);
+});
+
+/** Does some work with a client that is closed after so many writes, as if its program was killed. Tells whether it ended. */
+async function killedAfter(writes, work) {
+  const client = clientOf(edges[0]);
+  for (const method of ["call", "write"]) {
+    const real = client[method].bind(client);
+    client[method] = (...args) => real(...args).finally(() => { if (args[0] !== "GET" && !--writes) client.close(); });
+  }
+  return work(client).then(() => true, (error) => {
+    assert.match(error.message, /client was closed/);
+    return false;
+  });
+}
+
+const summary = { type: "compaction", id: "cmp_1", encrypted_content: "y" };
+
+/** Compacts as the SDK's own wrapper does, with a model that is made up. */
+function compact(underlyingSession, output) {
+  const client = /** @type {any} */ ({ responses: { compact: async () => ({ output }) } });
+  const session = new OpenAIResponsesCompactionSession({ client, underlyingSession, compactionMode: "input" });
+  return atomicCompaction(session).runCompaction({ force: true });
+}
+
+const kept = Array.from({ length: 300 }, () => assistantMessage("kept"));
+const replacements = {
+  "the compaction session": (session) => compact(session, [summary, ...kept]),
+  "the runner": (session) => turn(session, "Go on.", [summary, ...kept]),
+};
+for (const [who, replace] of Object.entries(replacements)) {
+  for (const id of [who, who.replaceAll(" ", "").padEnd(128, "x")]) { // a node cannot clear a session with the longer name
+    test(`${who} leaves the old or the new history under a name of ${id.length} bytes`, async () => {
+      const session = new CausewaySession(clientOf(edges[0]), id), old = lines(600);
+      await session.addItems(old);
+      await assert.rejects(session.replaceItems([...kept, { role: /** @type {any} */ (""), content: "no node takes this" }]));
+      assert.deepEqual(await session.getItems(), old);
+      for (let writes = 1, ended = false; !ended; writes++) {
+        ended = await killedAfter(writes, (client) => replace(new CausewaySession(client, id)));
+        const items = await session.getItems();
+        if (!ended && items.length >= old.length) assert.deepEqual(items.slice(0, old.length), old);
+        else assert.deepEqual([items[0].type, items.length], ["compaction", 1 + kept.length]);
+      }
+    });
+  }
+}

@@ -1,13 +1,16 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
+import itertools
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 from agents import Agent, Runner, function_tool
-from agents.memory import Session, SessionSettings
+from agents.memory import OpenAIResponsesCompactionSession, Session, SessionSettings
 from agents.testing import ScriptedModel, assistant_message, function_call
-from causeway_sync import AsyncClient, Client
+from causeway_sync import AsyncClient, Client, Problem
 from causeway_sync.openai_agents import CausewaySession
 
 from conftest import EDGES, cut
@@ -152,3 +155,58 @@ async def until(sizes: list[int], sessions: list[CausewaySession]) -> list[list[
             if [len(items) for items in found] == sizes:
                 return found
             await asyncio.sleep(0.05)
+
+
+def lines(count: int) -> list[Any]:
+    return [{"role": "assistant" if at % 2 else "user", "content": f"Line {at}"} for at in range(count)]
+
+
+async def test_any_number_and_size_of_items(session: CausewaySession) -> None:
+    items = [*lines(10_050), CALL, {"type": "function_call_output", "call_id": "c1", "output": "page " * 700_000}]
+    await session.add_items(items)
+    assert await session.get_items() == items
+
+
+class Killed(BaseException):
+    """Ends a worker: the SDK does not catch it, so it puts nothing back."""
+
+
+class Doomed(AsyncClient):
+    """The client of a worker that is killed after so many writes."""
+
+    writes = 0
+
+    async def _do(self, step: Any) -> Any:
+        if self.writes == 0:
+            raise Killed
+        self.writes -= step.call.method != "GET"
+        return await super()._do(step)
+
+
+async def compact(session: CausewaySession, output: list[Any]) -> None:
+    async def answer(**_: Any) -> Any:
+        return SimpleNamespace(output=output, usage=None)
+
+    model: Any = SimpleNamespace(responses=SimpleNamespace(compact=answer))
+    await OpenAIResponsesCompactionSession("any", session, client=model, compaction_mode="input").run_compaction(
+        {"force": True}
+    )
+
+
+@pytest.mark.parametrize("length", [32, 128])  # a node cannot clear a session with the longer name
+async def test_compaction_leaves_the_old_or_the_new_history(name: str, length: int) -> None:
+    id = name.ljust(length, "x")
+    old, new = lines(600), [*lines(600)[::2], {"type": "compaction", "id": "cmp_1", "encrypted_content": "y"}]
+    session = CausewaySession(id, Client(EDGES[0]))
+    await session.add_items(old)
+    with pytest.raises(Problem):
+        await compact(session, [*new, {"role": "", "content": "no node takes this"}])
+    assert await session.get_items() == old
+    for writes in itertools.count(1):
+        async with Doomed(EDGES[0]) as client:
+            client.writes = writes
+            with contextlib.suppress(Killed):
+                await compact(CausewaySession(id, client), new)
+                break
+        assert await session.get_items() in (old, new)
+    assert await session.get_items() == new

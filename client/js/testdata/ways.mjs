@@ -205,6 +205,30 @@ const tests = {
       node.close();
     }
   },
+
+  async "a write that can never be sent does not block later ones"() {
+    const node = await serve((response, { body }) => {
+      if (body.includes("large")) response.writeHead(413).end("<h1>Request Entity Too Large</h1>");
+      else response.writeHead(201).end('{"version": "AA"}');
+    });
+    const client = new Client({ nodes: [node.url] }), session = client.session("s");
+    const writes = [{ content: "large" }, { id: "日本" }, { id: "a\nb" }, { content: "good" }];
+    const ends = await Promise.allSettled(writes.map((more) => session.append({ role: "user", ...more })));
+    assert.deepEqual(ends.map((end) => (end.status === "rejected" ? end.reason.status : "sent")), [413, 400, 400, "sent"]);
+    client.close();
+    node.close();
+  },
+
+  async "without a storage, closing fails the writes that wait and later ones"() {
+    const node = await serve((response) => response.writeHead(503).end('{"code": "unavailable"}'));
+    const client = new Client({ nodes: [node.url] }), session = client.session("s");
+    const waiting = session.append({ role: "user", content: "before" });
+    session.append({ role: "user", content: "nobody waits for this one" });
+    client.close();
+    await assert.rejects(waiting, /closed/);
+    await assert.rejects(session.append({ role: "user", content: "after" }), /closed/);
+    node.close();
+  },
 };
 
 for (const [name, test] of Object.entries(tests)) {

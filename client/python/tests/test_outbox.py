@@ -125,3 +125,19 @@ def test_a_session_whose_node_is_gone_is_opened_again(tmp_path: Path) -> None:
                 outbox.append(client.session("old"), message)
             assert [sent.get(timeout=60).error for _ in range(2)] == [None, None]
     assert asked[-3:] == ["messages", "sessions", "messages"]
+
+
+def test_what_can_never_be_sent_blocks_nothing(tmp_path: Path) -> None:
+    """A message that is too large for a proxy, or whose id no header takes, is refused, and later ones are sent."""
+
+    def take(handler: Handler, request: Request) -> None:
+        answers = {"large": "413", "\ud800": "400 invalid_utf8"}
+        handler.scripted(answers.get(json.loads(request.body)["content"], "ok"))
+
+    told: queue.Queue[Sent] = queue.Queue()
+    messages = [*letters("large", "\ud800"), {"id": "a\nb", "role": "user", "content": "id"}, *letters("good")]
+    with serve(take) as node, Client(node) as client, Outbox(client, tmp_path, told.put) as outbox:
+        for message in messages:
+            outbox.append(client.session("s"), message)
+        errors = [told.get(timeout=60).error for _ in messages]
+    assert [error and error.code for error in errors] == ["not_causeway", "invalid_utf8", "bad_header", None]

@@ -5,12 +5,14 @@ from __future__ import annotations
 import asyncio
 import inspect
 import os
+import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from typing import Any, Literal, Self
 
 import httpx2
 
 from . import _http
+from ._client import Client
 from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
@@ -37,18 +39,28 @@ class AsyncClient:
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
     ) -> None:
-        self._begin(_http.setup(nodes, token, timeout, trust))
-
-    def _begin(self, setup: _http.Setup) -> None:
-        self._setup, self._core = setup, setup.core
-        self._loop: asyncio.AbstractEventLoop | None = None  # that the connections belong to
+        self._setup = _http.setup(nodes, token, timeout, trust)
+        self._core = self._setup.core
+        self._pools: dict[asyncio.AbstractEventLoop, httpx2.AsyncClient] = {}  # a connection belongs to one event loop
+        self._twin: Client | None = None
+        self._lock = threading.Lock()  # guards the pools and the twin
 
     @property
     def _http(self) -> httpx2.AsyncClient:
         loop = asyncio.get_running_loop()
-        if self._loop is not loop:  # connections of a former loop ended with it
-            self._loop, self._connections = loop, httpx2.AsyncClient(**self._setup.options)
-        return self._connections
+        with self._lock:
+            if loop not in self._pools:
+                self._pools = {other: pool for other, pool in self._pools.items() if not other.is_closed()}
+                self._pools[loop] = httpx2.AsyncClient(**self._setup.options)
+            return self._pools[loop]
+
+    def _blocking(self) -> Client:
+        """A `Client` for the adapters' calls without an event loop. It closes with this client."""
+        with self._lock:
+            if not self._twin:
+                self._twin = Client.__new__(Client)
+                self._twin._begin(self._setup)
+            return self._twin
 
     async def __aenter__(self) -> Self:
         return self
@@ -57,10 +69,16 @@ class AsyncClient:
         await self.aclose()
 
     async def aclose(self) -> None:
-        """Closes the connections."""
-        if self._loop is asyncio.get_running_loop():
-            await self._http.aclose()
-            self._loop = None
+        """Closes the connections, also those that adapters made with this client."""
+        with self._lock:
+            pools, twin, self._pools, self._twin = self._pools, self._twin, {}, None
+        if twin:
+            twin.close()
+        for loop, pool in pools.items():
+            if loop is asyncio.get_running_loop():
+                await pool.aclose()
+            elif loop.is_running():  # in another thread; the connections of a loop that has ended go with their pool
+                asyncio.run_coroutine_threadsafe(pool.aclose(), loop)
 
     @property
     def node(self) -> str:

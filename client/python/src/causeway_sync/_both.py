@@ -2,40 +2,35 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import asyncio
 
 from ._async_client import AsyncClient
 from ._client import Client
-from ._core import DOUBTED, Core, Steps
-from ._errors import Problem
-from ._session import SessionCalls
-from ._types import Message, NewMessage
-
-MISSING = ("session_not_found", "session_erased", "session_expired")
+from ._core import Core, Outcome, Pause, Steps, T
 
 
 class Both:
-    """A client of each kind for the nodes of one; connections are made when they are needed."""
+    """Runs steps on the connections of one client, whatever its kind, so that they close with the client."""
 
     def __init__(self, client: Client | AsyncClient) -> None:
         self.core: Core = client._core
-        self._sync, self._async = Client.__new__(Client), AsyncClient.__new__(AsyncClient)
-        self._sync._begin(client._setup)
-        self._async._begin(client._setup)
-        self.run = self._sync._run
-        self.run_async = self._async._run
+        self._client = client
 
-    def session(self, id: str, space: str, doubted: int = DOUBTED) -> SessionCalls:
-        return SessionCalls(self.core, space, id, "", "", doubted)
+    def run(self, steps: Steps[T]) -> T:
+        client = self._client
+        return (client if isinstance(client, Client) else client._blocking())._run(steps)
 
-
-def append_opening(calls: SessionCalls, messages: Iterable[NewMessage], labels: dict[str, str]) -> Steps[list[Message]]:
-    """Appends messages, all or none. Opens the session if there is none, or none any more, of its name."""
-    given = list(messages)
-    try:
-        return (yield from calls.append_all(given, opens=True))
-    except Problem as problem:
-        if problem.code not in MISSING:
-            raise
-    yield from calls.open({"labels": labels})
-    return (yield from calls.append_all(given))
+    async def run_async(self, steps: Steps[T]) -> T:
+        client = self._client
+        if isinstance(client, AsyncClient):
+            return await client._run(steps)
+        got: Outcome = None
+        while True:  # each request of a Client is made in a thread, so the event loop goes on
+            try:
+                step = steps.send(got)
+            except StopIteration as done:
+                result: T = done.value
+                return result
+            got = await (
+                asyncio.sleep(step.seconds) if isinstance(step, Pause) else asyncio.to_thread(client._do, step)
+            )

@@ -49,7 +49,7 @@ class Client:
         self.close()
 
     def close(self) -> None:
-        """Closes the connections."""
+        """Closes the connections, also those that adapters made with this client."""
         self._http.close()
 
     @property

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import random
+import re
 import secrets
 from collections.abc import Awaitable, Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -24,6 +25,7 @@ FIRST_PAUSE = 0.05  # seconds
 LONGEST_PAUSE = 2.0
 LONGEST_ASKED = 5.0  # that a node may ask to wait
 DOUBTED = 6  # rounds that a refusal is doubted while some node does not answer
+UNSENDABLE = re.compile(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]|^[ \t]|[ \t]$")  # in the value of a header
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,10 +56,19 @@ class Call:
             return Problem(404, {"code": "session_not_found", "title": title, "detail": str(problem)})
         return problem
 
+    def check(self) -> None:
+        """Refuses a call that cannot be sent, as a node would. An error of sending would be tried again and again."""
+        for name, value in {**self.headers, "Idempotency-Key": self.key}.items():
+            if UNSENDABLE.search(value):
+                raise Problem(400, {"code": "bad_header", "title": "request header is not valid", "detail": name})
+
     def content(self) -> bytes | None:
         if isinstance(self.body, bytes):
             return self.body
-        return None if self.body is None else json.dumps(self.body, ensure_ascii=False, separators=(",", ":")).encode()
+        if self.body is None:
+            return None
+        # Half a character becomes an escape of JSON, as in JavaScript, and the node decides about it.
+        return json.dumps(self.body, ensure_ascii=False, separators=(",", ":")).encode(errors="backslashreplace")
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,13 +95,14 @@ class Pause:
 
 @dataclass(frozen=True, slots=True)
 class Reply:
-    """An answer. ``after`` is how many seconds the node asks to wait; `Core.once` puts the JSON into ``value``."""
+    """An answer. ``after`` is how many seconds the node asks to wait; `Core.once` adds the JSON and the node."""
 
     status: int
     headers: Mapping[str, str]
     content: bytes
     after: float = 0.0
     value: Any = None
+    node: str = ""
 
     def problem(self) -> Problem:
         try:
@@ -165,7 +177,8 @@ def on_the_way(error: CausewayError) -> bool:
 def passes(error: CausewayError) -> bool:
     """Whether who has time goes on: a node has a fault of its own, or one that is away may know more."""
     if isinstance(error, Problem):
-        return error.unheard is not None or error.status >= 500 or error.code == NOT_CAUSEWAY
+        proxy = error.code == NOT_CAUSEWAY and error.status != 413  # what is too large for a proxy will stay so
+        return error.unheard is not None or error.status >= 500 or proxy
     return isinstance(error, Unreachable)
 
 
@@ -214,7 +227,7 @@ class Core:
             raise Unreachable(f"{self.nodes[node]}: answer {got.status} of something that is no node")
         if not call.file and call.method != "HEAD":
             try:
-                got = replace(got, value=json.loads(got.content))
+                got = replace(got, value=json.loads(got.content), node=self.nodes[node])
             except ValueError as broken:
                 raise Unreachable(f"{self.nodes[node]}: answer {got.status} is not JSON") from broken
         if call.seen:
@@ -223,6 +236,7 @@ class Core:
 
     def call(self, call: Call, forever: bool = False) -> Steps[Reply]:
         """Makes a call at one node after another until one carries it out, all refuse it, or the time is over."""
+        call.check()
         if call.method != "GET" and not call.key:
             call = replace(call, key=secrets.token_hex(16))
         tour = Tour(self, call.doubted)

@@ -87,23 +87,36 @@ def to_item(message: Message) -> list[TResponseInputItem]:
     if message.get("redacted"):
         return []
     metadata = message.get("metadata")
-    if isinstance(metadata, dict) and "item" in metadata:
-        return [cast(TResponseInputItem, metadata["item"])]
-    calls = message.get("tool_calls")
+    metadata = metadata if isinstance(metadata, dict) else {}
+    calls, kept = message.get("tool_calls"), metadata.get("item")
+    empty = message["role"] == "assistant" and message.get("content") == "" and not calls
+    if isinstance(kept, dict) and (empty or "type" in message or "role" in kept):
+        return items(kept)
+    if empty and ("whole" in metadata or "operation" in metadata):  # the JavaScript adapter's, in its SDK's form
+        return compaction_of(metadata.get("whole"))
     if message["role"] == "tool" and "type" not in message:
         call = message.get("tool_call_id", "")
         return items({"type": "function_call_output", "call_id": call, "output": text_of(message.get("content"))})
     content = message.get("content")
     parts = [part.get("type", "") for part in content if isinstance(part, dict)] if isinstance(content, list) else []
-    if not calls and ("type" in message or isinstance(content, str) or any(PARTS.match(part) for part in parts)):
+    if parts and (isinstance(kept, dict) or "ui" in metadata):  # parts in the form of an SDK for JavaScript
+        content = [part for part in content or () if part.get("type") in ("text", "input_text", "output_text")]
+    elif not calls and ("type" in message or isinstance(content, str) or any(PARTS.match(part) for part in parts)):
         return items(own_item(message))
-    said = text_of(message.get("content"))
+    said = text_of(content)
     spoken = [{"role": message["role"], "content": said}] if said or not calls else []
     return items(*spoken, *(call_item(message["id"], at, call) for at, call in enumerate(calls or ())))
 
 
 def items(*found: dict[str, Any]) -> list[TResponseInputItem]:
     return cast("list[TResponseInputItem]", list(found))
+
+
+def compaction_of(item: Any) -> list[TResponseInputItem]:
+    """The item if it is a compaction, which has the same form in the SDKs for Python and JavaScript."""
+    if not isinstance(item, dict) or item.get("type") != "compaction":
+        return []
+    return items({name: item[name] for name in ("type", "id", "encrypted_content") if name in item})
 
 
 def call_item(message: str, at: int, call: Mapping[str, Any]) -> dict[str, Any]:

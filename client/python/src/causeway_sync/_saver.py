@@ -21,40 +21,28 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
-from ._both import MISSING, Both, append_opening
 from ._checkpoints import Content, Place, Record, Thread, messages, pack, place_of, unpack
-from ._core import Core, Steps
+from ._core import Steps
 from ._errors import Problem
-from ._session import SessionCalls, decoded, sessions_call
+from ._homes import MISSING, Home, Homes
 
-PREFIX = "lg:"  # of the names of sessions
-LABELS = {"kind": "langgraph"}
 MOST_KEPT = 64 << 20  # characters of threads that are remembered
-
-
-def session_ids(core: Core, space: str, prefix: str, kind: str) -> Steps[list[str]]:
-    """The names behind a prefix of the sessions of a kind."""
-    ids: list[str] = []
-    after = None
-    while True:
-        page = decoded((yield from core.call(sessions_call(space, after, None, "kind=" + kind, by_name=True))))
-        ids += [one["id"].removeprefix(prefix) for one in page["sessions"] if one["id"].startswith(prefix)]
-        if not (after := page.get("next")):
-            return ids
 
 
 class Threads:
     """The sessions that hold threads, and what was read of them."""
 
-    def __init__(self, both: Both, space: str) -> None:
-        self.both, self.space = both, space
-        self.threads: OrderedDict[str, tuple[SessionCalls, Thread]] = OrderedDict()  # the one used last at the end
+    def __init__(self, homes: Homes) -> None:
+        self.homes = homes
+        self.threads: OrderedDict[str, tuple[Home, Thread]] = OrderedDict()  # the one used last at the end
         self.lock = threading.RLock()  # guards the threads; never held while a node is asked
 
-    def get(self, id: str) -> tuple[SessionCalls, Thread]:
+    def get(self, given: object) -> tuple[Home, Thread]:
+        """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""
+        id = str(given)
         with self.lock:
             if id not in self.threads:
-                self.threads[id] = self.both.session(PREFIX + id, self.space, doubted=1), Thread()
+                self.threads[id] = Home(self.homes, id), Thread()
             self.threads.move_to_end(id)
             while len(self.threads) > 1 and sum(thread.size for _, thread in self.threads.values()) > MOST_KEPT:
                 self.threads.popitem(last=False)
@@ -62,7 +50,8 @@ class Threads:
 
     def read(self, id: str) -> Steps[Thread]:
         """Reads what is new in a thread."""
-        calls, thread = self.get(id)
+        home, thread = self.get(id)
+        calls = yield from home.locate()
         while True:
             since = thread.since
             try:
@@ -81,13 +70,10 @@ class Threads:
                 if thread.take(since, page) and not page["changes"]:  # pages are bounded in bytes too
                     return thread
 
-    def ids(self) -> Steps[list[str]]:
-        return (yield from session_ids(self.both.core, self.space, PREFIX, LABELS["kind"]))
-
     def store(self, id: str, role: str, content: Content) -> Steps[None]:
-        calls, _ = self.get(id)
+        home, _ = self.get(id)
         for batch in messages(role, content):
-            yield from append_opening(calls, batch, LABELS)
+            yield from home.append(batch)
 
 
 class SaverSteps:
@@ -164,7 +150,7 @@ class SaverSteps:
         limit: int | None,
     ) -> Steps[list[CheckpointTuple]]:
         given = config["configurable"] if config else {}
-        ids = [given["thread_id"]] if "thread_id" in given else (yield from self.threads.ids())
+        ids = [str(given["thread_id"])] if "thread_id" in given else (yield from self.threads.homes.ids())
         last = get_checkpoint_id(before) if before else None
         found: list[CheckpointTuple] = []
         for id in ids:
@@ -218,7 +204,8 @@ class SaverSteps:
         yield from self.threads.store(id, "writes", content)
 
     def delete(self, id: str) -> Steps[None]:
-        calls, thread = self.threads.get(id)
+        home, thread = self.threads.get(id)
+        calls = yield from home.locate()
         try:
             yield from calls.ask("DELETE")
         except Problem as problem:
@@ -236,11 +223,12 @@ class SaverSteps:
             yield from self.threads.store(target, role, content)
 
     def delete_runs(self, run_ids: Sequence[str]) -> Steps[None]:
-        for id in (yield from self.threads.ids()) if run_ids else ():
+        runs = {str(run) for run in run_ids}
+        for id in (yield from self.threads.homes.ids()) if run_ids else ():
             thread = yield from self.threads.read(id)
             with self.threads.lock:
                 found = thread.checkpoints().items()
-                gone = {place for place, record in found if self._metadata(thread, record).get("run_id") in run_ids}
+                gone = {place for place, record in found if str(self._metadata(thread, record).get("run_id")) in runs}
             yield from self._drop(id, gone)
 
     def prune(self, ids: Sequence[str], strategy: str) -> Steps[None]:
@@ -278,7 +266,8 @@ class SaverSteps:
 
     def _drop(self, id: str, gone: AbstractSet[Place]) -> Steps[None]:
         """Deletes checkpoints of a thread and the writes behind them."""
-        calls, thread = self.threads.get(id)
+        home, thread = self.threads.get(id)
+        calls = yield from home.locate()
         with self.threads.lock:
             again, messages = thread.without(gone)
         for content in again:

@@ -73,7 +73,7 @@ class Spool:
             self.bytes += letter.size()
 
     def keep(self, directory: Path, letter: Letter) -> None:
-        content = json.dumps(asdict(letter), ensure_ascii=False).encode()
+        content = json.dumps(asdict(letter), ensure_ascii=False).encode(errors="backslashreplace")
         whole = directory / f"{letter.number}.json"
         part = whole.with_suffix(UNFINISHED)
         try:

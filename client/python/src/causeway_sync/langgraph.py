@@ -21,6 +21,7 @@ from langgraph.store.base import BaseStore, Op, Result
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
+from ._homes import Homes
 from ._saver import SaverSteps, Threads
 from ._store import StoreSteps
 
@@ -29,15 +30,24 @@ class CausewaySaver(BaseCheckpointSaver[str]):
     """A checkpoint saver: ``builder.compile(checkpointer=CausewaySaver(client))``.
 
     It works with ``invoke`` and ``ainvoke``, whatever kind the client is of. Thread T is the session ``lg:T``. What was
-    read of a thread is remembered, so that only what is new is asked for.
+    read of a thread is remembered, so that only what is new is asked for. A new thread gets the ``labels``, and expires
+    after ``ttl``, such as "720h", without a write.
     """
 
     def __init__(
-        self, client: Client | AsyncClient, *, space: str = "default", serde: SerializerProtocol | None = None
+        self,
+        client: Client | AsyncClient,
+        *,
+        space: str = "default",
+        serde: SerializerProtocol | None = None,
+        labels: Mapping[str, str] | None = None,
+        ttl: str | None = None,
     ) -> None:
         super().__init__(serde=serde)
         self._both = Both(client)
-        self._threads = Threads(self._both, space)
+        self._threads = Threads(
+            Homes(self._both.core, space, {**(labels or {}), "kind": "langgraph"}, ttl, "lg:", doubted=1)
+        )
 
     @property
     def _steps(self) -> SaverSteps:
@@ -152,12 +162,21 @@ class CausewayStore(BaseStore):
     """Memory that threads share: ``builder.compile(store=CausewayStore(client))``.
 
     Namespace ``("users", "ann")`` is the session ``lgs:users.ann``. Searches go by filters, not by meaning: there are
-    no vectors.
+    no vectors. A new namespace gets the ``labels``, and expires as a whole after ``ttl`` without a write.
     """
 
-    def __init__(self, client: Client | AsyncClient, *, space: str = "default") -> None:
+    def __init__(
+        self,
+        client: Client | AsyncClient,
+        *,
+        space: str = "default",
+        labels: Mapping[str, str] | None = None,
+        ttl: str | None = None,
+    ) -> None:
         self._both = Both(client)
-        self._steps = StoreSteps(self._both, space)
+        self._steps = StoreSteps(
+            Homes(self._both.core, space, {**(labels or {}), "kind": "langgraph-store"}, ttl, "lgs:")
+        )
 
     def batch(self, ops: Iterable[Op]) -> list[Result]:
         return self._both.run(self._steps.batch(ops))

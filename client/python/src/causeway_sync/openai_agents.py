@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from agents.items import TResponseInputItem
 from agents.memory.session_settings import SessionSettings, coerce_session_settings, resolve_session_limit
 
 from ._async_client import AsyncClient
-from ._both import MISSING, Both, append_opening
+from ._both import Both
 from ._client import Client
 from ._core import Steps
 from ._errors import Problem
+from ._homes import MISSING, Home, Homes
 from ._items import Form, to_item, to_message
+from ._replace import of_earlier_version, replace_messages
 from ._types import Message
 
 LABELS = {"kind": "openai-agents"}
@@ -23,7 +26,8 @@ class CausewaySession:
     """A session for ``Runner.run(agent, text, session=CausewaySession("ann", client))``.
 
     It is the session of that name at the nodes: what people and programs write there by other ways is part of the
-    history, and function calls are tool calls of the ledger.
+    history, and function calls are tool calls of the ledger. A new session gets the ``labels``, and expires after
+    ``ttl``, such as "720h", without a write.
     """
 
     def __init__(
@@ -33,11 +37,17 @@ class CausewaySession:
         *,
         space: str = "default",
         session_settings: SessionSettings | dict[str, Any] | None = None,
+        labels: Mapping[str, str] | None = None,
+        ttl: str | None = None,
     ) -> None:
+        if session_id is None:
+            raise TypeError("None is no id: all conversations without an id would share one session")
         self.session_id = session_id
         self.session_settings: SessionSettings | None = coerce_session_settings(session_settings or SessionSettings())
         self._both = Both(client)
-        self._calls = self._both.session(session_id, space, doubted=1)
+        homes = Homes(self._both.core, space, {**LABELS, **(labels or {})}, ttl, doubted=1)
+        # str() of a member of a string enum is its name, not its value.
+        self._home = Home(homes, str.__str__(session_id) if isinstance(session_id, str) else str(session_id))
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
         """The history, or its latest items, in their order."""
@@ -49,9 +59,18 @@ class CausewaySession:
         return items if limit is None else items[-limit:]
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
-        """Adds items, all or none."""
+        """Adds items: all or none, unless they are more than a node takes in one call."""
         if items:
             await self._both.run_async(self._add([dict(item) for item in items]))
+
+    async def replace_items(self, items: list[TResponseInputItem]) -> None:
+        """Replaces the history in one commit: after a failure or a kill, the old or the new history is there."""
+        await self._both.run_async(self._replace([dict(item) for item in items]))
+
+    async def _atomic_replace_items(self, items: list[TResponseInputItem]) -> bool:
+        """What ``OpenAIResponsesCompactionSession`` calls in place of `clear_session` and `add_items`."""
+        await self.replace_items(items)
+        return True
 
     async def pop_item(self) -> TResponseInputItem | None:
         """Removes the latest item and gives it; its content is deleted at all nodes."""
@@ -66,10 +85,11 @@ class CausewaySession:
         found: list[tuple[Message, TResponseInputItem]] = []
         before: str | None = None
         size = PAGE if limit is None else min(limit + 1, PAGE)
+        calls = yield from self._home.locate()
         while True:
             end: dict[str, str | int] = {"tail": "true"} if before is None else {"before": before}
             try:
-                page, before = yield from self._calls.messages({"view": "tree", "limit": size, **end})
+                page, before = yield from calls.messages({"view": "tree", "limit": size, **end})
             except Problem as problem:
                 if problem.code in MISSING:
                     return []
@@ -84,29 +104,63 @@ class CausewaySession:
             if not found:
                 return None
             message, item = found[-1]
+            calls = yield from self._home.locate()
             try:
-                yield from self._calls.ask("DELETE", "messages", message["id"])
+                yield from calls.ask("DELETE", "messages", message["id"])
                 return item
             except Problem as problem:
-                if problem.code not in ("message_redacted", *MISSING):  # somebody else has popped it
+                if problem.code not in ("message_redacted", "message_not_found", *MISSING):  # somebody was first
                     raise
 
     def _clear(self) -> Steps[None]:
+        calls = yield from self._home.locate()
         for call in (("POST", "clear"), ("DELETE",)):
             try:
-                yield from self._calls.ask(*call)
+                yield from calls.ask(*call)
                 return
             except Problem as problem:
                 if problem.code in MISSING:
                     return
-                if problem.code != "not_found":  # which nodes of earlier versions say of clear
+                # Nodes of earlier versions do not know clear, and no node clears a session whose name is too long.
+                if call == ("DELETE",) or problem.code not in ("not_found", "too_large"):
                     raise
 
     def _add(self, items: list[dict[str, Any]]) -> Steps[None]:
-        for how in Form:
-            try:
-                yield from append_opening(self._calls, [to_message(item, how) for item in items], LABELS)
-                return
-            except Problem as problem:
-                if how is Form.WHOLE or problem.code not in how.value:
-                    raise
+        """Adds items in one commit, or in halves if they are more than the node takes at once."""
+        try:
+            yield from _in_best_form(items, self._home.append)
+            return
+        except Problem as problem:
+            if len(items) == 1 or problem.status != 413 or problem.code == "message_too_large":
+                raise
+        yield from self._add(items[: len(items) // 2])
+        yield from self._add(items[len(items) // 2 :])
+
+    def _replace(self, items: list[dict[str, Any]]) -> Steps[None]:
+        if not items:
+            return (yield from self._clear())
+        try:
+            return (yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages)))
+        except Problem as problem:
+            if not of_earlier_version(problem):
+                raise
+        before = [dict(item) for _, item in (yield from self._read(None))]
+        yield from self._clear()
+        try:
+            yield from self._add(items)
+        except Problem:
+            yield from self._clear()
+            if before:
+                yield from self._add(before)
+            raise
+
+
+def _in_best_form(items: list[dict[str, Any]], write: Callable[[list[dict[str, Any]]], Steps[Any]]) -> Steps[None]:
+    """Writes items as messages, in the first form that the node takes."""
+    for how in Form:
+        try:
+            yield from write([to_message(item, how) for item in items])
+            return
+        except Problem as problem:
+            if how is Form.WHOLE or problem.code not in how.value:
+                raise

@@ -1,0 +1,40 @@
+// Replaces all messages of a session in one commit. It is no part of what the package offers.
+
+import { GONE } from "./adapter.js";
+import { locate, namesOf } from "./names.js";
+
+const MOST_MESSAGES = 10_000; // in one write of a batch
+const EARLIER_LIMITS = [256, 1 << 20, 2 << 20]; // messages and bytes that nodes of earlier versions take in one call
+
+/** Replaces the messages of the session of an id. open is how the session is opened if it is not there. */
+export async function replaceMessages(client, id, open, messages) {
+  const present = await locate(client, id), last = client.session(namesOf(id).at(-1));
+  await beginAnew(client, last, open, messages);
+  if (present.id === last.id) return;
+  // The name is too long for a node to clear the session. The hashed name has got the messages, and is in use from the
+  // moment when the present session is erased.
+  await present.erase().catch((error) => {
+    if (!GONE.includes(error.code)) throw error;
+  });
+}
+
+async function beginAnew(client, session, open, messages) {
+  const writes = [{ session: session.id, type: "clear" }];
+  for (let at = 0; at < messages.length; at += MOST_MESSAGES) {
+    const named = messages.slice(at, at + MOST_MESSAGES).map((message) => ({ ...message, id: `m-${crypto.randomUUID()}` }));
+    writes.push({ session: session.id, type: "append", body: { messages: named } });
+  }
+  const path = `/v1/spaces/${encodeURIComponent(session.space)}/batch`;
+  const batch = () => client.write({ type: "append", method: "POST", path, body: { writes }, space: session.space, session: session.id });
+  try {
+    await batch();
+  } catch (error) {
+    if (!GONE.includes(error.code)) throw error;
+    await session.open(open);
+    await batch();
+  }
+}
+
+/** Whether replaceMessages was refused by a node that cannot clear and append in one commit. */
+export const ofEarlierVersion = ({ code, status, limit }) =>
+  code === "session_erased" || status === 413 && EARLIER_LIMITS.includes(limit);

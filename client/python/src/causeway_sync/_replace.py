@@ -1,0 +1,55 @@
+"""Replaces all messages of a session in one commit, as steps; see `_core`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from ._core import Steps
+from ._errors import Problem
+from ._homes import MISSING, Home
+from ._session import SessionCalls, path_of
+from ._types import NewMessage
+
+MOST_MESSAGES = 10_000  # in one write of a batch
+EARLIER_LIMITS = (256, 1 << 20, 2 << 20)  # messages and bytes that nodes of earlier versions take in one call
+
+
+def replace_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
+    calls = yield from home.locate()
+    if calls is home.sessions[-1]:
+        return (yield from _begin_anew(home, calls, messages))
+    # The name is too long for a node to clear the session. The hashed name gets the messages first, and is in use from
+    # the moment when the present session is erased.
+    yield from _begin_anew(home, home.sessions[-1], messages)
+    try:
+        yield from calls.ask("DELETE")
+    except Problem as problem:
+        if problem.code not in MISSING:
+            raise
+
+
+def _begin_anew(home: Home, calls: SessionCalls, messages: Sequence[NewMessage]) -> Steps[None]:
+    lots = [messages[at : at + MOST_MESSAGES] for at in range(0, len(messages), MOST_MESSAGES)]
+    appends = [{"type": "append", "body": {"messages": lot}} for lot in lots]
+    try:
+        return (yield from _batch(calls, [{"type": "clear"}, *appends]))
+    except Problem as problem:
+        if problem.code not in MISSING:
+            raise
+    yield from calls.open(home.opening(calls))
+    yield from _batch(calls, [{"type": "clear"}, *appends])
+
+
+def _batch(calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
+    body = {"writes": [{"session": calls.id, **write} for write in writes]}
+    call = replace(calls.call("POST", body=body), path=path_of(calls.space, "", "batch"), seen=None)
+    reply = yield from calls.core.call(call)
+    # The answer to a batch has the session's version in its body. Another node waits for that version.
+    calls.seen.note(reply.node, {"causeway-version": reply.value["writes"][-1]["version"]})
+
+
+def of_earlier_version(problem: Problem) -> bool:
+    """Whether `replace_messages` was refused by a node that cannot clear and append in one commit."""
+    return problem.code == "session_erased" or (problem.status == 413 and problem.body.get("limit") in EARLIER_LIMITS)
