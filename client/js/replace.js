@@ -36,5 +36,5 @@ async function beginAnew(client, session, open, messages) {
 }
 
 /** Whether replaceMessages was refused by a node that cannot clear and append in one commit. */
-export const ofEarlierVersion = ({ code, status, limit }) =>
-  code === "session_erased" || status === 413 && EARLIER_LIMITS.includes(limit);
+export const ofEarlierVersion = ({ code, limit }) =>
+  code === "session_erased" || ["batch_too_large", "body_too_large"].includes(code) && EARLIER_LIMITS.includes(limit);

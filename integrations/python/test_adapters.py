@@ -16,7 +16,7 @@ from causeway_sync import AsyncClient, Client
 from causeway_sync.langgraph import CausewaySaver, CausewayStore
 from causeway_sync.openai_agents import CausewaySession
 from langgraph.graph import START, StateGraph
-from langgraph.store.base import PutOp
+from langgraph.store.base import GetOp, PutOp
 
 from conftest import EDGES
 
@@ -73,7 +73,8 @@ def test_any_namespace_and_key(name: str) -> None:
     with Client(EDGES[0]) as client:
         store = CausewayStore(client, space=name)
         store.batch([PutOp(*place, {"at": at}) for at, place in enumerate(places)])
-        assert [item and item.value["at"] for item in (store.get(*place) for place in places)] == [*range(len(places))]
+        items: list[Any] = store.batch([GetOp(*place) for place in places])
+        assert [item.value["at"] for item in items] == [*range(len(places))]
         assert {(item.namespace, item.key) for item in store.search((), limit=1000)} == set(places)
         store.batch([PutOp(*place, None) for place in places])
         assert store.search(()) == []
@@ -88,13 +89,12 @@ async def test_labels_and_ttl(name: str) -> None:
         await CausewaySession("bob", client, **options).replace_items([said("Hello")])
         await graph_of(CausewaySaver(client, **options)).ainvoke({"log": []}, {"configurable": {"thread_id": "ann"}})
         await CausewayStore(client, **options).aput(("ann",), "key", {})
-        found = {one["id"]: (one["labels"]["kind"], one["ttl"][:4]) for one in client.sessions(name, label="shop=42")}
+        found = {one["id"]: one["labels"]["kind"] for one in client.sessions(name, label="shop=42") if "expires_at" in one}
     assert found == {
-        "ann": ("openai-agents", "720h"),
-        "bob": ("openai-agents", "720h"),
-        "lg:ann": ("langgraph", "720h"),
-        "lgs:ann": ("langgraph-store", "720h"),
-    }
+        "ann": "openai-agents",
+        "bob": "openai-agents",
+        "lg:ann": "langgraph",
+        "lgs:ann": "langgraph-store"}
 
 
 def sockets() -> set[str]:

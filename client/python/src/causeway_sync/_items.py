@@ -39,6 +39,7 @@ OWN = frozenset(
 )  # members that have a meaning for nodes
 KNOWN = re.compile(r"message|reasoning|(function|custom_tool)_call(_output)?")  # that nodes read as they are
 PARTS = re.compile("(input|output)_")  # types of the parts of a content
+TEXTS = ("text", "input_text", "output_text")  # types of the parts that are words
 
 
 class Form(Enum):
@@ -99,8 +100,9 @@ def to_item(message: Message) -> list[TResponseInputItem]:
         return items({"type": "function_call_output", "call_id": call, "output": text_of(message.get("content"))})
     content = message.get("content")
     parts = [part.get("type", "") for part in content if isinstance(part, dict)] if isinstance(content, list) else []
-    if parts and (isinstance(kept, dict) or "ui" in metadata):  # parts in the form of an SDK for JavaScript
-        content = [part for part in content or () if part.get("type") in ("text", "input_text", "output_text")]
+    if isinstance(kept, dict) or "ui" in metadata:  # of an adapter for JavaScript: only the text has the same form
+        if isinstance(content, list):
+            content = [part for part in content if isinstance(part, dict) and part.get("type") in TEXTS]
     elif not calls and ("type" in message or isinstance(content, str) or any(PARTS.match(part) for part in parts)):
         return items(own_item(message))
     said = text_of(content)

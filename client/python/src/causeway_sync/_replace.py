@@ -52,4 +52,5 @@ def _batch(calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
 
 def of_earlier_version(problem: Problem) -> bool:
     """Whether `replace_messages` was refused by a node that cannot clear and append in one commit."""
-    return problem.code == "session_erased" or (problem.status == 413 and problem.body.get("limit") in EARLIER_LIMITS)
+    too_much = problem.code in ("batch_too_large", "body_too_large") and problem.body.get("limit") in EARLIER_LIMITS
+    return too_much or problem.code == "session_erased"
