@@ -81,7 +81,7 @@ export class Branches {
   }
 }
 
-/** A time of the API as a text that sorts. Date would lose what is below a millisecond. */
+/** A time of the API as a text that sorts. Its fraction has no zeros at the end. */
 const timeOf = (time) => time.replace("Z", "");
 
 /** The time of the last write to some messages. */

@@ -51,11 +51,12 @@ async function save(session, messages) {
       refusals.push(error);
     });
   }
-  // The page has gone back to an answer that was replaced. Writing a message again makes it the latest.
-  if (hidden(all, wanted).length) {
-    for (const { id, content, metadata } of hidden(await read(session), wanted)) {
-      await session.editMessage(id, { content, metadata });
-    }
+  // The page has gone back to an answer that was replaced. Writing a message again makes it the latest, unless
+  // that falls into the same millisecond as the write that replaced it.
+  let missing = hidden(all, wanted);
+  for (let tries = 0; missing.length && tries < 3; tries++) {
+    missing = hidden(await read(session), wanted);
+    for (const { id, content, metadata } of missing) await session.editMessage(id, { content, metadata });
   }
   if (refusals.length) throw refusals[0];
 }

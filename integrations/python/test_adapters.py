@@ -89,12 +89,15 @@ async def test_labels_and_ttl(name: str) -> None:
         await CausewaySession("bob", client, **options).replace_items([said("Hello")])
         await graph_of(CausewaySaver(client, **options)).ainvoke({"log": []}, {"configurable": {"thread_id": "ann"}})
         await CausewayStore(client, **options).aput(("ann",), "key", {})
-        found = {one["id"]: one["labels"]["kind"] for one in client.sessions(name, label="shop=42") if "expires_at" in one}
+        found = {
+            one["id"]: one["labels"]["kind"] for one in client.sessions(name, label="shop=42") if one["expires_at"]
+        }
     assert found == {
         "ann": "openai-agents",
         "bob": "openai-agents",
         "lg:ann": "langgraph",
-        "lgs:ann": "langgraph-store"}
+        "lgs:ann": "langgraph-store",
+    }
 
 
 def sockets() -> set[str]:
