@@ -210,3 +210,13 @@ async def test_compaction_leaves_the_old_or_the_new_history(name: str, length: i
                 break
         assert await session.get_items() in (old, new)
     assert await session.get_items() == new
+
+
+async def test_an_item_that_no_node_takes_is_refused(name: str) -> None:
+    """The node closes the connection early, which must not look like a node that is away."""
+    async with AsyncClient(EDGES[0]) as client:
+        session = CausewaySession(name, client)
+        with pytest.raises(Problem, match="too_large"):
+            await session.add_items([{"role": "user", "content": "x" * 80_000_000}])
+        await session.add_items(lines(1))
+        assert await session.get_items() == lines(1)

@@ -20,6 +20,7 @@ from ._session import SessionCalls, decoded, path_of, sessions_call
 from ._types import Change, Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
+LARGE = 2 << 20  # bytes of a body that every node reads
 
 
 class AsyncClient:
@@ -55,7 +56,7 @@ class AsyncClient:
             return self._pools[loop]
 
     def _blocking(self) -> Client:
-        """A `Client` for the adapters' calls without an event loop. It closes with this client."""
+        """A `Client` for large bodies and for adapters' calls without an event loop. It closes with this client."""
         with self._lock:
             if not self._twin:
                 self._twin = Client.__new__(Client)
@@ -128,7 +129,13 @@ class AsyncClient:
             await asyncio.sleep(step.seconds)
             return None
         try:
-            response = await self._http.send(await self._request(step))
+            request = await self._request(step)
+            if len(request.content) > LARGE:
+                # A node that refuses a body closes the connection while the body is being sent. asyncio then drops
+                # the answer, and the refusal would look like a node that is away. A blocking socket reads the answer.
+                response = await asyncio.to_thread(self._blocking()._http.send, request)
+            else:
+                response = await self._http.send(request)
             return _http.reply(response, response.content)
         except httpx2.HTTPError as error:
             return _http.failure(step.node, error)
