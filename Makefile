@@ -64,13 +64,13 @@ test:
 	cd integrations/telemetry && $(GO) test ./...
 
 python: client/python/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning judge
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning judge
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning integrations/models judge
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge
 	cd client/python && .venv/bin/mypy --exclude '(_checkpoints|_items|_saver|_store|langgraph|openai_agents)\.py$$' src
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 	cd client/python && .venv/bin/pytest -q
 
-integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv \
+integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules
 	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -timeout 20m ./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...

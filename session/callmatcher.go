@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -78,9 +79,15 @@ func (c *callMatcher) find(put *Put, id string) (ref callRef, ok bool, err error
 			return callRef{there.CallOf, there.CallIndex}, there.CallOf != "", err
 		}
 	}
+	alone := modelapi.MayStandAlone(put.More)
 	if call := cmp.Or(put.ToolCallID, modelapi.CallOf(put.More)); call != "" {
-		ref, err = c.byID(call)
+		if ref, err = c.byID(call); alone && errors.Is(err, ErrNoCall) {
+			return callRef{}, false, nil
+		}
 		return ref, err == nil, err
+	}
+	if alone {
+		return callRef{}, false, nil
 	}
 	return c.byName(put.Name)
 }

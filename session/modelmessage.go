@@ -39,11 +39,11 @@ func (t *modelMessage) openCalls() []OpenCall {
 	return list
 }
 
-// modelMessages reads a group for a model. A redacted message is left out, or, with marked, stands
+// modelMessages reads a group for an API. A redacted message is left out. Without an API it stands
 // there without its content, as programs know it that read the page themselves.
-func (rd *reading) modelMessages(g group, marked bool) ([]modelMessage, error) {
+func (rd *reading) modelMessages(g group, api modelapi.API) ([]modelMessage, error) {
 	x, err := rd.exchange(g, true)
-	if err == nil && x.head.Redacted && marked && x.head.Role != roleTool {
+	if err == nil && x.head.Redacted && api == "" && x.head.Role != roleTool {
 		t := modelMessage{head: x.head}
 		t.head.Content, t.head.ToolCalls = json.RawMessage(`"[redacted]"`), nil
 		t.Message = modelapi.Read(modelapi.Stored{ID: t.head.ID, Role: t.head.Role, Content: t.head.Content})
@@ -53,17 +53,17 @@ func (rd *reading) modelMessages(g group, marked bool) ([]modelMessage, error) {
 		return nil, err
 	}
 	t := modelMessage{head: x.head}
-	t.Message = modelapi.Read(x.stored())
+	t.Message = modelapi.Read(storedMessage(&x.head))
 	if x.head.EditedAt != nil && len(t.Calls) != len(x.calls) { // the calls stood in the former content
 		if err := rd.formerCalls(&t); err != nil {
 			return nil, err
 		}
 	}
-	if t.Role == modelapi.Tool {
+	if t.StandAlone(); t.Role == modelapi.Tool {
 		list := []modelMessage{orphan(t.head, t.Results[0])}
 		return rd.counted(append(list, x.stray(0)...))
 	}
-	if t.IDs, err = rd.callIDs(x.head.ID, t.Calls); err != nil {
+	if t.IDs, err = rd.callIDs(x.head.ID, t.Calls, api); err != nil {
 		return nil, err
 	}
 	t.Answers, t.closed = make([]modelapi.Result, len(t.Calls)), make([]Message, len(t.Calls))
@@ -75,7 +75,7 @@ func (rd *reading) modelMessages(g group, marked bool) ([]modelMessage, error) {
 		}
 	}
 	var list []modelMessage
-	if !t.Empty() || len(t.Results) > 0 || t.Thinks() {
+	if !t.Empty() || len(t.Results) > 0 || t.Opaque() {
 		list = append(list, t)
 	}
 	return rd.counted(append(list, x.stray(len(t.Calls))...))
@@ -101,15 +101,10 @@ func (x *exchange) stray(calls int) (list []modelMessage) {
 	return list
 }
 
-// stored gives the head for [modelapi.Read]. What an API attached belongs to the
-// content that it gave, not to one that was put in its place.
-func (x *exchange) stored() modelapi.Stored {
-	m := &x.head
-	s := modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls}
-	if m.EditedAt == nil || len(m.Content) == 0 {
-		s.More = m.More
-	}
-	return s
+// storedMessage gives a message for [modelapi.Read].
+func storedMessage(m *Message) modelapi.Stored {
+	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
+		More: m.More, Edited: m.EditedAt != nil && len(m.Content) > 0}
 }
 
 func (rd *reading) formerCalls(t *modelMessage) error {
@@ -149,7 +144,9 @@ func (x *exchange) answered(i int) (modelapi.Result, Message) {
 }
 
 func resultOfMessage(m *Message, failed bool) modelapi.Result {
-	read := modelapi.Read(modelapi.Stored{ID: m.ID, Role: roleTool, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, More: m.More})
+	stored := storedMessage(m)
+	stored.Role, stored.ToolCalls = roleTool, nil
+	read := modelapi.Read(stored)
 	if len(read.Results) == 0 {
 		return modelapi.TextResult("")
 	}
@@ -171,12 +168,16 @@ func orphan(m Message, r modelapi.Result) modelMessage {
 
 // callIDs names the calls of a message as all APIs take it, each by itself in the
 // session: by the id that its model gave it, where that is the first of its kind.
-func (rd *reading) callIDs(message string, calls []modelapi.Call) ([]string, error) {
+func (rd *reading) callIDs(message string, calls []modelapi.Call, api modelapi.API) ([]string, error) {
 	ids := make([]string, len(calls))
 	seen := map[string]bool{}
 	for i := range calls {
 		ids[i] = calls[i].ID
-		if !plainID(ids[i]) || seen[ids[i]] {
+		most := maxCallID
+		if api != modelapi.OpenAI && calls[i].From(api) {
+			most = maxOwnCallID
+		}
+		if !plainID(ids[i], most) || seen[ids[i]] {
 			ids[i] = callID(message, uint32(i))
 			continue
 		}
@@ -192,11 +193,14 @@ func (rd *reading) callIDs(message string, calls []modelapi.Call) ([]string, err
 	return ids, nil
 }
 
-// maxCallID is how long the id of a call may be for the strictest API.
-const maxCallID = 40
+// How long the id of a call may be: for chat completions, which are the strictest, and for another API that gave it.
+const (
+	maxCallID    = 40
+	maxOwnCallID = 64
+)
 
-func plainID(s string) bool {
-	return s != "" && len(s) <= maxCallID && !strings.HasPrefix(s, madeID) && !strings.ContainsFunc(s, func(r rune) bool {
+func plainID(s string, most int) bool {
+	return s != "" && len(s) <= most && !strings.HasPrefix(s, madeID) && !strings.ContainsFunc(s, func(r rune) bool {
 		return !('a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || r == '_' || r == '-')
 	})
 }
@@ -306,7 +310,7 @@ func linked(list []modelMessage) []modelMessage {
 				out = append(out, orphan(m, r))
 			}
 		}
-		if t.Results = nil; !alone || t.Thinks() {
+		if t.Results = nil; !alone || t.Opaque() {
 			out = append(out, t)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/modelapi"
 )
 
@@ -66,10 +67,16 @@ func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 	if v.line, err = v.thought(through); err != nil {
 		return ModelPage{}, err
 	}
+	if err := v.orderAnswers(); err != nil {
+		return ModelPage{}, fmt.Errorf("answers of session %s: %w", session, err)
+	}
 	if err := v.walk(before, after); err != nil {
 		return ModelPage{}, fmt.Errorf("turns of session %s: %w", session, err)
 	}
-	p := v.page(before == 0)
+	p, err := v.page(before == 0)
+	if err != nil {
+		return ModelPage{}, fmt.Errorf("turns of session %s: %w", session, err)
+	}
 	if err = files.Err(); err == nil && q.Explain {
 		err = v.explain(p.Messages)
 	}
@@ -100,7 +107,8 @@ type modelView struct {
 	taken  extent // by both
 	next   string
 	left   int
-	gap    string // the message before which steps of the last turn were left out for the allowance
+	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
+	gap    string             // the message before which steps of the last turn were left out for the allowance
 }
 
 // walk reads the instructions, then as many turns as fit beside them.
@@ -130,7 +138,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		}
 		var list []modelMessage
 		if v.line.has(g.head.slot) {
-			if list, err = v.modelMessages(g, v.q.For == ""); err != nil {
+			if list, err = v.modelMessages(g, modelapi.API(v.q.For)); err != nil {
 				return err
 			}
 		}
@@ -302,7 +310,7 @@ func (v *modelView) instruction(g group) (bool, error) {
 		v.left++
 		return true, nil
 	}
-	list, err := v.modelMessages(g, v.q.For == "")
+	list, err := v.modelMessages(g, modelapi.API(v.q.For))
 	if len(list) == 0 || err != nil {
 		return true, err
 	}
@@ -324,13 +332,16 @@ func (v *modelView) unit(list []modelMessage, place spot) unit {
 		}
 		u.count += len(messages)
 		u.id = cmp.Or(u.id, edgeOf(messages, true))
-		u.tokens += modelapi.Tokens(t.Thoughts(modelapi.API(v.q.For)))
+		if v.q.For != "" && t.Opaque() {
+			u.id = cmp.Or(u.id, t.head.ID)
+		}
+		u.tokens += t.OriginalTokens(modelapi.API(v.q.For))
 		if v.q.Files != nil && v.q.For != "" {
 			u.tokens += t.FileTokens(modelapi.API(v.q.For), v.q.Files)
 		}
 	}
 	first := &u.list[0]
-	u.speaks = first.Role == modelapi.User
+	u.speaks = first.Role == modelapi.User && !first.IsItem() // an approval goes on with the turn
 	return u
 }
 
@@ -379,7 +390,9 @@ func (v *modelView) join(now *[]unit) bool {
 		return false
 	}
 	if v.oldest() == "" && !v.affords(needs) && needs.tokens > 0 {
-		kept, from := cut(turn, v.q.Tokens-sum(v.system).tokens)
+		room := v.q.Tokens - sum(v.system).tokens
+		turn = wholeAnswers(turn, room)
+		kept, from := cut(turn, room)
 		v.kept = append(v.kept, kept...)
 		v.recount()
 		v.shorten()
@@ -463,20 +476,17 @@ func (v *modelView) dropInstructions() {
 }
 
 // page puts everything into its order.
-func (v *modelView) page(toEnd bool) ModelPage {
+func (v *modelView) page(toEnd bool) (ModelPage, error) {
 	units := slices.Concat(v.system, v.kept)
 	slices.SortStableFunc(units, func(a, b unit) int { return a.place.compare(b.place) })
-	p := ModelPage{Next: cmp.Or(v.next, v.gap), Left: v.left}
+	p := ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left}
+	if err := v.relate(units); err != nil {
+		return ModelPage{}, err
+	}
 	var steps []modelapi.Step
-	var last *modelMessage
 	for i := range units {
-		p.Tokens += units[i].tokens
 		for j := range units[i].list {
-			t := &units[i].list[j]
-			if t.Role != modelapi.System {
-				last = t
-			}
-			steps = append(steps, t.Step)
+			steps = append(steps, units[i].list[j].Step)
 		}
 	}
 	if v.q.Files != nil && v.q.For != "" {
@@ -484,18 +494,18 @@ func (v *modelView) page(toEnd bool) ModelPage {
 			steps[i].Fill(v.q.Files)
 		}
 	}
-	if last != nil {
-		if p.Last = last.Role; len(last.Calls) > 0 {
+	for _, t := range v.lastSaid(units) {
+		if len(t.Calls) > 0 {
 			p.Last = modelapi.Tool
 		}
-		if toEnd {
-			p.Open = last.openCalls()
+		if p.Last = cmp.Or(p.Last, t.Role); toEnd {
+			p.Open = append(t.openCalls(), p.Open...)
 		}
 	}
 	if v.q.For != "" {
 		wire := modelapi.Write(modelapi.API(v.q.For), steps)
 		p.Wire, p.System = wire.Messages, wire.System
-		return p
+		return p, nil
 	}
 	for i := range units {
 		p.Messages = append(p.Messages, units[i].messages()...)
@@ -503,5 +513,5 @@ func (v *modelView) page(toEnd bool) ModelPage {
 	if !v.q.Repair {
 		p.Messages = slices.DeleteFunc(p.Messages, func(m Message) bool { return m.Synthetic != "" && m.Synthetic != SyntheticPart })
 	}
-	return p
+	return p, nil
 }

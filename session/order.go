@@ -23,7 +23,7 @@ type reading struct {
 
 	firsts map[string]string // by id of a call; see firstWith
 
-	segments []conflict.Segment // of the line; see spotOf
+	segments []conflict.Segment // of the line, once spotOf has needed them or orderAnswers has changed their order
 }
 
 func (rd *reading) loadLine() error { return rd.m.loadLine(rd.r, rd.space, rd.session) }
@@ -51,7 +51,10 @@ func (rd *reading) turns(slot uint64, back bool) iter.Seq2[stop, error] {
 			yield(stop{}, err)
 			return
 		}
-		segments := rd.m.line.Segments()
+		segments := slices.Clone(rd.segments)
+		if segments == nil {
+			segments = rd.m.line.Segments()
+		}
 		if back {
 			slices.Reverse(segments)
 		}

@@ -242,10 +242,11 @@ func (rd reader) draft(b []byte, path string) (session.Draft, error) {
 		case "metadata":
 			d.Metadata, err = rd.value(v, at)
 		default:
-			if err = checkFurther(name, at); err == nil {
-				v, err = rd.value(v, at)
-				more.Raw(name, v)
+			if session.ReservedMember(name) {
+				return unknownField(at)
 			}
+			v, err = rd.value(v, at)
+			more.Raw(name, v)
 		}
 		return err
 	})
@@ -255,31 +256,41 @@ func (rd reader) draft(b []byte, path string) (session.Draft, error) {
 	if d.More = more.JSON(); string(d.More) == "{}" {
 		d.More = nil
 	}
+	if err := checkSpelling(&d, path); err != nil {
+		return d, err
+	}
 	if draftBytes(&d) > maxDraftBytes { // the text counts, not how it was escaped
 		for _, v := range []*[]byte{&d.Content, &d.ToolCalls, &d.Metadata, &d.More} {
 			*v = modelapi.Unescaped(*v)
 		}
 	}
 	if d.Role == "" {
-		d.Role = modelapi.RoleOf(d.More)
+		d.Role = modelapi.RoleOf(modelapi.Stored{ID: d.ID, Content: d.Content, More: d.More})
 	}
 	err = checkDraft(&d, path)
 	return d, err
 }
 
-// checkFurther refuses a member that the API does not know if it is one of
-// answers, or nearly one of messages.
-func checkFurther(name, at string) error {
-	if session.ReservedMember(name) {
-		return unknownField(at)
-	}
+// checkSpelling refuses a further member whose name is nearly that of a member of messages. Model APIs choose
+// their own names, such as "context". So a message with a type is not checked, and an answer that has content may
+// have names near "content".
+func checkSpelling(d *session.Draft, path string) error {
 	known := []string{"role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata"}
-	if right := meantParam(name, known); right != "" {
+	var refusal error
+	for name := range modelapi.Members(d.More) {
+		if name == "type" {
+			return nil
+		}
+		right := meantParam(name, known)
+		if refusal != nil || right == "" || right == "content" && d.Content != nil && d.Role == modelapi.Assistant {
+			continue
+		}
+		at := join(path, name)
 		p := problem("unknown_field", "%s is not a member of this body", at).at(at)
 		p.Hint = "use " + right
-		return p
+		refusal = p
 	}
-	return nil
+	return refusal
 }
 
 // checkMessageID refuses what cannot name a message, and names that look like

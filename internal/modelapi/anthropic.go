@@ -22,13 +22,14 @@ type block struct {
 func writeAnthropic(steps []Step) Page {
 	var system []block
 	var list turns[block]
+	broken := brokenPairs(steps)
 	for i := range steps {
 		s := &steps[i]
 		if s.Role == System {
-			system = append(system, s.anthropic()...)
+			system = append(system, s.anthropic(nil)...)
 			continue
 		}
-		list.add(s.Role, s.anthropic())
+		list.add(s.Role, s.anthropic(broken))
 		for j := range s.Answers {
 			list.add(User, []block{s.Answers[j].anthropic(s.IDs[j])})
 		}
@@ -74,29 +75,34 @@ func (b *block) cache(left int) int {
 	return left - 1
 }
 
-// anthropic gives the blocks of a step without the results of its calls, which
-// come last.
-func (s *Step) anthropic() []block {
+// originalBlock makes a block of an original. Its mark for the cache is set again if one is left.
+func originalBlock(raw json.RawMessage) block {
+	raw = asReturned(raw)
+	members := object(raw)
+	b := block{kind: str(members["type"]), json: raw}
+	if mark := members["cache_control"]; !absent(mark) {
+		b.json, b.cached = with(raw, "cache_control", nil), mark
+	}
+	return b
+}
+
+// anthropic gives the blocks of a step without the results of its calls. Translated calls come last.
+func (s *Step) anthropic(broken map[*Part]bool) []block {
 	var blocks, calls []block
 	for i := range s.Parts {
-		p := &s.Parts[i]
-		switch {
+		switch p := &s.Parts[i]; {
+		case p.Kind == CallAt && s.Calls[p.Call].From(Anthropic):
+			blocks = append(blocks, s.toolUse(p.Call))
 		case p.Kind == CallAt:
 			calls = append(calls, s.toolUse(p.Call))
-		case p.Kind == Thought && s.Role == Assistant:
-			if b := p.thinking(); b != nil {
-				blocks = append(blocks, *b)
-			}
-		case p.Kind == Other && p.api == Anthropic && s.Role == Assistant && s.paired(p):
-			blocks = append(blocks, block{"server", p.raw, nil})
-		default:
+		case !broken[p]:
 			if b := p.anthropic(s.Role == User); b != nil {
 				blocks = append(blocks, *b)
 			}
 		}
 	}
 	blocks = append(blocks, calls...)
-	for len(blocks) > 0 && blocks[len(blocks)-1].kind == "thinking" { // nothing of the answer follows
+	for len(blocks) > 0 && strings.HasSuffix(blocks[len(blocks)-1].kind, "thinking") { // the API refuses it at the end
 		blocks = blocks[:len(blocks)-1]
 	}
 	return blocks
@@ -104,6 +110,9 @@ func (s *Step) anthropic() []block {
 
 func (s *Step) toolUse(i int) block {
 	c := &s.Calls[i]
+	if given := object(c.keptFor(Anthropic)); str(given["name"]) != "" && object(given["input"]) != nil {
+		return originalBlock(with(c.raw, "id", text(s.IDs[i])))
+	}
 	var o Object
 	o.Text("type", "tool_use")
 	o.Text("id", s.IDs[i])
@@ -112,56 +121,65 @@ func (s *Step) toolUse(i int) block {
 	return block{"tool_use", o.JSON(), object(c.raw)["cache_control"]}
 }
 
-// thinking gives a block of reasoning as it was signed, nil if it is not whole.
-func (p *Part) thinking() *block {
-	b := object(p.raw)
-	var o Object
+// brokenPairs finds the blocks about tools that ran at the API which have lost their other half. The API refuses
+// them. A use and its result may stand in different answers of one turn, and a paused turn ends with a use.
+func brokenPairs(steps []Step) map[*Part]bool {
+	broken, used := map[*Part]bool{}, map[string]bool{}
+	waiting := map[string]*Part{} // uses with which an answer ended, or that stand in an edited one
+	damaged := false              // something of this turn is missing
+	for i := range steps {
+		s := &steps[i]
+		if speaks := s.Role == User && !s.Empty(); speaks || s.Gap {
+			for _, p := range waiting {
+				broken[p] = true
+			}
+			damaged = s.Gap
+		}
+		damaged = damaged || s.changed
+		var last []string // uses that no text has followed
+		for j := range s.Parts {
+			p := &s.Parts[j]
+			if p.Kind == Text && !s.changed {
+				for _, id := range last {
+					delete(waiting, id)
+				}
+				last = nil
+			}
+			if p.Kind != Other {
+				continue
+			}
+			b := object(p.keptFor(Anthropic))
+			if id := str(b["tool_use_id"]); id != "" {
+				broken[p] = damaged && !used[id]
+				delete(broken, waiting[id])
+				delete(waiting, id)
+			} else if id := str(b["id"]); strings.HasSuffix(str(b["type"]), "tool_use") {
+				used[id], waiting[id], last = true, p, append(last, id)
+			}
+		}
+	}
+	return broken
+}
+
+// fitsAnthropic reports whether the original of a part goes back. files says whether files may stand there.
+func (p *Part) fitsAnthropic(files bool) bool {
 	switch {
 	case p.api != Anthropic:
-		return nil
-	case str(b["signature"]) != "" && len(b["thinking"]) > 0 && b["thinking"][0] == '"':
-		o.Text("type", "thinking")
-		o.Raw("thinking", b["thinking"])
-		o.Raw("signature", b["signature"])
-	case str(b["data"]) != "":
-		o.Text("type", "redacted_thinking")
-		o.Raw("data", b["data"])
-	default:
-		return nil
+		return false
+	case p.Kind == Media:
+		return files && p.Media.anthropic() != nil && (p.Media.Data == "" || p.Media.Kind == "file" && p.Media.Type == "text/plain" ||
+			padded(p.Media.Data) == str(object(object(p.raw)["source"])["data"]))
 	}
-	return &block{"thinking", o.JSON(), nil}
+	return p.Kind != Text || !blank(p.Text) // the API refuses blank text, even its own
 }
 
-// paired reports whether the use of a tool that ran at the API and its result are
-// both there.
-func (s *Step) paired(p *Part) bool {
-	one := object(p.raw)
-	id := str(one["id"]) + str(one["tool_use_id"])
-	there := 0
-	for i := range s.Parts {
-		if q := &s.Parts[i]; q.Kind == Other && q.api == Anthropic {
-			other := object(q.raw)
-			if str(other["id"])+str(other["tool_use_id"]) == id {
-				there++
-			}
-		}
-	}
-	return there == 2 && strings.HasPrefix(id, "srvtoolu_")
-}
-
-// anthropic gives a block of text or of a file, nil if it says nothing.
+// anthropic gives a part as a block, nil if the API takes nothing of it.
 func (p *Part) anthropic(files bool) *block {
 	switch {
+	case p.fitsAnthropic(files):
+		return new(originalBlock(p.raw))
 	case (p.Kind == Text || p.Kind == Refusal) && !blank(p.Text):
-		b := block{"text", textPart("text", p.Text), nil}
-		if p.api == Anthropic {
-			members := object(p.raw)
-			if located(members["citations"]) {
-				b.json = Joined(b.json, wrapped("citations", members["citations"]))
-			}
-			b.cached = members["cache_control"]
-		}
-		return &b
+		return &block{"text", textPart("text", p.Text), object(p.raw)["cache_control"]}
 	case p.Kind == Media:
 		b := block{"text", textPart("text", p.Media.note()), object(p.raw)["cache_control"]}
 		if source := p.Media.anthropic(); files && source != nil {
@@ -177,17 +195,6 @@ func (p *Part) anthropic(files bool) *block {
 		return &b
 	}
 	return nil
-}
-
-// located reports whether citations are such as the API gives.
-func located(citations json.RawMessage) bool {
-	list, _ := Elements(citations)
-	for _, one := range list {
-		if !strings.HasSuffix(str(object(one)["type"]), "_location") {
-			return false
-		}
-	}
-	return len(list) > 0
 }
 
 // anthropic gives the source of a file, nil if the API takes none such.
@@ -220,6 +227,9 @@ func (f *File) anthropic() json.RawMessage {
 var pictures = map[string]bool{"image/jpeg": true, "image/png": true, "image/gif": true, "image/webp": true}
 
 func (r *Result) anthropic(id string) block {
+	if raw := r.keptFor(Anthropic); raw != nil {
+		return originalBlock(with(raw, "tool_use_id", text(id)))
+	}
 	var o Object
 	o.Text("type", "tool_result")
 	o.Text("tool_use_id", id)
@@ -237,11 +247,7 @@ func (r *Result) anthropic(id string) block {
 	if r.Failed {
 		o.Raw("is_error", json.RawMessage("true"))
 	}
-	b := block{"tool_result", o.JSON(), nil}
-	if r.api == Anthropic {
-		b.cached = object(r.raw)["cache_control"]
-	}
-	return b
+	return block{"tool_result", o.JSON(), object(r.raw)["cache_control"]}
 }
 
 // turns are messages of which no two of one role follow one another.

@@ -3,6 +3,13 @@
 // generateContent. [Read] reads a stored message, whichever of them it came from;
 // [Write] puts a history into the form that one of them takes.
 //
+// What an API returned goes back to that API as it is, whatever types and members it
+// has. A reader keeps each part, call and result as an original beside what it
+// understood of it. A writer sends the originals of its own API, and translates the
+// rest from what was understood: text, files, calls and results. What was not
+// understood is left out of a translation if the model wrote it, and is text if a
+// user or a tool did.
+//
 // The package is pure. It decides nothing about which messages are shown.
 package modelapi
 

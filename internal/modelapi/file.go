@@ -56,9 +56,7 @@ func fileOf(kind string, p map[string]json.RawMessage) *File {
 	default:
 		return nil
 	}
-	if f.Data != "" && !isBase64(f.Data) {
-		f.Data = ""
-	}
+	f.Data = standardBase64(f.Data)
 	if f.Data == "" && f.URL == "" && f.ID == "" {
 		return nil
 	}
@@ -66,8 +64,9 @@ func fileOf(kind string, p map[string]json.RawMessage) *File {
 }
 
 func geminiFile(p map[string]json.RawMessage) *File {
-	if in := geminiMembers(p["inlineData"]); in != nil && isBase64(str(in["data"])) {
-		return &File{Kind: kindOf(str(in["mimeType"])), Type: str(in["mimeType"]), Data: str(in["data"])}
+	in := geminiMembers(p["inlineData"])
+	if data := standardBase64(str(in["data"])); data != "" {
+		return &File{Kind: kindOf(str(in["mimeType"])), Type: str(in["mimeType"]), Data: data}
 	}
 	if at := geminiMembers(p["fileData"]); str(at["fileUri"]) != "" {
 		return &File{Kind: kindOf(str(at["mimeType"])), Type: str(at["mimeType"]), URL: str(at["fileUri"])}
@@ -95,6 +94,17 @@ func (f *File) at(url string) {
 	head, data, _ := strings.Cut(rest, ",")
 	f.Type, _, _ = strings.Cut(head, ";")
 	f.Data = data
+}
+
+var fromURLSafe = strings.NewReplacer("-", "+", "_", "/")
+
+// standardBase64 returns data in the standard alphabet, or "" if it is not base64. Google's Python library
+// writes the URL-safe one.
+func standardBase64(data string) string {
+	if data = fromURLSafe.Replace(data); isBase64(data) {
+		return data
+	}
+	return ""
 }
 
 // isBase64 reports whether s is base64 of something.

@@ -1,9 +1,6 @@
 package modelapi
 
-import (
-	"encoding/json"
-	"strings"
-)
+import "encoding/json"
 
 // unsigned says to Gemini that a call comes from elsewhere, or was edited: its
 // models want a signature at the first call of each answer.
@@ -47,87 +44,75 @@ func writeGemini(steps []Step) Page {
 	return page
 }
 
-// gemini gives the parts of a step without the results of its calls; none if
-// it says nothing.
+// gemini gives the parts of a step without the results of its calls.
 func (s *Step) gemini() []json.RawMessage {
-	if s.Empty() {
-		return nil
-	}
 	var parts []json.RawMessage
-	signed := false
+	first := true
 	for i := range s.Parts {
-		p := &s.Parts[i]
-		given := p.given()
-		sign := given["thoughtSignature"]
-		var o Object
-		switch {
+		switch p := &s.Parts[i]; {
 		case p.Kind == CallAt:
-			o.Raw("functionCall", s.functionCall(p.Call))
-			if sign == nil {
-				sign = s.Calls[p.Call].signature()
-			}
-			if sign == nil && !signed {
-				sign = text(unsigned)
-			}
-			signed = true
-		case p.Kind == Thought && p.api == Gemini && p.Text != "":
-			o.Text("text", p.Text)
-			o.Raw("thought", json.RawMessage("true"))
-		case (p.Kind == Text || p.Kind == Refusal) && (!blank(p.Text) || sign != nil):
-			o.Text("text", p.Text)
+			parts, first = append(parts, s.functionCall(p.Call, first)), false
+		case p.api == Gemini:
+			parts = append(parts, p.raw)
+		case (p.Kind == Text || p.Kind == Refusal) && !blank(p.Text):
+			parts = append(parts, wrapped("text", text(p.Text)))
 		case p.Kind == Media:
-			o = p.Media.gemini()
-		case p.Kind == Other && object(given["executableCode"]) != nil:
-			o.Raw("executableCode", given["executableCode"])
-		case p.Kind == Other && object(given["codeExecutionResult"]) != nil:
-			o.Raw("codeExecutionResult", given["codeExecutionResult"])
-		default:
-			continue
+			o := p.Media.gemini()
+			parts = append(parts, o.JSON())
 		}
-		if str(sign) != "" {
-			o.Raw("thoughtSignature", sign)
-		}
-		parts = append(parts, o.JSON())
 	}
 	return parts
 }
 
-// given is the part as Gemini gave it, nil if another API did.
-func (p *Part) given() map[string]json.RawMessage {
-	if p.api != Gemini {
-		return nil
+// spelled returns the name that a part has for a member: in snake_case if it has that one, and else in camelCase.
+func spelled(part json.RawMessage, snake string) string {
+	if object(part)[snake] != nil {
+		return snake
 	}
-	return geminiMembers(p.raw)
+	return camelCase(snake)
 }
 
-// geminiMembers reads an object of Gemini's, whose libraries write names in snake_case
-// too.
-func geminiMembers(raw json.RawMessage) map[string]json.RawMessage {
-	members := object(raw)
-	for _, name := range []string{
-		"function_call", "function_response", "thought_signature", "inline_data", "file_data", "mime_type", "file_uri",
-		"executable_code", "code_execution_result",
-	} {
-		if v, ok := members[name]; ok {
-			words := strings.Split(name, "_")
-			for i, w := range words[1:] {
-				words[i+1] = strings.ToUpper(w[:1]) + w[1:]
-			}
-			members[strings.Join(words, "")] = v
-		}
+// withCall returns a part whose call or response, which is the member named, has an id and a name. Without an
+// id it has none.
+func withCall(part json.RawMessage, member, id, name string) json.RawMessage {
+	member = spelled(part, member)
+	inner := with(object(part)[member], "name", text(name))
+	if id != "" {
+		inner = with(inner, "id", text(id))
+	} else if str(object(inner)["id"]) != "" {
+		inner = with(inner, "id", nil)
 	}
-	return members
+	return with(part, member, inner)
 }
 
-func (s *Step) functionCall(i int) json.RawMessage {
+// geminiNames returns the id and the name under which a call and its response are sent. Only a call that
+// Gemini gave an id has one.
+func (c *Call) geminiNames(id string) (string, string) {
+	switch {
+	case !c.From(Gemini):
+		return "", ToolName(c.Name)
+	case c.ID == "":
+		return "", c.Name
+	}
+	return id, c.Name
+}
+
+func (s *Step) functionCall(i int, first bool) json.RawMessage {
 	c := &s.Calls[i]
-	var o Object
-	if c.api == Gemini && c.ID != "" {
-		o.Text("id", s.IDs[i])
+	part := c.keptFor(Gemini)
+	if part == nil || !absent(c.Arguments) && object(c.Arguments) == nil {
+		part = wrapped("functionCall", wrapped("args", c.arguments()))
 	}
-	o.Text("name", ToolName(c.Name))
-	o.Raw("args", c.arguments())
-	return o.JSON()
+	id, name := c.geminiNames(s.IDs[i])
+	part = withCall(part, "function_call", id, name)
+	sign := c.signature()
+	if sign == nil && first {
+		sign = text(unsigned)
+	}
+	if sign != nil && str(geminiMembers(part)["thoughtSignature"]) == "" {
+		part = with(part, spelled(part, "thought_signature"), sign)
+	}
+	return part
 }
 
 // signature is what Gemini's chat completions attach to a call.
@@ -140,21 +125,16 @@ func (c *Call) signature() json.RawMessage {
 }
 
 func (r *Result) gemini(c *Call, id string) json.RawMessage {
-	var o Object
-	if c.api == Gemini && c.ID != "" {
-		o.Text("id", id)
+	part := r.keptFor(Gemini)
+	if part == nil {
+		outcome := "output"
+		if r.Failed {
+			outcome = "error"
+		}
+		part = wrapped("functionResponse", wrapped("response", wrapped(outcome, text(r.text()))))
 	}
-	o.Text("name", ToolName(c.Name))
-	name := "output"
-	if r.Failed {
-		name = "error"
-	}
-	response := wrapped(name, text(r.text()))
-	if given := object(geminiMembers(r.raw)["functionResponse"]); r.api == Gemini && object(given["response"]) != nil {
-		response = given["response"]
-	}
-	o.Raw("response", response)
-	return wrapped("functionResponse", o.JSON())
+	id, name := c.geminiNames(id)
+	return withCall(part, "function_response", id, name)
 }
 
 func (f *File) gemini() Object {

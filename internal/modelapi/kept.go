@@ -64,7 +64,7 @@ func (s *Step) Fill(files Files) {
 	s.Answers = slices.Clone(s.Answers)
 	for i := range s.Answers {
 		a := &s.Answers[i]
-		a.Parts = filled(a.Parts, files, previewed(a.Parts))
+		a.setParts(filled(a.Parts, files, previewed(a.Parts)))
 	}
 }
 

@@ -166,18 +166,25 @@ func (f *File) fileName() string {
 // openAI gives a call with what the server attached to it.
 func (c *Call) openAI(id string) json.RawMessage {
 	var o, inner Object
-	o.Text("id", id)
-	inner.Text("name", ToolName(c.Name))
-	if c.Custom {
-		inner.Text("input", str(c.Arguments))
-		o.Text("type", "custom")
-		o.Raw("custom", inner.JSON())
-	} else {
-		inner.Text("arguments", c.ArgumentText())
-		o.Text("type", "function")
-		o.Raw("function", inner.JSON())
+	given := object(c.keptFor(OpenAI))
+	if given != nil && typedCall(c.raw).Name != "" {
+		return with(c.raw, "id", text(id))
 	}
-	if c.api != OpenAI {
+	kind, said, value := "function", "arguments", c.ArgumentText()
+	if c.Custom {
+		kind, said, value = "custom", "input", str(c.Arguments)
+	}
+	inner.Text("name", ToolName(c.Name))
+	inner.Text(said, value)
+	for name, value := range Members(given[kind]) {
+		if name != "name" && name != "arguments" && name != "input" && name != "parsed_arguments" && !isEmpty(value) {
+			inner.Raw(name, value)
+		}
+	}
+	o.Text("id", id)
+	o.Text("type", kind)
+	o.Raw(kind, inner.JSON())
+	if given == nil {
 		return o.JSON()
 	}
 	for name, value := range Members(c.raw) {

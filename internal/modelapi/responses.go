@@ -5,90 +5,131 @@ import (
 	"strings"
 )
 
+// writeResponses keeps the items of one answer together, and puts the outputs of their calls behind them.
+//
+// The API ties reasoning to the items that came of it by their ids, and refuses either without the other. So
+// when a piece of an answer is missing, the items behind it are loose: they are sent without their ids.
 func writeResponses(steps []Step) Page {
 	list := []json.RawMessage{}
+	var outputs []json.RawMessage
+	followed := followedReasoning(steps)
+	loose := false
 	for i := range steps {
 		s := &steps[i]
-		if thought := s.thought(); thought != nil && follows(steps[i+1:]) {
-			list = append(list, thought)
-			continue
+		if !s.Joins {
+			list, outputs = append(list, outputs...), nil
+			loose = s.Gap || i > 0 && steps[i-1].Role == Assistant && steps[i-1].changed
 		}
-		behind := i > 0 && steps[i-1].thought() != nil
-		list = append(list, s.responses(behind)...)
+		switch {
+		case s.reasons():
+			if loose = !followed[i]; !loose {
+				list = append(list, s.item)
+			}
+		case s.itemFits(loose):
+			list = append(list, s.item)
+		default:
+			if m := s.easyMessage(); m != nil {
+				list = append(list, m)
+			}
+		}
+		for j := range s.Calls {
+			call, output := s.Calls[j].responses(s.IDs[j], &s.Answers[j], loose || s.item == nil)
+			if list = append(list, call); output != nil {
+				outputs = append(outputs, output)
+			}
+		}
 	}
-	return Page{Messages: list}
+	return Page{Messages: append(list, outputs...)}
 }
 
-// thought gives the reasoning that a step is, if the API can read it again: what it
-// keeps by its id alone is gone after some weeks.
-func (s *Step) thought() json.RawMessage {
-	if len(s.Parts) != 1 || s.Parts[0].Kind != Thought || s.Parts[0].api != Responses {
-		return nil
-	}
-	raw := s.Parts[0].raw
-	item := object(raw)
-	summary, ok := Elements(item["summary"])
-	if str(item["encrypted_content"]) == "" || !strings.HasPrefix(str(item["id"]), "rs_") || !ok {
-		return nil
-	}
-	for _, one := range summary {
-		if o := object(one); str(o["type"]) != "summary_text" || absent(o["text"]) {
-			return nil
+// reasons reports whether a step is reasoning of Responses.
+func (s *Step) reasons() bool {
+	return s.item != nil && len(s.Parts) == 1 && s.Parts[0].Kind == Thought
+}
+
+// followedReasoning tells for each step of reasoning whether the item that came of it is sent as it was.
+func followedReasoning(steps []Step) []bool {
+	followed := make([]bool, len(steps))
+	for i := len(steps) - 2; i >= 0; i-- {
+		switch next := &steps[i+1]; {
+		case !steps[i].reasons() || !next.Joins || next.changed:
+		case next.reasons():
+			followed[i] = followed[i+1]
+		case len(next.Calls) > 0:
+			followed[i] = next.Calls[0].fitsResponses(&next.Answers[0])
+		default:
+			followed[i] = next.itemFits(false) || !next.Empty()
 		}
+	}
+	return followed
+}
+
+// itemFits reports whether a step without calls is sent as the item that it was stored as.
+func (s *Step) itemFits(loose bool) bool {
+	if s.item == nil || s.changed || len(s.Calls) > 0 {
+		return false
+	}
+	item := object(s.item)
+	if kind := str(item["type"]); kind != "message" {
+		return !loose || !endsIn(kind, "_call", "_output", "_approval_response") // these lean on what is missing
+	}
+	return !loose && item["id"] != nil && typedList(item["content"])
+}
+
+// itemType returns the type of item that a call of one of the application's own tools is.
+func (c *Call) itemType() string {
+	if c.Custom {
+		return "custom_tool_call"
+	}
+	return "function_call"
+}
+
+// answers reports whether a result is an original output for calls of a type.
+func (r *Result) answers(kind string) bool {
+	output := typeOf(r.keptFor(Responses))
+	return output == kind+"_output" || output == strings.TrimSuffix(kind, "_call")+"_output"
+}
+
+// fitsResponses reports whether the original of a call goes back. A tool that the API defines, such as
+// computer_call, has an output of its own form, which cannot be made from text.
+func (c *Call) fitsResponses(r *Result) bool {
+	item := object(c.keptFor(Responses))
+	kind := str(item["type"])
+	return item != nil && (kind == c.itemType() || r.answers(kind) || str(item["execution"]) == "server")
+}
+
+// responses gives a call and its output. The output is nil if the API runs the tool itself and gave none.
+func (c *Call) responses(id string, r *Result, loose bool) (call, output json.RawMessage) {
+	kind := c.itemType()
+	if c.fitsResponses(r) {
+		if kind, call = typeOf(c.raw), with(c.raw, "call_id", text(id)); loose && kind == c.itemType() {
+			call = with(call, "id", nil)
+		}
+	} else {
+		var o Object
+		o.Text("type", kind)
+		o.Text("call_id", id)
+		o.Text("name", ToolName(c.Name))
+		if c.Custom {
+			o.Text("input", str(c.Arguments))
+		} else {
+			o.Text("arguments", c.ArgumentText())
+		}
+		call = o.JSON()
+	}
+	switch {
+	case r.answers(kind) && r.ID == "" && kind != c.itemType():
+		return call, r.raw
+	case r.answers(kind):
+		return call, with(r.raw, "call_id", text(id))
+	case kind != c.itemType():
+		return call, nil
 	}
 	var o Object
-	o.Text("type", "reasoning")
-	for _, name := range []string{"id", "summary", "encrypted_content"} {
-		o.Raw(name, item[name])
-	}
-	return o.JSON()
-}
-
-// follows reports whether an item of the same answer comes next: reasoning alone is
-// refused.
-func follows(steps []Step) bool {
-	for i := range steps {
-		if steps[i].thought() == nil {
-			return steps[i].Role == Assistant && steps[i].item != nil && !steps[i].Empty()
-		}
-	}
-	return false
-}
-
-// responses gives the items of a step. Behind its reasoning an item keeps its id.
-func (s *Step) responses(behind bool) []json.RawMessage {
-	var list []json.RawMessage
-	if m := s.easyMessage(behind); m != nil {
-		list = append(list, m)
-	}
-	for i := range s.Calls {
-		c, r := &s.Calls[i], &s.Answers[i]
-		kind := str(object(c.raw)["type"])
-		if c.api == Responses && kind != "function_call" && kind != "custom_tool_call" {
-			if r.api == Responses { // of a tool of the API's: only its own output will do
-				list = append(list, c.raw, r.raw)
-			}
-			continue
-		}
-		var call Object
-		if id := str(object(c.raw)["id"]); behind && strings.HasPrefix(id, "fc_") {
-			call.Text("id", id)
-		}
-		kind, said, value := "function_call", "arguments", c.ArgumentText()
-		if c.Custom {
-			kind, said, value = "custom_tool_call", "input", str(c.Arguments)
-		}
-		call.Text("type", kind)
-		call.Text("call_id", s.IDs[i])
-		call.Text("name", ToolName(c.Name))
-		call.Text(said, value)
-		var out Object
-		out.Text("type", kind+"_output")
-		out.Text("call_id", s.IDs[i])
-		out.Raw("output", r.responses())
-		list = append(list, call.JSON(), out.JSON())
-	}
-	return list
+	o.Text("type", kind+"_output")
+	o.Text("call_id", id)
+	o.Raw("output", r.responses())
+	return call, o.JSON()
 }
 
 func (r *Result) responses() json.RawMessage {
@@ -108,14 +149,12 @@ func (r *Result) responses() json.RawMessage {
 }
 
 // easyMessage gives what a step says beside its calls, nil for nothing.
-func (s *Step) easyMessage(behind bool) json.RawMessage {
-	if behind && strings.HasPrefix(str(object(s.item)["id"]), "msg_") && len(s.Calls) == 0 {
-		if m := outputMessage(s.item); m != nil {
-			return m
-		}
-	}
+func (s *Step) easyMessage() json.RawMessage {
 	var o Object
 	o.Text("role", s.Role)
+	if isString(s.phase) {
+		o.Raw("phase", s.phase)
+	}
 	texts := said(s.Parts)
 	if len(texts) == 0 {
 		return nil
@@ -130,35 +169,6 @@ func (s *Step) easyMessage(behind bool) json.RawMessage {
 			parts = append(parts, part)
 		}
 	}
-	o.Raw("content", array(parts))
-	return o.JSON()
-}
-
-// outputMessage gives a message of the API's own back, nil if it is not whole.
-func outputMessage(item json.RawMessage) json.RawMessage {
-	m := object(item)
-	list, _ := Elements(m["content"])
-	parts := []json.RawMessage{}
-	for _, one := range list {
-		p := object(one)
-		if str(p["type"]) != "output_text" || blank(str(p["text"])) {
-			return nil
-		}
-		var o Object
-		o.Text("type", "output_text")
-		o.Raw("text", p["text"])
-		o.Raw("annotations", json.RawMessage("[]"))
-		o.Raw("logprobs", json.RawMessage("[]"))
-		parts = append(parts, o.JSON())
-	}
-	if len(parts) == 0 {
-		return nil
-	}
-	var o Object
-	o.Raw("id", m["id"])
-	o.Text("type", "message")
-	o.Text("role", Assistant)
-	o.Text("status", "completed")
 	o.Raw("content", array(parts))
 	return o.JSON()
 }

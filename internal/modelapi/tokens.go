@@ -35,7 +35,7 @@ func (f *File) tokensOf(encoded int) int {
 // tokens. How JSON escapes the text does not count.
 func Weight(content []byte) (bytes, tokens int) {
 	var m Message
-	m.content(content)
+	m.content(content, "")
 	for i := range m.Parts {
 		if p := &m.Parts[i]; p.Kind == Media {
 			tokens += p.Media.tokens()

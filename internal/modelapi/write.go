@@ -14,6 +14,9 @@ type Step struct {
 	Message
 	IDs     []string
 	Answers []Result
+
+	Gap   bool // what the model or a tool said right before it is not in the history
+	Joins bool // it and the step before it are items of one answer of Responses
 }
 
 // Page is a history in the form of an API.
@@ -164,16 +167,26 @@ func (m *Message) SetCalls(calls []Call) {
 }
 
 // Shorten cuts texts that are longer than most bytes in their middle, and says so
-// there. Neither calls nor reasoning are touched.
+// there. Calls, and what only one API reads, are not touched.
 func (s *Step) Shorten(most int) {
-	s.Parts = shortened(s.Parts, most)
+	parts := shortened(s.Parts, most)
+	s.Parts, s.changed = parts, s.changed || !sameParts(s.Parts, parts)
 	s.Answers = slices.Clone(s.Answers)
 	for i := range s.Answers {
-		r := &s.Answers[i]
-		if r.Parts = shortened(r.Parts, most); r.api == Gemini {
-			r.raw = nil
-		}
+		s.Answers[i].setParts(shortened(s.Answers[i].Parts, most))
 	}
+}
+
+// setParts replaces the parts of a result. If they differ, its original no longer goes back.
+func (r *Result) setParts(parts []Part) {
+	if !sameParts(r.Parts, parts) {
+		r.api = ""
+	}
+	r.Parts = parts
+}
+
+func sameParts(a, b []Part) bool {
+	return slices.EqualFunc(a, b, func(p, q Part) bool { return p.Text == q.Text && p.Media == q.Media })
 }
 
 func shortened(parts []Part, most int) []Part {
@@ -183,6 +196,7 @@ func shortened(parts []Part, most int) []Part {
 		if p.Kind != Text || len(p.Text) <= most {
 			continue
 		}
+		p.api = ""
 		head, tail := p.Text[:most/3*2], p.Text[len(p.Text)-most/3:]
 		p.Text = strings.ToValidUTF8(head, "") + fmt.Sprintf("\n[%d bytes left out]\n", len(p.Text)-len(head)-len(tail)) +
 			strings.ToValidUTF8(tail, "")

@@ -78,7 +78,7 @@ func maySayStored(who *token.Claims, msg modelapi.Stored, metadata []byte, where
 		return err
 	}
 	shown := modelapi.Read(msg)
-	roles := []string{}
+	roles := slices.Clone(shown.Voices)
 	if shown.Role != modelapi.RoleFor(msg.Role) {
 		roles = append(roles, shown.Role)
 	}

@@ -1,0 +1,20 @@
+// Package models stores every type of answer that the official Python SDKs of OpenAI, Anthropic and Google know, and
+// checks that each goes back to its API unchanged.
+package models
+
+import (
+	"os"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+)
+
+func TestMain(m *testing.M) { e2etest.Main(m) }
+
+func TestTypesOfTheSDKs(t *testing.T) {
+	t.Parallel()
+	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
+		t.Skip("needs the SDKs: make integrations")
+	}
+	e2etest.ProgramBeside(t, 1, []string{"."}, ".venv/bin/python", "sdk_types.py")
+}
