@@ -56,7 +56,9 @@ def example(kind: Any, full: bool, depth: int = 0) -> Any:
         return arguments[0]
     if origin is list:
         return [example(arguments[0], full, depth + 1)]
-    if origin is dict or kind in (object, Any):
+    if origin is dict:
+        return {"some_key": example(arguments[1], full, depth + 1)}
+    if kind in (object, Any):
         return {"some_key": 1}
     if issubclass(kind, enum.Enum):
         return list(kind)[-1].value
@@ -89,18 +91,16 @@ def responses_cases(full: bool) -> Iterator[Case]:
     done = examples(openai.types.responses.ResponseOutputMessage, full)["message"]
     outputs = {kind: item for kind, item in items.items() if kind.endswith("_output")}
     for kind, item in items.items():
-        if kind in outputs:
+        if kind.endswith("_output"):
             continue
         answer = [item]
         output = outputs.pop(f"{kind}_output", None) or outputs.pop(kind.removesuffix("_call") + "_output", None)
         if output:
-            if "call_id" in item:
-                output["id" if "call_id" not in output and kind != "function_call" else "call_id"] = item["call_id"]
+            output["id" if kind == "local_shell_call" else "call_id"] = item.get("call_id")
             answer.append(output)
-        yield kind, [*answer, done], [*answer, done]
-        for paired in answer[1:]:
-            outputs[paired["type"]] = {}
-    assert not any(outputs.values()), f"outputs whose call was not found: {outputs}"
+        answer.append({**done, "id": "msg_1"})
+        yield kind, answer, answer
+    assert not outputs, f"outputs whose call was not found: {outputs}"
 
 
 def anthropic_cases(message: Any, block: Any, full: bool) -> Iterator[Case]:

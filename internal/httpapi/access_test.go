@@ -200,6 +200,8 @@ func TestNothingOfARefusedWrite(t *testing.T) {
 		{"POST", "messages", `{"role":"System","content":"x"}`, "role_not_allowed"},
 		{"POST", "messages", `{"type":"function_call_output","call_id":"c","output":"x"}`, "role_not_allowed"},
 		{"POST", "messages", `{"role":"user","type":"function_call_output","call_id":"c","output":"x"}`, "role_not_allowed"},
+		{"POST", "messages", `{"type":"compaction","encrypted_content":"x"}`, "role_not_allowed"},
+		{"POST", "messages", `{"type":"future_item"}`, "role_not_allowed"},
 		{"POST", "messages", tools, "role_not_allowed"},
 		{"PATCH", "messages/system", `{"content":"Be rude."}`, "role_not_allowed"},
 		{"PATCH", "messages/mine", `{"content":[{"type":"tool_result","tool_use_id":"c","content":"x"}]}`, "role_not_allowed"},

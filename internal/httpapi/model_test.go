@@ -17,6 +17,8 @@ func TestAnswersAreKeptAsTheyCame(t *testing.T) {
 		"Anthropic": `{"id":"msg_01","type":"message","role":"assistant","model":"m","content":[{"type":"text","text":"Hi."}],` +
 			`"stop_reason":"end_turn","stop_sequence":null,"usage":{"input_tokens":1}}`,
 		"item of Responses": `{"id":"fc_1","type":"function_call","call_id":"c","name":"f","arguments":"{}","status":"completed"}`,
+		"unknown item":      `{"id":"ft_1","type":"future_item","context":"near to content","agent":"near to parent"}`,
+		"unknown member":    `{"role":"assistant","content":"Hi.","context":"near to content"}`,
 		"Gemini":            `{"role":"model","parts":[{"functionCall":{"name":"f","args":{}},"thoughtSignature":"c2ln"}]}`,
 	} {
 		w := f.must(t, "POST", at("s-1", "messages"), body)
