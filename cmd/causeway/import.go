@@ -35,6 +35,9 @@ type job struct {
 	chatfile.Document
 	name string // of the file
 	file int
+	// nth counts the conversations that begin on the same line, from 1.
+	nth    int
+	beside *attachments
 }
 
 func (j *job) at() string { return fmt.Sprintf("%s:%d", j.name, j.Line) }
@@ -47,6 +50,7 @@ type importSummary struct {
 	TurnsPerS     float64 `json:"turns_per_s"`
 	New           *news   `json:"new,omitempty"` // of an import: what was not there before
 	Faults        int     `json:"faults,omitempty"`
+	MissingFiles  int64   `json:"missing_files,omitempty"` // attachments of which an export has only the name
 }
 
 type news struct {
@@ -57,9 +61,10 @@ type news struct {
 
 const importForms = `
 Files hold one conversation a line, as causeway export writes them; see docs/FORMAT.md.
-Taken as well: JSON over several lines and in arrays, compressed by gzip, in UTF-8 or
-UTF-16; messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT, LangChain,
-and conversations.json of ChatGPT's data export.
+The command also reads the exports of ChatGPT, Claude, Open WebUI and LibreChat, and
+messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT and LangChain.
+The JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8
+or UTF-16. If a conversation cannot be imported whole, the exit code is 1.
 
 To import a file again adds what it has more, and changes nothing else.
 
@@ -96,6 +101,7 @@ func runImport(ctx context.Context, args []string, std streams) error {
 	s := importSummary{
 		Conversations: im.conversations.Load(), Turns: im.turns.Load(), Seconds: time.Since(begun).Seconds(),
 		New: &news{im.opened.Load(), im.messages.Load(), im.changes.Load()}, Faults: im.faults.count,
+		MissingFiles: im.missingFiles.Load(),
 	}
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
 	return errors.Join(im.show(std.out, &s), im.faults.err(), err)
@@ -108,6 +114,9 @@ func (im *importer) show(w io.Writer, s *importSummary) error {
 	_, err := fmt.Fprintf(w, "imported %d conversations, %d turns in %.1f s: %.0f turns/s\n"+
 		"new: %d conversations, %d messages, %d other changes\n",
 		s.Conversations, s.Turns, s.Seconds, s.TurnsPerS, s.New.Conversations, s.New.Messages, s.New.Changes)
+	if err == nil && s.MissingFiles > 0 {
+		_, err = fmt.Fprintf(w, "%d attachments are not in the export; their messages name them\n", s.MissingFiles)
+	}
 	return err
 }
 
@@ -117,6 +126,7 @@ type importer struct {
 	client                    *client.Client
 	conversations, turns      atomic.Int64
 	opened, messages, changes atomic.Int64
+	missingFiles              atomic.Int64
 	faults                    faults
 }
 
@@ -239,12 +249,17 @@ func readFile(ctx context.Context, file int, name string, jobs chan<- job) error
 		return fmt.Errorf("import: %w", err)
 	}
 	defer func() { _ = f.Close() }() // it was only read
+	j := job{name: name, file: file, beside: attachmentsIn(filepath.Dir(name))}
 	for doc, err := range chatfile.Documents(f) {
 		if err != nil {
 			return fmt.Errorf("%s:%d: %w", name, doc.Line, err)
 		}
+		if doc.Line != j.Line {
+			j.nth = 0
+		}
+		j.Document, j.nth = doc, j.nth+1
 		select {
-		case jobs <- job{doc, name, file}:
+		case jobs <- j:
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -252,7 +267,7 @@ func readFile(ctx context.Context, file int, name string, jobs chan<- job) error
 	return nil
 }
 
-// unnamed is the id of a conversation that has none: the file and the line.
+// unnamed is the id of a conversation that has none: the file, the line, and the place in the line.
 func (j *job) unnamed() string {
 	base, _, _ := strings.Cut(filepath.Base(j.name), ".")
 	base = strings.TrimLeft(strings.Map(func(c rune) rune {
@@ -261,16 +276,26 @@ func (j *job) unnamed() string {
 		}
 		return '-'
 	}, base), "._~:-")
-	return fmt.Sprintf("%s-%d", cmp.Or(base[:min(len(base), 100)], "import"), j.Line)
+	id := fmt.Sprintf("%s-%d", cmp.Or(base[:min(len(base), 100)], "import"), j.Line)
+	if j.nth > 1 {
+		id += fmt.Sprintf("-%d", j.nth)
+	}
+	return id
 }
 
 func (im *importer) document(ctx context.Context, j *job) error {
 	if j.Err != nil {
 		return j.Err
 	}
-	c, err := chatfile.Parse(j.JSON, j.unnamed())
+	beside := map[string]string{} // paths by file id
+	c, err := chatfile.ParseWith(j.JSON, j.unnamed(), j.beside.finder(beside))
+	grown := false
 	if err == nil {
-		err = im.conversation(ctx, &c)
+		grown, err = im.conversation(ctx, &c)
+	}
+	if err == nil {
+		im.missingFiles.Add(int64(c.MissingFiles))
+		err = putAttachments(ctx, im.client.Session(im.space, c.ID), c.Embedded, beside)
 	}
 	if err == nil {
 		var ids []string
@@ -278,23 +303,37 @@ func (im *importer) document(ctx context.Context, j *job) error {
 			err = putFiles(ctx, im.client.Session(im.space, c.ID), filesBeside(j.name), ids)
 		}
 	}
+	if err == nil && grown {
+		err = im.checkBranch(ctx, &c)
+	}
+	if err == nil {
+		err = c.Incomplete()
+	}
 	if err != nil && c.ID != "" {
 		return fmt.Errorf("conversation %s: %w", c.ID, err)
 	}
 	return err
 }
 
-// conversation writes what the session lacks.
-func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) error {
+// conversation writes what the session lacks, and reports whether it added messages to a session that was there.
+func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
+	opened := false
 	for part, err := range c.Parts() {
 		if err != nil {
-			return err
+			return false, err
 		}
-		if err := im.write(ctx, c.ID, part, nil); err != nil {
-			return err
+		done, err := im.write(ctx, c.ID, part)
+		if err != nil {
+			return false, err
 		}
+		opened, grown = opened || done.Opened, grown || done.Messages > 0
 	}
 	im.turns.Add(int64(len(c.Turns)))
+	return grown && !opened, im.finish(ctx, c)
+}
+
+// finish writes the texts of a conversation, and ends it if that is asked for.
+func (im *importer) finish(ctx context.Context, c *chatfile.Conversation) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Texts)) {
 		if err := im.text(ctx, c, name); err != nil {
 			return fmt.Errorf("text %s: %w", name, err)
@@ -313,25 +352,24 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) 
 	return err
 }
 
+// importAnswer is what a node answers to a call of the import.
+type importAnswer struct {
+	session.Imported
+	Version string `json:"version"`
+}
+
 // write makes a call of the import and counts what was new.
-func (im *importer) write(ctx context.Context, id string, body []byte, version *string) error {
-	var done struct {
-		session.Imported
-		Version string `json:"version"`
-	}
-	err := im.client.Do(ctx, client.Call{Priority: "import",
+func (im *importer) write(ctx context.Context, id string, body []byte) (done importAnswer, err error) {
+	err = im.client.Do(ctx, client.Call{Priority: "import",
 		Method: http.MethodPost, Path: client.Path(im.space, id, "/import"), Body: body,
 	}, &done)
 	if err != nil {
-		return err
+		return done, err
 	}
 	if done.Opened {
 		im.opened.Add(1)
 	}
 	im.messages.Add(int64(done.Messages))
 	im.changes.Add(int64(done.Changes))
-	if version != nil {
-		*version = done.Version
-	}
-	return nil
+	return done, nil
 }

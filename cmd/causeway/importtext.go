@@ -81,9 +81,11 @@ func (im *importer) edit(ctx context.Context, id, name, base string, whole text.
 		if err != nil {
 			return err
 		}
-		if err := im.write(ctx, id, body, &base); err != nil {
+		done, err := im.write(ctx, id, body)
+		if err != nil {
 			return err
 		}
+		base = done.Version
 		im.changes.Add(1)
 		if whole.Ins == "" {
 			return nil

@@ -31,6 +31,14 @@ type Conversation struct {
 	Changes   []Change          `json:"changes,omitempty"`
 	UpdatedAt time.Time         `json:"updated_at,omitzero"`
 	Record    *session.Said     `json:"record,omitempty"` // of the opening; there only if causeway wrote the line
+
+	// What follows is found while an export of another program is read, and is never written.
+
+	Embedded     map[string][]byte `json:"-"` // files that the export has inline, by their id
+	MissingFiles int               `json:"-"` // attachments of which the export has only the name
+	Discarded    []string          `json:"-"` // ids of the turns outside the chosen branch
+	gaps         []string
+	gapCount     int
 }
 
 // Turn is one message.

@@ -51,6 +51,9 @@ func opened(r io.Reader) (*bufio.Reader, error) {
 		}
 		in = bufio.NewReaderSize(z, 64<<10)
 	}
+	if magic, _ := in.Peek(4); string(magic) == "PK\x03\x04" {
+		return nil, errors.New("this is a ZIP archive: unpack it, and import the conversations.json in it")
+	}
 	begin, _ := in.Peek(3) // a shorter file has none of the marks below
 	mark := func(b ...byte) bool { return bytes.HasPrefix(begin, b) }
 	skip := 0

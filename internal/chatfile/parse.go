@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,35 +18,58 @@ const MaxDepth = 2 * session.MaxJSONDepth
 // ErrForm says that a file holds no conversations in a form that is known.
 var ErrForm = errors.New("no conversation in a form that is known; docs/FORMAT.md lists them")
 
-// Parse reads one conversation: causeway's own, or one of the forms of others. name is
-// for those that have none.
-func Parse(doc json.RawMessage, name string) (Conversation, error) {
-	if rawjson.Depth(doc) > MaxDepth {
-		return Conversation{}, fmt.Errorf("a conversation may be nested %d deep", MaxDepth)
+// Parse reads one conversation, in causeway's format or in that of another program. name is the
+// id for a conversation that has none. See also [Conversation.Incomplete].
+func Parse(doc json.RawMessage, name string) (Conversation, error) { return ParseWith(doc, name, nil) }
+
+// ParseWith is [Parse] for a file that may have attachments beside it.
+func ParseWith(doc json.RawMessage, name string, findFile FindFile) (c Conversation, err error) {
+	var list []member
+	if isObject(doc) {
+		if list, err = membersOf(doc); err != nil {
+			return c, err
+		}
 	}
-	if !isObject(doc) {
+	// LibreChat nests each reply in the message before it.
+	if !isLibreChat(list) && rawjson.Depth(doc) > MaxDepth {
+		return c, fmt.Errorf("a conversation may be nested %d deep", MaxDepth)
+	}
+	if find(list, "turns") != nil {
+		return parseLine(doc)
+	}
+	if c, err = parseOther(doc, list, findFile); err == nil {
+		err = c.checkWhole(doc)
+	}
+	if c.ID == "" && !errors.Is(err, ErrForm) {
+		c.ID = name
+	}
+	return c, err
+}
+
+// parseOther tells the format of another program by its members, and reads it.
+func parseOther(doc json.RawMessage, list []member, findFile FindFile) (c Conversation, err error) {
+	var read func(object) error
+	switch {
+	case !isObject(doc):
 		var items []json.RawMessage
 		if err := json.Unmarshal(doc, &items); err != nil || !IsMessage(doc) {
-			return Conversation{}, errors.Join(err, fmt.Errorf("not a JSON object: %w", ErrForm))
+			return c, errors.Join(err, fmt.Errorf("not a JSON object: %w", ErrForm))
 		}
-		return fromItems(name, items)
-	}
-	list, err := membersOf(doc)
-	if err != nil {
-		return Conversation{}, err
-	}
-	var c Conversation
-	switch {
-	case find(list, "turns") != nil:
-		return parseLine(doc)
+		return fromItems("", items)
 	case find(list, "mapping") != nil:
-		c, err = fromChatGPT(list)
+		read = func(o object) error { return c.readChatGPT(o, list, findFile) }
+	case find(list, "chat_messages") != nil:
+		read = c.readClaude
+	case isOpenWebUI(list):
+		read = func(o object) error { return c.readOpenWebUI(o, list) }
+	case isLibreChat(list):
+		read = c.readLibreChat
 	case find(list, "conversations") != nil:
-		c, err = fromShareGPT(list)
+		return fromShareGPT(list)
 	case find(list, "messages") != nil:
-		c, err = fromMessages(list, "messages")
+		return fromMessages(list, "messages")
 	case find(list, "items") != nil:
-		c, err = fromMessages(list, "items")
+		return fromMessages(list, "items")
 	case find(list, "body") != nil: // a request of a batch
 		inner, fault := membersOf(find(list, "body"))
 		if fault != nil || find(inner, "messages") == nil {
@@ -54,16 +78,39 @@ func Parse(doc json.RawMessage, name string) (Conversation, error) {
 		if c, err = fromMessages(inner, "messages"); c.ID == "" {
 			c.ID = text(find(list, "custom_id"))
 		}
+		return c, err
+	case find(list, "id") != nil:
+		return c, fmt.Errorf("turns is missing: %w", ErrForm)
 	default:
-		if find(list, "id") != nil {
-			return c, fmt.Errorf("turns is missing: %w", ErrForm)
-		}
 		return c, ErrForm
 	}
-	if c.ID == "" {
-		c.ID = name
+	v, err := decode(doc)
+	if err == nil {
+		err = read(asObject(v))
 	}
 	return c, err
+}
+
+// has reports whether a value is an object with one of the named members.
+func has(value json.RawMessage, names ...string) bool {
+	if !isObject(value) {
+		return false
+	}
+	var members map[string]json.RawMessage
+	return json.Unmarshal(value, &members) == nil && slices.ContainsFunc(names, func(name string) bool { return members[name] != nil })
+}
+
+func isOpenWebUI(list []member) bool {
+	return has(find(list, "chat"), "history", "messages") || has(find(list, "history"), "messages")
+}
+
+func isLibreChat(list []member) bool {
+	if find(list, "conversationId") == nil || find(list, "turns") != nil {
+		return false
+	}
+	var messages []json.RawMessage
+	return find(list, "messagesTree") != nil ||
+		json.Unmarshal(find(list, "messages"), &messages) == nil && (len(messages) == 0 || !has(messages[0], "role", "type", "lc"))
 }
 
 // fromMessages reads an object with a list of messages or items: chat completions and
@@ -126,6 +173,9 @@ func fromItems(id string, items []json.RawMessage) (Conversation, error) {
 			err = c.agents(list)
 		default:
 			c.Turns = append(c.Turns, plainTurn(list))
+		}
+		if err == nil {
+			err = c.checkLastTurn(i+1, item)
 		}
 		if err != nil {
 			return c, fmt.Errorf("message %d: %w", i+1, err)
@@ -215,7 +265,7 @@ func isItem(one json.RawMessage) bool {
 	if err != nil {
 		return false
 	}
-	for _, name := range []string{"turns", "messages", "conversations", "mapping", "items", "body"} {
+	for _, name := range []string{"turns", "messages", "conversations", "mapping", "items", "body", "chat_messages", "chat", "messagesTree"} {
 		if find(list, name) != nil {
 			return false
 		}

@@ -72,7 +72,8 @@ func TestChatGPTExport(t *testing.T) {
 	b, err := encode(&c)
 	const want = `{"id":"c-1","created_at":"2024-05-01T17:37:11.5Z","labels":{"title":"Parcels"},"turns":[` +
 		`{"id":"a","parent":"","at":"2024-05-01T17:37:12.25Z","role":"user","content":"Where?"},` +
-		`{"id":"b","parent":"a","role":"assistant","content":"Here."},{"id":"d","parent":"a","role":"assistant","content":"There."}]}`
+		`{"id":"b","parent":"a","at":"2024-05-01T17:37:12.25Z","role":"assistant","content":"Here."},` +
+		`{"id":"d","parent":"a","at":"2024-05-01T17:37:12.25Z","role":"assistant","content":"There."}]}`
 	if err != nil || string(b) != want {
 		t.Errorf("got\n%s, %v\nwant\n%s", b, err, want)
 	}

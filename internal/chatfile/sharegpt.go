@@ -28,6 +28,9 @@ func fromShareGPT(list []member) (Conversation, error) {
 		}
 		if find(said, "from") == nil && find(said, "role") != nil {
 			c.Turns = append(c.Turns, plainTurn(said))
+			if err := c.checkLastTurn(i+1, one); err != nil {
+				return c, err
+			}
 			continue
 		}
 		from, value := text(find(said, "from")), find(said, "value")
@@ -46,6 +49,9 @@ func fromShareGPT(list []member) (Conversation, error) {
 			name = str(called)
 		}
 		c.Turns = append(c.Turns, turnOf("", role, member{"name", name}, member{"content", content(value)}))
+		if err := c.checkLastTurn(i+1, one); err != nil {
+			return c, err
+		}
 	}
 	return c, nil
 }
