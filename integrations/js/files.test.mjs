@@ -1,5 +1,6 @@
 // Files of sessions, by causeway.js and by the client of the tus protocol.
 import assert from "node:assert/strict";
+import { Readable } from "node:stream";
 import { test } from "node:test";
 import { Upload } from "tus-js-client";
 import { clientOf, door, edges, link } from "./cluster.mjs";
@@ -26,6 +27,43 @@ test("an upload whose edge is gone goes on at another one", async () => {
   const part = await session.putFile(new Blob([content]), { progress: () => { if (!gone) gone = door(1, false); } });
   await door(1, true);
   assert.deepEqual(await bytesOf(await clientOf(edges[1]).session("moved-photo").file(part.file.file_id)), content);
+});
+
+/** Uploads with tus-js-client, and returns the upload's address and the bytes that the node has then. */
+async function tus(name, source, options) {
+  const session = clientOf(edges[0]).session(name, { open: {} });
+  await session.open();
+  const endpoint = `${edges[0]}/v1/spaces/default/sessions/${encodeURIComponent(name)}/files`;
+  const { url, id } = await new Promise((resolve, reject) => {
+    const upload = new Upload(source, {
+      endpoint, chunkSize: 200_000, retryDelays: null, onError: reject, ...options,
+      onSuccess: ({ lastResponse }) => resolve({ url: upload.url, id: lastResponse.getHeader("Causeway-File") }),
+    });
+    upload.start();
+  });
+  return { url, stored: await bytesOf(await session.file(id)) };
+}
+
+test("tus-js-client tunnels PATCH through POST, and its metadata comes back", async () => {
+  const content = photo(500_000, 17);
+  const { url, stored } = await tus("tus?ann/1", content, { overridePatchMethod: true, metadata: { filename: "Straße.jpg" } });
+  assert.deepEqual(stored, content);
+  const shown = await fetch(url, { method: "HEAD", headers: { "Tus-Resumable": "1.0.0" } });
+  assert.equal(shown.headers.get("Upload-Metadata"), `filename ${Buffer.from("Straße.jpg").toString("base64")}`);
+});
+
+test("tus-js-client uploads a stream whose length it does not know", async () => {
+  const content = photo(500_000, 19);
+  const { stored } = await tus("tus-deferred", Readable.from([content], { objectMode: false }), { uploadLengthDeferred: true });
+  assert.deepEqual(stored, content);
+});
+
+test("tus-js-client sends the first part with the creation, and terminates an upload", async () => {
+  const content = photo(500_000, 23);
+  const { url, stored } = await tus("tus-at-once", content, { uploadDataDuringCreation: true });
+  assert.deepEqual(stored, content);
+  await Upload.terminate(url);
+  assert.equal((await fetch(url, { method: "HEAD", headers: { "Tus-Resumable": "1.0.0" } })).status, 404);
 });
 
 test("tus-js-client goes on where it was stopped", async () => {

@@ -12,8 +12,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -297,99 +295,4 @@ func (s *Store) name(file *os.File, size int64, f protocol.File, waits bool) (pr
 		return f, err
 	}
 	return s.finish(file, made, f, waits)
-}
-
-// Begin begins an upload of so many bytes that may come in several parts, and names it.
-func (s *Store) Begin(space, session string, size int64) (upload string, err error) {
-	if err := s.Room(size); err != nil {
-		return "", err
-	}
-	dir, err := s.enter(space, session)
-	if err == nil {
-		err = takesMore(dir)
-	}
-	if err != nil {
-		return "", err
-	}
-	upload = rand.Text() + "-" + strconv.FormatInt(size, 10)
-	file, err := os.OpenFile(filepath.Join(dir, upPrefix+upload), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return "", err
-	}
-	return upload, errors.Join(file.Close(), syncDir(dir))
-}
-
-// uploadAt gives the path and the size of an upload.
-func (s *Store) uploadAt(space, session, upload string) (path string, size int64, err error) {
-	token, length, _ := strings.Cut(upload, "-")
-	size, err = strconv.ParseInt(length, 10, 64)
-	if err != nil || strings.ContainsFunc(token, func(r rune) bool { return (r < 'A' || r > 'Z') && (r < '0' || r > '9') }) {
-		return "", 0, fmt.Errorf("upload %.80q: %w", upload, ErrUnknown)
-	}
-	return filepath.Join(s.place(space, session), upPrefix+upload), size, nil
-}
-
-// Uploaded says how much of an upload is here, and which file it became if that is all.
-func (s *Store) Uploaded(space, session, upload string) (held, size int64, f protocol.File, err error) {
-	path, size, err := s.uploadAt(space, session, upload)
-	if err != nil {
-		return 0, 0, f, err
-	}
-	if id, err := os.Readlink(path); err == nil {
-		return size, size, protocol.File{Space: space, Session: session, ID: id}, nil
-	}
-	info, err := os.Lstat(path)
-	if err != nil {
-		return 0, 0, f, fmt.Errorf("upload %.80q: %w: %w", upload, ErrUnknown, err)
-	}
-	return min(info.Size(), size), size, f, nil
-}
-
-// Upload goes on with an upload, and says how much is here then, and which file it became if that is all.
-func (s *Store) Upload(space, session, upload string, at int64, from io.Reader) (held int64, f protocol.File, err error) {
-	path, _, err := s.uploadAt(space, session, upload)
-	if err != nil {
-		return 0, f, err
-	}
-	if !s.lock(path) {
-		return 0, f, fmt.Errorf("%w: another request has it", ErrOffset)
-	}
-	defer s.unlock(path)
-	held, size, f, err := s.Uploaded(space, session, upload)
-	switch {
-	case err != nil || f.ID != "" && at == held:
-		return held, f, err
-	case held != at:
-		return held, f, fmt.Errorf("%w: at %d", ErrOffset, held)
-	}
-	file, err := os.OpenFile(path, os.O_RDWR, 0o600)
-	if err != nil {
-		return held, f, err
-	}
-	if _, err = file.Seek(held, io.SeekStart); err == nil {
-		err = s.copy(file, io.LimitReader(from, size-held))
-	}
-	info, statErr := file.Stat()
-	if err = errors.Join(err, statErr, file.Sync()); statErr == nil {
-		held = min(info.Size(), size)
-	}
-	if err != nil || held < size {
-		return held, f, errors.Join(err, file.Close())
-	}
-	if f, err = s.name(file, size, protocol.File{Space: space, Session: session}, true); err != nil {
-		return held, f, errors.Join(err, file.Close())
-	}
-	return held, f, os.Symlink(f.ID, path) // the client may ask again
-}
-
-// Cancel drops an upload.
-func (s *Store) Cancel(space, session, upload string) error {
-	path, _, err := s.uploadAt(space, session, upload)
-	if err != nil {
-		return err
-	}
-	if err := os.Remove(path); err != nil {
-		return fmt.Errorf("upload %.80q: %w: %w", upload, ErrUnknown, err)
-	}
-	return nil
 }

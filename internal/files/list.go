@@ -94,6 +94,7 @@ func takesMore(dir string) error {
 		switch name := e.Name(); {
 		case protocol.ValidFileID(name):
 			whole++
+		case strings.HasSuffix(name, infoSuffix):
 		case strings.HasPrefix(name, newPrefix), strings.HasPrefix(name, upPrefix) && e.Type().IsRegular():
 			open++ // a finished upload is a link to its file
 		}
@@ -212,7 +213,7 @@ func (s *Store) Stale(space, session string, after time.Duration) error {
 	}
 	for _, e := range slices.DeleteFunc(found, func(e os.DirEntry) bool { return !begun(e.Name()) }) {
 		info, err := e.Info()
-		if err == nil && time.Since(info.ModTime()) > after {
+		if err == nil && time.Since(info.ModTime()) > after && !describesUpload(filepath.Join(dir, e.Name())) {
 			err = os.Remove(filepath.Join(dir, e.Name()))
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

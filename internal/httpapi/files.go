@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,16 +18,6 @@ import (
 type filesAnswer struct {
 	Files []service.File `json:"files"`
 }
-
-// Headers of tus 1.0.0, https://tus.io/protocols/resumable-upload.
-const (
-	tusVersion     = "1.0.0"
-	headerTus      = "Tus-Resumable"
-	headerLength   = "Upload-Length"
-	headerOffset   = "Upload-Offset"
-	headerFile     = "Causeway-File" // the id that an upload got
-	tusContentType = "application/offset+octet-stream"
-)
 
 // A file comes with at least SlowestBytes in each Patience. One that goes may stall for as long.
 const (
@@ -216,97 +205,6 @@ func (s *served) Write(b []byte) (int, error) {
 		}
 	}
 	return s.ResponseWriter.Write(b)
-}
-
-func (a *api) beginUpload(w http.ResponseWriter, r *http.Request, space, id string) error {
-	w.Header().Set(headerTus, tusVersion)
-	size, err := strconv.ParseInt(r.Header.Get(headerLength), 10, 64)
-	if err != nil || size < 0 {
-		return problem("bad_header", "%s is %.40q, want how many bytes will come", headerLength, r.Header.Get(headerLength)).at(headerLength)
-	}
-	if size > a.files.Largest() {
-		return a.tooLarge()
-	}
-	upload, err := a.files.BeginUpload(r.Context(), space, id, size)
-	if err != nil {
-		return err
-	}
-	w.Header().Set("Location", strings.TrimSuffix(r.URL.Path, "/files")+"/uploads/"+upload)
-	if r.Header.Get("Content-Type") == tusContentType || size == 0 {
-		if err := a.goOn(w, r, space, id, upload, 0); err != nil {
-			return err
-		}
-	}
-	w.WriteHeader(http.StatusCreated)
-	return nil
-}
-
-// goOn takes what comes of an upload.
-func (a *api) goOn(w http.ResponseWriter, r *http.Request, space, id, upload string, at int64) error {
-	held, file, err := a.files.Upload(r.Context(), space, id, upload, at, body(w, r))
-	if err != nil {
-		w.Header().Set("Connection", "close")
-		return err
-	}
-	w.Header().Set(headerOffset, strconv.FormatInt(held, 10))
-	if file != "" {
-		w.Header().Set(headerFile, file)
-	}
-	return nil
-}
-
-func (a *api) goOnUpload(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set(headerTus, tusVersion)
-	space, id, err := a.enterFiles(w, r)
-	if err != nil {
-		return err
-	}
-	if t := r.Header.Get("Content-Type"); t != tusContentType {
-		return problem("unsupported_media_type", "Content-Type is %.60q, want %s", t, tusContentType).at("Content-Type")
-	}
-	at, err := strconv.ParseInt(r.Header.Get(headerOffset), 10, 64)
-	if err != nil || at < 0 {
-		return problem("bad_header", "%s is %.40q, want where this part begins", headerOffset, r.Header.Get(headerOffset)).at(headerOffset)
-	}
-	if err := a.goOn(w, r, space, id, r.PathValue("upload"), at); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
-}
-
-func (a *api) showUpload(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set(headerTus, tusVersion)
-	space, id, err := target(r)
-	if err != nil {
-		return err
-	}
-	held, size, file, err := a.files.Uploaded(r.Context(), space, id, r.PathValue("upload"))
-	if err != nil {
-		return err
-	}
-	h := w.Header()
-	h.Set(headerOffset, strconv.FormatInt(held, 10))
-	h.Set(headerLength, strconv.FormatInt(size, 10))
-	h.Set("Cache-Control", "no-store")
-	if file != "" {
-		h.Set(headerFile, file)
-	}
-	w.WriteHeader(http.StatusOK)
-	return nil
-}
-
-func (a *api) cancelUpload(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set(headerTus, tusVersion)
-	space, id, err := target(r)
-	if err != nil {
-		return err
-	}
-	if err := a.files.CancelUpload(r.Context(), space, id, r.PathValue("upload")); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
 }
 
 // noFiles stands for a node that keeps none.

@@ -13,9 +13,9 @@ const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
 		headerIfMatch + ", " + headerKey + ", " + headerDurability + ", " + headerPriority + ", " + headerActor + ", " + headerVersion + ", " +
-		headerTus + ", " + headerLength + ", " + headerOffset + ", Upload-Metadata, Repr-Digest, Content-Digest, Range"
+		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range"
 	shownHeaders = "ETag, Location, Retry-After, " + headerVersion + ", " + headerReplayed + ", " + headerSeen + ", " + headerBehind + ", " +
-		headerLimit + ", " + headerPolicy + ", " + headerIgnored + ", " + headerTus + ", " + headerLength + ", " + headerOffset + ", " + headerFile
+		headerLimit + ", " + headerPolicy + ", " + headerIgnored + ", " + tusShownHeaders
 )
 
 // preflightSeconds is how long a browser may remember that it may ask.

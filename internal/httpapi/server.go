@@ -131,7 +131,7 @@ func newAPI(svc service.Service, o Options) *api {
 	a.gate, _ = svc.(service.Admitter)
 	a.host = a.svc.Host()
 	a.upgrader = sync.OnceValue(a.sockets)
-	a.routed = Answering(a.log, a.mux)
+	a.routed = Answering(a.log, a.tus(a.mux))
 	a.mount()
 	a.mux.HandleFunc("GET "+consolePath, a.serveConsole)
 	if o.Agents != nil {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -41,7 +42,7 @@ func (i inside) PutFile(ctx context.Context, space, session string, content []by
 
 // ReadFile implements [API].
 func (i inside) ReadFile(ctx context.Context, space, session, id string) ([]byte, error) {
-	status, content, err := i(ctx, http.MethodGet, client.Path(space, session, "/files/"+id), "", nil)
+	status, content, err := i(ctx, http.MethodGet, client.Path(space, session, "/files/"+url.PathEscape(id)), "", nil)
 	if err == nil && status >= http.StatusBadRequest {
 		err = problemOf(status, content)
 	}
@@ -53,7 +54,7 @@ type (
 		where
 		Name string `json:"name" jsonschema:"what the file is called, such as report.txt"`
 		Text string `json:"text,omitempty" jsonschema:"its content, if that is text"`
-		Data string `json:"data,omitempty" jsonschema:"its content in base64, if it is none"`
+		Data string `json:"data,omitempty" jsonschema:"its content in base64, if it is not text; give text or data, not both"`
 	}
 	putOut struct {
 		File string `json:"file" jsonschema:"id of the file, for read_file"`
@@ -68,30 +69,47 @@ type (
 
 // Bounds of what an agent is given of a file.
 const (
-	mostFile = 5 << 20
-	mostText = 30_000 // characters at a time
+	mostFile = 10 << 20 // in base64 it fits the 16 MiB of a request or a result
+	mostText = 30_000   // characters at a time
 )
 
-func (n *node) store(ctx context.Context, _ *mcp.CallToolRequest, in putIn) (*mcp.CallToolResult, putOut, error) {
-	content := []byte(in.Text)
-	if in.Data != "" {
-		var err error
-		if content, err = base64.StdEncoding.DecodeString(in.Data); err != nil {
-			return nil, putOut{}, fmt.Errorf("data is no base64: %w", err)
-		}
+// content returns the bytes of the file. Models write base64 in either alphabet, with or without
+// padding and line breaks, and as a data URL.
+func (in *putIn) content() ([]byte, error) {
+	if in.Data == "" {
+		return []byte(in.Text), nil
 	}
-	space := cmp.Or(in.Space, "default")
-	f, err := n.api.PutFile(ctx, space, in.Session, content)
-	if isCode(err, "session_not_found") {
-		if err = n.open(ctx, in.where); err == nil {
-			f, err = n.api.PutFile(ctx, space, in.Session, content)
-		}
+	if in.Text != "" {
+		return nil, errors.New("give text or data, not both")
 	}
+	data := in.Data
+	if head, rest, ok := strings.Cut(data, ";base64,"); ok && strings.HasPrefix(head, "data:") {
+		data = rest
+	}
+	data = strings.TrimRight(strings.NewReplacer("-", "+", "_", "/").Replace(data), "=\r\n")
+	content, err := base64.RawStdEncoding.DecodeString(data)
 	if err != nil {
-		return nil, putOut{}, coded(err)
+		return nil, fmt.Errorf("data is no base64: %w", err)
+	}
+	return content, nil
+}
+
+func (n *node) store(ctx context.Context, _ *mcp.CallToolRequest, in putIn) (*mcp.CallToolResult, putOut, error) {
+	content, err := in.content()
+	if err != nil {
+		return nil, putOut{}, err
+	}
+	var f client.File
+	err = n.opening(ctx, in.where, func() (err error) {
+		f, err = n.api.PutFile(ctx, cmp.Or(in.Space, "default"), in.Session, content)
+		return coded(err)
+	})
+	if err != nil {
+		return nil, putOut{}, err
 	}
 	message := map[string]any{"role": "assistant", "content": []any{f.Part(in.Name)}}
-	err = n.call(ctx, http.MethodPost, in.path("/messages"), nil, "file:"+f.ID, message, nil)
+	// The key has the name too: the same content may be stored under several names.
+	err = n.call(ctx, http.MethodPost, in.path("/messages"), nil, idempotencyKey("file:"+f.ID+":"+in.Name), message, nil)
 	return nil, putOut{f.ID, f.Size}, err
 }
 

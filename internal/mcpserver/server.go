@@ -58,7 +58,14 @@ func (n *node) call(ctx context.Context, method, path string, query url.Values, 
 			return fmt.Errorf("encode the request: %w", err)
 		}
 	}
-	return coded(n.api.Do(ctx, c, answer))
+	if answer == nil {
+		return coded(n.api.Do(ctx, c, nil))
+	}
+	var text json.RawMessage
+	if err := n.api.Do(ctx, c, &text); err != nil {
+		return coded(err)
+	}
+	return decodeExact(text, answer)
 }
 
 // coded puts the code of a refusal first: models go by it.

@@ -3,7 +3,9 @@ package mcpserver
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -11,11 +13,13 @@ import (
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // where names a session, as most tools want it.
 type where struct {
-	Session string `json:"session" jsonschema:"id of the conversation; any text, the same each time"`
+	Session string `json:"session" jsonschema:"id of the conversation, the same each time: up to 120 English letters, digits and .:_- or up to 36 bytes of any text"`
 	Space   string `json:"space,omitempty" jsonschema:"group of conversations; default if absent"`
 }
 
@@ -114,25 +118,25 @@ func (n *node) addTools(s *mcp.Server) {
 	writes := func(title string, again bool) *mcp.ToolAnnotations {
 		return &mcp.ToolAnnotations{Title: title, IdempotentHint: again, DestructiveHint: &no, OpenWorldHint: &no}
 	}
-	mcp.AddTool(s, &mcp.Tool{Name: "find_sessions", Annotations: reads("Find conversations"),
+	addTool(s, &mcp.Tool{Name: "find_sessions", Annotations: reads("Find conversations"),
 		Description: "List conversations, the latest first."}, n.find)
-	mcp.AddTool(s, &mcp.Tool{Name: "read_session", Annotations: reads("Read a conversation"),
+	addTool(s, &mcp.Tool{Name: "read_session", Annotations: reads("Read a conversation"),
 		Description: "Read the last turns of a conversation."}, n.read)
-	mcp.AddTool(s, &mcp.Tool{Name: "append_message", Annotations: writes("Say something", false),
-		Description: "Add a message to a conversation. A new id begins a new one."}, n.append)
-	mcp.AddTool(s, &mcp.Tool{Name: "read_context", Annotations: reads("Read what is known"),
+	addTool(s, &mcp.Tool{Name: "append_message", Annotations: writes("Say something", false),
+		Description: "Add a message to a conversation. An id that is new, erased or expired begins a new one."}, n.append)
+	addTool(s, &mcp.Tool{Name: "read_context", Annotations: reads("Read what is known"),
 		Description: "Read the facts that are kept beside the messages of a conversation."}, n.readContext)
-	mcp.AddTool(s, &mcp.Tool{Name: "update_context", Annotations: writes("Note what is known", true),
+	addTool(s, &mcp.Tool{Name: "update_context", Annotations: writes("Note what is known", true),
 		Description: "Write facts beside the messages of a conversation, such as a name or a preference."}, n.updateContext)
-	mcp.AddTool(s, &mcp.Tool{Name: "store_file", Annotations: writes("Keep a file", true),
-		Description: "Keep a picture, a document or a long result in a conversation, which names it then."}, n.store)
-	mcp.AddTool(s, &mcp.Tool{Name: "read_file", Annotations: reads("Read a file"),
-		Description: "Read a file that a message of the conversation names: its id begins with sha256-."}, n.readFile)
-	mcp.AddTool(s, &mcp.Tool{Name: "claim_tool", Annotations: writes("Claim a task", true),
+	addTool(s, &mcp.Tool{Name: "store_file", Annotations: writes("Keep a file", true),
+		Description: "Keep a picture, a document or a long result of up to 10 MiB in a conversation, which names it then."}, n.store)
+	addTool(s, &mcp.Tool{Name: "read_file", Annotations: reads("Read a file"),
+		Description: "Read a file of up to 10 MiB that a message of the conversation names: its id begins with sha256-."}, n.readFile)
+	addTool(s, &mcp.Tool{Name: "claim_tool", Annotations: writes("Claim a task", true),
 		Description: "Ask whether to do something that must happen once, before doing it: a payment, an order, an e-mail."}, n.claim)
-	mcp.AddTool(s, &mcp.Tool{Name: "complete_tool", Annotations: writes("Say what came of a task", true),
+	addTool(s, &mcp.Tool{Name: "complete_tool", Annotations: writes("Say what came of a task", true),
 		Description: "Say what came of a task that was claimed."}, n.complete)
-	mcp.AddTool(s, &mcp.Tool{Name: "wait_for_message", Annotations: reads("Wait for an answer"),
+	addTool(s, &mcp.Tool{Name: "wait_for_message", Annotations: reads("Wait for an answer"),
 		Description: "Wait until somebody writes to a conversation."}, n.wait)
 }
 
@@ -196,17 +200,33 @@ func (n *node) append(ctx context.Context, _ *mcp.CallToolRequest, in appendIn) 
 		ID      string `json:"id"`
 		Version string `json:"version"`
 	}
-	say := func() error {
+	err := n.opening(ctx, in.where, func() error {
 		message := map[string]any{"role": cmp.Or(in.Role, "assistant"), "content": in.Text}
-		return n.call(ctx, http.MethodPost, in.path("/messages"), nil, in.Key, message, &m)
-	}
-	err := say()
-	if isCode(err, "session_not_found") {
-		if err = n.open(ctx, in.where); err == nil {
-			err = say()
-		}
-	}
+		return n.call(ctx, http.MethodPost, in.path("/messages"), nil, idempotencyKey(in.Key), message, &m)
+	})
 	return nil, appendOut{m.ID, m.Version}, err
+}
+
+// idempotencyKey returns a text as it is if the header Idempotency-Key can carry it, and else its hash.
+func idempotencyKey(text string) string {
+	unprintable := func(r rune) bool { return r < ' ' || r > '~' }
+	if len(text) <= session.MaxKeyBytes && !strings.ContainsFunc(text, unprintable) && text == strings.Trim(text, ` "`) {
+		return text
+	}
+	return fmt.Sprintf("mcp:%x", sha256.Sum256([]byte(text)))
+}
+
+// opening makes a write. If the conversation does not exist, or was erased or has expired, it begins a
+// new one under the id and writes again.
+func (n *node) opening(ctx context.Context, at where, write func() error) error {
+	err := write()
+	if !isCode(err, "session_not_found") && !isCode(err, "session_erased") && !isCode(err, "session_expired") {
+		return err
+	}
+	if err := n.open(ctx, at); err != nil {
+		return err
+	}
+	return write()
 }
 
 // open begins a conversation, unless somebody else just has.
@@ -232,13 +252,7 @@ func (n *node) readContext(ctx context.Context, _ *mcp.CallToolRequest, in where
 
 func (n *node) updateContext(ctx context.Context, _ *mcp.CallToolRequest, in updateIn) (*mcp.CallToolResult, contextOut, error) {
 	var d document
-	say := func() error { return n.call(ctx, http.MethodPatch, in.path("/context"), nil, "", in.Changes, &d) }
-	err := say()
-	if isCode(err, "session_not_found") {
-		if err = n.open(ctx, in.where); err == nil {
-			err = say()
-		}
-	}
+	err := n.opening(ctx, in.where, func() error { return n.call(ctx, http.MethodPatch, in.path("/context"), nil, "", in.Changes, &d) })
 	return nil, contextOut(d), err
 }
 
@@ -297,7 +311,7 @@ func (n *node) wait(ctx context.Context, _ *mcp.CallToolRequest, in waitIn) (*mc
 		for _, c := range page.Changes {
 			if c.Type == "message" {
 				var m any
-				if err := json.Unmarshal(c.Message, &m); err != nil {
+				if err := decodeExact(c.Message, &m); err != nil {
 					return nil, out, err
 				}
 				out.Messages = append(out.Messages, m)

@@ -84,6 +84,7 @@ var fileErrors = []struct{ files, api error }{
 	{files.ErrTooBig, refusal.ErrFileTooBig},
 	{files.ErrTooMany, refusal.ErrTooManyFiles},
 	{files.ErrOffset, refusal.ErrUploadMoved},
+	{files.ErrSize, refusal.ErrUploadSize},
 	{files.ErrOtherSum, refusal.ErrOtherHash},
 	{files.ErrDamaged, refusal.ErrFileDamaged},
 }
@@ -227,6 +228,25 @@ func (k *fileKeeper) Upload(ctx context.Context, space, id, upload string, at in
 		k.stored(f, held)
 	}
 	return held, f.ID, nil
+}
+
+// DescribeUpload implements [service.FileStore].
+func (k *fileKeeper) DescribeUpload(ctx context.Context, space, id, upload string, size int64, metadata string) error {
+	k.storing.Add(1)
+	defer k.storing.Add(-1)
+	if err := k.takes(ctx, space, id); err != nil {
+		return err
+	}
+	return k.toldUpload(k.disk.Describe(space, id, upload, size, metadata))
+}
+
+// UploadMetadata implements [service.FileStore].
+func (k *fileKeeper) UploadMetadata(ctx context.Context, space, id, upload string) (string, error) {
+	if err := k.readable(ctx, space, id); err != nil {
+		return "", err
+	}
+	metadata, err := k.disk.Metadata(space, id, upload)
+	return metadata, k.toldUpload(err)
 }
 
 // Uploaded implements [service.FileStore].

@@ -65,6 +65,8 @@ var (
 	ErrOtherHash = errors.New("content has another hash")
 	// ErrUploadMoved says that an upload does not go on there.
 	ErrUploadMoved = errors.New("the upload goes on elsewhere")
+	// ErrUploadSize says that a size or a part does not fit the size of an upload.
+	ErrUploadSize = errors.New("the size does not fit the upload")
 	// ErrIncomplete says that a core node has yet to get data from the other core nodes.
 	ErrIncomplete = errors.New("the node is incomplete")
 	// ErrNoKind says that a node holds no such kind of data.
@@ -100,6 +102,7 @@ var codes = []struct {
 	{ErrFileDamaged, "file_damaged"},
 	{ErrOtherHash, "hash_mismatch"},
 	{ErrUploadMoved, "upload_moved"},
+	{ErrUploadSize, "upload_size"},
 	{ErrDiskReserve, "disk_reserve"},
 	{ErrReadOnly, "read_only"},
 	{ErrOverloaded, "overloaded"},

@@ -20,11 +20,15 @@ type FileStore interface {
 	// OpenFile gives a file. It is fetched if it is not here.
 	OpenFile(ctx context.Context, space, session, id string) (FileContent, error)
 
-	// BeginUpload begins an upload in parts, and names it.
+	// BeginUpload begins an upload in parts, and names it. A negative size is given later.
 	BeginUpload(ctx context.Context, space, session string, size int64) (upload string, err error)
 	// Upload goes on with one at a place, and says how much is there then, and which file it became.
+	// If from has a method Verify() error, its bytes count only if all of them come and Verify returns nil.
 	Upload(ctx context.Context, space, session, upload string, at int64, from io.Reader) (held int64, id string, err error)
-	// Uploaded says how much of an upload is there.
+	// DescribeUpload stores the size of an upload unless that is negative, and its metadata unless that is empty.
+	DescribeUpload(ctx context.Context, space, session, upload string, size int64, metadata string) error
+	UploadMetadata(ctx context.Context, space, session, upload string) (string, error)
+	// Uploaded says how much of an upload is there. The size is -1 until it is known.
 	Uploaded(ctx context.Context, space, session, upload string) (held, size int64, id string, err error)
 	CancelUpload(ctx context.Context, space, session, upload string) error
 }

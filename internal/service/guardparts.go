@@ -75,6 +75,20 @@ func (g guardedFiles) Upload(
 	return g.files.Upload(ctx, space, id, upload, at, from)
 }
 
+func (g guardedFiles) DescribeUpload(ctx context.Context, space, id, upload string, size int64, metadata string) error {
+	if err := g.mayUpload(ctx, space, id); err != nil {
+		return err
+	}
+	return g.files.DescribeUpload(ctx, space, id, upload, size, metadata)
+}
+
+func (g guardedFiles) UploadMetadata(ctx context.Context, space, id, upload string) (string, error) {
+	if err := g.mayUpload(ctx, space, id); err != nil {
+		return "", err
+	}
+	return g.files.UploadMetadata(ctx, space, id, upload)
+}
+
 func (g guardedFiles) Uploaded(ctx context.Context, space, id, upload string) (int64, int64, string, error) {
 	if err := g.mayUpload(ctx, space, id); err != nil {
 		return 0, 0, "", err
