@@ -23,6 +23,10 @@ const (
 // ErrMismatch says that a file does not hold the value that a reference describes.
 var ErrMismatch = errors.New("large: the file does not hold the value")
 
+// ErrFetchFirst says that an [Expander] lacks a file. Its caller ends the transaction with that error; the node then
+// fetches the file and runs the transaction again.
+var ErrFetchFirst = errors.New("large: the file has to be fetched first")
+
 // Ref says where a value lies.
 type Ref struct {
 	File     string
@@ -111,6 +115,14 @@ func Quote(json []byte) []byte {
 	})
 }
 
+// unquoted returns the string that [Quote] has made token from, or nil if it has not made it.
+func unquoted(token []byte) []byte {
+	if !bytes.HasPrefix(token, []byte(`"`+prefix+escape)) {
+		return nil
+	}
+	return slices.Concat([]byte(`"`), token[1+len(prefix):])
+}
+
 // Refs yields the references in JSON.
 func Refs(json []byte) iter.Seq[Ref] {
 	return func(yield func(Ref) bool) {
@@ -140,8 +152,8 @@ func Size(texts ...[]byte) (size int) {
 func Expand(json []byte, read func(Ref) ([]byte, error)) ([]byte, error) {
 	var failed error
 	whole := rewrite(json, func(token []byte) []byte {
-		if bytes.HasPrefix(token, []byte(`"`+prefix+escape)) {
-			return slices.Concat([]byte(`"`), token[1+len(prefix):])
+		if data := unquoted(token); data != nil {
+			return data
 		}
 		ref, ok := parse(token)
 		if !ok || failed != nil {
@@ -162,6 +174,16 @@ func Expand(json []byte, read func(Ref) ([]byte, error)) ([]byte, error) {
 		return nil, failed
 	}
 	return whole, nil
+}
+
+// Blank is [Expand] with an empty string for each value that lies in a file.
+func Blank(json []byte) []byte {
+	return rewrite(json, func(token []byte) []byte {
+		if _, ok := parse(token); ok {
+			return []byte(`""`)
+		}
+		return unquoted(token)
+	})
 }
 
 // Unplaced removes from the references in JSON where their values lie. Two writes of the same JSON have different

@@ -31,13 +31,18 @@ type largeRead struct {
 }
 
 // fileAway ends a read that needs a file which is not here.
-type fileAway struct{ protocol.File }
+type fileAway struct {
+	protocol.File
+	fetched bool // in vain
+}
 
 func (e fileAway) Error() string {
 	return fmt.Sprintf("a large value of session %s is in %s: %v", e.Session, e.ID, refusal.ErrFileAway)
 }
 
-func (fileAway) Unwrap() error { return refusal.ErrFileAway }
+func (e fileAway) Is(target error) bool {
+	return target == refusal.ErrFileAway || target == large.ErrFetchFirst && !e.fetched
+}
 
 // largeWait is how long a read waits for a file that is on its way from another edge to the core.
 const largeWait = 5 * time.Second
@@ -48,7 +53,7 @@ func (n *Node) withLarge(ctx context.Context, space string, read func(*largeRead
 	for begun := (time.Time{}); ; x.taken = 0 {
 		err := read(&x)
 		away, ok := errors.AsType[fileAway](err)
-		if !ok || x.fetched[away.File] {
+		if !ok || away.fetched {
 			return err
 		}
 		if x.fetched == nil {
@@ -102,7 +107,7 @@ func (x *largeRead) value(id string, ref large.Ref) ([]byte, error) {
 	}
 	value, _, err := x.files.disk.ReadPart(f, int64(ref.At), ref.Size)
 	if errors.Is(err, files.ErrUnknown) || errors.Is(err, files.ErrDamaged) {
-		return nil, fileAway{f}
+		return nil, fileAway{f, x.fetched[f]}
 	}
 	if err != nil {
 		return nil, x.files.told(err)

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/large"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -261,12 +262,13 @@ func (c *conn) begin(r session.Reader, w loop.Writing) *txn { return c.beginIn(c
 func (c *conn) beginIn(db int, r session.Reader, w loop.Writing) *txn {
 	s, who := c.server, c.present.Load().who
 	space := s.Spaces[db]
+	files, _ := r.(large.Expander) // it reads only what the guarded store refers to
 	if r = service.GuardReader(who, space, r); w != nil {
 		w = service.GuardWriting(who, space, w)
 	}
 	return &txn{
 		Reader: r, w: w, space: space, now: s.now(), origin: s.Store.Origin(),
-		db: db, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
+		db: db, files: files, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }
 
@@ -287,6 +289,9 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 			break
 		}
 		reply, err := t.command(r)
+		if t.fetchFirst != nil {
+			return nil, t.fetchFirst
+		}
 		if errors.Is(err, session.ErrCorrupt) { // it is repaired, and all done again
 			return nil, err
 		}

@@ -11,8 +11,8 @@ import (
 // Limits of a command.
 const (
 	MaxArgs    = 64 << 10
-	MaxArg     = 1 << 20  // bytes
-	MaxCommand = 4 << 20  // bytes of all arguments
+	MaxArg     = 64 << 20 // bytes
+	MaxCommand = 66 << 20 // bytes of all arguments
 	MaxLine    = 64 << 10 // bytes of an inline command
 	MaxReply   = 64 << 20 // bytes of the reply to a command, or to EXEC
 

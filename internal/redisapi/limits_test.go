@@ -55,9 +55,9 @@ func (c *client) fill(most int, reply string, args ...string) string {
 func TestLimits(t *testing.T) {
 	t.Parallel()
 	connect := run(t, &Server{})
-	c, megabyte := connect("all"), strings.Repeat("x", MaxArg)
+	c, megabyte := connect("all"), strings.Repeat("x", largeArg)
 	c.expect("MULTI", "+OK")
-	if got := c.fill(MaxQueuedBytes/MaxArg, "+QUEUED", "ECHO", megabyte); got != "-"+string(errQueuedBytes) {
+	if got := c.fill(MaxQueuedBytes/largeArg, "+QUEUED", "ECHO", megabyte); got != "-"+string(errQueuedBytes) {
 		t.Errorf("a large transaction gets %s", got)
 	}
 	name := strings.Repeat("x", MaxName+1)
@@ -151,16 +151,16 @@ func TestSlowSubscriber(t *testing.T) {
 	publisher, slow, quick := connect("all"), connect("all"), connect("all")
 	slow.begins("SUBSCRIBE news", `["subscribe"`)
 	quick.begins("SUBSCRIBE news", `["subscribe"`)
-	message := strings.Repeat("x", MaxArg)
+	message := strings.Repeat("x", largeArg)
 	for sent := 1; ; sent++ {
 		heard := publisher.do("PUBLISH", "news", message)
 		if got, ok := quick.value().([]any); !ok || len(got) != 3 {
 			t.Fatalf("message %d is %.100v", sent, got)
 		}
-		if heard == ":1" && sent >= MaxPending/MaxArg {
+		if heard == ":1" && sent >= MaxPending/largeArg {
 			break
 		}
-		if heard != ":2" || sent > 4*MaxPending/MaxArg {
+		if heard != ":2" || sent > 4*MaxPending/largeArg {
 			t.Fatalf("message %d reaches %s", sent, heard)
 		}
 	}

@@ -36,9 +36,9 @@ const since = "since"
 // setAfter is how a string stands in the context that is set after additions.
 func setAfter(b []byte, added tallies) any {
 	if len(added) == 0 {
-		return valueOf(b)
+		return compactValueOf(b)
 	}
-	return []any{since, valueOf(b), added}
+	return []any{since, compactValueOf(b), added}
 }
 
 // sum is a string with what was added since it was set; nil if there is neither.

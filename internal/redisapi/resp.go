@@ -66,7 +66,7 @@ func (r reader) command() ([][]byte, error) {
 			continue
 		}
 		total += size
-		if err := r.memory.add(valueBytes + size); err != nil {
+		if err := r.memory.add(argMemory(size)); err != nil {
 			return nil, err
 		}
 		arg := make([]byte, size+2)

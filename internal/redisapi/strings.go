@@ -71,7 +71,11 @@ func getdel(t *txn, args [][]byte) (any, error) {
 func mget(t *txn, args [][]byte) (any, error) {
 	list := make([]any, len(args))
 	for i, key := range args {
-		if b, err := t.str(key); err == nil && b != nil { // keys of other kinds count as absent
+		b, err := t.str(key)
+		if err != nil && !errors.Is(err, errWrongType) && !lacksRight(err) {
+			return nil, err
+		}
+		if err == nil && b != nil { // keys of other kinds count as absent
 			if err := t.reserve(sizeOf(b)); err != nil {
 				return nil, err
 			}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/large"
 	"github.com/causeway-sync/causeway/internal/loop"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/token"
@@ -41,6 +42,9 @@ type txn struct {
 	visits    int    // messages and sessions that were read
 	heldBytes int
 
+	files      large.Expander // reads large values; nil if the store keeps none
+	fetchFirst error          // ends the transaction, which runs again when a file is here
+
 	who     *token.Claims
 	cursors *cursors
 	views   *views
@@ -59,6 +63,7 @@ type held struct {
 	count    int              // of the others; -1: not counted
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
+	blank    bool             // its large values were not read; see [txn.blind]
 	size     int              // about
 }
 
@@ -77,7 +82,7 @@ func (t *txn) hold(name string) (*held, error) {
 	if err := t.mayRead(name); err != nil {
 		return nil, err
 	}
-	if h := t.held[name]; h != nil {
+	if h := t.held[name]; h != nil && (!h.blank || t.blind()) {
 		t.noteMissed(h)
 		return h, nil
 	}
@@ -149,6 +154,9 @@ func (t *txn) look(name, id, version string) (*held, error) {
 		h.unknown = errors.Is(err, session.ErrNoSession)
 		return h, nil
 	case err != nil:
+		return nil, err
+	}
+	if doc.Context, err = t.contextOf(h, doc.Context); err != nil {
 		return nil, err
 	}
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)

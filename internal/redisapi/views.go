@@ -70,7 +70,7 @@ func sizeOfVersions(list []*noted) (size int) {
 // recall finds a session as it was noted at a version.
 func (t *txn) recall(id, version string) (*held, error) {
 	n := t.views.find(t.space+"/"+id, version)
-	if n == nil || n.made.Origin != t.origin {
+	if n == nil || n.made.Origin != t.origin || n.blank && !t.blind() {
 		return nil, nil
 	}
 	if chain, _, err := replica.ChainAt(t, n.made.Feed, n.made.Seq); err != nil || chain != n.made.Chain {
