@@ -12,7 +12,7 @@ import (
 
 func TestParsersOfCommands(t *testing.T) {
 	limitstest.Check(t, limitstest.Parser{
-		Name: "Redis command", Usual: 100, Past: 10_000,
+		Name: "Redis command", Usual: 100, Past: MaxArgs + 1,
 		Input: func(n int) []byte {
 			return fmt.Appendf(nil, "*%d\r\n%s", n, strings.Repeat("$1000\r\n"+strings.Repeat("x", 1000)+"\r\n", n))
 		},

@@ -73,7 +73,7 @@ func TestScriptPastALimitWritesNothing(t *testing.T) {
 		script("return redis.call('publish', 'news', 'stored')"), "+QUEUED", "EXEC", "[:1 -ERR script uses too much memory",
 		"MGET a n", `[nil "1"]`,
 		script("return redis.call('publish', 'news', 'last')"), ":1",
-		script("return redis.call('echo', ('x'):rep(2e6))"), "-ERR argument too large",
+		script("local s, t = ('x'):rep(2e6), {} for i = 1, 40 do t[i] = s end return redis.call('exists', unpack(t))"), "-ERR script uses too much memory",
 		script("return ("), "-ERR Error compiling script", script(strings.Repeat(" ", luascript.MaxSource+1)), "-ERR script too large")
 	listener.hears(`["message" "news" "stored"]`, `["message" "news" "last"]`)
 
