@@ -146,7 +146,8 @@ type applier struct {
 
 	before vclock.Vector // the session's vector before op
 
-	conflicts int // see [Applied]
+	conflicts int    // see [Applied]
+	redacted  uint64 // slot of the message that op is the first to redact
 }
 
 // write puts a value into a register of the session.
@@ -176,6 +177,9 @@ func (a *applier) apply() error {
 		}
 	}
 	if err := putEntry(a.tx, a.op.Space, a.op.Session, a.slot, a.at); err != nil {
+		return err
+	}
+	if err := a.skipRedaction(); err != nil {
 		return err
 	}
 	return a.saveHead()

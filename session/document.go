@@ -22,6 +22,20 @@ func View(r Reader, space, session string) (Document, error) {
 	return viewOf(r, space, session, m)
 }
 
+// Overview is [View] without the conflicts. Finding those takes a read for each message that was ever edited or redacted.
+func Overview(r Reader, space, session string) (Document, error) {
+	m, err := shownMeta(r, space, session)
+	if err != nil {
+		return Document{}, err
+	}
+	l, err := leavesAt(r, space, session, m)
+	if err != nil {
+		return Document{}, err
+	}
+	shown, _ := l.render()
+	return m.document(r, space, session, mustEncode(shown), nil)
+}
+
 // ViewWithin is [View] with a bound on its work: if more than most records would
 // be read, the document is nil.
 func ViewWithin(r Reader, space, session string, most int) (*Document, error) {
@@ -75,11 +89,15 @@ func viewOf(r Reader, space, session string, m *meta) (Document, error) {
 			return Document{}, err
 		}
 	}
-	all := append(m.conflicts(), conflicts...)
+	return m.document(r, space, session, mustEncode(shown), slices.Concat(m.conflicts(), conflicts, about, claims))
+}
+
+// document puts a context and conflicts together with what the head record says.
+func (m *meta) document(r Reader, space, session string, context []byte, conflicts []Conflict) (doc Document, err error) {
 	state, _ := m.life.Shown()
-	doc := Document{
+	doc = Document{
 		ID: session, Space: space, State: state.String(), Order: m.order().String(), Version: m.vector.String(),
-		Context: mustEncode(shown), Conflicts: slices.Concat(all, about, claims), MessageCount: int(m.messages),
+		Context: context, Conflicts: conflicts, MessageCount: int(m.messages),
 		CreatedAt: m.opens[0].rank.Stamp.Time(), UpdatedAt: m.active().Time(), Labels: maps.Clone(m.opens[0].labels),
 		Owner: m.owner.view(),
 	}

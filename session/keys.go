@@ -27,6 +27,7 @@ const (
 	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	recSystem      = 'y' // + slot of a message of the system
+	recSkip        = 'S' // + first or last slot of a stretch without live messages: the other one
 	recTool        = 'b' // + key: ledger of a tool call
 	recCallID      = 'j' // + digest of the id of a tool call: messages that opened one
 	recResults     = 'q' // + slot of a message: results of its calls
@@ -135,7 +136,11 @@ func namedKey(space, session string, kind byte, name string) []byte {
 
 // chatKey orders the messages of a session by stamp, then dot.
 func chatKey(space, session string, stamp clocksync.Stamp, dot vclock.Dot) []byte {
-	b := append(Prefix(space, session), recChat)
+	return appendRank(append(Prefix(space, session), recChat), stamp, dot)
+}
+
+// appendRank appends bytes that sort by stamp, then dot.
+func appendRank(b []byte, stamp clocksync.Stamp, dot vclock.Dot) []byte {
 	b = binary.BigEndian.AppendUint64(b, stamp.Wall<<16|uint64(stamp.Logical))
 	b = append(append(b, dot.Origin...), 0)
 	return binary.BigEndian.AppendUint64(b, uint64(dot.Seq))

@@ -279,7 +279,10 @@ func (a *applier) change(id string, alter func(*edits)) error {
 	if err != nil {
 		return fmt.Errorf("read edits of message %s: %w", id, err)
 	}
-	alter(&e)
+	live := !e.redacted
+	if alter(&e); live && e.redacted {
+		a.redacted = slot
+	}
 	if err := a.tx.Put(namedKey(space, session, recEdits, id), e.append(nil)); err != nil {
 		return fmt.Errorf("store edits of message %s: %w", id, err)
 	}
