@@ -100,17 +100,26 @@ func (l *Live) Mark() (LiveMark, error) {
 	return mark, err
 }
 
-// Behind returns how many ops were applied since a mark. It is negative if the mark is of a later state.
+// Behind returns how many ops were applied since a mark.
 func (l *Live) Behind(mark LiveMark) int64 { return int64(l.rd.m.slots) - int64(mark.slots) }
+
+// Passed reports whether the log of the session has the op of a mark at the same place.
+func (l *Live) Passed(mark LiveMark) (bool, error) {
+	if mark.slots > l.rd.m.slots {
+		return false, nil
+	}
+	e, err := entryAt(l.rd.r, l.rd.space, l.rd.session, mark.slots)
+	return err == nil && e.dot == mark.last, err
+}
 
 // Since returns the messages that were added, edited or redacted since a mark, as they are now, and the new mark. If ok
 // is false, messages may have moved, as when a concurrent branch arrives, and the caller must begin again with [Live.All].
 func (l *Live) Since(mark LiveMark) (changed []LiveMessage, next LiveMark, ok bool, err error) {
 	rd := &l.rd
-	if l.Behind(mark) < 0 || mark.order != rd.m.order() || mark.run != l.newestRun() {
+	if mark.order != rd.m.order() || mark.run != l.newestRun() {
 		return nil, mark, false, nil
 	}
-	if e, err := entryAt(rd.r, rd.space, rd.session, mark.slots); err != nil || e.dot != mark.last {
+	if passed, err := l.Passed(mark); !passed {
 		return nil, mark, false, err
 	}
 	for next = mark; next.slots < rd.m.slots; {

@@ -72,6 +72,7 @@ func TestPurgeLeavesNoRecord(t *testing.T) {
 // lookups are kinds of records that only help to find others.
 var lookups = map[byte]bool{
 	recMessage: true, recKey: true, recEpoch: true, recCallID: true, recResults: true, recUnknown: true, recSystem: true,
+	recSkip: true,
 }
 
 // A record of a session counts in its digest and in its copy, unless it is a lookup.

@@ -46,6 +46,8 @@ var commands = map[string]entry{
 	"lpushx": {push(true, true), 2, -1, true}, "rpushx": {push(false, true), 2, -1, true},
 	"lpop": {pop(true), 1, 2, true}, "rpop": {pop(false), 1, 2, true},
 	"ltrim": {ltrim, 3, 3, true}, "lrem": {lrem, 3, 3, true}, "lset": {lset, 3, 3, true},
+	"linsert": {linsert, 4, 4, true}, "lpos": {lpos, 2, -1, false}, "lmpop": {lmpop, 3, -1, true},
+	"lmove": {lmove, 4, 4, true}, "rpoplpush": {rpoplpush, 2, 2, true},
 
 	"exists": {exists, 1, -1, false}, "type": {typeOf, 1, 1, false}, "ttl": {ttl(time.Second), 1, 1, false},
 	"pttl": {ttl(time.Millisecond), 1, 1, false}, "keys": {allKeys, 1, 1, false}, "scan": {scan, 1, -1, false}, "dbsize": {dbsize, 0, 0, false},

@@ -130,8 +130,8 @@ func TestTransactionReadsTooMuch(t *testing.T) {
 func TestLargeList(t *testing.T) {
 	t.Parallel()
 	c := run(t, &Server{})("all")
-	const n = 2*pageMessages + 1
-	element := func(i int) string { return fmt.Sprint(i, strings.Repeat("x", keptBytes/pageMessages)) }
+	const n = 65
+	element := func(i int) string { return fmt.Sprint(i, strings.Repeat("x", 64<<10)) }
 	var pipeline [][]string
 	for i := range n {
 		c.expect([]string{"RPUSH", "list", element(i)}, fmt.Sprint(":", i+1))

@@ -1,171 +1,27 @@
 package redisapi
 
 import (
-	"bytes"
-	"cmp"
-	"errors"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/redislist"
-	"github.com/causeway-sync/causeway/session"
 )
 
-// item is an element of a list, and the message that it is.
-type item struct {
-	id      string
-	message *session.Message // nil: it is read again when it is needed
-	shape   redislist.Shape  // that the reader wants
-	head    bool             // it stands among those that were pushed at the head
-	noted   bool             // a client of Redis wrote it
-	order   int              // its place in the session, or that of the message which it replaced
-}
+const keptBytes = 2 << 20 // of the sessions that a transaction holds in memory
 
+// Errors of list commands, in the words of Redis.
 const (
-	pageMessages = 32      // that are read at a time
-	keptBytes    = 2 << 20 // of the messages of a list that stay in memory during a command
+	errPopCount redisError = "ERR value is out of range, must be positive"
+	errNumKeys  redisError = "ERR numkeys should be greater than 0"
+	errMPopSize redisError = "ERR count should be greater than 0"
+	errRank     redisError = "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list"
 )
 
-// eachMessage visits the messages of a session in their order, also the redacted ones.
-func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
-	for after := ""; h.there; {
-		page, next, err := session.Messages(t, t.space, h.id, session.Query{After: after, Limit: pageMessages})
-		t.visits += len(page)
-		for i := 0; err == nil && i < len(page); i++ {
-			err = visit(&page[i])
-		}
-		if after = next; err != nil || next == "" {
-			return err
-		}
-	}
-	return nil
-}
+// value is a reply that is one if there is no error.
+func value[T any](v T, err error) (any, error) { return v, err }
 
-// shown returns the ids of the messages of a session that were not taken away.
-func (t *txn) shown(h *held) (ids []string, err error) {
-	err = t.eachMessage(h, func(m *session.Message) error {
-		if m.Redacted {
-			return nil
-		}
-		ids = append(ids, strings.Clone(m.ID))
-		return t.memory.add(valueBytes + len(m.ID))
-	})
-	return ids, err
-}
-
-// count is how many messages a session shows.
-func (t *txn) count(h *held) (int, error) {
-	if !h.there || h.count >= 0 {
-		return max(h.count, 0), nil
-	}
-	all, err := t.shown(h)
-	if err != nil {
-		return 0, err
-	}
-	h.count = len(all)
-	return h.count, t.note(h)
-}
-
-func (t *txn) hasMessages(h *held) (bool, error) {
-	if h.count >= 0 {
-		return h.count > 0, nil
-	}
-	for after := ""; ; {
-		page, next, err := session.Messages(t, t.space, h.id, session.Query{Before: after, Tail: after == "", Limit: pageMessages})
-		t.visits += len(page)
-		if err != nil || slices.ContainsFunc(page, func(m session.Message) bool { return !m.Redacted }) {
-			return err == nil, err
-		}
-		if after = next; next == "" {
-			return false, nil
-		}
-	}
-}
-
-// items gives a list: what was pushed at its head, the latest first, then the rest in the
-// order of the session. Where the client pushes all at the head, messages that others wrote
-// stand there too.
-func (t *txn) items(key []byte) (*held, []item, error) {
-	h, _, err := t.get(key, kindList)
-	if err != nil {
-		return nil, nil, err
-	}
-	all, want, err := t.outline(h, placeOf(string(key)).shape)
-	if err != nil {
-		return nil, nil, err
-	}
-	heads := slices.ContainsFunc(all, func(one item) bool { return one.head })
-	tails := slices.ContainsFunc(all, func(one item) bool { return one.noted && !one.head })
-	others := !tails && (heads || want == redislist.LangChain)
-	var head, tail []item
-	for _, one := range all {
-		if one.shape, one.head = want, one.head || !one.noted && others; one.head {
-			head = append(head, one)
-		} else {
-			tail = append(tail, one)
-		}
-	}
-	slices.Reverse(head)
-	return h, append(head, tail...), nil
-}
-
-// outline returns the elements in the order of the session, and the shape that their reader wants:
-// that of the key, or else that of the first message which a client of Redis wrote.
-func (t *txn) outline(h *held, want redislist.Shape) ([]item, redislist.Shape, error) {
-	var all []item
-	redacted, kept := map[string]int{}, 0
-	err := t.eachMessage(h, func(m *session.Message) error {
-		one, size := item{id: strings.Clone(m.ID), order: len(all) + len(redacted)}, entryBytes+len(m.ID)
-		if m.Redacted {
-			redacted[one.id] = one.order
-			return t.memory.add(size)
-		}
-		if n, ok := redislist.NoteOf(m.Metadata); ok {
-			one.noted, one.head = true, n.Head
-			if order, replaces := redacted[n.At]; replaces {
-				one.order = order
-			}
-			if want == redislist.Text {
-				want = n.Shape
-			}
-		}
-		if whole := len(m.Content) + len(m.Metadata) + len(m.ToolCalls) + len(m.More); kept+whole <= keptBytes {
-			one.message = &session.Message{Role: m.Role, Content: m.Content, Metadata: m.Metadata}
-			kept, size = kept+whole, size+whole
-		}
-		all = append(all, one)
-		return t.memory.add(size)
-	})
-	slices.SortStableFunc(all, func(a, b item) int { return cmp.Compare(a.order, b.order) })
-	return all, want, err
-}
-
-// messageOf returns the message of an element of the session.
-func (t *txn) messageOf(h *held, one item) (*session.Message, error) {
-	if one.message != nil {
-		return one.message, nil
-	}
-	m, err := session.MessageByID(t, t.space, h.id, one.id)
-	return &m, err
-}
-
-// render returns elements of the session as parts of a reply.
-func (t *txn) render(h *held, list []item) ([]any, error) {
-	reply := make([]any, len(list))
-	for i, one := range list {
-		m, err := t.messageOf(h, one)
-		if err != nil {
-			return nil, err
-		}
-		reply[i] = redislist.Of(m, one.shape)
-		if err := t.reserve(sizeOf(reply[i])); err != nil {
-			return nil, err
-		}
-	}
-	return reply, nil
-}
-
-// push makes LPUSH and RPUSH, and their kin for lists that are there.
+// push makes LPUSH and RPUSH, and LPUSHX and RPUSHX for lists that are there.
 func push(head, there bool) command {
 	return func(t *txn, args [][]byte) (any, error) {
 		if !there {
@@ -173,130 +29,149 @@ func push(head, there bool) command {
 				return nil, err
 			}
 		}
-		h, _, err := t.get(args[0], kindList)
-		if err != nil {
-			return nil, err
-		}
-		n, err := t.count(h)
-		if err != nil || there && n == 0 {
+		l, err := t.openList(args[0])
+		if err != nil || there && l.len() == 0 {
 			return 0, err
 		}
-		at := placeOf(string(args[0]))
-		if p := h.parts[at.part]; p == nil || !p.List {
-			if err := t.patch(args[0], map[string]any{"list": true}, func(p *part) { p.List = true }); err != nil {
-				return nil, err
-			}
-		}
-		for some := range parts(args[1:], 1) {
-			do := session.Append{}
-			for _, b := range some {
-				do.Messages = append(do.Messages, redislist.Draft(b, redislist.Position{Head: head}))
-			}
-			n += len(some)
-			err := t.write(at.session, do, func(h *held) { h.messages, h.count = h.messages+len(some), n })
-			if err != nil {
-				return nil, err
-			}
-		}
-		return n, nil
+		return l.len() + len(args) - 1, t.pushAll(args[0], args[1:], redislist.Position{Head: head})
 	}
 }
 
 func llen(t *txn, args [][]byte) (any, error) {
-	h, _, err := t.get(args[0], kindList)
+	l, err := t.openList(args[0])
 	if err != nil {
 		return nil, err
 	}
-	return value(t.count(h))
+	return l.len(), nil
 }
 
-// value is a reply that is one if there is no error.
-func value[T any](v T, err error) (any, error) { return v, err }
-
-// span reads a part of a list, from one place to another; both may count from the end.
-func (t *txn) span(args [][]byte) (h *held, list []item, from, to int, err error) {
+// span opens a list and reads two positions in it; both may count from the end.
+func (t *txn) span(args [][]byte) (l *keyList, from, to int, err error) {
 	a, err := integer(args[1])
 	b, err2 := integer(args[2])
 	if err != nil || err2 != nil {
-		return nil, nil, 0, 0, errNotInteger
+		return nil, 0, 0, errNotInteger
 	}
-	h, list, err = t.items(args[0])
-	n := len(list)
+	if l, err = t.openList(args[0]); err != nil {
+		return nil, 0, 0, err
+	}
+	n := int64(l.len())
 	if a < 0 {
-		a = max(a+int64(n), 0)
+		a = max(a+n, 0)
 	}
 	if b < 0 {
-		b += int64(n)
+		b += n
 	}
-	b = min(b, int64(n)-1)
-	if a > b || err != nil {
-		return h, list, 0, 0, err
+	if b = min(b, n-1); a > b {
+		return l, 0, 0, nil
 	}
-	return h, list, int(a), int(b) + 1, nil
+	return l, int(a), int(b) + 1, nil
 }
 
 func lrange(t *txn, args [][]byte) (any, error) {
-	h, list, from, to, err := t.span(args)
+	l, from, to, err := t.span(args)
 	if err != nil {
 		return nil, err
 	}
-	return value(t.render(h, list[from:to]))
+	return value(l.window(l.slice(from, to)))
+}
+
+func ltrim(t *txn, args [][]byte) (any, error) {
+	l, from, to, err := t.span(args)
+	if err != nil {
+		return nil, err
+	}
+	return "OK", l.remove(append(l.slice(0, from), l.slice(to, l.len())...))
+}
+
+// at returns the element at a position that may count from the end, or nil if there is none.
+func (l *keyList) at(position []byte) (*item, error) {
+	i, err := integer(position)
+	if i < 0 {
+		i += int64(l.len())
+	}
+	if err != nil || i < 0 || i >= int64(l.len()) {
+		return nil, err
+	}
+	return l.slice(int(i), int(i)+1)[0], nil
 }
 
 func lindex(t *txn, args [][]byte) (any, error) {
-	h, list, err := t.items(args[0])
-	if err != nil || len(list) == 0 {
+	l, err := t.openList(args[0])
+	if err != nil || l.len() == 0 {
 		return nil, err
 	}
-	i, err := integer(args[1])
-	if i < 0 {
-		i += int64(len(list))
-	}
-	if err != nil || i < 0 || i >= int64(len(list)) {
+	one, err := l.at(args[1])
+	if one == nil {
 		return nil, err
 	}
-	reply, err := t.render(h, list[i:i+1])
+	reply, err := l.elements([]*item{one})
 	if err != nil {
 		return nil, err
 	}
 	return reply[0], nil
 }
 
-// take takes elements out of a list.
-func (t *txn) take(key []byte, list []item) error {
-	name := placeOf(string(key)).session
-	for _, one := range list {
-		if err := t.write(name, session.RedactMessage{ID: one.id}, nil); err != nil && !errors.Is(err, session.ErrMessageRedacted) {
-			return err
-		}
+func lset(t *txn, args [][]byte) (any, error) {
+	l, err := t.openList(args[0])
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	if l.len() == 0 {
+		return nil, errNoKey
+	}
+	one, err := l.at(args[1])
+	if err != nil {
+		return nil, err
+	}
+	if one == nil {
+		return nil, errIndex
+	}
+	return "OK", l.set(one, args[2])
+}
+
+// end returns up to n elements of one end of the list, the outermost first.
+func (l *keyList) end(head bool, n int64) []*item {
+	count := int(min(n, int64(l.len())))
+	if head {
+		return l.slice(0, count)
+	}
+	items := l.slice(l.len()-count, l.len())
+	slices.Reverse(items)
+	return items
+}
+
+// pop removes up to n elements from one end of the list, and returns them.
+func (l *keyList) pop(head bool, n int64) ([]any, error) {
+	items := l.end(head, n)
+	reply, err := l.elements(items)
+	if err != nil {
+		return nil, err
+	}
+	return reply, l.remove(items)
 }
 
 // pop makes LPOP and RPOP.
 func pop(head bool) command {
 	return func(t *txn, args [][]byte) (any, error) {
+		t.reveals = true
 		n, many := int64(1), len(args) == 2
 		if many {
 			var err error
 			if n, err = integer(args[1]); err != nil || n < 0 {
-				return nil, errNotInteger
+				return nil, errPopCount
 			}
 		}
-		h, list, err := t.items(args[0])
-		if err != nil || len(list) == 0 {
+		l, err := t.openList(args[0])
+		switch {
+		case err != nil:
 			return nil, err
+		case l.len() == 0 && many:
+			return noArray{}, nil
+		case l.len() == 0:
+			return nil, nil
 		}
-		n = min(n, int64(len(list)))
-		out := list[:n]
-		if !head {
-			out = slices.Clone(list[int64(len(list))-n:])
-			slices.Reverse(out)
-		}
-		reply, err := t.render(h, out)
-		if err == nil {
-			err = t.take(args[0], out)
-		}
+		reply, err := l.pop(head, n)
 		if err != nil || many {
 			return reply, err
 		}
@@ -304,12 +179,82 @@ func pop(head bool) command {
 	}
 }
 
-func ltrim(t *txn, args [][]byte) (any, error) {
-	_, list, from, to, err := t.span(args)
+// either reads an argument that is one of two words, and reports whether it is the first.
+func either(arg []byte, first, second string) (bool, error) {
+	is := strings.EqualFold(string(arg), first)
+	if !is && !strings.EqualFold(string(arg), second) {
+		return false, errSyntax
+	}
+	return is, nil
+}
+
+// lmpop is LMPOP numkeys key [key ...] LEFT|RIGHT [COUNT count].
+func lmpop(t *txn, args [][]byte) (any, error) {
+	t.reveals = true
+	n, err := integer(args[0])
+	if err != nil || n <= 0 {
+		return nil, errNumKeys
+	}
+	if n > int64(len(args)-2) {
+		return nil, errSyntax
+	}
+	keys, options, count := args[1:1+n], args[2+n:], int64(1)
+	head, err := either(args[1+n], "left", "right")
 	if err != nil {
 		return nil, err
 	}
-	return "OK", t.take(args[0], append(slices.Clone(list[:from]), list[to:]...))
+	if len(options) >= 2 && strings.EqualFold(string(options[0]), "count") {
+		if count, err = integer(options[1]); err != nil || count <= 0 {
+			return nil, errMPopSize
+		}
+		options = options[2:]
+	}
+	if len(options) > 0 {
+		return nil, errSyntax
+	}
+	for _, key := range keys {
+		l, err := t.openList(key)
+		if err != nil {
+			return nil, err
+		}
+		if l.len() > 0 {
+			reply, err := l.pop(head, count)
+			return []any{key, reply}, err
+		}
+	}
+	return noArray{}, nil
+}
+
+// lmove is LMOVE source destination LEFT|RIGHT LEFT|RIGHT.
+func lmove(t *txn, args [][]byte) (any, error) {
+	fromHead, err := either(args[2], "left", "right")
+	toHead, err2 := either(args[3], "left", "right")
+	if err != nil || err2 != nil {
+		return nil, errSyntax
+	}
+	return t.moveElement(args[0], args[1], fromHead, toHead)
+}
+
+func rpoplpush(t *txn, args [][]byte) (any, error) {
+	return t.moveElement(args[0], args[1], false, true)
+}
+
+// moveElement pushes before it removes, so a list that is rotated never becomes empty and keeps its deadline.
+func (t *txn) moveElement(source, destination []byte, fromHead, toHead bool) (any, error) {
+	t.reveals = true
+	l, err := t.openList(source)
+	if err != nil || l.len() == 0 {
+		return nil, err
+	}
+	items := l.end(fromHead, 1)
+	reply, err := l.elements(items)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := push(toHead, false)(t, [][]byte{destination, reply[0].([]byte)}); err != nil {
+		return nil, err
+	}
+	return reply[0], l.remove(items)
 }
 
 func lrem(t *txn, args [][]byte) (any, error) {
@@ -317,73 +262,92 @@ func lrem(t *txn, args [][]byte) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, list, err := t.items(args[0])
+	l, err := t.openList(args[0])
 	if err != nil {
 		return nil, err
 	}
-	if count < 0 {
-		slices.Reverse(list)
-		count = -count
-	}
-	d := redislist.Draft(args[2], redislist.Position{})
-	same := readBack(&d, d.Role)
-	var out []item
-	for _, one := range list {
-		if count > 0 && int64(len(out)) == count {
-			break
-		}
-		m, err := t.messageOf(h, one)
-		if err != nil {
-			return nil, err
-		}
-		if bytes.Equal(redislist.Of(m, one.shape), same) {
-			out = append(out, one)
-		}
-	}
-	return len(out), t.take(args[0], out)
-}
-
-// readBack returns the element that a draft gives when it is stored with the role.
-func readBack(d *session.Draft, role string) []byte {
-	return redislist.Of(&session.Message{Role: role, Content: d.Content, Metadata: d.Metadata}, redislist.Text)
-}
-
-func lset(t *txn, args [][]byte) (any, error) {
-	h, list, err := t.items(args[0])
+	var items []*item
+	err = l.search(args[2], count >= 0, 0, func(one *item, _ int) bool {
+		items = append(items, one)
+		return int64(len(items)) != max(count, -count)
+	})
 	if err != nil {
 		return nil, err
 	}
-	if len(list) == 0 {
-		return nil, errNoKey
-	}
-	i, err := integer(args[1])
-	if i < 0 {
-		i += int64(len(list))
-	}
+	return len(items), l.remove(items)
+}
+
+// linsert is LINSERT key BEFORE|AFTER pivot element.
+func linsert(t *txn, args [][]byte) (any, error) {
+	after, err := either(args[1], "after", "before")
 	if err != nil {
 		return nil, err
 	}
-	if i < 0 || i >= int64(len(list)) {
-		return nil, errIndex
+	l, err := t.openList(args[0])
+	if err != nil || l.len() == 0 {
+		return 0, err
 	}
-	return "OK", t.replace(placeOf(string(args[0])).session, h, list[i], args[2])
+	var pivot *item
+	err = l.search(args[2], true, 0, func(one *item, _ int) bool {
+		pivot = one
+		return false
+	})
+	if err != nil || pivot == nil {
+		return -1, err
+	}
+	return l.len() + 1, l.insert(pivot, after, args[3])
 }
 
-// replace edits the message of an element. An edit keeps the role, so an element of another role
-// becomes a new message, which takes the place of the old one in the list.
-func (t *txn) replace(name string, h *held, one item, with []byte) error {
-	old, err := t.messageOf(h, one)
+// lposOptions are those of LPOS. A count of -1 says that none was given.
+type lposOptions struct{ rank, count, maxlen int64 }
+
+func parseLposOptions(args [][]byte) (o lposOptions, err error) {
+	o = lposOptions{rank: 1, count: -1}
+	for ; len(args) > 0; args = args[2:] {
+		name := strings.ToUpper(string(args[0]))
+		option := map[string]*int64{"RANK": &o.rank, "COUNT": &o.count, "MAXLEN": &o.maxlen}[name]
+		if option == nil || len(args) < 2 {
+			return o, errSyntax
+		}
+		*option, err = integer(args[1])
+		switch {
+		case name != "RANK" && (err != nil || *option < 0):
+			return o, redisError("ERR " + name + " can't be negative")
+		case err != nil || o.rank == math.MinInt64:
+			return o, errNotInteger
+		case o.rank == 0:
+			return o, errRank
+		}
+	}
+	return o, nil
+}
+
+// lpos is LPOS key element [RANK rank] [COUNT count] [MAXLEN length].
+func lpos(t *txn, args [][]byte) (any, error) {
+	o, err := parseLposOptions(args[2:])
 	if err != nil {
-		return err
+		return nil, err
 	}
-	n, _ := redislist.NoteOf(old.Metadata)
-	d := redislist.Draft(with, redislist.Position{Head: one.head, At: n.At})
-	if bytes.Equal(readBack(&d, old.Role), readBack(&d, d.Role)) {
-		return t.write(name, session.EditMessage{ID: one.id, Content: d.Content, Metadata: d.Metadata}, nil)
+	l, err := t.openList(args[0])
+	if err != nil {
+		return nil, err
 	}
-	d = redislist.Draft(with, redislist.Position{Head: one.head, At: cmp.Or(n.At, one.id)})
-	if err := t.write(name, session.Append{Messages: []session.Draft{d}}, nil); err != nil {
-		return err
+	positions, skip := []any{}, max(o.rank, -o.rank)-1
+	err = l.search(args[1], o.rank > 0, o.maxlen, func(_ *item, distance int) bool {
+		if skip--; skip >= 0 {
+			return true
+		}
+		if o.rank < 0 {
+			distance = l.len() - 1 - distance
+		}
+		positions = append(positions, distance)
+		return o.count == 0 || int64(len(positions)) < o.count
+	})
+	switch {
+	case err != nil || o.count >= 0:
+		return positions, err
+	case len(positions) == 0:
+		return nil, nil
 	}
-	return t.write(name, session.RedactMessage{ID: one.id}, nil)
+	return positions[0], nil
 }

@@ -60,7 +60,6 @@ type held struct {
 	expires  *time.Time
 	idle     bool             // the deadline comes from the idle time that the session was opened with
 	messages int              // those that were taken away included
-	count    int              // of the others; -1: not counted
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
 	blank    bool             // its large values were not read; see [txn.blind]
@@ -147,8 +146,8 @@ func (t *txn) keep(name string, h *held) {
 
 // look reads a session.
 func (t *txn) look(name, id, version string) (*held, error) {
-	h := &held{id: id, version: version, readAt: version, count: -1, parts: map[string]*part{}}
-	doc, err := session.View(t, t.space, id)
+	h := &held{id: id, version: version, readAt: version, parts: map[string]*part{}}
+	doc, err := session.Overview(t, t.space, id)
 	switch {
 	case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
 		h.unknown = errors.Is(err, session.ErrNoSession)

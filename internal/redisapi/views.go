@@ -14,6 +14,8 @@ type views struct {
 	mu    sync.Mutex          // guards what follows
 	known map[string][]*noted // by space and session, the latest last
 	size  int                 // of all, about
+
+	lists listIndexes
 }
 
 // noted is a session at a version. Nobody changes it.
@@ -70,14 +72,23 @@ func sizeOfVersions(list []*noted) (size int) {
 // recall finds a session as it was noted at a version.
 func (t *txn) recall(id, version string) (*held, error) {
 	n := t.views.find(t.space+"/"+id, version)
-	if n == nil || n.made.Origin != t.origin || n.blank && !t.blind() {
+	if n == nil || n.blank && !t.blind() {
 		return nil, nil
 	}
-	if chain, _, err := replica.ChainAt(t, n.made.Feed, n.made.Seq); err != nil || chain != n.made.Chain {
+	if ok, err := t.wasWritten(n.made); !ok {
 		return nil, err
 	}
 	h := n.held
 	return &h, nil
+}
+
+// wasWritten reports whether the node's own feed has passed a head, so that the writes up to it were not taken back.
+func (t *txn) wasWritten(made protocol.FeedHead) (bool, error) {
+	if made.Origin != t.origin {
+		return false, nil
+	}
+	chain, _, err := replica.ChainAt(t, made.Feed, made.Seq)
+	return err == nil && chain == made.Chain, err
 }
 
 // note remembers a session for others.

@@ -71,14 +71,19 @@ func TestViewsAreWhatSessionsShow(t *testing.T) {
 				if got.sight() != want.sight() {
 					t.Fatalf("after %q (%v):\n got %s\nwant %s", args, refused, got.sight(), want.sight())
 				}
-				if got.count >= 0 {
+				if got.there {
+					again.memory = &meter{}
+					x, err := again.index(got, placeOf(key))
+					if err != nil {
+						return err
+					}
 					shown, _, err := session.Messages(again, "default", got.id, session.Query{})
 					n := 0
 					for i := range shown {
 						n += boolean(!shown[i].Redacted)
 					}
-					if err != nil || n != got.count {
-						t.Fatalf("after %q: %d messages, %v, want %d", args, got.count, err, n)
+					if err != nil || n != x.len() {
+						t.Fatalf("after %q: %d messages, %v, want %d", args, x.len(), err, n)
 					}
 				}
 			}

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/rawjson"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -48,6 +49,17 @@ var langchainRoles = map[string]string{
 	"human": modelapi.User, "ai": modelapi.Assistant, "system": modelapi.System,
 }
 
+// langchainType returns the type of LangChain's messages for a role.
+func langchainType(role string) string {
+	switch role {
+	case modelapi.Assistant:
+		return "ai"
+	case modelapi.System, "developer":
+		return "system"
+	}
+	return "human"
+}
+
 // Draft makes a message of an element.
 func Draft(element []byte, at Position) session.Draft {
 	n := Note{Shape: Text, Position: at}
@@ -68,6 +80,10 @@ func Draft(element []byte, at Position) session.Draft {
 func split(element []byte) (s Shape, role string, content, rest json.RawMessage) {
 	var o, data map[string]json.RawMessage
 	if !bytes.HasPrefix(bytes.TrimSpace(element), []byte("{")) || json.Unmarshal(element, &o) != nil {
+		return Text, Value, nil, nil
+	}
+	// Sessions refuse such JSON, but take it as a text. The metadata add two levels.
+	if modelapi.Half(element) >= 0 || rawjson.Depth(element) > session.MaxJSONDepth-2 {
 		return Text, Value, nil, nil
 	}
 	if roleIn(LangChain, o) != "" && json.Unmarshal(o["data"], &data) == nil && data["content"] != nil {
@@ -119,13 +135,7 @@ func Of(m *session.Message, want Shape) []byte {
 	}
 	switch want {
 	case LangChain:
-		kind := "human"
-		for name, role := range langchainRoles {
-			if role == m.Role {
-				kind = name
-			}
-		}
-		return encode(map[string]any{"type": kind, "data": map[string]any{"content": m.Content}})
+		return encode(map[string]any{"type": langchainType(m.Role), "data": map[string]any{"content": m.Content}})
 	case Text:
 		if b := textOf(m.Content); m.Role == Value || readsAs(b, m.Role) {
 			return b
