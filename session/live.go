@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/vclock"
@@ -22,6 +23,7 @@ type Live struct {
 // LiveMessage is what [Live] tells of a message.
 type LiveMessage struct {
 	ID       string
+	At       time.Time
 	Redacted bool
 	Metadata []byte
 	// Place sorts, as bytes, in the order of [Messages]. It can be compared with the places that were read since the
@@ -185,7 +187,7 @@ func (l *Live) at(slot uint64, mark *LiveMark) (LiveMessage, error) {
 	if put, _ := op.Body.(Put); caller != 0 { // as in reading.results
 		place = appendRank(binary.BigEndian.AppendUint32(place, put.CallIndex), op.Stamp, op.Dot)
 	}
-	return LiveMessage{ID: shown.ID, Redacted: shown.Redacted, Metadata: shown.Metadata, Place: string(place)}, err
+	return LiveMessage{ID: shown.ID, At: shown.At, Redacted: shown.Redacted, Metadata: shown.Metadata, Place: string(place)}, err
 }
 
 // placeOf returns the place of a message that does not stand with another one.

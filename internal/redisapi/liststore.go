@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/redislist"
 	"github.com/causeway-sync/causeway/session"
@@ -51,25 +52,33 @@ func readerOf(h *held, at place) redislist.Reader {
 	return redislist.Reader{Shape: at.shape, Shared: shared && at.list}
 }
 
-// shown returns the ids of the messages of a session that are not redacted.
-func (t *txn) shown(h *held) (ids []string, err error) {
+// eachMessage visits the messages of a session that are not redacted. They have only their id and their time.
+func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
 	if !h.there {
-		return nil, nil
+		return nil
 	}
 	live, err := session.ReadLive(t, t.space, h.id)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for m, err := range live.All() {
 		if t.visits++; err == nil {
-			err = t.memory.add(valueBytes + len(m.ID))
+			err = visit(&session.Message{ID: m.ID, At: m.At})
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
-		ids = append(ids, m.ID)
 	}
-	return ids, nil
+	return nil
+}
+
+// shown returns the ids of the messages of a session that are not redacted.
+func (t *txn) shown(h *held) (ids []string, err error) {
+	err = t.eachMessage(h, func(m *session.Message) error {
+		ids = append(ids, strings.Clone(m.ID))
+		return t.memory.add(valueBytes + len(m.ID))
+	})
+	return ids, err
 }
 
 // hasMessages reports whether a session has a message that is not redacted.
