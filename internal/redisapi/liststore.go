@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/redislist"
 	"github.com/causeway-sync/causeway/session"
@@ -70,15 +69,6 @@ func (t *txn) eachMessage(h *held, visit func(*session.Message) error) error {
 		}
 	}
 	return nil
-}
-
-// shown returns the ids of the messages of a session that are not redacted.
-func (t *txn) shown(h *held) (ids []string, err error) {
-	err = t.eachMessage(h, func(m *session.Message) error {
-		ids = append(ids, strings.Clone(m.ID))
-		return t.memory.add(valueBytes + len(m.ID))
-	})
-	return ids, err
 }
 
 // hasMessages reports whether a session has a message that is not redacted.

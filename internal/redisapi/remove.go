@@ -137,7 +137,7 @@ func (t *txn) redactUntil(name string, until int64) error {
 		return t.memory.add(valueBytes + len(m.ID))
 	})
 	for i := 0; err == nil && i < len(ids); i++ {
-		err = t.write(name, session.RedactMessage{ID: ids[i]}, func(h *held) { h.count = -1 })
+		err = t.write(name, session.RedactMessage{ID: ids[i]}, func(*held) {})
 	}
 	return err
 }
