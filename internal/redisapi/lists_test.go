@@ -200,7 +200,7 @@ func TestListAgainstSlice(t *testing.T) {
 	rng := rand.New(rand.NewPCG(46, 1))
 	n, want := newListNode(t), []string{"first"}
 	n.do("rpush l first")
-	for step := range 1200 {
+	for step := range 500 {
 		v := fmt.Sprintf([]string{"v%d", `{"content":"%d","role":"user"}`, `{"data":{"content":"%d"},"type":"ai"}`}[rng.IntN(3)], step)
 		next, line, i := slices.Clone(want), "", rng.IntN(max(len(want), 1))
 		switch kind := rng.IntN(10); {

@@ -1,0 +1,103 @@
+"""A turn with two tool calls, written by one framework, is read by each other one."""
+
+import asyncio
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+from agents import Agent, Runner, function_tool
+from agents.extensions.memory import RedisSession
+from agents.models.chatcmpl_converter import Converter
+from agents.testing import ScriptedModel
+from langchain_community.chat_message_histories import RedisChatMessageHistory
+from langchain_core.messages import AIMessage, HumanMessage, ToolMessage
+from openai.types.responses import ResponseFunctionToolCall, ResponseOutputMessage, ResponseOutputText, ResponseReasoningItem
+
+PARCELS = ["p1", "p2"]
+
+# LangChain's type, the text, and the calls of an answer or the call that a result belongs to.
+TURN = [
+    ["human", "Are my parcels here?", []],
+    ["ai", "I am looking.", [[f"call_{p}", "find", {"parcel": p}] for p in PARCELS]],
+    *(["tool", f"{p} is on shelf 3", f"call_{p}"] for p in PARCELS),
+    ["ai", "Both are on shelf 3.", []],
+]
+
+
+@function_tool
+def find(parcel: str) -> str:
+    """Finds a parcel."""
+    return f"{parcel} is on shelf 3"
+
+
+def answer(text: str) -> ResponseOutputMessage:
+    part = ResponseOutputText(text=text, type="output_text", annotations=[], logprobs=[])
+    return ResponseOutputMessage(id=f"msg_{len(text)}", type="message", role="assistant", content=[part], status="completed")
+
+
+def agents(url: str, chat: str, action: str) -> list:
+    async def run():
+        session = RedisSession.from_url(chat, url=url)
+        if action == "write":
+            model = ScriptedModel()
+            calls = [
+                ResponseFunctionToolCall(type="function_call", call_id=f"call_{p}", name="find", arguments=json.dumps({"parcel": p})) for p in PARCELS
+            ]
+            model.enqueue([ResponseReasoningItem(id="rs_1", type="reasoning", summary=[]), answer("I am looking."), *calls])
+            model.enqueue([answer("Both are on shelf 3.")])
+            await Runner.run(Agent(name="clerk", model=model, tools=[find]), "Are my parcels here?", session=session)
+        items = await session.get_items()
+        await session.close()
+        return items
+
+    # The SDK's own converter judges the items: it refuses those that it does not know.
+    messages = json.loads(json.dumps(Converter.items_to_messages(asyncio.run(run()))))
+    return [
+        [
+            {"user": "human", "assistant": "ai", "tool": "tool"}[m["role"]],
+            m["content"],
+            m.get("tool_call_id") or [[c["id"], c["function"]["name"], json.loads(c["function"]["arguments"])] for c in m.get("tool_calls", [])],
+        ]
+        for m in messages
+    ]
+
+
+def langchain(url: str, chat: str, action: str) -> list:
+    history = RedisChatMessageHistory(chat, url=url)
+    if action == "write":
+        calls = [{"id": f"call_{p}", "name": "find", "args": {"parcel": p}} for p in PARCELS]
+        results = [ToolMessage(f"{p} is on shelf 3", tool_call_id=f"call_{p}") for p in PARCELS]
+        history.add_messages(
+            [HumanMessage("Are my parcels here?"), AIMessage("I am looking.", tool_calls=calls), *results, AIMessage("Both are on shelf 3.")]
+        )
+    return [
+        [m.type, m.content, getattr(m, "tool_call_id", None) or [[c["id"], c["name"], c["args"]] for c in getattr(m, "tool_calls", [])]]
+        for m in history.messages
+    ]
+
+
+def langchain_js(url: str, chat: str, action: str) -> list:
+    script = Path(__file__).parents[1] / "node" / "langchain-chat.mjs"
+    done = subprocess.run(["node", script, url, chat, action], capture_output=True, text=True, timeout=120)
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
+
+
+FRAMEWORKS = [agents, langchain, langchain_js]
+
+
+@pytest.mark.parametrize("writer", FRAMEWORKS)
+def test_others_read(edges, writer):
+    chat = f"tools-{writer.__name__}"
+    assert writer(edges.urls[0], chat, "write") == TURN
+    for reader in FRAMEWORKS:
+        if reader is not writer:
+            assert reader(edges.urls[0], chat, "read") == TURN, reader.__name__
+
+
+def test_all_write(edges):
+    """The frameworks take turns in one conversation."""
+    for turns, writer in enumerate([langchain, agents, langchain_js], start=1):
+        assert writer(edges.urls[0], "tools-all", "write") == TURN * turns, writer.__name__
+    assert langchain(edges.urls[0], "tools-all", "read") == agents(edges.urls[0], "tools-all", "read") == TURN * 3
