@@ -133,9 +133,9 @@ fuzz:
 	  done; done
 
 bench: build
-	$(GO) run ./internal/bench -binary $(BIN) $(ARGS)
+	$(GO) run ./internal/tool/bench -binary $(BIN) $(ARGS)
 
-SOAK ?= ./internal/gossip ./internal/store ./internal/e2e/... ./sim/live ./cmd/causeway
+SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
 # The first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.
 FIRST_SEED = $$(date +%s)000
 sim: build

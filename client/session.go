@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -3,7 +3,7 @@ package conflict_test
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/purity"
+	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
 
 func TestPure(t *testing.T) { purity.Check(t) }

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/link"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
 )
 
 // TestApprove: whoever has the line gets in only with a key that an administrator has approved.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // answerDismissal tells an edge that is not let in whether its certificate is out for good.

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // grant gives a node more spaces, by another certificate for its key.

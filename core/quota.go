@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/audit"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // This file has how a core that was restored from a backup learns from its edges what happened after the backup.

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // serverLog passes the NATS server's messages to slog. Its Fatalf does not end

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/front"
-	"github.com/causeway-sync/causeway/internal/gossip"
 )
 
 // Check gives the errors that [Open] would give for the configuration, the edge's certificates and the files that the

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // TestLinkTimeout: a configuration that does not know of it is valid.

@@ -1,7 +1,7 @@
 package edge
 
 import (
-	"github.com/causeway-sync/causeway/internal/link"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

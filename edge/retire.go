@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // retireEvery is the pause between looks whether the core has all that a retired edge wrote.

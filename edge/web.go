@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/causeway-sync/causeway/internal/wire"
+	"github.com/causeway-sync/causeway/internal/format/wire"
 )
 
 // sumTag is the tag of Envelope.crc32c: field 2047, fixed32. The number leaves

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/wire"
+	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/causeway-sync/causeway/internal/wire"
+	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

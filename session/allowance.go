@@ -1,6 +1,6 @@
 package session
 
-import "github.com/causeway-sync/causeway/internal/large"
+import "github.com/causeway-sync/causeway/internal/format/large"
 
 // Allowance bounds the memory of one page of messages or sessions. It serves one read at a
 // time. A nil Allowance bounds nothing.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 func quotedBytes(n int) []byte { return []byte(`"` + strings.Repeat("x", n) + `"`) }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // callMatcher finds the call that each result of an [Append] closes. With a

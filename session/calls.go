@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // Call is a tool call that a message opened. A message of role "tool" closes

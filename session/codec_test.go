@@ -22,7 +22,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/wire"
+	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/large"
+	"github.com/causeway-sync/causeway/internal/format/large"
 )
 
 // ContextSizes lets [Author] keep contexts within [MaxContextBytes] without reading a whole

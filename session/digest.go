@@ -10,7 +10,7 @@ import (
 	"iter"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/wire"
+	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 func (do *OpenSession) check() error {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"regexp"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // filesNamed finds the names of files in JSON; see [protocol.ValidFileID].

@@ -3,10 +3,10 @@ package session
 import (
 	"encoding/json"
 
-	"github.com/causeway-sync/causeway/internal/large"
+	"github.com/causeway-sync/causeway/internal/format/large"
 )
 
-// The JSON of an op may refer to values that lie in files of the session; see package internal/large. This package
+// The JSON of an op may refer to values that lie in files of the session; see package internal/format/large. This package
 // merges and shows references like any other string. Only a [Reader] that is a [large.Expander] has messages shown
 // with their values, because views for models have to look into them.
 

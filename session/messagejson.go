@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
-	"github.com/causeway-sync/causeway/internal/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // MarshalJSON gives the message with its further members beside its own.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // modelMessage is a message as a model is told it, with the results of its calls.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // lateAnswer is an answer to a question that other questions followed at once.

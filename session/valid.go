@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/rawjson"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

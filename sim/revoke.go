@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 

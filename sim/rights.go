@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"errors"
 
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )

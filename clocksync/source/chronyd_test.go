@@ -13,7 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
-	"github.com/causeway-sync/causeway/internal/ntptest"
+	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 )
 
 // chronyd runs a real chronyd with its own NTP and command ports; more are lines

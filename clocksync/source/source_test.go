@@ -13,7 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
-	"github.com/causeway-sync/causeway/internal/ntptest"
+	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 )
 
 // lab is a clock that asks servers on loopback.

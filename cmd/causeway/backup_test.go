@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // TestBackupAndRestore: a running edge is copied, goes on, and is compared with the core, which

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // recordsOf returns the names of the trust records that a node would know if it started on a directory.

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/browsertest"
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // freeBase reserves the ports of causeway dev with up to three core nodes and two edges, and more.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/examples/chat"
-	"github.com/causeway-sync/causeway/internal/browsertest"
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 )
 
 // tokenOf makes a token that holds at one node.

@@ -5,8 +5,8 @@ import (
 	"log/slog"
 	"os"
 
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
 // checkNode carries out --check. The function check gives the node's name; its warnings go to standard error.

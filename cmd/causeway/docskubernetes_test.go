@@ -16,7 +16,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // kubectl stands in for the command of that name: pods are nodes on this machine, each in a directory that has the

@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/internal/browsertest"
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // loginPage has the example that leads from a user's login to a token in the browser.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 const networkPage = "NETWORK"

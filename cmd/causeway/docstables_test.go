@@ -11,7 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // TestDocumentedConfiguration keeps the table of docs/CONFIGURATION.md equal to

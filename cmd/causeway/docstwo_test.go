@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestTwoMachinesOfDocs does what docs/OPERATIONS.md says about two machines, in a directory for each: the core node

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // TestExportWhenHistoryIsNeeded: the core is restored to a time before what an edge has left out. The sessions that

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/httpapi"
-	"github.com/causeway-sync/causeway/internal/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 )
 
 // TestInterruptedExportFails: a list of sessions that was cut off does not pass for all of them.

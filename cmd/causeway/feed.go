@@ -4,7 +4,7 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/causeway-sync/causeway/internal/feed"
+	"github.com/causeway-sync/causeway/internal/tool/feed"
 )
 
 // runFeed passes the changes of a space on until it is stopped, or until the receiver or the node refuses for good.

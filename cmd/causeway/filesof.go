@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // filesBeside is the directory with the files that conversations in a file name, each under its id.

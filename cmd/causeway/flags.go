@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // newFlags begins the flags of a subcommand; form is what stands behind its

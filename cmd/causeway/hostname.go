@@ -5,8 +5,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // hostNode is the name of a node that was given none: that of its machine, so that two

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/session"
 )
 

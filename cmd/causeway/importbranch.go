@@ -7,7 +7,7 @@ import (
 	"net/url"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
 )
 
 // checkBranch returns an error if a session shows a model another branch than the file has chosen.

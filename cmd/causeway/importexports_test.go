@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 func exportFile(t *testing.T, dir, text string) string {

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // countOf counts items of a kind of stored data for people.

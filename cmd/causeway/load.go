@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/term"
 
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/load"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/tool/load"
 )
 
 const maxLoadClients = 10_000

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/load"
+	"github.com/causeway-sync/causeway/internal/tool/load"
 )
 
 func TestLoad(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // Exit codes.

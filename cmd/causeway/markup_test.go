@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/browsertest"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // hostileTexts and hostileValues try to become an element with the id foreign, an address that

@@ -4,7 +4,7 @@ import (
 	"context"
 	"io"
 
-	"github.com/causeway-sync/causeway/internal/mcpserver"
+	"github.com/causeway-sync/causeway/internal/api/mcpserver"
 )
 
 // runMCP serves an agent that started the command as its server of tools.

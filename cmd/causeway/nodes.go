@@ -11,8 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error {

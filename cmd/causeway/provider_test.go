@@ -19,11 +19,11 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/node"
-	"github.com/causeway-sync/causeway/internal/porttest"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestLargeProviderToken: a node without keys says so. Once the provider answers, a token of almost

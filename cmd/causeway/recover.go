@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/internal/credentials"
-	"github.com/causeway-sync/causeway/internal/inventory"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 

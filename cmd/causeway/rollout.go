@@ -17,8 +17,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/config"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 func runRollout(ctx context.Context, args []string, std streams) error {

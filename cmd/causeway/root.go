@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/internal/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 )
 
 func clusterRoot(ctx context.Context, args []string, std streams) error {

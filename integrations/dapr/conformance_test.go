@@ -13,7 +13,7 @@ import (
 	pluggable "github.com/dapr/dapr/pkg/components/state"
 	"github.com/dapr/kit/logger"
 
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }

@@ -16,10 +16,10 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/feed"
-	"github.com/causeway-sync/causeway/internal/feed/feedtest"
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/tool/feed"
+	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }

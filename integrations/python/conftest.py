@@ -1,4 +1,4 @@
-"""The cluster that the tests run beside: see Program in internal/e2e/e2etest."""
+"""The cluster that the tests run beside: see Program in internal/testing/e2e/e2etest."""
 
 from __future__ import annotations
 

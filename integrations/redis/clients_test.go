@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // TestClients runs the programs in the folders beside this file.

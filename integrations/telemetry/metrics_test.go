@@ -22,8 +22,8 @@ import (
 	"github.com/prometheus/prometheus/model/rulefmt"
 	"github.com/prometheus/prometheus/promql/parser"
 
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/ntptest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // prometheus starts a server with the configuration in dir, until the test ends, and gives its address.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // awaitEvery is the pause between looks whether an address is there.

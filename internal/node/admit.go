@@ -10,10 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/intake"
-	"github.com/causeway-sync/causeway/internal/limits"
-	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/intake"
+	"github.com/causeway-sync/causeway/internal/service/limits"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 

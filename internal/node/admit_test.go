@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/intake"
-	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/service/intake"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )

@@ -7,8 +7,8 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/files"
-	"github.com/causeway-sync/causeway/internal/loop"
+	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // LimitCollector tells the garbage collector the memory limit until stop is called, for a process that runs one

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/files"
-	"github.com/causeway-sync/causeway/internal/inventory"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

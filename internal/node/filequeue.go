@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/files"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/loop"
-	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 

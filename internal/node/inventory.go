@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/backup"
-	"github.com/causeway-sync/causeway/internal/inventory"
+	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // Inventory returns what the node holds. Whoever keeps a further kind of data for the node adds its holding.

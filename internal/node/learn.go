@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/fedavg"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/intake"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/protocol"
 )
 

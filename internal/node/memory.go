@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/limits"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/limits"
 )
 
 // clientBytes is what a client takes that stays connected.

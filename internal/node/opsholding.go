@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/backup"
-	"github.com/causeway-sync/causeway/internal/inventory"
-	"github.com/causeway-sync/causeway/internal/refusal"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -8,10 +8,10 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/config"
-	"github.com/causeway-sync/causeway/internal/lifecycle"
-	"github.com/causeway-sync/causeway/internal/refusal"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // ProviderConfig names an identity provider (OpenID Connect) whose tokens are taken.

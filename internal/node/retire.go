@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/inventory"
-	"github.com/causeway-sync/causeway/internal/refusal"
-	"github.com/causeway-sync/causeway/internal/trust"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // errRetired is for clients.

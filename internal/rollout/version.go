@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/fedavg"
+	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
 	"github.com/causeway-sync/causeway/session"
 )
 

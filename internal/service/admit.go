@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/intake"
-	"github.com/causeway-sync/causeway/internal/refusal"
+	"github.com/causeway-sync/causeway/internal/service/intake"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
 // Admitter decides whether a write is carried out. A [Service] that is one too

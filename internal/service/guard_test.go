@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"iter"
 
-	"github.com/causeway-sync/causeway/internal/loop"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )

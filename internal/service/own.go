@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/rollout"
-	"github.com/causeway-sync/causeway/internal/token"
 	"github.com/causeway-sync/causeway/session"
 )
 

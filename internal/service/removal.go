@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/session"
 )
 

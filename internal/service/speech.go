@@ -6,9 +6,9 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
-	"github.com/causeway-sync/causeway/internal/redislist"
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/session"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/token"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 )
 
 // Tokens says who clients are. A node whose cluster was not founded has none: everybody may

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/inorder"
+	"github.com/causeway-sync/causeway/internal/run/inorder"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )

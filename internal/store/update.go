@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/inorder"
+	"github.com/causeway-sync/causeway/internal/run/inorder"
 	"github.com/causeway-sync/causeway/session"
 )
 

@@ -2,7 +2,7 @@
 // of and how surely ([Book]), whom it calls to hear more, and on which core node
 // an edge is best attached ([Guide]).
 //
-// It leaves to its callers how a [Card] travels (package internal/gossip), the
+// It leaves to its callers how a [Card] travels (package internal/cluster/gossip), the
 // measuring of round trips, the link, timers and locks. Values are owned by one
 // goroutine, or guarded by its lock.
 //

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // wireMessage is a message as a chat completion wants it.

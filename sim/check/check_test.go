@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/purity"
+	"github.com/causeway-sync/causeway/internal/testing/purity"
 )
 
 func TestPure(t *testing.T) { purity.Check(t) }

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/linkproxy"
+	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/netem"
 )

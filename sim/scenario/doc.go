@@ -8,7 +8,7 @@
 // document leaves a choice (mode one, fixed, …). docs/SCENARIOS.md lists every
 // key.
 //
-// Reading is strict, as that of internal/config: everything that is wrong is
+// Reading is strict, as that of internal/run/config: everything that is wrong is
 // reported at once, each fault as a *config.FieldError with file and line.
 // Beyond types and ranges that covers what cannot be meant: a node that does not
 // exist, a selector that matches nothing, faults that contradict each other, a

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/scenarios"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/config"
+	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
 // reader collects what is wrong with a file while its values are read.

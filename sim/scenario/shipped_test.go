@@ -54,7 +54,7 @@ func TestShippedScenariosHold(t *testing.T) {
 func TestScenariosAreNamed(t *testing.T) {
 	t.Parallel()
 	named := map[string]bool{}
-	for _, file := range []string{"../../docs/FAULTS.md", "../../internal/e2e/promises.txt"} {
+	for _, file := range []string{"../../docs/FAULTS.md", "../../internal/testing/e2e/promises.txt"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

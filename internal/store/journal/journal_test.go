@@ -14,9 +14,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/seedtest"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
 
 var errPower = errors.New("the power is cut")

@@ -1,0 +1,133 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/intake"
+)
+
+// Headers of admission.
+const (
+	headerPriority = "Causeway-Priority"
+	headerLimit    = "RateLimit"
+	headerPolicy   = "RateLimit-Policy"
+)
+
+// admit asks whether a write in the space may be carried out, and gives the
+// context to do it with. leave is to be called in the end.
+func (a *api) admit(h http.Header, r *http.Request, space string) (ctx context.Context, leave func(), err error) {
+	class, ok := intake.ParseClass(r.Header.Get(headerPriority))
+	if !ok {
+		return nil, nil, problem("bad_header", "%s is %.40q, want live, import or backlog", headerPriority,
+			r.Header.Get(headerPriority)).at(headerPriority)
+	}
+	if a.gate == nil {
+		return r.Context(), func() {}, nil
+	}
+	leave, standings, err := a.gate.Admit(r.Context(), space, clientOf(r), class)
+	tellQuotas(h, standings)
+	if err != nil {
+		return nil, nil, err
+	}
+	return service.Admitted(r.Context(), leave), leave, nil
+}
+
+// admitted is admit for a request over HTTP or from MCP. One that came over a WebSocket was
+// admitted there, in its turn.
+func (a *api) admitted(w http.ResponseWriter, r *http.Request) (*http.Request, func(), error) {
+	if rec, piped := w.(*recorder); piped && rec.admitted {
+		return r, func() {}, nil
+	}
+	ctx, leave, err := a.admit(w.Header(), r, r.PathValue("space"))
+	if err != nil {
+		a.holdBack(r.Context())
+		return r, func() {}, err
+	}
+	own := accountOf(w)
+	own.leave = leave
+	return r.WithContext(ctx), own.leavePlace, nil
+}
+
+// holdBack waits before a refusal if there are many; see [intake.Refusals].
+func (a *api) holdBack(ctx context.Context) {
+	a.refusing.Lock()
+	hold := a.refusals.Hold(time.Now())
+	a.refusing.Unlock()
+	if hold == 0 {
+		return
+	}
+	timer := time.NewTimer(hold)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+}
+
+// clientOf names the client: by the subject of the token, or the actor, or the address without one.
+func clientOf(r *http.Request) string {
+	return intake.ClientOf(cmp.Or(subjectOf(r), r.Header.Get(headerActor)), r.RemoteAddr)
+}
+
+// subjectOf returns the subject of the request's token, or "" without one.
+func subjectOf(r *http.Request) string {
+	if who := whoOf(r); who != nil {
+		return who.Subject
+	}
+	return ""
+}
+
+// tellQuotas sets the headers of draft-ietf-httpapi-ratelimit-headers-10.
+func tellQuotas(h http.Header, standings []intake.Standing) {
+	if len(standings) == 0 {
+		return
+	}
+	var limits, policies []string
+	for _, s := range standings {
+		policies = append(policies, fmt.Sprintf("%q;q=%d;w=%d", s.Scope, s.Quota.Burst, wholeSeconds(s.Quota.Window())))
+		limits = append(limits, fmt.Sprintf("%q;r=%d;t=%d", s.Scope, s.Remaining, wholeSeconds(s.Reset)))
+	}
+	h.Set(headerPolicy, strings.Join(policies, ", "))
+	h.Set(headerLimit, strings.Join(limits, ", "))
+}
+
+// wholeSeconds rounds up: who comes back then is not refused again.
+func wholeSeconds(d time.Duration) int { return int(math.Ceil(max(d, 0).Seconds())) }
+
+// writeIntakeMetrics writes what the gate and the breaker did.
+func writeIntakeMetrics(b *strings.Builder, s *service.Status) {
+	byName := func(name, help, label string, counts map[string]uint64) {
+		head(b, name, "counter", help)
+		for _, key := range []string{"live", "import", "backlog", "node", "space", "client", "edge"} {
+			if n, ok := counts[key]; ok {
+				fmt.Fprintf(b, "%s{%s=%q} %s\n", name, label, key, strconv.FormatUint(n, 10))
+			}
+		}
+	}
+	byName("causeway_intake_entered_total", "Writes let in, by class.", "class", s.Intake.Entered)
+	byName("causeway_intake_shed_total", "Writes turned away because too many were there, by class.", "class",
+		s.Intake.Shed)
+	byName("causeway_intake_limited_total", "Writes over a quota, by scope of the quota.", "scope", s.Intake.Limited)
+	head(b, "causeway_intake_reserved_total", "counter", "Writes turned away for lack of memory or disk.")
+	fmt.Fprintf(b, "causeway_intake_reserved_total %d\n", s.Intake.Reserved)
+	gauge(b, "causeway_intake_inside", "Writes that are carried out.", s.Intake.Inside)
+	gauge(b, "causeway_intake_waiting", "Writes that wait for their turn.", s.Intake.Waiting)
+	if s.Guard == nil {
+		return
+	}
+	head(b, "causeway_core_breaker_state", "gauge", "State of the circuit breaker of the core; 1 for the one in force.")
+	for _, state := range []string{"closed", "half-open", "open"} {
+		fmt.Fprintf(b, "causeway_core_breaker_state{state=%q} %d\n", state, oneIf(state == s.Guard.Breaker))
+	}
+	head(b, "causeway_core_level_total", "counter", "Writes at level core and claims, by what they got.")
+	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Core, s.Guard.Firm)
+	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Local, s.Guard.FellBack)
+}

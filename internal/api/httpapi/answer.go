@@ -1,0 +1,266 @@
+package httpapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// The bodies of answers, as the OpenAPI document shows them.
+type (
+	// removedAnswer names a core node that belongs to the cluster no more.
+	removedAnswer struct {
+		Removed string `json:"removed"`
+	}
+
+	documentAnswer struct {
+		session.Document
+		Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
+		Degraded   bool               `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
+		Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	}
+	messageAnswer struct {
+		session.Message
+		Degraded bool   `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
+		Fallback string `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	}
+	batchAnswer struct {
+		Messages   []session.Message  `json:"messages"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
+	}
+	eraseAnswer struct {
+		Session    string             `json:"session"`
+		Erased     bool               `json:"erased"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
+	}
+	clearAnswer struct {
+		Session    string             `json:"session"`
+		Version    string             `json:"version"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
+	}
+	sessionsPage struct {
+		Sessions []session.Document `json:"sessions"`
+		Next     string             `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
+		Behind   bool               `json:"behind,omitempty" doc:"the node does not hold yet all that the core has of the space"`
+		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
+	}
+	messagesPage struct {
+		Messages []session.Message `json:"messages"`
+		Next     string            `json:"next,omitempty" doc:"goes back in as after (tail, view=model: before); absent at the end"`
+		Version  string            `json:"version,omitempty" doc:"brief=true: covers all messages of the page"`
+		Tokens   int               `json:"tokens,omitempty" doc:"view=model: a guess, rather high"`
+		System   any               `json:"system,omitempty" doc:"for=anthropic, gemini: the instructions, where a request has them"`
+
+		LastRole string `json:"last_role,omitempty" doc:"view=model: whose the last message is: user, assistant or tool"`
+
+		Open    []session.OpenCall `json:"open,omitempty" doc:"view=model: tool calls that are to be run now"`
+		LeftOut int                `json:"system_left_out,omitempty" doc:"view=model: instructions that did not fit"`
+	}
+	changesPage struct {
+		Changes []session.Change `json:"changes"`
+		Next    string           `json:"next" doc:"goes back in as since; covers everything listed"`
+		Behind  bool             `json:"behind,omitempty" doc:"since covers what this node does not hold yet"`
+	}
+	latePage struct {
+		Writes  []session.Change `json:"writes" doc:"by author"`
+		Version string           `json:"version" doc:"for If-Match of the DELETE"`
+		Next    string           `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
+	}
+	spacesPage struct {
+		Spaces []string `json:"spaces"`
+	}
+	clusterAnswer struct {
+		Cluster string               `json:"cluster"`
+		Node    string               `json:"node"`
+		Role    string               `json:"role"`
+		Link    *service.LinkStatus  `json:"link,omitempty"`
+		Core    *service.CoreStatus  `json:"core,omitempty"`
+		Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
+		Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
+		// Refused are messages of gossip that were not believed.
+		Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
+	}
+	healthAnswer struct {
+		Status string `json:"status"`
+	}
+)
+
+// MarshalJSON gives the message with what is said of its write: the method of the
+// message alone would leave that out.
+func (m messageAnswer) MarshalJSON() ([]byte, error) {
+	b, err := m.Message.MarshalJSON()
+	if err != nil || !m.Degraded && m.Fallback == "" {
+		return b, err
+	}
+	said, err := json.Marshal(struct {
+		Degraded bool   `json:"degraded,omitempty"`
+		Fallback string `json:"fallback,omitempty"`
+	}{m.Degraded, m.Fallback})
+	return modelapi.Joined(b, said), err
+}
+
+// maxPooled keeps one huge answer from staying in memory.
+const maxPooled = 64 << 10
+
+// encoder is a buffer with a JSON encoder on it; making one costs more than using it.
+type encoder struct {
+	buf bytes.Buffer
+	enc *json.Encoder
+}
+
+var encoders = sync.Pool{New: func() any {
+	e := &encoder{}
+	e.enc = json.NewEncoder(&e.buf)
+	e.enc.SetEscapeHTML(false) // clients get back the bytes that they wrote
+	return e
+}}
+
+// reply writes v as JSON.
+func reply(w http.ResponseWriter, status int, v any) error {
+	if r, ok := w.(*recorder); ok && r.brief {
+		r.WriteHeader(status)
+		return nil
+	}
+	e := encoders.Get().(*encoder)
+	defer func() {
+		if e.buf.Cap() <= maxPooled {
+			e.buf.Reset()
+			encoders.Put(e)
+		}
+	}()
+	if err := e.encode(v); err != nil {
+		e.buf.Reset()
+		return fmt.Errorf("encode answer: %w", err)
+	}
+	if err := keepAnswer(w, e.buf.Len()); err != nil {
+		return err
+	}
+	send(w, status, "application/json", e.buf.Bytes())
+	return nil
+}
+
+// encode writes v to the buffer. It does not check the output of a MarshalJSON again, as json.Encoder would.
+func (e *encoder) encode(v any) error {
+	if l, ok := v.(listing); ok {
+		return e.encodeListing(l)
+	}
+	m, ok := v.(json.Marshaler)
+	if !ok {
+		return e.enc.Encode(v)
+	}
+	b, err := m.MarshalJSON()
+	if err != nil {
+		return err
+	}
+	e.buf.Write(b)
+	return e.buf.WriteByte('\n')
+}
+
+// listing is an answer whose first member is "messages". In rest that member is nil.
+type listing struct {
+	messages []session.Message
+	rest     any
+}
+
+// encodeListing writes the messages itself: json.Encoder would check each one again, byte by byte.
+func (e *encoder) encodeListing(l listing) error {
+	if err := e.enc.Encode(l.rest); err != nil {
+		return err
+	}
+	rest, ok := strings.CutPrefix(e.buf.String(), `{"messages":null`)
+	if !ok {
+		return fmt.Errorf("%T does not begin with messages", l.rest)
+	}
+	e.buf.Reset()
+	e.buf.WriteString(`{"messages":[`)
+	for i := range l.messages {
+		b, err := l.messages[i].MarshalJSON()
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			e.buf.WriteByte(',')
+		}
+		e.buf.Write(b)
+	}
+	e.buf.WriteString("]" + rest)
+	return nil
+}
+
+// send writes the answer. A failing write means that the client has gone, and
+// there is nobody left to tell.
+func send(w http.ResponseWriter, status int, media string, body []byte) {
+	h := w.Header()
+	h["Content-Type"] = []string{media}
+	h["Content-Length"] = []string{strconv.Itoa(len(body))}
+	h["X-Content-Type-Options"] = []string{"nosniff"}
+	w.WriteHeader(status)
+	_, _ = w.Write(body)
+}
+
+// writeStatus sets the headers of a write's answer and gives its status: 202
+// if the client asked for more durability than it got.
+func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (version string, code int) {
+	version = ans.Token
+	w.Header()[headerVersion] = []string{version}
+	if ans.Replayed {
+		w.Header()[headerReplayed] = []string{"true"}
+	}
+	if ans.Degraded {
+		status = http.StatusAccepted
+	}
+	return version, status
+}
+
+func etag(version string) string { return `"` + version + `"` }
+
+func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error {
+	if ans.Document == nil {
+		return fmt.Errorf("want a document in the answer to a write of the session, have none")
+	}
+	version, status := writeStatus(w, ans, status)
+	w.Header()["Etag"] = []string{etag(version)}
+	return reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
+}
+
+func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error {
+	if len(ans.Messages) != 1 {
+		return fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
+	}
+	_, status = writeStatus(w, ans, status)
+	m := messageAnswer{ans.Messages[0], ans.Degraded, ans.Fallback}
+	m.Durability = string(ans.Durability)
+	return reply(w, status, &m)
+}
+
+func replyBatch(w http.ResponseWriter, ans *service.Answer) error {
+	version, status := writeStatus(w, ans, http.StatusCreated)
+	for i := range ans.Messages {
+		ans.Messages[i].Durability = string(ans.Durability)
+	}
+	return reply(w, status, listing{ans.Messages, &batchAnswer{nil, version, ans.Durability, ans.Degraded, ans.Fallback}})
+}
+
+// list makes an empty list of nil, which JSON would show as null.
+func list[T any](s []T) []T {
+	if s == nil {
+		return []T{}
+	}
+	return s
+}

@@ -1,0 +1,59 @@
+package httpapi
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/api/console"
+)
+
+// consolePath is where people find the console.
+const consolePath = "/console/"
+
+// consolePolicy has browsers run nothing but the console's own scripts, reach nothing but this
+// node, and never take text for markup.
+const consolePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; " +
+	"img-src blob: data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+
+// serveConsole gives a file of the console. What it shows comes by calls, each with the rights of the client.
+func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
+	name := strings.TrimPrefix(r.URL.Path, consolePath)
+	if name == "" {
+		name = "index.html"
+	}
+	content, media, ok := console.File(name)
+	if !ok {
+		writeProblem(w, r, a.log, a.unrouted(r))
+		return
+	}
+	h := w.Header()
+	h.Set("Content-Security-Policy", consolePolicy)
+	h.Set("Cache-Control", "no-cache")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("Vary", "Accept-Encoding")
+	if takesGzip(r) {
+		h.Set("Content-Encoding", "gzip")
+	} else if content, ok = unpacked(content); !ok {
+		writeProblem(w, r, a.log, problem("internal", "the console is damaged"))
+		return
+	}
+	send(w, http.StatusOK, media, content)
+}
+
+func unpacked(content []byte) ([]byte, bool) {
+	content, err := console.Unpack(content)
+	return content, err == nil
+}
+
+// wantsPage reports whether a browser asks for the node itself.
+func wantsPage(r *http.Request) bool {
+	if r.URL.Path != "/" || r.Method != http.MethodGet && r.Method != http.MethodHead {
+		return false
+	}
+	for media := range wanted(r, "Accept") {
+		if media == "text/html" {
+			return true
+		}
+	}
+	return false
+}

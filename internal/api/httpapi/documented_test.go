@@ -1,0 +1,118 @@
+package httpapi_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+// calls is the table of calls in docs/API.md.
+func calls(t *testing.T) string {
+	t.Helper()
+	var b strings.Builder
+	b.WriteString("| call | does | body |\n|---|---|---|\n")
+	for _, c := range httpapi.Calls() {
+		path := strings.Replace(c.Path, "/v1/spaces/{space}/sessions/{session}", "…", 1)
+		if len(c.Query) > 0 {
+			path += "?" + strings.Join(c.Query, "&")
+		}
+		fmt.Fprintf(&b, "| `%s %s` | %s | %s |\n", c.Method, path, c.Summary, c.Members)
+	}
+	return b.String()
+}
+
+// TestExamples sends the example of each call: nothing in it is wrong. What it asks about need not be there.
+func TestExamples(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	wrong := []string{"malformed_json", "unknown_field", "invalid_body", "bad_query", "bad_name", "bad_version", "bad_header", "batch_too_large"}
+	for _, c := range httpapi.Calls() {
+		if c.Members != "" && c.Body == "" {
+			t.Errorf("%s %s has no example of its body", c.Method, c.Path)
+		}
+		if c.Status == http.StatusSwitchingProtocols || strings.HasSuffix(c.Path, "/events") ||
+			strings.Contains(c.Path, "/files") || strings.Contains(c.Path, "/uploads/") {
+			continue // these go on; this service has no files
+		}
+		w := f.do(request(c.Method, strings.ReplaceAll(c.Example, "30s", "0s"), c.Body))
+		var p struct{ Code, Detail string }
+		if w.Code >= 400 && json.Unmarshal(w.Body.Bytes(), &p) != nil || slices.Contains(wrong, p.Code) {
+			t.Errorf("%s %s %s: %d %s %s", c.Method, c.Example, c.Body, w.Code, p.Code, p.Detail)
+		}
+		if w.Header().Get("Causeway-Ignored") != "" {
+			t.Errorf("%s %s has parameters that are ignored", c.Method, c.Example)
+		}
+	}
+}
+
+// busy shows a status that has something of everything.
+type busy struct{ service.Service }
+
+func (b busy) Status(ctx context.Context) (service.Status, error) {
+	st, err := b.Service.Status(ctx)
+	moment := time.Now()
+	st.Core, st.Retention, st.Guard = &service.CoreStatus{}, &service.RetentionStatus{}, &service.GuardStatus{}
+	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}
+	st.Gossip, st.Edges = &service.GossipStatus{}, []service.EdgeStatus{{Node: "edge-1"}}
+	off := 1.0
+	st.Clock.OffsetMS, st.Clock.BoundMS, st.Clock.Edges = &off, &off, []service.EdgeClock{{Node: "edge-1"}}
+	return st, err
+}
+
+// TestDocumentedMetrics keeps the table of docs/METRICS.md equal to what nodes answer. UPDATE=1 writes it.
+func TestDocumentedMetrics(t *testing.T) {
+	t.Parallel()
+	w := httptest.NewRecorder()
+	server := httpapi.NewServer(busy{&httpapitest.Service{}}, httpapi.Options{Traces: new(telemetry.Tracer)})
+	server.HTTP.Handler.ServeHTTP(w, request("GET", "/metrics", ""))
+	var b strings.Builder
+	b.WriteString("| metric | type | meaning |\n|---|---|---|\n")
+	shown := map[string]bool{}
+	for _, m := range regexp.MustCompile(`(?m)^# HELP (\S+) (.*)\n# TYPE \S+ (\S+)$`).FindAllStringSubmatch(w.Body.String(), -1) {
+		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", m[1], m[3], m[2])
+		shown[m[1]] = true
+	}
+	sources, err := filepath.Glob("*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range sources {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range regexp.MustCompile(`"(causeway_[a-z_]+)",`).FindAllSubmatch(source, -1) {
+			if !shown[string(m[1])] && !strings.HasSuffix(file, "_test.go") {
+				t.Errorf("%s has the metric %s, which this test does not see", file, m[1])
+			}
+		}
+	}
+	const path = "../../../docs/METRICS.md"
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := splice(t, text, "metrics", b.String())
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(path, want, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	} else if !bytes.Equal(text, want) {
+		t.Errorf("%s differs from the code; run UPDATE=1 go test ./internal/api/httpapi and read the change", path)
+	}
+}

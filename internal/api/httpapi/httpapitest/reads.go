@@ -1,0 +1,312 @@
+package httpapitest
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Locate implements [service.Service], as do the methods that follow.
+func (s *Service) Locate(space, name string) (id string, err error) {
+	err = s.view(func(r session.Reader) error {
+		id, err = session.Locate(r, space, name)
+		return err
+	})
+	return id, err
+}
+
+// Shorten finds checkpoints.
+func (s *Service) Shorten(space, id string, versions []vclock.Vector) (short []session.Version) {
+	err := s.view(func(r session.Reader) error {
+		for _, v := range versions {
+			one, err := session.CheckpointsOf(r, space).Shorten(id, v)
+			if short = append(short, one); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		panic(err)
+	}
+	return short
+}
+
+// Expand reads a checkpoint.
+func (s *Service) Expand(space string, v session.Version) (all vclock.Vector, err error) {
+	err = s.view(func(r session.Reader) error {
+		all, err = v.Vector(r, space)
+		return err
+	})
+	return all, err
+}
+
+// Session shows one session.
+func (s *Service) Session(_ context.Context, space, id string) (doc session.Document, err error) {
+	err = s.view(func(r session.Reader) error {
+		doc, err = session.View(r, space, id)
+		doc.ID, _ = session.NameOf(doc.ID)
+		return err
+	})
+	return doc, err
+}
+
+// Sessions lists them.
+func (s *Service) Sessions(_ context.Context, space string, q service.ListQuery) (
+	docs []session.Document, next string, err error,
+) {
+	err = s.view(func(r session.Reader) error {
+		docs, next, err = session.List(r, space, session.ListQuery{
+			Allowance: q.Allowance,
+			State:     q.State, Label: q.Label, Limit: q.Limit, After: q.After, ByName: q.ByName,
+		})
+		return err
+	})
+	return docs, next, err
+}
+
+// Messages lists those of one session.
+func (s *Service) Messages(_ context.Context, space, id string, q service.MessageQuery) (
+	list []session.Message, next string, err error,
+) {
+	err = s.view(func(r session.Reader) error {
+		list, next, err = session.Messages(r, space, id, session.Query(q))
+		return err
+	})
+	return list, next, err
+}
+
+// ModelView gives the end of a conversation.
+func (s *Service) ModelView(_ context.Context, space, id string, q service.MessageQuery) (p session.ModelPage, err error) {
+	err = s.view(func(r session.Reader) error {
+		p, err = session.ModelView(r, space, id, session.Query(q))
+		return err
+	})
+	return p, err
+}
+
+// Copy gives a part of a session.
+func (s *Service) Copy(_ context.Context, space, id, after string, limit int) (part session.Copy, err error) {
+	err = s.view(func(r session.Reader) error {
+		part, err = session.CopyOf(r, space, id, after, limit)
+		return err
+	})
+	return part, err
+}
+
+// Text gives a text.
+func (s *Service) Text(_ context.Context, space, id, name string) (t session.Text, err error) {
+	err = s.view(func(r session.Reader) error {
+		for {
+			if t, err = session.ReadText(r, &s.texts, space, id, name); !errors.Is(err, session.ErrTextBehind) {
+				return err
+			}
+		}
+	})
+	return t, err
+}
+
+// Tool shows a tool call.
+func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool) (t session.Tool, err error) {
+	err = s.view(func(r session.Reader) error {
+		t, err = session.ToolOf(r, space, id, do)
+		return err
+	})
+	return t, err
+}
+
+// Changes lists them and waits for more.
+func (s *Service) Changes(ctx context.Context, space, id string, since vclock.Vector, limit int, wait time.Duration) (
+	found []session.Change, next vclock.Vector, err error,
+) {
+	again := make(chan struct{}, 1)
+	defer s.Follow(space, id, func() {
+		select {
+		case again <- struct{}{}:
+		default:
+		}
+	})()
+	deadline := time.After(wait)
+	for {
+		found, next, _, err = s.changes(space, id, since, session.Bounds{Count: limit, Bytes: live.MaxPageBytes})
+		missing := errors.Is(err, session.ErrNoSession)
+		if missing && wait <= 0 && !since.IsEmpty() {
+			return nil, since, nil
+		}
+		if err != nil && !missing || len(found) > 0 || wait <= 0 {
+			return found, next, err
+		}
+		select {
+		case <-again:
+		case <-deadline:
+			wait = 0
+		case <-ctx.Done():
+			return nil, since, ctx.Err()
+		}
+	}
+}
+
+func (s *Service) changes(space, id string, since vclock.Vector, b session.Bounds) (
+	found []session.Change, next vclock.Vector, more bool, err error,
+) {
+	err = s.view(func(r session.Reader) error {
+		found, next, more, err = drive.Changes(r, space, id, since, b)
+		return err
+	})
+	return found, next, more, err
+}
+
+// Page is Changes at once.
+func (s *Service) Page(space, id string, since vclock.Vector) ([]session.Change, bool, error) {
+	found, _, more, err := s.changes(space, id, since, session.Bounds{Count: live.MaxPageItems, Bytes: live.MaxPageBytes})
+	return found, more, err
+}
+
+// Held is the version of a session or of the space.
+func (s *Service) Held(space, id string) (held vclock.Vector, err error) {
+	err = s.view(func(r session.Reader) error {
+		if id == "" {
+			held, err = replica.Vector(r, space)
+		} else {
+			held, err = session.Vector(r, space, id)
+		}
+		return err
+	})
+	return held, err
+}
+
+// Covers compares with what is held.
+func (s *Service) Covers(space, id string, since vclock.Vector) (whole bool, err error) {
+	err = s.view(func(r session.Reader) error {
+		whole, err = replica.Shows(r, space, id, since)
+		return err
+	})
+	return whole, err
+}
+
+// Behind says that nothing is on its way.
+func (s *Service) Behind(string) bool { return false }
+
+// HasMessage looks among the messages.
+func (s *Service) HasMessage(space, id, message string) (has bool, err error) {
+	err = s.view(func(r session.Reader) error {
+		has, err = session.HasMessage(r, space, id, message)
+		return err
+	})
+	return has, err
+}
+
+// MessageByID gives one message.
+func (s *Service) MessageByID(_ context.Context, space, id, message string) (m session.Message, err error) {
+	err = s.view(func(r session.Reader) error {
+		m, err = session.MessageByID(r, space, id, message)
+		return err
+	})
+	return m, err
+}
+
+// Digest hashes what a session or a space shows. It knows no runs of sessions.
+func (s *Service) Digest(_ context.Context, q service.DigestQuery) (service.Digest, error) {
+	var d protocol.Digest
+	err := s.view(func(r session.Reader) (err error) {
+		d, _, err = drive.Digest(r, protocol.DigestAsk{Space: q.Space, Session: q.Session})
+		return err
+	})
+	if err == nil && q.Session != "" && d.Sessions == 0 {
+		err = session.ErrNoSession
+	}
+	return service.Digest{Space: q.Space, Session: q.Session, Version: d.Vector.String(),
+		Digest: hex.EncodeToString(d.Sum[:]), Sessions: d.Sessions}, err
+}
+
+// Repair finds nothing to repair.
+func (s *Service) Repair(ctx context.Context, space, id string, _ service.Digest) (service.Digest, error) {
+	return s.Digest(ctx, service.DigestQuery{Space: space, Session: id})
+}
+
+// RemoveNode knows core-3, which the cluster needs.
+func (s *Service) RemoveNode(_ context.Context, name string) error {
+	if name != "core-3" {
+		return fmt.Errorf("%s is no core node: %w", name, refusal.ErrNoNode)
+	}
+	return fmt.Errorf("%s runs; stop it first: %w", name, refusal.ErrUnsafeRemoval)
+}
+
+// SessionStatus has everything at the core, or nothing with NoCore.
+func (s *Service) SessionStatus(_ context.Context, space, id string) (service.SessionStatus, error) {
+	held, err := s.Held(space, id)
+	is := service.SessionStatus{
+		Space: space, Session: id, Version: held.String(), AtCore: !s.NoCore, Ops: []service.UnsentOp{}}
+	if err != nil || is.AtCore {
+		return is, err
+	}
+	all, _, err := s.Page(space, id, vclock.Vector{})
+	for _, c := range all {
+		op := service.UnsentOp{Op: c.Dot, Type: c.Type, At: c.At, Durability: service.Local}
+		if c.Message != nil {
+			op.Message = c.Message.ID
+		}
+		is.Ops = append(is.Ops, op)
+		is.Since = &is.Ops[0].At
+	}
+	is.Pending, is.Backlog = len(is.Ops), len(is.Ops)
+	return is, err
+}
+
+// Late has nothing: nothing is ever forgotten here.
+func (s *Service) Late(context.Context, string, string, vclock.Dot, int) (service.Late, error) {
+	return service.Late{}, nil
+}
+
+// Spaces lists the spaces written to, and "default".
+func (s *Service) Spaces(context.Context) (list []string, err error) {
+	err = s.view(func(r session.Reader) error {
+		list, err = replica.Spaces(r)
+		return err
+	})
+	list = append(list, "default")
+	slices.Sort(list)
+	return slices.Compact(list), err
+}
+
+// Status describes the fake.
+func (s *Service) Status(ctx context.Context) (service.Status, error) {
+	st := service.Status{
+		Node: "fake", Role: "edge", Cluster: "causeway", Version: "test", Origin: string(Origin),
+		Degraded: []service.Degradation{}, Spaces: []service.SpaceStatus{},
+		Link:  &service.LinkStatus{State: "attached", Core: "core-1", RTT: "1ms"},
+		Clock: service.ClockStatus{Trust: "system"}, Store: service.StoreStatus{Problems: []string{}},
+	}
+	spaces, err := s.Spaces(ctx)
+	if err != nil {
+		return st, err
+	}
+	err = s.view(func(r session.Reader) error {
+		for _, space := range spaces {
+			at, err := replica.Vector(r, space)
+			if err != nil {
+				return err
+			}
+			totals, err := replica.Count(r, space)
+			if err != nil {
+				return err
+			}
+			st.Spaces = append(st.Spaces, service.SpaceStatus{
+				Space: space, Ops: totals.Ops, Sessions: totals.Sessions, Version: at.String()})
+		}
+		return nil
+	})
+	return st, err
+}

@@ -1,0 +1,172 @@
+// Package httpapitest has a Service in memory: what a single node with an
+// empty core does, without disk and without peers. Tests of the API and of the
+// command line run against it.
+package httpapitest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Origin is the one origin that a [Service] writes under.
+const Origin vclock.Origin = "fake~00000000"
+
+// Service is an [service.Service] over a replica in memory. The zero value is ready.
+type Service struct {
+	// Fail, when not nil, is asked before every write and may refuse it.
+	Fail func(session.Command) error
+	// NoCore makes every write that asks for Core a degraded one.
+	NoCore bool
+	// Name is the node's; "fake" if empty.
+	Name string
+	// Signals is the way to other nodes; nil: there are none.
+	Signals service.Wire
+
+	mu     sync.Mutex // guards what follows
+	mem    *memstore.Mem
+	rep    *replica.Replica
+	texts  session.Texts // that were read
+	writes uint64
+	watch  map[*watcher]bool
+}
+
+type watcher struct {
+	space, session string
+	moved          func()
+}
+
+// began is when the first write was made; each takes a millisecond.
+var began = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+
+// view reads what was written.
+func (s *Service) view(read func(session.Reader) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open()
+	return s.mem.View(read)
+}
+
+// open makes the store; s.mu is held.
+func (s *Service) open() {
+	if s.mem != nil {
+		return
+	}
+	s.mem, s.watch = memstore.New(), map[*watcher]bool{}
+	err := s.mem.View(func(r session.Reader) (err error) {
+		s.rep, err = replica.Open(r, Origin)
+		return err
+	})
+	if err != nil {
+		panic(fmt.Sprintf("httpapitest: want an empty store, have %v", err))
+	}
+}
+
+// Expire marks a session expired.
+func (s *Service) Expire(space, id string) {
+	if _, err := s.write(session.Command{Space: space, Session: id, Do: session.ExpireSession{}}); err != nil {
+		panic(fmt.Sprintf("httpapitest: want session %s to expire, have %v", id, err))
+	}
+}
+
+// Write implements [service.Service].
+func (s *Service) Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error) {
+	if s.Fail != nil {
+		if err := s.Fail(cmd); err != nil {
+			return service.Answer{}, err
+		}
+	}
+	pass, err := inorder.Enter(ctx)
+	if err != nil {
+		return service.Answer{}, err
+	}
+	defer pass()
+	a, err := s.write(cmd)
+	if te, ok := errors.AsType[*session.ToolError](err); ok && errors.Is(err, session.ErrToolDone) {
+		if _, claims := cmd.Do.(session.ClaimTool); claims {
+			return service.Answer{Tool: &te.Tool, Durability: service.Local, Replayed: true}, nil
+		}
+	}
+	if err != nil {
+		return service.Answer{}, err
+	}
+	if level == service.Core && s.NoCore {
+		return service.AnswerOf(&a, false, "core_timeout"), nil
+	}
+	return service.AnswerOf(&a, level == service.Core, ""), nil
+}
+
+// WriteAll implements [service.Service].
+func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.Durability) (all []service.Answer, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open()
+	s.writes++
+	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
+	err = s.mem.Update(func(tx session.Tx) error {
+		for _, cmd := range cmds {
+			a, err := drive.Write(tx, s.rep, now, cmd)
+			if err != nil {
+				return err
+			}
+			all = append(all, service.AnswerOf(&a, false, ""))
+		}
+		return nil
+	})
+	return all, err
+}
+
+func (s *Service) write(cmd session.Command) (a drive.Answer, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open()
+	s.writes++
+	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
+	err = s.mem.Update(func(tx session.Tx) error {
+		for {
+			if a, err = drive.Write(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
+				return err
+			}
+		}
+	})
+	if err == nil && a.Large {
+		err = s.mem.View(func(r session.Reader) error { return a.Show(r, cmd.Space) })
+	}
+	for w := range s.watch {
+		if err == nil && w.space == cmd.Space && (w.session == "" || w.session == a.Session) {
+			w.moved()
+		}
+	}
+	return a, err
+}
+
+// Follow implements [service.Service].
+func (s *Service) Follow(space, id string, moved func()) (stop func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open()
+	w := &watcher{space, id, moved}
+	s.watch[w] = true
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.watch, w)
+	}
+}
+
+// Wire gives the way to other nodes.
+func (s *Service) Wire() (string, service.Wire) { return cmp.Or(s.Name, "fake"), s.Signals }
+
+// Ready is always nil.
+func (s *Service) Ready(context.Context) error { return nil }

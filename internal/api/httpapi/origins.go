@@ -1,0 +1,81 @@
+package httpapi
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/run/config"
+)
+
+// What pages of allowed origins may use beyond what browsers give every page.
+const (
+	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
+	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
+		headerIfMatch + ", " + headerKey + ", " + headerDurability + ", " + headerPriority + ", " + headerActor + ", " + headerVersion + ", " +
+		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range"
+	shownHeaders = "ETag, Location, Retry-After, " + headerVersion + ", " + headerReplayed + ", " + headerSeen + ", " + headerBehind + ", " +
+		headerLimit + ", " + headerPolicy + ", " + headerIgnored + ", " + tusShownHeaders
+)
+
+// preflightSeconds is how long a browser may remember that it may ask.
+const preflightSeconds = "7200"
+
+// origins are sites whose pages may use the API; see [config.CheckOrigins].
+type origins []string
+
+func (o origins) has(origin string) bool {
+	return slices.ContainsFunc(o, func(allowed string) bool {
+		host, any := strings.CutSuffix(allowed, config.AnyPort)
+		port, same := strings.CutPrefix(origin, host)
+		return allowed == origin || any && same && (port == "" || port[0] == ':')
+	})
+}
+
+// crossOrigin refuses calls that pages of other sites ask for: writes, WebSockets, and also
+// reads under /v1/, whose answers such a page never sees, but which cost much or have
+// spaces fetched.
+func (a *api) crossOrigin(r *http.Request) error {
+	origin, checked := r.Header.Get("Origin"), r
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if reads && strings.HasPrefix(r.URL.Path, "/v1/") && r.Header.Get("Sec-Fetch-Site") != "same-site" {
+		checked = asWrite(r)
+	}
+	if a.guard.Check(checked) == nil || a.origins.has(origin) {
+		return nil
+	}
+	return problem("cross_origin", "the request comes from a page of %.80q", origin)
+}
+
+// asWrite is the request as if it would write: then pages of other sites are refused.
+func asWrite(r *http.Request) *http.Request {
+	w := *r
+	w.Method = http.MethodPost
+	return &w
+}
+
+// shared lets browsers show the answers of next to pages of the allowed
+// origins, and to no others (the CORS protocol of https://fetch.spec.whatwg.org).
+func shared(allowed origins, next http.Handler) http.Handler {
+	if len(allowed) == 0 {
+		return next
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		h, origin := w.Header(), r.Header.Get("Origin")
+		h.Add("Vary", "Origin")
+		if !allowed.has(origin) {
+			next.ServeHTTP(w, r)
+			return
+		}
+		h.Set("Access-Control-Allow-Origin", origin)
+		if r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != "" {
+			h.Set("Access-Control-Allow-Methods", sharedMethods)
+			h.Set("Access-Control-Allow-Headers", takenHeaders)
+			h.Set("Access-Control-Max-Age", preflightSeconds)
+			w.WriteHeader(http.StatusNoContent)
+			return
+		}
+		h.Set("Access-Control-Expose-Headers", shownHeaders)
+		next.ServeHTTP(w, r)
+	})
+}

@@ -1,0 +1,93 @@
+package httpapi
+
+import (
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/run/config"
+)
+
+// headerIgnored names the query parameters that a call does not have.
+const headerIgnored = "Causeway-Ignored"
+
+// Bounds of that header.
+const (
+	maxIgnored      = 16 // names
+	maxIgnoredBytes = 64 // of one name, before it is escaped
+)
+
+// checkParams refuses a query parameter that is nearly one of the known. It
+// takes out all others that are not known and names them in the answer, so a
+// handler sees what the description has and nothing else.
+func checkParams(w http.ResponseWriter, r *http.Request, known []string) (*http.Request, error) {
+	if r.URL.RawQuery == "" {
+		return r, nil
+	}
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return r, nil // refused by the calls that have parameters: see newQuery
+	}
+	var ignored []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if slices.Contains(known, name) {
+			continue
+		}
+		if right := meantParam(name, known); right != "" {
+			p := problem("bad_query", "there is no parameter %.60q here", name).at(name)
+			p.Hint = "use " + right
+			return r, p
+		}
+		ignored = append(ignored, url.QueryEscape(name[:min(len(name), maxIgnoredBytes)]))
+		delete(values, name)
+	}
+	if len(ignored) == 0 {
+		return r, nil
+	}
+	w.Header().Set(headerIgnored, strings.Join(ignored[:min(len(ignored), maxIgnored)], ", "))
+	cleaned := *r
+	cleaned.URL = new(*r.URL)
+	cleaned.URL.RawQuery = values.Encode()
+	return &cleaned, nil
+}
+
+// meantParam gives the known parameter of which name is a misspelling, or
+// nothing. Case and punctuation do not count; one letter may be wrong in names
+// of four letters or more, two in those of six or more. Short names are near
+// to too much that browsers and proxies add, such as "t" and "ts".
+func meantParam(name string, known []string) string {
+	name = lettersOf(name)
+	best, least := "", 3
+	for _, k := range known {
+		letters := lettersOf(k)
+		allowed := 0
+		switch {
+		case len(letters) >= 6:
+			allowed = 2
+		case len(letters) >= 4:
+			allowed = 1
+		}
+		if len(name) > len(letters)+allowed {
+			continue
+		}
+		if d := config.Distance(name, letters); d <= allowed && d < least {
+			best, least = k, d
+		}
+	}
+	return best
+}
+
+// lettersOf gives the ASCII letters and digits of a name, in lower case.
+func lettersOf(name string) string {
+	return strings.Map(func(c rune) rune {
+		switch {
+		case 'A' <= c && c <= 'Z':
+			return c + 'a' - 'A'
+		case 'a' <= c && c <= 'z', '0' <= c && c <= '9':
+			return c
+		}
+		return -1
+	}, name)
+}

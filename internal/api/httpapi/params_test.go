@@ -1,0 +1,137 @@
+package httpapi_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi"
+)
+
+// added are parameters that browsers, proxies, trackers, sign-ins and clients
+// put on addresses, whatever the API has.
+var added = strings.Fields(`_ __ t ts v r rnd rand cb nocache cachebust cache_bust timestamp utm_source utm_medium
+	utm_campaign utm_term utm_content utm_id gclid gclsrc dclid fbclid msclkid twclid yclid igshid mc_cid mc_eid _ga _gl _hsenc
+	ref ref_src source src access_token id_token refresh_token api_key apikey api-version key sig signature sv se sp sr
+	X-Amz-Signature X-Amz-Date X-Amz-Expires callback jsonp pretty format lang locale hl debug trace traceparent request_id
+	sid jsessionid session_state code scope nonce client_id redirect_uri user EIO transport`)
+
+// described gives the query parameters of each call that the API describes.
+func described(t *testing.T, f *fixture) map[string][]string {
+	t.Helper()
+	var doc struct {
+		Paths map[string]map[string]struct {
+			Parameters []struct{ Name, In string }
+		}
+	}
+	if err := json.Unmarshal(f.must(t, "GET", "/openapi.json", "").Body.Bytes(), &doc); err != nil {
+		t.Fatal(err)
+	}
+	calls := map[string][]string{}
+	for path, item := range doc.Paths {
+		for method, op := range item {
+			call := strings.ToUpper(method) + " " + path
+			calls[call] = nil
+			for _, p := range op.Parameters {
+				if p.In == "query" {
+					calls[call] = append(calls[call], p.Name)
+				}
+			}
+		}
+	}
+	return calls
+}
+
+// TestMisspeltParameters: every call refuses each of its parameters with a
+// letter too few, too many or in the wrong place, and nothing that others add.
+func TestMisspeltParameters(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	fill := strings.NewReplacer("{space}", "default", "{session}", "s-1", "{id}", "m-1", "{name}", "notes", "{call}", "c-1")
+	tried := 0
+	for call, known := range described(t, f) {
+		for _, name := range added {
+			if got := httpapi.MeantParam(name, known); got != "" {
+				t.Errorf("%s: %s is taken for %s", call, name, got)
+			}
+		}
+		method, path, _ := strings.Cut(fill.Replace(call), " ")
+		for _, name := range known {
+			if len(name) < 4 {
+				continue
+			}
+			n := len(name)
+			for _, wrong := range []string{
+				name[:n-1], name + "s", name[:n-2] + name[n-1:] + name[n-2:n-1], strings.ToUpper(name), "_" + name, name + "[]",
+			} {
+				w := f.do(request(method, path+"?"+wrong+"=1", ""))
+				p := decode[httpapi.Problem](t, w)
+				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != wrong || p.Hint != "use "+name {
+					t.Errorf("%s with %s: %d %s, want bad_query and the hint %q", call, wrong, w.Code, w.Body, "use "+name)
+				}
+			}
+		}
+	}
+	if tried < 100 {
+		t.Errorf("%d misspellings tried, want 100 or more: does the description lack parameters?", tried)
+	}
+}
+
+// TestIgnoredParameters: what no call knows is named in the answer, whatever
+// kind of answer it is, and changes nothing.
+func TestIgnoredParameters(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	s := httptest.NewServer(f.h)
+	t.Cleanup(s.Close)
+	var many strings.Builder
+	many.WriteString("x=1&" + strings.Repeat("y", 100) + "=1")
+	for i := range 30 {
+		many.WriteString("&z" + strings.Repeat("z", i) + "=1")
+	}
+	upgrade := []string{"Connection", "Upgrade", "Upgrade", "websocket", "Sec-WebSocket-Version", "13", "Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="}
+	for _, c := range []struct {
+		path    string
+		headers []string
+		status  int
+		want    string
+	}{
+		{at("s-1", "messages?limit=1"), nil, 200, ""},
+		{at("s-1", "messages?utm_source=x&limit=1&_=123"), nil, 200, "_, utm_source"},
+		{at("s-1", "messages?a%0d%0ab,c=1"), nil, 200, "a%0D%0Ab%2Cc"},
+		{at("s-1", "") + "?limit=1", nil, 200, "limit"},
+		{at("none", "messages?color=red"), nil, 404, "color"},
+		{at("s-1", "events?access_token=secret"), nil, 200, "access_token"},
+		{"/healthz?now=1", nil, 200, "now"},
+		{"/v1/stream?access_token=secret", upgrade, 101, "access_token"},
+		{"/v1/stream", upgrade, 101, ""},
+	} {
+		res := fetch(t, s.URL+c.path, c.headers...)
+		if got := res.Header.Get("Causeway-Ignored"); res.StatusCode != c.status || got != c.want {
+			t.Errorf("GET %s = %d, ignored %q; want %d, %q", c.path, res.StatusCode, got, c.status, c.want)
+		}
+	}
+	if got := fetch(t, s.URL+at("s-1", "")+"?"+many.String()).Header.Get("Causeway-Ignored"); strings.Count(got, ",") != 15 || len(got) > 16*66 {
+		t.Errorf("32 ignored parameters are named in %d bytes: %q", len(got), got)
+	}
+}
+
+// fetch gets an answer without its body, which may have no end.
+func fetch(t *testing.T, url string, headers ...string) *http.Response {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := 0; i < len(headers); i += 2 {
+		r.Header.Set(headers[i], headers[i+1])
+	}
+	res, err := http.DefaultTransport.RoundTrip(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	res.Body.Close()
+	return res
+}

@@ -1,0 +1,213 @@
+package httpapi
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// MaxTogether bounds the writes of one commit.
+const MaxTogether = 64
+
+type (
+	writeSchema struct {
+		Session string `json:"session"`
+		Type    string `json:"type" enum:"open,append,edit,redact,move,patch,adjust,expiry,clear,erase"`
+		Message string `json:"message,omitempty" doc:"of edit and redact: the id"`
+		Body    any    `json:"body,omitempty" doc:"as the call for this alone has it"`
+		IfMatch string `json:"if_match,omitempty" doc:"version of the session; if it has moved on, nothing is written"`
+	}
+	togetherSchema struct {
+		Writes []writeSchema `json:"writes" minItems:"1" maxItems:"64"`
+	}
+	writtenAnswer struct {
+		Session  string   `json:"session"`
+		Version  string   `json:"version"`
+		Messages []string `json:"messages,omitempty" doc:"ids of the messages that were written"`
+	}
+	togetherAnswer struct {
+		Writes     []writtenAnswer    `json:"writes"`
+		Durability service.Durability `json:"durability"`
+		Degraded   bool               `json:"degraded,omitempty"`
+		Fallback   string             `json:"fallback,omitempty"`
+	}
+)
+
+// writeTogether carries out several writes of a space in one commit: all or none.
+func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
+	body, err := readBody(w, r)
+	if err != nil {
+		return err
+	}
+	whole, level, err := a.command(r, body)
+	if err != nil {
+		return err
+	}
+	if whole.IfMatch != nil {
+		return problem("bad_header", "a version is that of one session: there are several here").at(headerIfMatch)
+	}
+	var cmds []session.Command
+	rd, err := newReader(body)
+	if err != nil {
+		return err
+	}
+	err = rd.members(body, "", func(name string, v []byte) error {
+		if name != "writes" {
+			return unknownField(name)
+		}
+		return rd.elements(v, name, func(i int, v []byte) error {
+			if i == MaxTogether {
+				return problem("too_large", "more than %d writes", MaxTogether).at(name).limit(MaxTogether)
+			}
+			at := "writes[" + strconv.Itoa(i) + "]"
+			cmd := whole
+			if cmd.Key != "" {
+				cmd.Key += "/" + strconv.Itoa(i)
+			}
+			if cmd.KeyToo != "" {
+				cmd.KeyToo += "/" + strconv.Itoa(i)
+			}
+			if err := a.readWrite(r.Context(), rd, v, at, &cmd); err != nil {
+				return fmt.Errorf("%s: %w", at, err)
+			}
+			cmds = append(cmds, cmd)
+			return nil
+		})
+	})
+	if err == nil && len(cmds) == 0 {
+		err = problem("invalid_body", "writes is missing or empty").at("writes")
+	}
+	if err != nil {
+		return err
+	}
+	all, err := a.writeAll(w, r, cmds, level)
+	if err != nil {
+		return err
+	}
+	last := &all[len(all)-1]
+	answer := togetherAnswer{Durability: last.Durability, Degraded: last.Degraded, Fallback: last.Fallback}
+	for i := range all {
+		name, _ := session.NameOf(cmds[i].Session)
+		a.shortenAnswer(&cmds[i], &all[i])
+		one := writtenAnswer{Session: name, Version: all[i].Token}
+		for _, m := range all[i].Messages {
+			one.Messages = append(one.Messages, m.ID)
+		}
+		answer.Writes = append(answer.Writes, one)
+	}
+	_, status := writeStatus(w, last, http.StatusOK)
+	return reply(w, status, &answer)
+}
+
+// writeAll has the service carry out the writes. A gap in any of their sessions counts for all.
+func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Command, level service.Durability) ([]service.Answer, error) {
+	stay := *visitOf(r)
+	var unmet *session.Command // a write whose condition names something that the node lacks
+	for i := range cmds {
+		cmd := &cmds[i]
+		name, _ := session.NameOf(cmd.Session)
+		stay.gaps.Filling = stay.gaps.Filling || a.glance(cmd.Space, name).gaps.Filling
+		a.compare(w, r, cmd.Space, cmd.Session, &stay)
+		if cmd.IfMatch != nil {
+			if whole, err := a.svc.Covers(r.Context(), cmd.Space, cmd.Session, *cmd.IfMatch); !whole && err == nil { // the write reports a fault
+				unmet = cmd
+			}
+		}
+	}
+	all, err := a.svc.WriteAll(r.Context(), cmds, level)
+	if unmet != nil {
+		err = loop.Unmet(unmet, err, func(vclock.Vector) bool { return true })
+	}
+	return all, stay.judge(err)
+}
+
+// readWrite reads what is to be written, and where.
+func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd *session.Command) error {
+	var name, kind, message string
+	body := []byte("{}")
+	err := rd.members(b, at, func(member string, v []byte) (err error) {
+		switch member {
+		case "session":
+			if name, err = rd.str(v, at+".session"); err == nil {
+				err = checkSession(name, at+".session")
+			}
+		case "type":
+			kind, err = rd.str(v, at+".type")
+		case "message":
+			if message, err = rd.str(v, at+".message"); err == nil {
+				err = checkName(message, at+".message")
+			}
+		case "body":
+			body = v
+		case "if_match":
+			token := ""
+			if token, err = rd.str(v, at+".if_match"); err == nil {
+				cmd.IfMatch, err = a.matching(ctx, cmd.Space, token, at+".if_match")
+			}
+		default:
+			err = unknownField(member)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if name == "" {
+		return problem("invalid_body", "session is missing").at(at + ".session")
+	}
+	if (kind == "edit" || kind == "redact") != (message != "") {
+		return problem("invalid_body", "message goes with edit and redact").at(at + ".message")
+	}
+	if err := a.meet(ctx, cmd.Space, name); err != nil {
+		return err
+	}
+	if cmd.Session, err = a.svc.Locate(ctx, cmd.Space, name); err != nil {
+		return err
+	}
+	cmd.Do, err = readAction(kind, message, body)
+	if open, ok := cmd.Do.(session.OpenSession); ok {
+		open.Renew = !session.IsExact(name)
+		cmd.Do = open
+	}
+	if err != nil {
+		return err
+	}
+	return a.checkSizes(cmd.Do)
+}
+
+func readAction(kind, message string, body []byte) (session.Action, error) {
+	switch kind {
+	case "open":
+		o, err := readOpen(body)
+		if err == nil && o.ID != "" {
+			err = problem("invalid_body", "the id of the session stands beside body").at("body.id")
+		}
+		return o.Open, err
+	case "append":
+		do, _, err := readAppend(body)
+		return do, err
+	case "edit":
+		return readEdit(body, message)
+	case "redact":
+		return session.RedactMessage{ID: message}, nil
+	case "move":
+		return readMove(body)
+	case "patch":
+		return readPatch(body)
+	case "adjust":
+		return readAdjust(body)
+	case "expiry":
+		return readExpiry(body)
+	case "clear":
+		return session.ClearSession{}, nil
+	case "erase":
+		return session.EraseSession{}, nil
+	}
+	return nil, problem("invalid_body", "type is %.40q, want one of open, append, edit, redact, move, patch, adjust, expiry, clear and erase", kind).at("type")
+}

@@ -1,0 +1,134 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// headerSeen tells that the core is away, and when the copy here was current last.
+const headerSeen = "Causeway-Seen"
+
+// visit is a client's stay in a space.
+type visit struct {
+	gaps      loop.Gaps // as they were before anything was read
+	leave     func()
+	host      service.Host // nil: the request is about no session, or all spaces are here
+	space, id string       // of that session
+}
+
+func (a *api) visit(ctx context.Context, space, id string) (visit, error) {
+	if a.host == nil || !session.ValidName(space) { // whoever reads a bad name refuses it
+		return visit{leave: func() {}}, nil
+	}
+	seen, leave, err := a.host.Visit(ctx, space, firstOf(id))
+	if err != nil {
+		return visit{leave: func() {}}, err
+	}
+	v := a.glance(space, id)
+	v.gaps.Seen, v.leave = seen, leave
+	return v, nil
+}
+
+// glance is a visit for which nothing is fetched.
+func (a *api) glance(space, name string) visit {
+	if a.host == nil || name == "" {
+		return visit{}
+	}
+	id := firstOf(name)
+	return visit{gaps: loop.Gaps{Filling: a.host.MayLack(space, id)}, host: a.host, space: space, id: id}
+}
+
+// firstOf gives the session that a name stands for before its space is here: nobody knows of a later one then.
+func firstOf(name string) string {
+	if name == "" {
+		return ""
+	}
+	return session.SessionOf(session.NameOf(name))
+}
+
+// meet has a session come ahead of its space that the address of a request does not name.
+func (a *api) meet(ctx context.Context, space, id string) error {
+	if a.host == nil || !a.svc.Behind(space) {
+		return nil
+	}
+	service.Committed(ctx) // a write that waits for the core must not keep others out
+	stay, err := a.visit(ctx, space, id)
+	if err == nil {
+		stay.leave()
+	}
+	return err
+}
+
+func (v *visit) tell(h http.Header) {
+	if !v.gaps.Seen.IsZero() {
+		h.Set(headerSeen, v.gaps.Seen.Format(time.RFC3339))
+	}
+}
+
+// staying keeps the visit with the request, for handlers that answer errors by themselves.
+func (v *visit) staying(r *http.Request) *http.Request {
+	if v.gaps == (loop.Gaps{}) {
+		return r
+	}
+	return r.WithContext(context.WithValue(r.Context(), visitKey{}, v))
+}
+
+type visitKey struct{}
+
+// visitOf gives the visit that a request belongs to.
+func visitOf(r *http.Request) *visit {
+	if v, ok := r.Context().Value(visitKey{}).(*visit); ok {
+		return v
+	}
+	return &visit{}
+}
+
+// judge changes the answer that something does not exist, if it may exist at another node.
+func (v *visit) judge(err error) error {
+	gaps := v.gaps
+	if err != nil && v.host != nil && !gaps.Filling { // the node may have learned of a gap while the request waited
+		gaps.Filling = v.host.MayLack(v.space, v.id)
+	}
+	return gaps.Judge(err)
+}
+
+// unmet is [loop.Unmet] for a write that the service has refused.
+func (a *api) unmet(ctx context.Context, cmd *session.Command, err error) error {
+	return loop.Unmet(cmd, err, func(v vclock.Vector) bool {
+		whole, fault := a.svc.Covers(ctx, cmd.Space, cmd.Session, v)
+		held, damage := a.svc.Held(ctx, cmd.Space, cmd.Session) // the session may have come since the write
+		return !whole || !held.IsEmpty() || fault != nil || damage != nil
+	})
+}
+
+// prefetchAnswer answers a prefetch.
+type prefetchAnswer struct {
+	Here bool `json:"here" doc:"the session is here, as the core has it"`
+}
+
+func (a *api) prefetch(w http.ResponseWriter, r *http.Request) error {
+	space, id, err := target(r)
+	if err != nil {
+		return err
+	}
+	var here bool
+	if a.host != nil {
+		here, err = a.host.Prefetch(r.Context(), space, id)
+	} else {
+		held, fault := a.svc.Held(r.Context(), space, id)
+		here, err = !held.IsEmpty(), fault
+	}
+	if err != nil {
+		return err
+	}
+	if here {
+		return reply(w, http.StatusOK, &prefetchAnswer{true})
+	}
+	return reply(w, http.StatusAccepted, &prefetchAnswer{})
+}

@@ -1,0 +1,191 @@
+package redisapi
+
+import (
+	"errors"
+	"math/rand/v2"
+	"strconv"
+	"sync"
+
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/session"
+)
+
+func (t *txn) kind(key []byte) (string, *held, error) {
+	at := placeOf(string(key))
+	h, err := t.hold(at.session)
+	if err != nil {
+		return "", nil, err
+	}
+	kind, err := t.kindOf(h, at)
+	return kind, h, err
+}
+
+func exists(t *txn, args [][]byte) (any, error) {
+	n := 0
+	for _, key := range args {
+		kind, _, err := t.kind(key)
+		if err != nil {
+			return nil, err
+		}
+		n += boolean(kind != kindNone)
+	}
+	return n, nil
+}
+
+func typeOf(t *txn, args [][]byte) (any, error) {
+	kind, _, err := t.kind(args[0])
+	return kind, err
+}
+
+// keysOf lists the keys of sessions by name behind one, of at most so many sessions. next is
+// empty at the end.
+func (t *txn) keysOf(after string, limit int) (keys [][]byte, next string, err error) {
+	names, err := session.SessionNames(t, t.space, after, limit)
+	if err != nil {
+		return nil, "", err
+	}
+	t.listing, t.visits = true, t.visits+len(names)
+	for _, id := range names {
+		name, _ := session.NameOf(id)
+		h, err := t.hold(name)
+		if errors.Is(err, token.ErrMore) { // it is for others
+			continue
+		}
+		if err != nil {
+			return nil, "", err
+		}
+		if h.id != id || !h.there {
+			continue
+		}
+		for member, p := range h.parts {
+			at := placeOf(p.Key)
+			if at.session != name || at.part != member {
+				continue
+			}
+			kind, err := t.kindOf(h, at)
+			if err != nil {
+				return nil, "", err
+			}
+			if kind != kindNone {
+				keys = append(keys, []byte(p.Key))
+			}
+		}
+	}
+	if len(names) == limit {
+		next = names[limit-1]
+	}
+	return keys, next, nil
+}
+
+const scanned = 256 // sessions in one go
+
+// eachKey visits all keys that the client may read.
+func (t *txn) eachKey(visit func(key []byte) error) error {
+	for after := ""; ; {
+		keys, next, err := t.keysOf(after, scanned)
+		for i := 0; err == nil && i < len(keys); i++ {
+			err = visit(keys[i])
+		}
+		if after = next; err != nil || next == "" {
+			return err
+		}
+	}
+}
+
+func allKeys(t *txn, args [][]byte) (any, error) {
+	list := []any{}
+	match, err := pattern(string(args[0]))
+	if err != nil {
+		return nil, err
+	}
+	err = t.eachKey(func(key []byte) error {
+		if !match.matches(string(key)) {
+			return nil
+		}
+		list = append(list, key)
+		return t.reserve(sizeOf(key))
+	})
+	return list, err
+}
+
+func dbsize(t *txn, _ [][]byte) (any, error) {
+	n := 0
+	err := t.eachKey(func([]byte) error { n++; return nil })
+	return n, err
+}
+
+// randomkey draws one of the keys in the first sessions that have any, so that it need not read the whole space.
+func randomkey(t *txn, _ [][]byte) (any, error) {
+	for after := ""; ; {
+		keys, next, err := t.keysOf(after, scanned)
+		if len(keys) > 0 {
+			return keys[rand.IntN(len(keys))], nil
+		}
+		if after = next; err != nil || next == "" {
+			return nil, err
+		}
+	}
+}
+
+// cursors remember where scans are to go on. Clients with several connections go on at another one.
+type cursors struct {
+	mu    sync.Mutex // guards what follows
+	last  uint64
+	after map[uint64]string
+}
+
+const maxCursors = 64 << 10
+
+func scan(t *txn, args [][]byte) (any, error) {
+	at, err := cursorOf(args[0])
+	if err != nil {
+		return nil, err
+	}
+	s, err := scanOptions(args[1:], true)
+	if err != nil {
+		return nil, err
+	}
+	after, known := t.cursors.at(at)
+	if at != 0 && !known { // an empty reply would end the scan as if it were complete
+		return nil, errOldCursor
+	}
+	count, kind := s.count, s.kind
+	keys, next, err := t.keysOf(after, int(min(count, scanned)))
+	if err != nil {
+		return nil, err
+	}
+	list := []any{}
+	for _, key := range keys {
+		if kind != "" {
+			if is, _, err := t.kind(key); err != nil || is != kind {
+				continue
+			}
+		}
+		if s.match.matches(string(key)) {
+			list = append(list, key)
+		}
+	}
+	return []any{[]byte(t.cursors.keep(next)), list}, nil
+}
+
+func (c *cursors) at(cursor uint64) (after string, known bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	after, known = c.after[cursor]
+	return after, known
+}
+
+func (c *cursors) keep(after string) string {
+	if after == "" {
+		return "0"
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.after == nil {
+		c.after = map[uint64]string{}
+	}
+	c.last++
+	c.after[c.last] = after
+	delete(c.after, c.last-maxCursors)
+	return strconv.FormatUint(c.last, 10)
+}

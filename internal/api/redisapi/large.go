@@ -1,0 +1,89 @@
+package redisapi
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/large"
+)
+
+// The node puts large values into files when they are written. This file reads them back; see package large.
+
+// Expand implements [large.Expander], so package session shows messages with their large values.
+func (t *txn) Expand(id string, text []byte) ([]byte, error) {
+	if t.files == nil || !large.Marked(text) {
+		return text, nil
+	}
+	if err := t.memory.add(large.Size(text)); err != nil {
+		return nil, err
+	}
+	whole, err := t.files.Expand(id, text)
+	if errors.Is(err, large.ErrFetchFirst) {
+		t.fetchFirst = err // also if a script catches the error
+	}
+	return whole, err
+}
+
+// blindCommands never look at the value of a string or of a field. They read no file, so listing a space is cheap, and a
+// key whose file cannot be fetched can still be deleted or set. Any other command gets the values.
+var blindCommands = []string{
+	"exists", "touch", "type", "keys", "scan", "dbsize", "randomkey", "watch", "del", "unlink",
+	"ttl", "pttl", "expiretime", "pexpiretime", "expire", "pexpire", "expireat", "pexpireat", "persist",
+	"setnx", "setex", "psetex", "mset", "msetnx", "hset", "hmset", "hdel", "hlen", "hexists", "hkeys",
+}
+
+// blind reports whether the present command does without the large values of a context. SET does unless it has GET.
+func (t *txn) blind() bool {
+	return t.call == "set" && !t.reveals || slices.Contains(blindCommands, t.call)
+}
+
+// contextOf returns the stored context of a session with its large values. For a blind command empty strings stand for
+// those, and h says so.
+func (t *txn) contextOf(h *held, stored []byte) ([]byte, error) {
+	if h.blank = t.blind() && large.Size(stored) > 0 && !mayHaveLargeNames(stored); h.blank {
+		return large.Blank(stored), nil
+	}
+	return t.Expand(h.id, stored)
+}
+
+// mayHaveLargeNames reports whether the name of a key or of a field may lie in a file. Every command needs those.
+func mayHaveLargeNames(stored []byte) bool {
+	return slices.ContainsFunc([]string{`"key":"\u0010`, `"bytes":`, `"names":`}, func(member string) bool {
+		return bytes.Contains(stored, []byte(member))
+	})
+}
+
+// largeArg is the size above which an argument counts with its copies: as JSON, and in the patch that is written.
+const largeArg = 1 << 20
+
+// argMemory estimates the memory that an argument of so many bytes takes until its command has ended.
+func argMemory(size int) int {
+	if size > largeArg {
+		size *= 3
+	}
+	return valueBytes + size
+}
+
+// compactValueOf is [valueOf] for a string or a field, which need not be found by its JSON.
+func compactValueOf(b []byte) any {
+	if mostlyControl(b) {
+		return []any{"base64", b}
+	}
+	return valueOf(b)
+}
+
+// mostlyControl reports whether a long value would take more room as text than in base64: JSON writes a control
+// character with six bytes.
+func mostlyControl(b []byte) bool {
+	if len(b) <= partBytes {
+		return false
+	}
+	controls := 0
+	for _, c := range b {
+		if c < ' ' && c != '\n' && c != '\r' && c != '\t' {
+			controls++
+		}
+	}
+	return 5*controls > len(b)/3
+}

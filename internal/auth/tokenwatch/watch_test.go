@@ -1,0 +1,52 @@
+package tokenwatch_test
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+)
+
+func TestContextEndsWithItsToken(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var revoked atomic.Bool
+		ctx, stop := tokenwatch.Context(t.Context(), func() error {
+			if revoked.Load() {
+				return token.ErrRevoked
+			}
+			return nil
+		})
+		defer stop()
+		child, cancel := context.WithCancel(ctx)
+		defer cancel()
+		time.Sleep(time.Hour + time.Millisecond)
+		if ctx.Err() != nil {
+			t.Fatalf("the context of a valid token ended: %v", context.Cause(ctx))
+		}
+		revoked.Store(true)
+		time.Sleep(tokenwatch.Every)
+		if !errors.Is(tokenwatch.Ended(child), token.ErrRevoked) || !errors.Is(context.Cause(ctx), token.ErrRevoked) {
+			t.Errorf("after the revocation: Ended = %v, cause = %v", tokenwatch.Ended(child), context.Cause(ctx))
+		}
+	})
+}
+
+func TestStopEndsTheChecks(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var checks atomic.Int64
+		ctx, stop := tokenwatch.Context(t.Context(), func() error { checks.Add(1); return nil })
+		time.Sleep(3*tokenwatch.Every + time.Millisecond)
+		stop()
+		time.Sleep(time.Hour)
+		if checks.Load() != 3 || ctx.Err() == nil || tokenwatch.Ended(ctx) != nil {
+			t.Errorf("%d checks, error %v, Ended %v; want 3, canceled, nil", checks.Load(), ctx.Err(), tokenwatch.Ended(ctx))
+		}
+	})
+}

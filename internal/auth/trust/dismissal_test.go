@@ -1,0 +1,66 @@
+package trust_test
+
+import (
+	"crypto/rand"
+	"errors"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+)
+
+func TestOut(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	first, second := acme.chain(t, day, till("acme"))[0], acme.chain(t, day, till("acme"))[0]
+	l := trust.NewLedger(acme.root.Certificate)
+	for _, step := range []struct {
+		record        trust.Record
+		first, second bool
+	}{
+		{acme.record(t, "use.a.0", trust.Joined{Node: first.Raw, Turn: 1, At: day}), false, false}, // the second is not known
+		{acme.record(t, "use.b.0", trust.Joined{Node: second.Raw, Turn: 2, At: day}), true, false},
+		{acme.record(t, "revoked."+trust.DismissalID(second), trust.Revoked{At: day}), true, true},
+	} {
+		if _, err := l.Add(step.record); err != nil {
+			t.Fatal(err)
+		}
+		if a, b := l.Out(trust.DismissalID(first)), l.Out(trust.DismissalID(second)); a != step.first || b != step.second {
+			t.Errorf("after %s the certificates are out: %v, %v; want %v, %v", step.record.Name, a, b, step.first, step.second)
+		}
+	}
+}
+
+func TestForgedDismissals(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	mine, other := acme.chain(t, day, till("acme"))[0], acme.chain(t, day, till("acme"))[0]
+	stolen := acme.newIssuer(t, "core-2")
+	l := trust.NewLedger(acme.root.Certificate)
+	if _, err := l.Add(acme.record(t, "revoked."+trust.DismissalID(stolen.Certificate), trust.Revoked{Node: "core-2", At: day})); err != nil {
+		t.Fatal(err)
+	}
+	sign := func(by trust.Signer, id string) trust.Record {
+		r, err := trust.SignDismissal(rand.Reader, by, id, day)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	id := trust.DismissalID(mine)
+	genuine, renamed := sign(acme.issuer, id), sign(acme.issuer, trust.DismissalID(other))
+	if err := l.CheckDismissal(genuine, mine); err != nil {
+		t.Errorf("a genuine dismissal: %v", err)
+	}
+	renamed.Name = genuine.Name
+	for name, r := range map[string]trust.Record{
+		"empty":                  {},
+		"of another certificate": sign(acme.issuer, trust.DismissalID(other)),
+		"renamed":                renamed,
+		"by another cluster":     sign(found(t, "acme").issuer, id),
+		"by a revoked core node": sign(stolen, id),
+	} {
+		if err := l.CheckDismissal(r, mine); !errors.Is(err, trust.ErrRecord) {
+			t.Errorf("%s: %v, want ErrRecord", name, err)
+		}
+	}
+}

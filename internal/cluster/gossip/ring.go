@@ -1,0 +1,285 @@
+package gossip
+
+import (
+	"context"
+	"errors"
+	"log"
+	"log/slog"
+	"maps"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+
+	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+// Config is what a node needs to take part.
+type Config struct {
+	// Card says who the node is and where it listens; Gossip, Protocol and Edition
+	// are filled in. Others are told what [Reachable] makes of the addresses.
+	Card peers.Card
+	// Listen is HOST:PORT for UDP and TCP. Empty: a free port on loopback, so
+	// that the node calls others and nobody calls it.
+	Listen string
+	// Advertise is the host under which others reach Listen; see [Reachable].
+	Advertise string
+	// Join lists gossip addresses, HOST:PORT, of any other nodes.
+	Join []string
+	// KeyFile names a file of keys, or refers to them; see [ReadKeys]. Empty: nothing is encrypted.
+	KeyFile string
+	Secrets *secret.Reader // reads them; nil: files only
+	// Dir is where the book is kept, in the file "peers".
+	Dir string
+	Log *slog.Logger
+
+	// tune changes memberlist's configuration in tests, at takes the place of locate.
+	tune func(*memberlist.Config)
+	at   func() (place, error)
+}
+
+// Enabled reports whether the node takes part.
+func (c Config) Enabled() bool { return c.Listen != "" || len(c.Join) > 0 }
+
+// Ring is a node's part in the gossip. Open it, then Run it, or Close it.
+type Ring struct {
+	cfg     Config
+	log     *slog.Logger
+	list    *memberlist.Memberlist // nil while the node takes no part; owned by Run
+	keys    *keyring
+	wake    chan struct{} // holds a token when the loop is to look again
+	changed chan struct{} // see Changed
+
+	closing  sync.Once
+	closeErr error
+
+	mu        sync.Mutex // guards what follows
+	transport *transport // nil while the node takes no part
+	down      error      // why it takes none
+	since     time.Time  // of down
+	book      *peers.Book
+	trips     map[string]time.Duration // by node of the ring
+	calling   bool                     // calls of this node are under way
+	announce  bool                     // the own card changed
+	told      time.Time                // when the others were told last
+}
+
+// Open listens, and reads what was known before. Errors name the address, the
+// key or the file that is wrong.
+func Open(ctx context.Context, cfg Config) (*Ring, error) {
+	r, err := Start(ctx, cfg)
+	if err != nil {
+		return nil, err
+	}
+	if _, down := r.Down(); down != nil {
+		return nil, errors.Join(down, r.Close())
+	}
+	return r, nil
+}
+
+// Start is Open for a node that goes on without the ring: if the address cannot be
+// listened on now, Run tries again. Errors are those of the configuration.
+func Start(ctx context.Context, cfg Config) (*Ring, error) {
+	r := &Ring{
+		cfg: cfg, log: cfg.Log, trips: make(map[string]time.Duration),
+		wake: make(chan struct{}, 1), changed: make(chan struct{}, 1),
+	}
+	var err error
+	if r.keys, err = openKeys(ctx, cfg.KeyFile, cfg.Secrets); err != nil {
+		return nil, err
+	}
+	card := cfg.Told()
+	if err := card.Check(); err != nil {
+		return nil, err
+	}
+	r.book = peers.NewBook(time.Now(), card, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
+	r.load()
+	r.settle(ctx)
+	return r, nil
+}
+
+func (r *Ring) settings(c *transport, name string, quiet *log.Logger) *memberlist.Config {
+	mc := memberlist.DefaultLANConfig()
+	mc.Name, mc.Transport, mc.Logger = name, c, quiet
+	mc.AdvertiseAddr, mc.AdvertisePort = c.at.shown.String(), c.port
+	mc.Keyring = r.keys.ring
+	mc.EnableCompression = r.cfg.Card.Role == peers.Core // its answers carry the book over the links of edges
+	mc.TCPTimeout = callTimeout
+	mc.DeadNodeReclaimTime = time.Second // a node that comes back may have another address
+	e := delegate{r}
+	mc.Delegate, mc.Events, mc.Alive, mc.Merge, mc.Conflict, mc.Ping = e, e, e, e, e, e
+	if r.cfg.tune != nil {
+		r.cfg.tune(mc)
+	}
+	return mc
+}
+
+const (
+	callTimeout  = 3 * time.Second        // one call, and each wait in it
+	leaveTimeout = 500 * time.Millisecond // telling the others that this node ends
+	tellTimeout  = time.Second
+	tellEvery    = 10 * time.Second // between changes of the own card that others are told
+	keysEvery    = time.Minute      // between looks at the file of keys
+)
+
+// Addr is where the ring listens; empty while it does not.
+func (r *Ring) Addr() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.transport == nil {
+		return ""
+	}
+	return r.transport.bound
+}
+
+// Run calls others until ctx ends; then it says goodbye and closes the ring.
+func (r *Ring) Run(ctx context.Context) error {
+	defer context.AfterFunc(ctx, r.hangUp)()
+	keysDue, lookDue := time.Now().Add(keysEvery), time.Time{}
+	news, saved, savedAt := uint64(0), uint64(0), time.Time{}
+	t := time.NewTimer(0)
+	defer t.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return r.Close()
+		case <-r.wake:
+		case <-t.C:
+		}
+		now := time.Now()
+		if !now.Before(lookDue) {
+			r.settle(ctx)
+			now = time.Now()
+			lookDue = now.Add(r.cfg.lookEvery())
+		}
+		r.mu.Lock()
+		calls, due := r.book.Next(now, r.cfg.Join)
+		before := news
+		news = r.book.News()
+		r.mu.Unlock()
+		if news != before {
+			raise(r.changed)
+		}
+		if news != saved && now.Sub(savedAt) >= tellEvery {
+			saved, savedAt = news, now
+			r.save()
+		}
+		if !now.Before(keysDue) {
+			keysDue = now.Add(keysEvery)
+			r.readKeys(ctx)
+		}
+		if r.list != nil {
+			r.tell()
+			r.callAll(ctx, calls)
+		}
+		t.Reset(min(time.Until(due), time.Until(lookDue), tellEvery))
+	}
+}
+
+func (r *Ring) readKeys(ctx context.Context) {
+	if err := r.keys.reload(ctx); err != nil {
+		r.log.Warn("gossip keys not read again; the former stay", slog.Any("error", err))
+	}
+}
+
+// callAll calls all at once: those that are away take their time.
+func (r *Ring) callAll(ctx context.Context, addrs []string) {
+	r.setCalling(len(addrs) > 0)
+	defer r.setCalling(false)
+	var calling sync.WaitGroup
+	for _, addr := range addrs {
+		calling.Go(func() { r.call(ctx, addr) })
+	}
+	calling.Wait()
+}
+
+func (r *Ring) setCalling(calling bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.calling = calling
+}
+
+// call asks others what they know, and tells them the same.
+func (r *Ring) call(ctx context.Context, addr string) {
+	targets, err := lookUp(ctx, addr)
+	if err == nil {
+		_, err = r.list.Join(targets)
+	}
+	if err != nil && ctx.Err() == nil {
+		r.log.Debug("gossip: not reached", slog.String("address", addr), slog.Any("error", err))
+	}
+}
+
+// tell spreads the own card if it has changed, but not each change by itself.
+func (r *Ring) tell() {
+	now := time.Now()
+	r.mu.Lock()
+	due := r.announce && now.Sub(r.told) >= tellEvery
+	if due {
+		r.announce, r.told = false, now
+	}
+	r.mu.Unlock()
+	if !due {
+		return
+	}
+	if err := r.list.UpdateNode(tellTimeout); err != nil {
+		r.log.Debug("gossip: own card is still on its way", slog.Any("error", err))
+	}
+}
+
+// Close says goodbye and ends the ring, if that has not been done.
+func (r *Ring) Close() error {
+	r.closing.Do(func() {
+		r.save()
+		r.closeErr = r.leave()
+	})
+	return r.closeErr
+}
+
+// Members lists all nodes that are known, this one among them.
+func (r *Ring) Members() []peers.Member {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.book.Members(time.Now())
+}
+
+// Refused counts what was told and not believed; see [peers.Book.Refused].
+func (r *Ring) Refused() map[string]uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.book.Refused()
+}
+
+// Trips gives the last round trip to each node of the ring, where it is known.
+func (r *Ring) Trips() map[string]time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return maps.Clone(r.trips)
+}
+
+// Changed holds a token when a node came, went or moved since it was last taken.
+func (r *Ring) Changed() <-chan struct{} { return r.changed }
+
+// SetCut says whether an edge is without a core node: then it calls others sooner.
+func (r *Ring) SetCut(cut bool) {
+	r.mu.Lock()
+	r.book.SetCut(time.Now(), cut)
+	r.mu.Unlock()
+	raise(r.wake)
+}
+
+// SetLoad says how many nodes are attached to this one.
+func (r *Ring) SetLoad(nodes int) {
+	r.mu.Lock()
+	r.announce = r.book.SetLoad(uint32(nodes)) || r.announce
+	r.mu.Unlock()
+}
+
+func raise(flag chan struct{}) {
+	select {
+	case flag <- struct{}{}:
+	default:
+	}
+}

@@ -1,0 +1,599 @@
+package link
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/protocol/drive"
+)
+
+// Errors of a link. After any error of a publication the caller asks for the
+// head of the subject, and goes on from there.
+var (
+	// ErrDown says that the link is not up; nothing was sent.
+	ErrDown = errors.New("link is down")
+	// ErrUnknownOutcome says that something was sent and no answer came, or one
+	// that says nothing: it may be stored, now or a little later, or not.
+	ErrUnknownOutcome = errors.New("link: outcome is unknown")
+	// ErrWrongSequence says that the subject's last message is not the expected
+	// one; nothing was stored. A core of one node answers so to a repeated
+	// publication as well, where a cluster reports a duplicate.
+	ErrWrongSequence = errors.New("link: wrong last sequence")
+	// ErrRefused says that the core will not store this: too large, the stream is
+	// full, or the publication is malformed.
+	ErrRefused = errors.New("link: refused by the core")
+	// ErrNoResponder says that nobody listens on the subject of a request.
+	ErrNoResponder = errors.New("link: nobody listens")
+)
+
+// Config says where a link leads and how patient it is.
+type Config struct {
+	// Node is the name of the node at this end; its inbox carries it.
+	Node string
+	// Servers are nats://, ws:// or wss:// URLs of core nodes, the best first. Nothing but these,
+	// or those that [Link.SetServers] puts in their place, is ever dialled. If
+	// there are none, Run waits for them.
+	Servers []string
+	// InProcess, when not nil, replaces Servers: the server in this process.
+	InProcess interface {
+		InProcessConn() (net.Conn, error)
+	}
+	// TLS, when not nil, has the link show the node's certificate and check that of the core
+	// node; then all that it says goes to that core node, see [trust.ViaSubject].
+	TLS *tls.Config
+	// Proxy, when not nil, is the HTTP proxy through which core nodes are reached.
+	Proxy *Proxy
+	// DialTimeout bounds connecting, and each handshake.
+	DialTimeout time.Duration
+	// PingInterval and MaxPingsOut tell a dead link: no answer to the last
+	// MaxPingsOut pings when the next is due, though nothing else is on its way. A
+	// link whose round trip takes longer than their product never stays up.
+	PingInterval time.Duration
+	MaxPingsOut  int
+	// Notice is how soon a dead link is noticed while nothing is sent over it: the
+	// longer, the rarer the pings. Zero: as soon as else.
+	Notice time.Duration
+	// WriteTimeout bounds one write to the socket, of 16 KiB at most.
+	WriteTimeout time.Duration
+	// Bandwidth is how many bytes a second go each way at most; zero: no limit.
+	Bandwidth int
+	// RetryMin and RetryMax bound the wait before a reconnect: a random time up
+	// to RetryMin at first, doubled with each failure up to RetryMax.
+	RetryMin time.Duration
+	RetryMax time.Duration
+	// OnUp and OnDown are called from Run, one at a time, in the order in which
+	// it happened; they must not block. err may be nil. The end of Run itself is
+	// not told.
+	OnUp   func(server string)
+	OnDown func(err error)
+	Log    *slog.Logger
+}
+
+// DefaultConfig notices a dead link within 5 s.
+func DefaultConfig() Config {
+	return Config{
+		DialTimeout:  5 * time.Second,
+		PingInterval: time.Second,
+		MaxPingsOut:  3,
+		WriteTimeout: 30 * time.Second,
+		RetryMin:     250 * time.Millisecond,
+		RetryMax:     10 * time.Second,
+	}
+}
+
+// Validate reports everything that is wrong at once.
+func (c Config) Validate() error {
+	var errs []error
+	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("link: "+format, args...)) }
+	if c.Node == "" || strings.ContainsAny(c.Node, " \t\r\n") {
+		bad("node: got %q, want a name without spaces", c.Node)
+	}
+	for name, d := range map[string]time.Duration{"dial timeout": c.DialTimeout, "ping interval": c.PingInterval,
+		"write timeout": c.WriteTimeout, "shortest retry": c.RetryMin} {
+		if d < 10*time.Millisecond {
+			bad("%s: got %v, want at least 10ms", name, d)
+		}
+	}
+	if c.RetryMax < c.RetryMin {
+		bad("longest retry: got %v, want at least %v", c.RetryMax, c.RetryMin)
+	}
+	if c.Bandwidth < 0 {
+		bad("bandwidth: got %d, want no less than 0", c.Bandwidth)
+	}
+	if c.Notice < 0 {
+		bad("notice: got %v, want no less than 0s", c.Notice)
+	}
+	if c.MaxPingsOut < 1 {
+		bad("pings out: got %d, want at least 1", c.MaxPingsOut)
+	}
+	slices.SortStableFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
+	return errors.Join(errs...)
+}
+
+// Link is a NATS connection that comes and goes. It keeps nothing that could
+// not be sent, repeats nothing, and goes nowhere but where it was told to.
+// Its methods may be called from any goroutine, at any time.
+type Link struct {
+	cfg Config
+	log *slog.Logger
+
+	dropped    atomic.Uint64
+	reconnects atomic.Uint64
+	trip       atomic.Int64           // the last round trip in nanoseconds; zero: not known
+	answers    atomic.Int64           // to pings
+	tries      atomic.Int64           // to connect again since the link was up
+	last       atomic.Pointer[string] // URL at which the link was up last
+	answered   atomic.Pointer[string] // URL at which somebody answered last
+	tried      tried
+	refusals   chan string                        // see Refusals
+	given      chan struct{}                      // holds a token when there are servers
+	conn       atomic.Pointer[linkConn]           // the latest; nil in process
+	dialling   atomic.Pointer[context.CancelFunc] // ends the latest call
+
+	heardMu sync.Mutex      // guards heard; not mu, because NATS calls next with its own lock held
+	heard   map[string]bool // servers that have answered a pilot's measurement at some time
+
+	mu       sync.Mutex // guards what follows
+	servers  []string
+	nc       *nats.Conn // nil before Run
+	up       bool
+	ups      uint64 // times that it came up
+	subs     map[uint64]*subscription
+	inflight map[uint64]context.CancelCauseFunc // calls to end when the link goes down
+	nextID   uint64
+}
+
+type subscription struct {
+	subject string
+	handle  func(subject, reply string, data []byte)
+	into    chan *nats.Msg     // takes messages in the place of handle, if it is not nil
+	sub     *nats.Subscription // nil before Run
+}
+
+// New makes a link that is down until Run.
+func New(cfg Config) (*Link, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	l := &Link{
+		cfg:      cfg,
+		log:      cfg.Log,
+		given:    make(chan struct{}, 1),
+		refusals: make(chan string, 1),
+		heard:    make(map[string]bool),
+		subs:     make(map[uint64]*subscription),
+		inflight: make(map[uint64]context.CancelCauseFunc),
+	}
+	if l.log == nil {
+		l.log = slog.New(slog.DiscardHandler)
+	}
+	l.SetServers(cfg.Servers)
+	return l, nil
+}
+
+// linkEvent is a change of the connection, in order.
+type linkEvent struct {
+	up     bool
+	server string
+	err    error
+	closed bool
+}
+
+// Run connects, and reconnects for ever, until ctx ends. It returns nil then.
+// It may be called once.
+func (l *Link) Run(ctx context.Context) error {
+	if err := l.awaitServers(ctx); err != nil {
+		return nil // ctx ended
+	}
+	events := make(chan linkEvent, 16) // never closed; senders leave by ctx
+	nc, err := l.connect(ctx, events)
+	if err != nil {
+		return err
+	}
+	var asking sync.WaitGroup
+	defer asking.Wait()
+	defer nc.Close()
+	if err := l.attach(nc); err != nil {
+		return err
+	}
+	l.takeServers(nc)
+	ask := func() { asking.Go(func() { l.ping(ctx, nc) }) }
+	var keepalive drive.Keepalive
+	var watched *linkConn // the connection that keepalive is about
+	tick := time.NewTicker(l.cfg.PingInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			l.hangUp(context.Cause(ctx))
+			return nil
+		case <-tick.C:
+			c := l.conn.Load()
+			if c == nil || !l.Up() {
+				continue
+			}
+			if c != watched {
+				keepalive, watched = drive.Keepalive{Idle: l.cfg.idle(c.relayed), Relayed: c.relayed}, c
+			}
+			if c.unanswered.Load() {
+				keepalive.Unanswered()
+			}
+			due, silent := keepalive.Beat(c.read.Load(), c.written.Load(), c.taken(), l.answers.Load())
+			if due {
+				ask()
+			}
+			if silent > l.cfg.MaxPingsOut {
+				c.giveUp()
+			}
+		case e := <-events:
+			switch {
+			case e.closed:
+				l.setDown(e.err)
+				return fmt.Errorf("link closed for good: %w", cmpErr(e.err, ErrDown))
+			case e.up:
+				l.setUp(e.server)
+				ask()
+			default:
+				l.setDown(e.err)
+			}
+		}
+	}
+}
+
+// relayedIdle is the longest silence on a connection that passes a proxy or a server in front of
+// the core. These cut idle connections: nginx after 60 s, some load balancers after 30 s.
+const relayedIdle = 20 * time.Second
+
+// idle is how many intervals an idle link goes without a ping, so that its loss is
+// noticed in time.
+func (c Config) idle(relayed bool) int {
+	idle := int(c.Notice/c.PingInterval) - c.MaxPingsOut - 2
+	if relayed {
+		return min(idle, int(relayedIdle/c.PingInterval))
+	}
+	return idle
+}
+
+// pings is how often the NATS client pings by itself: only in this process, where
+// nothing else does.
+func (l *Link) pings() time.Duration {
+	if l.cfg.InProcess != nil {
+		return l.cfg.PingInterval
+	}
+	return 0
+}
+
+// Failure says at which address the last failed attempt was, and why it failed; empty once the link was up.
+// It adds the refusal of a proxy on the way to another address, which says more than most failures.
+func (l *Link) Failure() string { return l.tried.summary() }
+
+// NotLetIn reports whether the core node that was tried last refuses this node.
+func (l *Link) NotLetIn() bool { return strings.HasSuffix(l.tried.latest(), errNotLetIn.Error()) }
+
+// ping asks for a sign of life, and measures how long that takes.
+func (l *Link) ping(ctx context.Context, nc *nats.Conn) {
+	ctx, cancel := context.WithTimeout(ctx, pingPatience)
+	defer cancel()
+	began := time.Now()
+	if nc.FlushWithContext(ctx) == nil { // else the link goes down, which is told
+		l.trip.Store(int64(time.Since(began)))
+		l.answers.Add(1)
+	}
+}
+
+// pingPatience is longer than any link lives without an answer.
+const pingPatience = time.Minute
+
+// Trip is the last round trip to the core node; zero while the link is down.
+func (l *Link) Trip() time.Duration { return time.Duration(l.trip.Load()) }
+
+func cmpErr(err, otherwise error) error {
+	if err != nil {
+		return err
+	}
+	return otherwise
+}
+
+func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn, error) {
+	tell := func(e linkEvent) {
+		select {
+		case events <- e:
+		case <-ctx.Done():
+		}
+	}
+	up := func(nc *nats.Conn) {
+		l.last.Store(new(serverOf(nc.ConnectedUrl())))
+		l.tries.Store(0)
+		tell(linkEvent{up: true, server: nc.ConnectedServerName()})
+	}
+	url := strings.Join(poolURLs(l.Servers()), ",")
+	opts := []nats.Option{
+		nats.Name(l.cfg.Node),
+		nats.NoEcho(),
+		nats.MaxReconnects(-1),
+		nats.RetryOnFailedConnect(true),
+		nats.ReconnectBufSize(-1),
+		nats.DontRandomize(),
+		nats.ReconnectToServer(l.next),
+		nats.IgnoreDiscoveredServers(),
+		nats.SkipHostLookup(), // the dialer does it, or a proxy
+		nats.IgnoreAuthErrorAbort(),
+		nats.Timeout(l.cfg.DialTimeout),
+		nats.PingInterval(l.pings()),
+		nats.MaxPingsOutstanding(l.cfg.MaxPingsOut),
+		nats.FlusherTimeout(l.cfg.WriteTimeout),
+		nats.ReconnectOnFlusherError(),
+		nats.CustomInboxPrefix(trust.Inbox(l.cfg.Node)),
+		nats.NoCallbacksAfterClientClose(),
+		nats.ConnectHandler(up),
+		nats.ReconnectHandler(func(nc *nats.Conn) { l.reconnects.Add(1); up(nc) }),
+		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) { tell(linkEvent{err: err}) }),
+		nats.ClosedHandler(func(nc *nats.Conn) { tell(linkEvent{closed: true, err: nc.LastError()}) }),
+		nats.ErrorHandler(l.asyncError),
+		nats.ReconnectErrHandler(func(_ *nats.Conn, err error) {
+			_, dialling := errors.AsType[*dialError](err)
+			call := dialling || errors.Is(err, nats.ErrNoServers) // that was told
+			if strings.Contains(strings.ToLower(err.Error()), nats.ErrAuthorization.Error()) {
+				err = errNotLetIn
+			}
+			if at := l.answered.Load(); at != nil && !call {
+				l.turnedAway(*at, err) // somebody answers, and not as a core node
+			}
+		}),
+	}
+	if l.cfg.InProcess != nil {
+		url = ""
+		opts = append(opts, nats.InProcessServer(l.cfg.InProcess))
+	} else {
+		opts = append(opts, nats.SetCustomDialer(linkDialer{link: l, dialer: dialer{life: ctx, timeout: l.cfg.DialTimeout,
+			write: l.cfg.WriteTimeout, rate: l.cfg.Bandwidth, tls: l.cfg.TLS, proxy: l.cfg.Proxy}}))
+	}
+	if l.cfg.TLS != nil {
+		opts = append(opts, nats.Secure(l.cfg.TLS), nats.TLSHandshakeFirst())
+	}
+	nc, err := nats.Connect(url, opts...)
+	if err != nil {
+		return nil, fmt.Errorf("link: %w", err)
+	}
+	return nc, nil
+}
+
+// attach adopts the connection and subscribes what was asked for before.
+func (l *Link) attach(nc *nats.Conn) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.nc != nil {
+		return errors.New("link: link was run twice")
+	}
+	l.nc = nc
+	for _, id := range slices.Sorted(maps.Keys(l.subs)) {
+		if err := l.subs[id].start(nc); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *subscription) start(nc *nats.Conn) error {
+	if s.into != nil {
+		return s.startInto(nc)
+	}
+	sub, err := nc.Subscribe(s.subject, func(m *nats.Msg) { s.handle(m.Subject, m.Reply, m.Data) })
+	if err != nil {
+		return fmt.Errorf("subscribe to %s: %w", s.subject, err)
+	}
+	s.sub = sub
+	return nil
+}
+
+func (l *Link) setUp(server string) {
+	l.mu.Lock()
+	l.up = true
+	l.ups++
+	l.mu.Unlock()
+	l.tried.reached()
+	l.log.Debug("link up", slog.String("core", server))
+	if l.cfg.OnUp != nil {
+		l.cfg.OnUp(server)
+	}
+}
+
+func (l *Link) setDown(err error) {
+	if !l.hangUp(err) {
+		return
+	}
+	l.log.Debug("link down", slog.Any("error", err))
+	if l.cfg.OnDown != nil {
+		l.cfg.OnDown(err)
+	}
+}
+
+// hangUp ends all calls that wait for an answer: it would never come. It
+// returns whether the link was up.
+func (l *Link) hangUp(err error) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	was := l.up
+	l.up = false
+	l.trip.Store(0)
+	for id, cancel := range l.inflight {
+		cancel(fmt.Errorf("link lost: %w", cmpErr(err, ErrDown)))
+		delete(l.inflight, id)
+	}
+	return was
+}
+
+func (l *Link) asyncError(_ *nats.Conn, sub *nats.Subscription, err error) {
+	subject := ""
+	if sub != nil {
+		subject = sub.Subject
+	}
+	if at := l.answered.Load(); errors.Is(err, nats.ErrAuthorization) && at != nil {
+		l.turnedAway(*at, errNotLetIn)
+		return
+	}
+	if errors.Is(err, nats.ErrSlowConsumer) {
+		l.dropped.Add(1)
+	}
+	l.log.Warn("link subscription", slog.String("subject", subject), slog.Any("error", err))
+}
+
+// errNotLetIn is for people.
+var errNotLetIn = errors.New("the core does not let this node in: it was revoked, replaced, or never joined")
+
+// Up says whether the link was up a moment ago.
+func (l *Link) Up() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.up
+}
+
+// RTT measures the round trip to the core node; ctx needs a deadline.
+func (l *Link) RTT(ctx context.Context) (time.Duration, error) {
+	l.mu.Lock()
+	nc, up := l.nc, l.up
+	l.mu.Unlock()
+	if !up {
+		return 0, ErrDown
+	}
+	began := time.Now()
+	if err := nc.FlushWithContext(ctx); err != nil {
+		return 0, fmt.Errorf("round trip: %w: %w", ErrUnknownOutcome, err)
+	}
+	return time.Since(began), nil
+}
+
+// Stats counts what a link went through.
+type Stats struct {
+	Reconnects    uint64
+	SlowConsumers uint64 // times that a subscription lost messages
+}
+
+// Stats returns the present counts.
+func (l *Link) Stats() Stats {
+	return Stats{Reconnects: l.reconnects.Load(), SlowConsumers: l.dropped.Load()}
+}
+
+// call is one request on the link, ended by its context or by the link's loss.
+func (l *Link) call(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+	if _, ok := ctx.Deadline(); !ok {
+		return nil, errors.New("link: a request needs a deadline")
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	l.mu.Lock()
+	if !l.up {
+		l.mu.Unlock()
+		return nil, ErrDown
+	}
+	nc, id := l.nc, l.nextID
+	l.nextID++
+	l.inflight[id] = cancel
+	l.mu.Unlock()
+	defer func() {
+		l.mu.Lock()
+		delete(l.inflight, id)
+		l.mu.Unlock()
+	}()
+	m.Subject = l.via(nc, m.Subject)
+	answer, err := nc.RequestMsgWithContext(ctx, m)
+	switch {
+	case err == nil:
+		return answer, nil
+	case errors.Is(err, nats.ErrNoResponders):
+		return nil, fmt.Errorf("%w on %s", ErrNoResponder, m.Subject)
+	case errors.Is(err, nats.ErrMaxPayload):
+		return nil, fmt.Errorf("%w: %w", ErrRefused, err)
+	case errors.Is(err, nats.ErrReconnectBufExceeded):
+		return nil, fmt.Errorf("%w: %w", ErrDown, err)
+	case ctx.Err() != nil:
+		err = context.Cause(ctx)
+	}
+	return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, err)
+}
+
+// Request sends data and waits for one answer; ctx needs a deadline. Errors are
+// [ErrDown], [ErrNoResponder], [ErrUnknownOutcome] and [ErrRefused].
+func (l *Link) Request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	m, err := l.call(ctx, &nats.Msg{Subject: subject, Data: data})
+	if err != nil {
+		return nil, fmt.Errorf("request to %s: %w", subject, err)
+	}
+	return m.Data, nil
+}
+
+// Publish sends data to whoever listens now. An error means that it was not
+// sent; no error does not mean that it arrived.
+func (l *Link) Publish(subject string, data []byte) error {
+	l.mu.Lock()
+	nc, up := l.nc, l.up
+	l.mu.Unlock()
+	if !up {
+		return fmt.Errorf("publish to %s: %w", subject, ErrDown)
+	}
+	if err := nc.Publish(l.via(nc, subject), data); err != nil {
+		class := ErrDown
+		if errors.Is(err, nats.ErrMaxPayload) || errors.Is(err, nats.ErrBadSubject) {
+			class = ErrRefused
+		}
+		return fmt.Errorf("publish to %s: %w: %w", subject, class, err)
+	}
+	return nil
+}
+
+// Subscribe calls handle for every message on subject, in order, one at a time,
+// until cancel is called; across reconnects, with what was published meanwhile
+// missing. It may be called before Run. handle owns data.
+func (l *Link) Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error) {
+	return l.subscribe(&subscription{subject: subject, handle: handle})
+}
+
+func (l *Link) subscribe(s *subscription) (cancel func(), err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.nc != nil {
+		if err := s.start(l.nc); err != nil {
+			return nil, err
+		}
+	}
+	id := l.nextID
+	l.nextID++
+	l.subs[id] = s
+	return func() { l.unsubscribe(id) }, nil
+}
+
+func (l *Link) unsubscribe(id uint64) {
+	l.mu.Lock()
+	s, ok := l.subs[id]
+	delete(l.subs, id)
+	l.mu.Unlock()
+	if !ok || s.sub == nil {
+		return
+	}
+	err := s.sub.Unsubscribe()
+	if err != nil && !errors.Is(err, nats.ErrConnectionClosed) && !errors.Is(err, nats.ErrBadSubscription) {
+		l.log.Warn("unsubscribe", slog.String("subject", s.subject), slog.Any("error", err))
+	}
+}
+
+// via is where a message for subject is given away: with a certificate, to the core node
+// at the other end.
+func (l *Link) via(nc *nats.Conn, subject string) string {
+	if l.cfg.TLS == nil {
+		return subject
+	}
+	return trust.ViaSubject(nc.ConnectedServerName(), l.cfg.Node, subject)
+}

@@ -1,0 +1,213 @@
+package redislist
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Reader says in which form a key shows the messages of its session.
+type Reader struct {
+	Shape  Shape // for messages that were not pushed through this key; Text leaves them as they are
+	Shared bool  // elements were pushed through the key of another framework
+}
+
+// OfOtherKey reports whether an element was pushed by the other framework. LangChain pushes at the head of its list,
+// and the OpenAI Agents SDK at the tail.
+func (r Reader) OfOtherKey(at Position) bool { return r.Shared && at.Head != (r.Shape == LangChain) }
+
+// Element returns one element for a message. Of a message that makes several it returns the last one.
+func (r Reader) Element(m *session.Message) []byte {
+	c := Chat{Reader: r}
+	c.Add(m)
+	if list := c.Elements(); len(list) > 0 {
+		return list[len(list)-1]
+	}
+	return Of(m, Text)
+}
+
+// Chat turns the messages of a conversation into elements. Frameworks divide a turn differently: LangChain has one
+// message with all tool calls, and the OpenAI Agents SDK has an item for the text and one for each call.
+type Chat struct {
+	Reader
+	elements [][]byte
+	answer   *modelapi.Message // translated, and not yet among the elements: more calls may follow
+}
+
+// Add takes the next message, and returns about how many bytes it adds.
+func (c *Chat) Add(m *session.Message) int {
+	var element []byte
+	var said modelapi.Message
+	var translate bool
+	if _, pushed := NoteOf(m.Metadata); pushed {
+		if element = Of(m, Text); c.Shared {
+			said, translate = readElement(element, c.Shape)
+		}
+	} else if element = Of(m, c.Shape); c.Shape != Text {
+		said = modelapi.Read(modelapi.Stored{
+			Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls, More: m.More,
+		})
+		translate = len(said.Calls)+len(said.Results) > 0
+	}
+	switch {
+	case !translate:
+		c.flush()
+		c.elements = append(c.elements, element)
+	case said.Role == "": // it means nothing to the reader
+	case c.answer != nil && said.Role == modelapi.Assistant && len(said.Results) == 0 && len(c.answer.Calls)+len(said.Calls) > 0:
+		c.answer.Parts = append(c.answer.Parts, said.Parts...)
+		c.answer.Calls = append(c.answer.Calls, said.Calls...)
+	default:
+		c.flush()
+		if c.answer = &said; said.Role != modelapi.Assistant || c.Shape != LangChain {
+			c.flush()
+		}
+	}
+	return len(element) + len(m.ToolCalls) + len(m.More)
+}
+
+// Elements returns the elements of all messages, the oldest first.
+func (c *Chat) Elements() [][]byte {
+	c.flush()
+	return c.elements
+}
+
+func (c *Chat) flush() {
+	switch {
+	case c.answer == nil:
+	case c.Shape == LangChain:
+		c.elements = append(c.elements, langchainMessages(c.answer)...)
+	default:
+		c.elements = append(c.elements, responsesItems(c.answer)...)
+	}
+	c.answer = nil
+}
+
+// readElement reads an element that has the form of the other framework; ok is false for any other element. The message
+// has no role if the reader has no form for it, as for reasoning and for the tools that OpenAI runs itself.
+//
+// The roles that are read here are among those of [rolesIn], which the writer was allowed to say.
+func readElement(element []byte, reader Shape) (m modelapi.Message, ok bool) {
+	var o, data map[string]json.RawMessage
+	if json.Unmarshal(modelapi.Whole(element), &o) != nil {
+		return m, false
+	}
+	kind := stringOf(o["type"])
+	if _, langchain := langchainTypes[kind]; langchain && json.Unmarshal(o["data"], &data) == nil {
+		return readLangChain(kind, data), reader != LangChain
+	}
+	switch role := roleIn(OpenAI, o); {
+	case reader == OpenAI:
+		return m, false
+	case role != "":
+		return modelapi.Read(modelapi.Stored{Role: role, Content: o["content"], ToolCalls: o["tool_calls"]}), true
+	case kind == "function_call", kind == "custom_tool_call":
+		call := modelapi.Call{ID: stringOf(o["call_id"]), Name: stringOf(o["name"]), Arguments: o["arguments"]}
+		if kind == "custom_tool_call" {
+			call.Arguments = encode(map[string]string{"input": stringOf(o["input"])})
+		}
+		return modelapi.Message{Role: modelapi.Assistant, Calls: []modelapi.Call{call}}, true
+	case kind == "function_call_output", kind == "custom_tool_call_output":
+		return modelapi.Read(modelapi.Stored{Role: modelapi.Tool, ToolCallID: stringOf(o["call_id"]), Content: o["output"]}), true
+	}
+	return m, kind != ""
+}
+
+// readLangChain reads the data of a message of LangChain.
+func readLangChain(kind string, data map[string]json.RawMessage) modelapi.Message {
+	role := langchainRoles[kind]
+	switch kind {
+	case "tool":
+		role = modelapi.Tool
+	case "chat", "generic":
+		role = namedRoles[stringOf(data["role"])]
+	}
+	if role == "" {
+		return modelapi.Message{}
+	}
+	m := modelapi.Read(modelapi.Stored{Role: role, ToolCallID: stringOf(data["tool_call_id"]), Content: data["content"]})
+	if role != modelapi.Assistant {
+		return m
+	}
+	for _, member := range []string{"tool_calls", "invalid_tool_calls"} {
+		list, _ := modelapi.Elements(data[member])
+		for _, raw := range list {
+			var call struct {
+				ID, Name string
+				Args     json.RawMessage
+			}
+			// The content of an answer of Anthropic has the same calls once more.
+			if json.Unmarshal(raw, &call) == nil && !slices.ContainsFunc(m.Calls, func(c modelapi.Call) bool { return c.ID != "" && c.ID == call.ID }) {
+				m.Calls = append(m.Calls, modelapi.Call{ID: call.ID, Name: call.Name, Arguments: call.Args})
+			}
+		}
+	}
+	return m
+}
+
+// spoken returns the texts and files of a message, without calls, results and what only one API reads.
+func spoken(role string, parts []modelapi.Part) *modelapi.Step {
+	step := &modelapi.Step{Message: modelapi.Message{Role: role}}
+	for _, p := range parts {
+		if p.Kind == modelapi.Text || p.Kind == modelapi.Refusal || p.Kind == modelapi.Media {
+			step.Parts = append(step.Parts, modelapi.Part{Kind: p.Kind, Text: p.Text, Media: p.Media})
+		}
+	}
+	return step
+}
+
+// contentOf returns parts as the content of a chat completion, which LangChain takes too.
+func contentOf(role string, parts []modelapi.Part) json.RawMessage {
+	if content := spoken(role, parts).Completion().Content; string(content) != "null" {
+		return content
+	}
+	return encode("")
+}
+
+func langchainMessages(m *modelapi.Message) (list [][]byte) {
+	add := func(kind string, data map[string]any) {
+		list = append(list, encode(map[string]any{"type": kind, "data": data}))
+	}
+	for _, r := range m.Results {
+		add("tool", map[string]any{"content": contentOf(modelapi.Tool, r.Parts), "tool_call_id": r.ID})
+	}
+	if len(m.Results) > 0 && len(m.Parts)+len(m.Calls) == 0 {
+		return list
+	}
+	data := map[string]any{"content": contentOf(m.Role, m.Parts)}
+	var calls []map[string]any
+	for _, c := range m.Calls {
+		calls = append(calls, map[string]any{"type": "tool_call", "id": c.ID, "name": c.Name, "args": json.RawMessage(c.ArgumentText())})
+	}
+	if calls != nil {
+		data["tool_calls"] = calls
+	}
+	add(langchainType(m.Role), data)
+	return list
+}
+
+func responsesItems(m *modelapi.Message) (list [][]byte) {
+	for _, r := range m.Results {
+		output := ""
+		for _, item := range modelapi.Write(modelapi.Responses, []modelapi.Step{*spoken(modelapi.Assistant, r.Parts)}).Messages {
+			var said struct{ Content string }
+			if json.Unmarshal(item, &said) == nil {
+				output += said.Content
+			}
+		}
+		list = append(list, encode(map[string]any{"type": "function_call_output", "call_id": r.ID, "output": output}))
+	}
+	said := modelapi.Write(modelapi.Responses, []modelapi.Step{*spoken(m.Role, m.Parts)}).Messages
+	for _, item := range said {
+		list = append(list, item)
+	}
+	for _, c := range m.Calls {
+		list = append(list, encode(map[string]any{"type": "function_call", "call_id": c.ID, "name": c.Name, "arguments": c.ArgumentText()}))
+	}
+	if len(list) == 0 {
+		list = append(list, encode(map[string]any{"role": m.Role, "content": ""}))
+	}
+	return list
+}

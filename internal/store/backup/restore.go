@@ -1,0 +1,133 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// ErrOccupied says that a directory has a store.
+var ErrOccupied = errors.New("there is a store already; move the directory aside, or name another one")
+
+// Restore makes a data directory of a backup, or fills one that has no store. What else is
+// there stays. A store appears only when the backup was read to its end and found whole. For a
+// new node of the cluster it leaves out what is about the old one.
+func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
+	t := &restoring{dir: dir, newNode: newNode, trust: make(map[string][][]byte)}
+	defer func() {
+		if t.db != nil {
+			err = errors.Join(err, t.db.Close())
+		}
+		if t.temp != "" {
+			err = errors.Join(err, os.RemoveAll(t.temp))
+		}
+	}()
+	if c, err = Read(from, t); err != nil {
+		return t.head, c, err
+	}
+	return t.head, c, t.finish()
+}
+
+// restoring writes a store beside the place where it is to be.
+type restoring struct {
+	head       Head
+	dir, place string // data directory; directory of the store
+	newNode    bool
+	temp       string
+	db         *store.Store
+	records    *store.Filler
+	disk       files.Store
+	trust      map[string][][]byte // lines for the files of [trustFiles]
+}
+
+// Begin opens the new store.
+func (t *restoring) Begin(h Head) (err error) {
+	t.head, t.place = h, t.dir
+	if h.Role == "core" {
+		t.place = filepath.Join(t.dir, inventory.CoreStore)
+	}
+	for _, name := range []string{"db", "highwater", "journal-1", identity} {
+		if _, err := os.Lstat(filepath.Join(t.place, name)); !errors.Is(err, os.ErrNotExist) {
+			return fmt.Errorf("%s: %w", t.place, errors.Join(err, ErrOccupied))
+		}
+	}
+	if err := os.MkdirAll(t.place, 0o700); err != nil {
+		return err
+	}
+	if t.temp, err = os.MkdirTemp(t.place, "restoring-"); err != nil {
+		return err
+	}
+	o := store.DefaultOptions(t.temp)
+	if h.Role == "core" {
+		o = store.CoreOptions(t.temp)
+	}
+	o.ReserveBytes = 0 // the disk says when it is full
+	t.disk = files.Store{Dir: filepath.Join(t.temp, "files"), Room: func(int64) error { return nil }}
+	if t.db, err = store.Open(o); err == nil {
+		t.records, err = t.db.Fill()
+	}
+	return err
+}
+
+// identity is the file without which a store counts as copied.
+const identity = "identity"
+
+// leaves reports whether a record is not restored.
+func (t *restoring) leaves(key string) bool {
+	kind, _ := inventory.OfKey(key) // a record of a later release comes back with the ops
+	return kind.Fate != inventory.Restored && (kind.Fate != inventory.Personal || t.newNode)
+}
+
+// Entry takes an entry of the store.
+func (t *restoring) Entry(key, value []byte) error {
+	if t.takesTrust(string(key), value) || t.leaves(string(key)) {
+		return nil
+	}
+	return t.records.Put(session.Entry{Key: key, Value: value})
+}
+
+// File takes a file. It is offered to the core again.
+func (t *restoring) File(f protocol.File, content io.Reader) error {
+	_, _, err := t.disk.Put(f.Space, f.Session, content, math.MaxInt64-1, f.ID)
+	return err
+}
+
+// finish moves the store to its place, all but its identity.
+func (t *restoring) finish() error {
+	err := errors.Join(t.records.End(), t.db.Close())
+	if t.db = nil; err != nil {
+		return err
+	}
+	if err := t.keepTrust(); err != nil { // first: a store without it would let revoked nodes in
+		return err
+	}
+	if err := os.Remove(filepath.Join(t.temp, identity)); err != nil {
+		return err
+	}
+	made, err := os.ReadDir(t.temp)
+	if err != nil {
+		return err
+	}
+	slices.SortStableFunc(made, func(a, b os.DirEntry) int { return strings.Compare(b.Name(), a.Name()) }) // db last
+	for _, e := range made {
+		if err := os.Rename(filepath.Join(t.temp, e.Name()), filepath.Join(t.place, e.Name())); err != nil {
+			return err
+		}
+	}
+	place, err := os.Open(t.place)
+	if err != nil {
+		return err
+	}
+	return errors.Join(place.Sync(), place.Close())
+}

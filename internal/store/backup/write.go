@@ -1,0 +1,111 @@
+package backup
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// Head says what a backup is of.
+type Head struct {
+	Node    string            `json:"node"`
+	Role    string            `json:"role"` // "edge" or "core"
+	Cluster string            `json:"cluster"`
+	Root    string            `json:"root,omitempty"` // names the cluster's root; empty without certificates
+	Program string            `json:"program"`        // version that wrote it
+	At      time.Time         `json:"at"`
+	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
+	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete
+}
+
+// Counts are of what came after the head.
+type Counts struct {
+	Entries int64 `json:"entries"` // of the store
+	Files   int64 `json:"files"`
+	Bytes   int64 `json:"bytes"` // of both
+}
+
+// End is the last record of a backup.
+type End struct {
+	Counts
+	LeftOut []string `json:"left_out,omitempty"` // what was damaged at the node, and could not be fetched again
+}
+
+// maxLeftOut bounds how many things an [End] names.
+const maxLeftOut = 1000
+
+// Write writes a backup of all that save gives it. If that fails, the stream says so.
+func Write(ctx context.Context, to io.Writer, h Head, save func(context.Context, inventory.Backup) error) error {
+	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h}
+	err := save(ctx, w)
+	if w.unnamed > 0 {
+		w.end.LeftOut = append(w.end.LeftOut, fmt.Sprintf("%d more", w.unnamed))
+	}
+	if err == nil {
+		err = w.json(anEnd, "", w.end)
+	} else {
+		err = errors.Join(err, w.put(anErr, nil, []byte(err.Error())))
+	}
+	return errors.Join(err, w.to.Flush())
+}
+
+// writer implements [inventory.Backup].
+type writer struct {
+	recorder
+	ctx     context.Context
+	head    Head
+	end     End
+	unnamed int // things that were left out beyond maxLeftOut
+}
+
+func (w *writer) json(k kind, key string, v any) error {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return w.put(k, []byte(key), text)
+}
+
+func (w *writer) Begin(spaces map[string]string) error {
+	w.head.Spaces = spaces
+	return w.json(aHead, magic, w.head)
+}
+
+func (w *writer) Entry(key, value []byte) error {
+	w.end.Entries++
+	w.end.Bytes += int64(len(key) + len(value))
+	return errors.Join(w.ctx.Err(), w.put(anItem, key, value))
+}
+
+func (w *writer) File(f protocol.File, content io.Reader) error {
+	if err := w.put(aFile, []byte(strings.Join([]string{f.Space, f.Session, f.ID}, "\x00")), nil); err != nil {
+		return err
+	}
+	w.end.Files++
+	for part := make([]byte, partSize); ; {
+		n, err := io.ReadFull(content, part)
+		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+			return err
+		}
+		if err := errors.Join(w.ctx.Err(), w.put(aPart, nil, part[:n])); err != nil || n == 0 {
+			return err
+		}
+		w.end.Bytes += int64(n)
+	}
+}
+
+func (w *writer) LeftOut(what string) {
+	if len(w.end.LeftOut) == maxLeftOut {
+		w.unnamed++
+		return
+	}
+	w.end.LeftOut = append(w.end.LeftOut, what)
+}

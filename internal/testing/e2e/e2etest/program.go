@@ -1,0 +1,72 @@
+package e2etest
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
+)
+
+// Program runs a program beside a cluster of two edges, and fails the test if the
+// program does. It finds the edges in CAUSEWAY_EDGES, and cuts ways by a PUT of
+// {"up": false} to CAUSEWAY_CONTROL: /links/edge-1 is the way from the edge to the
+// core, /doors/edge-1 that from clients to the edge. CAUSEWAY_REDIS has the addresses
+// where the edges serve clients of Redis. reads are the directories whose files the
+// program reads.
+func Program(t *testing.T, reads []string, name string, args ...string) {
+	t.Helper()
+	ProgramBeside(t, 2, reads, name, args...)
+}
+
+// ProgramBeside is [Program] beside another number of edges.
+func ProgramBeside(t *testing.T, count int, reads []string, name string, args ...string) {
+	t.Helper()
+	for _, dir := range reads { // tells go test what the result depends on
+		files, err := os.ReadDir(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range files {
+			if _, err := os.Stat(filepath.Join(dir, file.Name())); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	c, redis := NewRedis(t, count)
+	ways := map[string]*linkproxy.Proxy{}
+	var edges []string
+	for _, s := range c.Sites {
+		door := linkproxy.New("127.0.0.1:0", strings.TrimPrefix(s.URL, "http://"), 1)
+		if err := door.Listen(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		run := Start(door.Run)
+		t.Cleanup(func() { run.End(t) })
+		ways["/links/"+s.Name], ways["/doors/"+s.Name] = s.Proxy, door
+		edges = append(edges, "http://"+door.Addr())
+	}
+	control := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var want struct{ Up bool }
+		way := ways[r.URL.Path]
+		if way == nil || json.NewDecoder(r.Body).Decode(&want) != nil {
+			http.Error(w, "no such way", http.StatusNotFound)
+			return
+		}
+		way.Set(linkproxy.State{Up: want.Up})
+	}))
+	t.Cleanup(control.Close)
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Env = append(os.Environ(), "CAUSEWAY_EDGES="+strings.Join(edges, " "), "CAUSEWAY_CONTROL="+control.URL,
+		"CAUSEWAY_REDIS="+strings.Join(redis, " "), "NO_COLOR=1")
+	out, err := cmd.CombinedOutput()
+	t.Logf("%s", out)
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,30 @@
+package e2etest
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
+)
+
+// redisDatabases is how many numbers SELECT takes, as in a Redis that nobody configured.
+const redisDatabases = 16
+
+// NewRedis is [NewCluster] of edges that serve clients of Redis, and their addresses for these.
+func NewRedis(t testing.TB, edges int) (*Cluster, []string) {
+	t.Helper()
+	c := NewCluster(t, 0)
+	var addresses []string
+	for i := range edges {
+		address := porttest.Address(t)
+		addresses = append(addresses, address)
+		c.AddSiteWith(fmt.Sprintf("edge-%d", i+1), func(cfg *edge.Config) {
+			cfg.Redis.Listen = address
+			for n := 1; n < redisDatabases; n++ {
+				cfg.Redis.Spaces = append(cfg.Redis.Spaces, fmt.Sprintf("db-%d", n))
+			}
+		})
+	}
+	return c, addresses
+}

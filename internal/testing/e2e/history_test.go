@@ -1,0 +1,138 @@
+package e2e
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+// awaitHistoryAway waits until an edge has left out contents. The digest of the space tells, and fetches nothing.
+func awaitHistoryAway(t *testing.T, node string) {
+	t.Helper()
+	e2etest.Await(t, "history to be left out", func() bool {
+		_, code := e2etest.Do(t, "GET", node+"/v1/spaces/default/digest", nil, nil)
+		return code == "history_away"
+	})
+}
+
+// TestHistoryAtTheCore: an edge with a short history leaves out the contents of idle sessions, its own too, and a new
+// one never gets them. Both show them when they are read, and without the core say that they cannot.
+func TestHistoryAtTheCore(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	author := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.Call(t, "POST", author.URL+e2etest.Sessions, map[string]any{"id": "s", "context": map[string]int{"a": 1}}, http.StatusCreated, nil)
+	var said []string
+	for i := range 300 { // more than one answer of the core has
+		said = append(said, string(e2etest.Say(t, author.URL, "s", "user", fmt.Sprint(i, strings.Repeat("x", 2000))).Content))
+	}
+	awaitHistoryAway(t, author.URL)
+	late := c.AddSiteWith("edge-2", shortHistory)
+	e2etest.Await(t, "the new edge to have the space", func() bool { return e2etest.VersionOf(t, late.URL) == e2etest.VersionOf(t, c.CoreURL) })
+	awaitHistoryAway(t, late.URL)
+
+	cutAll(t, c)
+	for _, s := range c.Sites {
+		for _, path := range []string{"/s/messages?tail=true", "/s/messages?view=model", "/s/changes"} {
+			if status, code := e2etest.Do(t, "GET", s.URL+e2etest.Sessions+path, nil, nil); status != http.StatusServiceUnavailable || code != "history_away" {
+				t.Errorf("%s at %s without the core: %d %s, want 503 history_away", path, s.Name, status, code)
+			}
+		}
+		var doc struct{ Context json.RawMessage }
+		if e2etest.Call(t, "GET", s.URL+e2etest.Sessions+"/s", nil, http.StatusOK, &doc); string(doc.Context) != `{"a":1}` {
+			t.Errorf("context at %s: %s", s.Name, doc.Context)
+		}
+		if st := e2etest.StatusOf(t, s.URL); st.InMode("record_damaged") {
+			t.Errorf("%s is degraded: %v", s.Name, st.Degraded)
+		}
+	}
+	said = append(said, string(e2etest.Say(t, late.URL, "s", "user", "without the core").Content))
+
+	for _, s := range c.Sites {
+		s.Cut(true)
+	}
+	e2etest.Await(t, "all to have the last message", func() bool {
+		v := e2etest.VersionOf(t, late.URL)
+		return v == e2etest.VersionOf(t, author.URL) && v == e2etest.VersionOf(t, c.CoreURL) && e2etest.StatusOf(t, late.URL).Link.State == "attached"
+	})
+	var want e2etest.Digest
+	e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &want)
+	var got e2etest.Digest
+	if e2etest.Call(t, "GET", author.URL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &got); got.Digest != want.Digest {
+		t.Errorf("digest %s, at the core %s", got.Digest, want.Digest)
+	}
+	var shown []string
+	for _, m := range e2etest.Messages(t, late.URL, "default", "s") {
+		shown = append(shown, string(m.Content))
+	}
+	if !slices.Equal(shown, said) {
+		t.Errorf("%d messages are shown, which are not the %d that were said", len(shown), len(said))
+	}
+}
+
+func shortHistory(cfg *edge.Config) { cfg.History = config.Duration(time.Second) }
+
+// TestHistoryNeeded: an edge says that it cannot send on when the core is restored to a time before what the edge has
+// left out. It goes on when the core has that again.
+func TestHistoryNeeded(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	c.Converge("default", c.URLs()...)
+	swap := func(keep, restore string) {
+		c.Core.End(t)
+		e2etest.CopyTo(t, keep, c.CoreConfig.Data)
+		if restore != "" {
+			e2etest.Remove(t, c.CoreConfig.Data)
+			e2etest.CopyTo(t, c.CoreConfig.Data, restore)
+		}
+		c.StartCore()
+	}
+	older, newer := t.TempDir()+"/older", t.TempDir()+"/newer"
+	swap(older, "")
+	e2etest.Say(t, s.URL, "s", "user", strings.Repeat("x", 200))
+	awaitHistoryAway(t, s.URL)
+	swap(newer, older)
+	e2etest.Say(t, s.URL, "s", "user", "after the restore")
+	e2etest.Await(t, "the edge to say that it is stuck", func() bool { return e2etest.StatusOf(t, s.URL).InMode("history_needed") })
+
+	swap(t.TempDir()+"/stuck", newer)
+	e2etest.Await(t, "the edge to go on", func() bool {
+		return e2etest.VersionOf(t, s.URL) == e2etest.VersionOf(t, c.CoreURL) && !e2etest.StatusOf(t, s.URL).InMode("history_needed")
+	})
+}
+
+// TestWorkBesideHistory: without the core, a model is shown the newest messages of a session whose older ones are left
+// out. A file that is stored then reaches the core, also after a restart.
+func TestWorkBesideHistory(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	e2etest.Say(t, s.URL, "s", "user", strings.Repeat("x", 200))
+	awaitHistoryAway(t, s.URL)
+	cutAll(t, c)
+	var file struct{ ID string }
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions+"/s/files", "a file", http.StatusCreated, &file)
+	e2etest.Say(t, s.URL, "s", "user", "see "+file.ID)
+	e2etest.Say(t, s.URL, "s", "assistant", "seen") // the message before a page is read too
+	e2etest.Say(t, s.URL, "s", "user", "what is it?")
+	e2etest.Call(t, "GET", s.URL+e2etest.Sessions+"/s/messages?view=model&limit=1", nil, http.StatusOK, nil)
+	s.Run.End(t)
+	c.StartSite(s)
+	s.Cut(true)
+	e2etest.Await(t, "the file to be at the core", func() bool {
+		var list json.RawMessage
+		e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/files", nil, http.StatusOK, &list)
+		return strings.Contains(string(list), file.ID)
+	})
+}

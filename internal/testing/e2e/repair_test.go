@@ -1,0 +1,122 @@
+package e2e
+
+import (
+	"bytes"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/protocol/drive"
+)
+
+// TestCoreRepairsAnEdge: a damaged message comes back from the core without a question that runs into its timeout,
+// whatever the rights and the versions are.
+func TestCoreRepairsAnEdge(t *testing.T) {
+	t.Parallel()
+	// plain gives what starts an edge without a certificate.
+	plain := func(t *testing.T, nats string) func(string) (string, func()) {
+		return func(dir string) (string, func()) {
+			cfg := edge.DefaultConfig()
+			cfg.Node, cfg.Data, cfg.API, cfg.Core = "till", dir, "127.0.0.1:0", []string{"nats://" + nats}
+			e, err := edge.Open(t.Context(), cfg, "test", e2etest.LogOf(t))
+			if err != nil {
+				t.Fatal(err)
+			}
+			run := e2etest.Start(e.Run)
+			end := sync.OnceFunc(func() { run.End(t) })
+			t.Cleanup(end)
+			return "http://" + e.Addr(), end
+		}
+	}
+	t.Run("with a certificate", func(t *testing.T) {
+		t.Parallel()
+		c := e2etest.NewFounded(t, 1)
+		s := c.Sites[0]
+		s.Run.End(t)
+		repairs(t, c.CoreURL, s.Dir, func(string) (string, func()) {
+			c.StartSite(s)
+			return s.URL, func() { s.Run.End(t) }
+		})
+	})
+	t.Run("while moving over", func(t *testing.T) {
+		t.Parallel()
+		c := e2etest.NewFounded(t, 0)
+		repairs(t, c.CoreURL, t.TempDir(), plain(t, c.NATS))
+	})
+	t.Run("released core", func(t *testing.T) {
+		t.Parallel()
+		nats := porttest.Address(t)
+		old, _ := startReleased(t, porttest.Address(t), "core", "--node", "core-1", "--nats", nats,
+			"--cluster", porttest.Address(t))
+		repairs(t, old, t.TempDir(), plain(t, nats))
+	})
+	t.Run("released edge", func(t *testing.T) {
+		t.Parallel()
+		c := e2etest.NewCluster(t, 0)
+		repairs(t, c.CoreURL, t.TempDir(), func(dir string) (string, func()) {
+			return startReleased(t, porttest.Address(t), "edge", "--node", "till", "--core", "nats://"+c.NATS, "--data", dir)
+		})
+	})
+}
+
+// repairs writes a message at the core, damages it at the edge in dir, and reads it there.
+func repairs(t *testing.T, core, dir string, start func(dir string) (url string, end func())) {
+	t.Helper()
+	text := strings.Repeat("some words ", 200)
+	node, end := start(dir)
+	e2etest.Call(t, http.MethodPost, core+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	e2etest.Say(t, core, "s", "user", text)
+	e2etest.Say(t, core, "s", "user", "and on")
+	e2etest.Converge(t, "default", core, node)
+	end()
+	damage(t, dir, text)
+
+	node, _ = start(dir)
+	e2etest.Call(t, http.MethodPost, core+e2etest.Sessions, map[string]any{"id": "later"}, http.StatusCreated, nil)
+	awaitOK(t, node+e2etest.Sessions+"/later", e2etest.Timeout) // the link is up
+	awaitOK(t, node+e2etest.Sessions+"/s/messages", drive.FetchTimeout-time.Second)
+	e2etest.Converge(t, "default", core, node)
+}
+
+// damage changes a bit where a text first stands in the value log of a stopped edge.
+func damage(t *testing.T, dir, text string) {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(dir, "db", "*.vlog")) // the pattern is sound
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if at := bytes.Index(data, []byte(text)); at >= 0 {
+			data[at] ^= 1
+			if err := os.WriteFile(file, data, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			return
+		}
+	}
+	t.Fatalf("no value log of %s has the text", dir)
+}
+
+// awaitOK reads until the answer is 200.
+func awaitOK(t *testing.T, url string, limit time.Duration) {
+	t.Helper()
+	for deadline := time.Now().Add(limit); time.Now().Before(deadline); <-time.After(20 * time.Millisecond) {
+		res, err := http.Get(url)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = res.Body.Close() // nothing is read
+		if res.StatusCode == http.StatusOK {
+			return
+		}
+	}
+	t.Fatalf("%s is not read within %v", url, limit)
+}

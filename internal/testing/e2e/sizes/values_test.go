@@ -1,0 +1,285 @@
+package sizes
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+type object = map[string]any
+
+// long returns a text that is too large for an op.
+func long(word string) string { return strings.Repeat(word+" ", 400_000/(len(word)+1)) }
+
+func open(t *testing.T, node, id string) (url string) {
+	t.Helper()
+	e2etest.Call(t, "POST", node+e2etest.Sessions, object{"id": id}, 201, nil)
+	return node + e2etest.Sessions + "/" + id
+}
+
+// shows fails unless a read gives each of the values, and no reference. It asks again while a file is on its way.
+func shows(t *testing.T, url string, values ...any) {
+	t.Helper()
+	var page json.RawMessage
+	e2etest.Await(t, url, func() bool {
+		status, code := e2etest.Do(t, "GET", url, nil, &page)
+		if status != 200 && status != 0 && code != "file_away" {
+			t.Fatalf("GET %s: %d %s", url, status, code)
+		}
+		return status == 200
+	})
+	for i, value := range values {
+		if want, _ := json.Marshal(value); !strings.Contains(string(page), string(want)) {
+			t.Errorf("%s lacks value %d; it has %d bytes: %.300s", url, i, len(page), page)
+		}
+	}
+	if large.Marked(page) {
+		t.Errorf("%s shows a reference: %.300s", url, page)
+	}
+}
+
+func TestEveryReadGivesLargeValuesBack(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 2)
+	here, there := c.Sites[0].URL, c.Sites[1].URL
+	opened, said, edited, argument, result, outcome, note :=
+		long("opened"), long("said"), long("edited"), long("argument"), long("result"), long("outcome"), long("note")
+	numbers := slices.Repeat([]int{1234567}, 50_000)
+	e2etest.Call(t, "POST", here+e2etest.Sessions, object{"id": "s", "context": object{"first": opened}}, 201, nil)
+	s := here + e2etest.Sessions + "/s"
+	if m := e2etest.Say(t, here, "s", "user", said); string(m.Content) != `"`+said+`"` {
+		t.Errorf("the answer to the write has %.100s", m.Content)
+	}
+	e2etest.Call(t, "PATCH", s+"/messages/"+e2etest.Say(t, here, "s", "user", "short").ID, object{"content": edited}, 200, nil)
+	call := func(id string) object {
+		return object{"id": id, "type": "function", "function": object{"name": "fetch", "arguments": `{"a":"` + argument + `"}`}}
+	}
+	e2etest.Call(t, "POST", s+"/messages", object{"messages": []object{
+		{"role": "assistant", "tool_calls": []object{call("c1"), call("c2")}},
+		{"id": "r1", "role": "tool", "tool_call_id": "c1", "content": result, "metadata": object{"points": numbers}},
+	}}, 201, nil)
+	var claimed struct{ Claim struct{ ID string } }
+	e2etest.Call(t, "POST", s+"/tools/c2/claim", object{"by": "worker"}, 201, &claimed)
+	for range 2 { // the same outcome again is no other one
+		e2etest.Call(t, "POST", s+"/tools/c2/complete", object{"claim": claimed.Claim.ID, "result": outcome}, 200, nil)
+	}
+	e2etest.Call(t, "PATCH", s+"/context", object{"a": object{"note": note, "n": 1}}, 200, nil)
+	c.Converge("default", c.URLs()...)
+
+	arguments := `{"a":"` + argument + `"}`
+	for _, node := range []string{there, here, c.CoreURL} {
+		s := node + e2etest.Sessions + "/s"
+		shows(t, s, opened, note)
+		shows(t, node+e2etest.Sessions, opened, note)
+		shows(t, s+"/messages", said, edited, arguments, result, numbers)
+		shows(t, s+"/messages/r1", result, numbers)
+		shows(t, s+"/messages?view=model&for=anthropic", said, edited, argument, result, outcome)
+		shows(t, s+"/tools/c2", outcome)
+		shows(t, s+"/copy", opened, said, edited, result, outcome, note)
+		shows(t, s+"/changes", opened, said, edited, arguments, result, outcome, note)
+		shows(t, node+"/v1/spaces/default/changes", opened, said, edited, arguments, result, outcome, note)
+	}
+}
+
+func TestAFollowerAtAnotherEdgeGetsTheValue(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 2)
+	open(t, c.Sites[0].URL, "s")
+	c.Converge("default", c.URLs()...)
+	res, err := (&http.Client{Timeout: e2etest.Timeout}).Get(c.Sites[1].URL + e2etest.Sessions + "/s/events")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer res.Body.Close()
+	e2etest.Say(t, c.Sites[0].URL, "s", "user", long("live"))
+	for lines := bufio.NewReader(res.Body); ; {
+		line, err := lines.ReadString('\n')
+		if strings.Contains(line, "file_away") { // a slow machine: the follower asks again
+			shows(t, c.Sites[1].URL+e2etest.Sessions+"/s/changes", long("live"))
+			return
+		}
+		if err != nil || large.Marked([]byte(line)) {
+			t.Fatalf("event %.200s, %v", line, err)
+		}
+		if strings.Contains(line, long("live")) {
+			return
+		}
+	}
+}
+
+func TestPagesOfLargeValuesEndEarlyAndLoseNothing(t *testing.T) {
+	t.Parallel()
+	node := e2etest.NewCluster(t, 0).CoreURL
+	s := open(t, node, "s")
+	const count = 8
+	for i := range count {
+		e2etest.Say(t, node, "s", "user", strings.Repeat(fmt.Sprint(i), 3<<20))
+	}
+	var messages struct {
+		Messages []struct{ ID string }
+		Next     string
+	}
+	if e2etest.Call(t, "GET", s+"/messages", nil, 200, &messages); len(messages.Messages) == count || messages.Next == "" {
+		t.Errorf("a page has %d messages of 3 MiB", len(messages.Messages))
+	}
+	got, pages := "", 0
+	for since := ""; len(got) < count && pages <= count; pages++ {
+		var page struct {
+			Changes []struct{ Message *struct{ Content string } }
+			Next    string
+		}
+		e2etest.Call(t, "GET", node+"/v1/spaces/default/changes?since="+since, nil, 200, &page)
+		for _, c := range page.Changes {
+			if c.Message != nil {
+				got += c.Message.Content[:1]
+			}
+		}
+		since = page.Next
+	}
+	if got != "01234567" || pages < 4 {
+		t.Errorf("%d pages of changes have the messages %s", pages, got)
+	}
+}
+
+func TestDataThatLooksLikeAReferenceStaysData(t *testing.T) {
+	t.Parallel()
+	node := e2etest.NewCluster(t, 0).CoreURL
+	s, secret := open(t, node, "s"), []byte(`"`+long("secret")+`"`)
+	new(large.Packer).Fit(1000, large.Part{JSON: &secret})
+	ref := json.RawMessage(secret)
+	e2etest.Call(t, "POST", s+"/messages", object{"role": "user", "content": ref, "extra": ref}, 201, nil)
+	e2etest.Call(t, "PATCH", s+"/context", object{"a": ref}, 200, nil)
+	e2etest.Call(t, "POST", s+"/context/ops", object{"ops": []object{{"op": "insert", "path": "/b", "value": ref}}}, 200, nil)
+	for url, want := range map[string]int{s: 2, s + "/messages": 2, s + "/changes": 4} {
+		if page := e2etest.Page(t, url); strings.Count(page, string(ref)) != want {
+			t.Errorf("%s gives %s, want %s %d times", url, page, ref, want)
+		}
+	}
+}
+
+func TestRepeatsAndRefusalsLeaveNoFile(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 0)
+	node := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Limits.FileBytes = 1 << 20 }).URL
+	s := open(t, node, "s")
+	for range 2 {
+		if m := e2etest.Say(t, node, "s", "user", long("once"), "Idempotency-Key", "k"); len(m.Content) != len(long("once"))+2 {
+			t.Errorf("the answer has %.100s", m.Content)
+		}
+	}
+	for want, body := range map[string]object{
+		"unknown_parent":    {"role": "user", "content": long("lost"), "parent": "nobody"},
+		"message_too_large": {"role": "user", "content": strings.Repeat("x", 1<<20)},
+	} {
+		if _, code := e2etest.Try(t, s+"/messages", body, nil); code != want {
+			t.Errorf("code %q, want %s", code, want)
+		}
+	}
+	if _, code := e2etest.Do(t, "PATCH", s+"/context", object{"a": strings.Repeat("x", 1<<20)}, nil); code != "too_large" {
+		t.Errorf("code %q for a patch above the limit", code)
+	}
+	if files, messages := e2etest.FilesAt(t, node, "s"), e2etest.Messages(t, node, "default", "s"); len(files) != 1 || len(messages) != 1 {
+		t.Errorf("%d files and %d messages, want one each", len(files), len(messages))
+	}
+}
+
+func TestLevelCoreCoversTheFileAndACutOffEdgeSaysWhatItLacks(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	here := c.AddSiteWith("edge-2", func(cfg *edge.Config) { cfg.CoreTimeout = config.Duration(e2etest.Timeout) }).URL
+	away := c.Sites[0]
+	s := open(t, here, "s")
+	c.Converge("default", c.URLs()...)
+	m := e2etest.Say(t, here, "s", "user", strings.Repeat("x", 4<<20), "Causeway-Durability", "core")
+	if files := e2etest.FilesAt(t, c.CoreURL, "s"); m.Durability != "core" || len(files) != 1 {
+		t.Errorf("level %s, and the core has the files %v", m.Durability, files)
+	}
+	e2etest.Call(t, "PATCH", s+"/context", object{"note": long("note")}, 200, nil)
+	// Not Converge: it reads the changes, which fetches their files.
+	e2etest.Await(t, "the ops to arrive", func() bool { return e2etest.VersionOf(t, away.URL) == e2etest.VersionOf(t, here) })
+	away.Cut(false)
+	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
+	s = away.URL + e2etest.Sessions + "/s"
+	for _, url := range []string{s, s + "/messages", s + "/messages/" + m.ID, s + "/messages?view=model", s + "/copy"} {
+		if status, code := e2etest.Do(t, "GET", url, nil, nil); status != 503 || code != "file_away" {
+			t.Errorf("GET %s: %d %s, want 503 file_away", url, status, code)
+		}
+	}
+	var doc struct {
+		Missing []string `json:"missing_files"`
+	}
+	if e2etest.Call(t, "PATCH", s+"/context", object{"n": 1}, 200, &doc); len(doc.Missing) != 1 {
+		t.Errorf("the answer to a write lacks the files %v, want one", doc.Missing)
+	}
+	away.Cut(true)
+	shows(t, s, long("note"))
+}
+
+func TestReplacedValuesLoseTheirFiles(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	node := c.Sites[0].URL
+	s := open(t, node, "s")
+	e2etest.Call(t, "DELETE", s+"/messages/"+e2etest.Say(t, node, "s", "user", long("redacted")).ID, nil, 200, nil)
+	e2etest.Call(t, "PATCH", s+"/messages/"+e2etest.Say(t, node, "s", "user", long("edited")).ID, object{"content": "short"}, 200, nil)
+	for _, word := range []string{"first", "second", "first"} {
+		e2etest.Call(t, "PATCH", s+"/context", object{"note": long(word)}, 200, nil)
+	}
+	e2etest.Await(t, "the files to be sent", func() bool { return !strings.Contains(e2etest.Page(t, s+"/files"), `"at_core":false`) })
+	for _, node := range c.URLs() {
+		e2etest.Await(t, "one file to be left", func() bool { return len(e2etest.FilesAt(t, node, "s")) == 1 })
+		shows(t, node+e2etest.Sessions+"/s", long("first"))
+		shows(t, node+e2etest.Sessions+"/s/copy", long("first"))
+		if page := e2etest.Page(t, node+"/v1/spaces/default/changes"); strings.Count(page, "missing_files") != 3 {
+			t.Errorf("%d changes say that their value was replaced, want 3", strings.Count(page, "missing_files"))
+		}
+	}
+}
+
+// What an edge writes while the session is cleared elsewhere goes to the next session, and so must its file.
+func TestALateValueOutlivesAClearing(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	away := c.Sites[0]
+	s := open(t, c.CoreURL, "s")
+	c.Converge("default", c.URLs()...)
+	away.Cut(false)
+	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
+	e2etest.Say(t, away.URL, "s", "user", long("late"))
+	e2etest.Call(t, "POST", s+"/clear", nil, 200, nil)
+	away.Cut(true)
+	e2etest.Await(t, "the message to be carried over", func() bool {
+		var doc struct {
+			Count int `json:"message_count"`
+		}
+		status, _ := e2etest.Do(t, "GET", s, nil, &doc)
+		return status == 200 && doc.Count == 1
+	})
+	shows(t, s+"/messages", long("late"))
+}
+
+func TestAnImportOfLargeValuesCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	node := e2etest.NewCluster(t, 0).CoreURL
+	s := node + e2etest.Sessions + "/s"
+	for range 2 {
+		e2etest.Call(t, "POST", s+"/import", object{
+			"session":  object{"op": "far:1"},
+			"messages": []object{{"message": object{"id": "m1", "role": "user", "content": long("said")}, "record": object{}}},
+			"changes":  []object{{"op": "far:2", "set": object{"/note": long("note")}}},
+		}, 200, nil)
+	}
+	shows(t, s+"/copy", long("said"), long("note"))
+	if files := e2etest.FilesAt(t, node, "s"); len(files) != 2 {
+		t.Errorf("%d files, want 2", len(files))
+	}
+}

@@ -1,0 +1,122 @@
+package e2e
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
+)
+
+// Executors at two edges and the core claim each of forty calls at the same
+// moment: one gets it, by the core's word, and all others hear of him. When the
+// link of one edge is cut, it decides by itself and says so, and after the cut
+// both claims are shown.
+func TestToolCallIsClaimedOnce(t *testing.T) {
+	t.Parallel()
+	const calls = 40
+	c := e2etest.NewCluster(t, 2)
+	e2etest.OpenCalls(t, c.CoreURL, "s", calls+2)
+	c.Converge("default", c.URLs()...)
+	for i := range calls {
+		name := fmt.Sprintf("c%d", i)
+		answers := make([]e2etest.Tool, len(c.URLs()))
+		status, codes := make([]int, len(answers)), make([]string, len(answers))
+		var race sync.WaitGroup
+		for j, u := range c.URLs() {
+			race.Go(func() {
+				status[j], codes[j] = e2etest.Try(t, e2etest.ToolURL(u, "s", name, "claim"),
+					map[string]any{"by": fmt.Sprintf("agent-%d", j)}, &answers[j])
+			})
+		}
+		race.Wait()
+		winner := slices.Index(status, 201)
+		if winner < 0 {
+			t.Fatalf("call %s: answers %v, %+v, want one 201", name, status, answers)
+		}
+		for j, s := range status {
+			if j != winner && (s != 409 || codes[j] != "tool_claimed") {
+				t.Fatalf("call %s: answers %v %q, want 409 but for one", name, status, codes)
+			}
+		}
+		won := answers[winner]
+		if won.Claim.Decided != "core" || won.Degraded {
+			t.Errorf("call %s was won by %+v, want it decided by the core", name, won)
+		}
+		if i == 0 {
+			e2etest.Call(t, "POST", e2etest.ToolURL(c.URLs()[winner], "s", name, "complete"),
+				map[string]any{"claim": won.Claim.ID, "result": map[string]any{"paid": true}}, 200, nil)
+		}
+	}
+	c.Converge("default", c.URLs()...)
+	for _, u := range c.URLs() {
+		var done e2etest.Tool
+		e2etest.Call(t, "POST", e2etest.ToolURL(u, "s", "c0", "claim"), map[string]any{"by": "late"}, 200, &done)
+		if done.Status != "done" || string(done.Result) != `{"paid":true}` {
+			t.Errorf("a late executor at %s is told %+v", u, done)
+		}
+	}
+
+	far := c.Sites[1]
+	far.Cut(false)
+	var here, there e2etest.Tool
+	e2etest.Call(t, "POST", e2etest.ToolURL(c.Sites[0].URL, "s", "c40", "claim"), map[string]any{"by": "a"}, 201, &here)
+	e2etest.Call(t, "POST", e2etest.ToolURL(far.URL, "s", "c40", "claim"), map[string]any{"by": "b"}, 202, &there)
+	if there.Claim.Decided != "local" || there.Fallback == "" || !there.Degraded {
+		t.Errorf("behind the cut: %+v", there)
+	}
+	e2etest.Call(t, "POST", e2etest.ToolURL(far.URL, "s", "c41", "claim"), map[string]any{"by": "b", "fallback": false},
+		503, nil)
+	far.Cut(true)
+	c.Converge("default", c.URLs()...)
+	for _, u := range c.URLs() {
+		var both e2etest.Tool
+		e2etest.Call(t, "GET", u+e2etest.Sessions+"/s/tools/c40", nil, 200, &both)
+		if both.Claim.By != "a" || len(both.Others) != 1 || both.Others[0].By != "b" {
+			t.Errorf("after the cut %s shows %+v, want both claims", u, both)
+		}
+		var doc struct{ Conflicts []struct{ Kind string } }
+		e2etest.Call(t, "GET", u+e2etest.Sessions+"/s", nil, 200, &doc)
+		if len(doc.Conflicts) != 1 || doc.Conflicts[0].Kind != "tool" {
+			t.Errorf("conflicts at %s: %+v, want that of the tool call", u, doc.Conflicts)
+		}
+	}
+	e2etest.StrictEverywhere(t, "s", c.URLs()...)
+}
+
+// A claim that asks the core over a link that has gone silent waits for a second,
+// and keeps nobody else from writing, although one write is carried out at a time.
+func TestClaimKeepsNobodyOut(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	s := c.Sites[0]
+	s.Run.End(t)
+	s.Config.CoreTimeout = config.Duration(time.Second)
+	s.Config.Limits.Writes, s.Config.Limits.MaxWait = 1, config.Duration(300*time.Millisecond)
+	c.StartSite(s)
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	c.Converge("default", c.URLs()...)
+	s.Proxy.Set(linkproxy.State{Up: true, Hold: linkproxy.Both})
+	claimed := make(chan e2etest.Tool, 1)
+	go func() {
+		var got e2etest.Tool
+		_, _ = e2etest.Try(t, e2etest.ToolURL(s.URL, "s", "-", "claim"),
+			map[string]any{"by": "a", "tool": "pay", "arguments": 1}, &got)
+		claimed <- got
+	}()
+	for {
+		select {
+		case got := <-claimed:
+			if got.Fallback != "core_timeout" || got.Claim.Decided != "local" {
+				t.Errorf("the claim got %+v, want it decided here after its time", got)
+			}
+			return
+		default:
+			e2etest.Say(t, s.URL, "s", "user", "meanwhile")
+		}
+	}
+}
