@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -15,74 +16,32 @@ import (
 
 const modulePath = "github.com/causeway-sync/causeway"
 
-// layers gives each family of packages its height. A package belongs to the
-// longest entry that its path begins with. It may import its own family and
-// what is strictly lower, so packages of one height do not know each other.
-var layers = map[string]int{
-	"vclock":                           0,
-	"clocksync":                        0,
-	"internal/format/rawjson":          0,
-	"conflict":                         10,
-	"internal/format/modelapi":         10, // how messages look in the requests of models
-	"internal/format/large":            10, // values that lie in files
-	"internal/format/wire":             10, // how messages are written as bytes
-	"session":                          20,
-	"client":                           30, // for programs outside: it brings nothing but the types of sessions
-	"client/js":                        30, // text only
-	"protocol":                         30,
-	"protocol/live":                    35,
-	"protocol/peers":                   35,
-	"protocol/replica":                 40,
-	"protocol/drive":                   45,
-	"internal/store/kv":                25, // follows session
-	"internal/sync/ahead":              47, // follows protocol/drive
-	"internal/run/config":              50,
-	"internal/api/console":             50, // text only
-	"internal/run/inorder":             50,
-	"internal/run/lifecycle":           50,
-	"internal/sync/loop":               50,
-	"internal/testing/purity":          50,
-	"internal/service/refusal":         45, // follows protocol/live
-	"internal/auth/token":              40,
-	"internal/auth/audit":              46, // follows token
-	"internal/auth/tokenwatch":         46,
-	"internal/service/intake":          50,
-	"internal/service/limits":          47, // follows refusal
-	"internal/auth/credentials":        53, // follows trust
-	"internal/auth/secret":             55, // follows credentials
-	"internal/service":                 57, // follows loop and intake
-	"internal/store/inventory":         58, // follows service
-	"internal/run/telemetry":           50,
-	"internal/format/redislist":        25, // follows session; the permission check reads it too
-	"internal/rollout":                 30, // follows session
-	"internal/rollout/fedavg":          10,
-	"internal/auth/trust":              40, // follows protocol/peers
-	"clocksync/source":                 60,
-	"internal":                         60, // adapters: store, httpapi, gossip
-	"internal/cluster/link":            65, // follows gossip
-	"internal/store/backup":            65, // copies what store and files keep
-	"internal/api/httpapi/httpapitest": 65, // a service over a store in memory
-	"internal/api/mcpserver":           65, // calls httpapi as clients do
-	"internal/tool/load":               65, // speaks through httpraw and wsraw
-	"internal/node":                    70,
-	"internal/front":                   75, // puts the ways in before a node
-	"sim":                              80,
-	"edge":                             80,
-	"core":                             80,
-	"sim/live":                         90,
-	"examples/chat":                    95, // causeway dev serves it
-	"cmd":                              100,
-	"examples":                         100,
-	"integrations":                     100,
-	"internal/tool/bench":              100,
-	"internal/testing/e2e":             100, // runs whole clusters
+// layers lists the folders of each layer, from the bottom up. A package belongs to the longest folder that holds it. It may
+// import its own layer and the layers below.
+var layers = []struct {
+	name    string
+	folders []string
+}{
+	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout"}},
+	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run"}},
+	{"node and APIs", []string{"internal/node", "internal/api"}},
+	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
+	{"programs", []string{"cmd", "examples", "integrations", "sim/live", "internal/tool", "internal/testing"}},
 }
 
-// pure names the packages that do no IO.
+// apart lists folders of one layer that must not import each other. The APIs reach the node only through the guard of
+// internal/service, and the simulator runs no real node.
+var apart = [][]string{{"internal/node", "internal/api"}, {"edge", "core", "sim"}}
+
+// pure names the packages that do no IO. They import only each other.
 var pure = []string{
-	"vclock", "clocksync", "conflict", "session", "protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive", "sim/netem",
-	"internal/sync/ahead", "internal/sync/loop", "internal/service/intake", "internal/service/refusal", "internal/rollout", "internal/rollout/fedavg", "internal/format/chatfile", "internal/format/modelapi",
-	"internal/format/large", "internal/format/redislist", "internal/auth/token", "internal/auth/trust", "internal/format/wire", "internal/format/rawjson", "internal/store/kv", "internal/store/journal",
+	"vclock", "clocksync", "conflict", "conflict/text", "session", "sim/netem",
+	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
+	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
+	"internal/format/redislist", "internal/format/wire",
+	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop",
+	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
+	"internal/store/kv", "internal/store/journal",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds
@@ -93,7 +52,7 @@ var homes = map[string][]string{
 	"github.com/beevik/ntp":           {"clocksync/source"},
 	"golang.org/x/net":                {"internal/front", "internal/cluster/link"},
 	"golang.org/x/time":               {"internal/service/intake", "internal/cluster/link"},
-	"github.com/nats-io":              {"internal/cluster/link", "core", "internal/tool/bench", "internal/tool/feed"},
+	"github.com/nats-io":              {"internal/cluster", "core", "internal/tool/bench", "internal/tool/feed"},
 	"github.com/lxzan/gws":            {"internal/api/httpapi", "internal/cluster/link"},
 	"github.com/golang-jwt/jwt":       {"internal/auth/token"},
 	"github.com/go-jose":              {"internal/auth/token"},
@@ -103,12 +62,8 @@ var homes = map[string][]string{
 	"github.com/standard-webhooks":    {"internal/tool/feed"},
 }
 
-// waysIn are the packages that speak to clients. Only they and what is above internal/node may import them, so the
-// node does not depend on them, not even indirectly.
-var waysIn = []string{"internal/api/httpapi", "internal/api/redisapi", "internal/api/mcpserver"}
-
-// CheckDirection fails t for every import in the module that points up or
-// sideways, for every third-party package outside its home, and for every
+// CheckDirection fails t for every import in the module that breaks the
+// layers, for every third-party package outside its home, and for every
 // impurity of a pure package, also one without a TestPure. Test files may
 // import what they like.
 func CheckDirection(t *testing.T) {
@@ -220,40 +175,36 @@ func judge(dir, path string) string {
 	if !ours {
 		return ""
 	}
-	home, known := family(dir)
-	if !known {
-		return fmt.Sprintf("package %s has no place in the layers of internal/testing/purity", dir)
-	}
-	target, known := family(to)
+	from, height := folderOf(dir)
+	target, targetHeight := folderOf(to)
 	switch {
-	case !known:
-		return fmt.Sprintf("package %s has no place in the layers of internal/testing/purity", to)
-	case belowAny(to, waysIn) && !belowAny(dir, waysIn) && layers[home] <= layers["internal/node"]:
-		return fmt.Sprintf("import of %s: the node and what is below it know only internal/service", to)
-	case dir == to || (home == target && (home != "internal" || adapter(dir) == adapter(to))):
-		return ""
-	case layers[target] >= layers[home]:
-		return fmt.Sprintf("import of %s points up or sideways: %s is not below %s", to, target, home)
+	case from == "":
+		return fmt.Sprintf("package %s is in no layer", dir)
+	case target == "":
+		return fmt.Sprintf("package %s is in no layer", to)
+	case targetHeight > height:
+		return fmt.Sprintf("import of %s points up, from layer %q to layer %q", to, layers[height].name, layers[targetHeight].name)
+	case slices.Contains(pure, dir) && !slices.Contains(pure, to):
+		return fmt.Sprintf("import of %s in a pure package", to)
+	}
+	for _, folders := range apart {
+		if from != target && slices.Contains(folders, from) && slices.Contains(folders, target) {
+			return fmt.Sprintf("import of %s: %s and %s must not import each other", to, from, target)
+		}
 	}
 	return ""
 }
 
-// family returns the longest entry of layers that dir is or lies below.
-func family(dir string) (string, bool) {
-	for at := dir; ; at = at[:strings.LastIndexByte(at, '/')] {
-		if _, ok := layers[at]; ok {
-			return at, true
-		}
-		if !strings.Contains(at, "/") {
-			return "", false
+// folderOf returns the longest folder of layers that holds dir, and the index of its layer. The folder is empty if there is none.
+func folderOf(dir string) (folder string, height int) {
+	for i, layer := range layers {
+		for _, f := range layer.folders {
+			if below(dir, f) && len(f) > len(folder) {
+				folder, height = f, i
+			}
 		}
 	}
-}
-
-// adapter returns the first two elements of a path below internal.
-func adapter(dir string) string {
-	parts := strings.SplitN(dir, "/", 3)
-	return strings.Join(parts[:min(2, len(parts))], "/")
+	return folder, height
 }
 
 func below(path, top string) bool {

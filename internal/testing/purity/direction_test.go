@@ -21,17 +21,11 @@ func TestJudge(t *testing.T) {
 	}{
 		{"conflict", modulePath + "/vclock", false},
 		{"conflict/text", modulePath + "/conflict", false},
-		{"vclock", modulePath + "/conflict", true},
-		{"vclock", modulePath + "/clocksync", true},
-		{"clocksync", modulePath + "/vclock", true},
 		{"clocksync/source", modulePath + "/clocksync", false},
 		{"clocksync", modulePath + "/clocksync/source", true},
 		{"session", modulePath + "/conflict", false},
-		{"session", modulePath + "/protocol", true},
-		{"protocol", modulePath + "/protocol/replica", true},
 		{"protocol/replica", modulePath + "/protocol", false},
 		{"protocol/replica", modulePath + "/internal/store", true},
-		{"protocol/replica", modulePath + "/protocol/drive", true},
 		{"protocol/drive", modulePath + "/protocol/replica", false},
 		{"protocol/drive", modulePath + "/internal/node", true},
 		{"internal/store", modulePath + "/internal/api/httpapi", true},
@@ -45,6 +39,10 @@ func TestJudge(t *testing.T) {
 		{"internal/node", modulePath + "/internal/service", false},
 		{"internal/front", modulePath + "/internal/api/httpapi", false},
 		{"internal/api/httpapi", modulePath + "/internal/node", true},
+		{"internal/sync/loop", modulePath + "/internal/store", true},
+		{"internal/sync/loop", modulePath + "/internal/store/kv", false},
+		{"client", modulePath + "/internal/service", true},
+		{"core", modulePath + "/internal/tool/load", true},
 		{"edge", modulePath + "/core", true},
 		{"core", modulePath + "/edge", true},
 		{"core", modulePath + "/core/console", false},
@@ -71,7 +69,7 @@ func TestMisdirectedReadsSource(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	for name, source := range map[string]string{
-		"vclock/a.go":          "package vclock\nimport _ \"" + modulePath + "/session\"\n",
+		"vclock/a.go":          "package vclock\nimport _ \"" + modulePath + "/core\"\n",
 		"vclock/a_test.go":     "package vclock\nimport _ \"" + modulePath + "/edge\"\n",
 		"vclock/testdata/b.go": "package x\nimport _ \"" + modulePath + "/edge\"\n",
 	} {
@@ -84,7 +82,7 @@ func TestMisdirectedReadsSource(t *testing.T) {
 		}
 	}
 	got, err := misdirected(root)
-	if err != nil || len(got) != 1 || !strings.Contains(got[0], "session points up") {
-		t.Errorf("misdirected = %q, %v, want the one import of session", got, err)
+	if err != nil || len(got) != 1 || !strings.Contains(got[0], "core points up") {
+		t.Errorf("misdirected = %q, %v, want the one import of core", got, err)
 	}
 }
