@@ -37,14 +37,15 @@ func modelIsTold(t *testing.T, node, id string) (lines []string) {
 	}
 	e2etest.Call(t, "GET", node+e2etest.Sessions+"/"+id+"/messages?view=model&for=openai&tokens=1000000", nil, 200, &page)
 	for _, m := range page.Messages {
-		line := m.Role + ":"
+		var line strings.Builder
+		line.WriteString(m.Role + ":")
 		if m.Content != nil {
-			line += fmt.Sprint(" ", m.Content)
+			line.WriteString(fmt.Sprint(" ", m.Content))
 		}
 		for _, c := range m.ToolCalls {
-			line += " " + c.Function.Name + c.Function.Arguments
+			line.WriteString(" " + c.Function.Name + c.Function.Arguments)
 		}
-		lines = append(lines, line)
+		lines = append(lines, line.String())
 	}
 	return lines
 }

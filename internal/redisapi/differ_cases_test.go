@@ -145,10 +145,11 @@ func TestDocumentedCommands(t *testing.T) {
 		}
 		groups[group[1]] = append(groups[group[1]], "`"+strings.ToUpper(name)+"`")
 	}
-	table := "| Group | Commands |\n|---|---|\n"
+	var table strings.Builder
+	table.WriteString("| Group | Commands |\n|---|---|\n")
 	for _, one := range titles {
 		group, title, _ := strings.Cut(one, ":")
-		table += "| " + title + " | " + strings.Join(groups[group], " ") + " |\n"
+		table.WriteString("| " + title + " | " + strings.Join(groups[group], " ") + " |\n")
 		delete(groups, group)
 	}
 	text, err := os.ReadFile(page)
@@ -158,10 +159,10 @@ func TestDocumentedCommands(t *testing.T) {
 	old := regexp.MustCompile(`\| Group \| Commands \|\n(\|.*\n)*`).Find(text)
 	switch {
 	case old != nil && os.Getenv("UPDATE") != "":
-		if err := os.WriteFile(page, bytes.Replace(text, old, []byte(table), 1), 0o644); err != nil {
+		if err := os.WriteFile(page, bytes.Replace(text, old, []byte(table.String()), 1), 0o644); err != nil {
 			t.Fatal(err)
 		}
-	case string(old) != table:
+	case string(old) != table.String():
 		t.Errorf("the commands in %s are not those of the code: run UPDATE=1 go test ./internal/redisapi -run TestDocumentedCommands", page)
 	}
 }

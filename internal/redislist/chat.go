@@ -3,6 +3,7 @@ package redislist
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/internal/modelapi"
 	"github.com/causeway-sync/causeway/session"
@@ -190,14 +191,14 @@ func langchainMessages(m *modelapi.Message) (list [][]byte) {
 
 func responsesItems(m *modelapi.Message) (list [][]byte) {
 	for _, r := range m.Results {
-		output := ""
+		var output strings.Builder
 		for _, item := range modelapi.Write(modelapi.Responses, []modelapi.Step{*spoken(modelapi.Assistant, r.Parts)}).Messages {
 			var said struct{ Content string }
 			if json.Unmarshal(item, &said) == nil {
-				output += said.Content
+				output.WriteString(said.Content)
 			}
 		}
-		list = append(list, encode(map[string]any{"type": "function_call_output", "call_id": r.ID, "output": output}))
+		list = append(list, encode(map[string]any{"type": "function_call_output", "call_id": r.ID, "output": output.String()}))
 	}
 	said := modelapi.Write(modelapi.Responses, []modelapi.Step{*spoken(m.Role, m.Parts)}).Messages
 	for _, item := range said {
