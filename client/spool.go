@@ -69,7 +69,7 @@ func (s *spool) read() ([]letter, error) {
 		}
 		queue = append(queue, l)
 	}
-	slices.SortStableFunc(queue, func(a, b letter) int { return cmp.Compare(a.Number, b.Number) })
+	slices.SortFunc(queue, func(a, b letter) int { return cmp.Compare(a.Number, b.Number) })
 	return queue, nil
 }
 

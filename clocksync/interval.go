@@ -50,7 +50,7 @@ func meet(all []Interval, need int) (found Interval, ok bool) {
 	for _, i := range all {
 		edges = append(edges, edge{i.Lo, false}, edge{i.Hi, true})
 	}
-	slices.SortStableFunc(edges, func(a, b edge) int { // beginnings first: touching is agreeing
+	slices.SortFunc(edges, func(a, b edge) int { // beginnings first: touching is agreeing
 		return cmp.Or(cmp.Compare(a.at, b.at), compareBool(a.end, b.end))
 	})
 	depth := 0

@@ -142,7 +142,7 @@ func (r *reports) status(self string, attached map[string]bool, now time.Time) [
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	list := make([]service.EdgeStatus, 0, len(r.heard))
-	for _, name := range slices.Sorted(maps.Keys(r.heard)) { // sorting what is listed takes 20 KB of code
+	for _, name := range slices.Sorted(maps.Keys(r.heard)) {
 		h := r.heard[name]
 		e := service.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
 			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}

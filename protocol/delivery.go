@@ -163,7 +163,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 		}
 	}
 	answer.Unlisted = min(len(states)-len(answer.Spaces)+in.Partial, MaxCount)
-	slices.SortStableFunc(answer.Spaces, func(s, t SpaceState) int { return strings.Compare(s.Space, t.Space) })
+	slices.SortFunc(answer.Spaces, func(s, t SpaceState) int { return strings.Compare(s.Space, t.Space) })
 	out.send(ToNode, a.node, answer)
 	if c.cutOff {
 		out.send(ToNode, a.node, c.heartbeat(a))

@@ -206,7 +206,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 		}
 	}
 	a.Spaces = e.withUnconfirmed(a.Spaces, others)
-	slices.SortStableFunc(a.Spaces, func(s, t SpaceHeads) int { return strings.Compare(s.Space, t.Space) })
+	slices.SortFunc(a.Spaces, func(s, t SpaceHeads) int { return strings.Compare(s.Space, t.Space) })
 	if e.down.written, e.down.untold = 0, len(left) > 0; len(left) > 0 {
 		out.fact(SpacesLeftOut{Spaces: left})
 	}

@@ -313,7 +313,7 @@ func (t *network) measured() []Rate {
 		}
 		list = append(list, r)
 	}
-	slices.SortStableFunc(list, func(a, b Rate) int {
+	slices.SortFunc(list, func(a, b Rate) int {
 		return cmp.Or(cmp.Compare(a.What, b.What), cmp.Compare(a.Nominal, b.Nominal), cmp.Compare(a.Drawn, b.Drawn))
 	})
 	return list

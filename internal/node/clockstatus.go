@@ -51,7 +51,7 @@ func (n *Node) edgeClockStatus() []service.EdgeClock {
 		list = append(list, c)
 	}
 	n.mu.Unlock()
-	slices.SortStableFunc(list, func(a, b service.EdgeClock) int { return cmp.Compare(a.Node, b.Node) })
+	slices.SortFunc(list, func(a, b service.EdgeClock) int { return cmp.Compare(a.Node, b.Node) })
 	var wrong []string
 	for _, c := range list {
 		if c.Alarm != "" {

@@ -14,7 +14,7 @@ func compareRooms(a, b Room) int {
 	return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Session, b.Session))
 }
 
-func sortRooms(list []Room) { slices.SortStableFunc(list, compareRooms) }
+func sortRooms(list []Room) { slices.SortFunc(list, compareRooms) }
 
 func sortSignals(list []Signal) {
 	slices.SortStableFunc(list, func(a, b Signal) int {

@@ -281,7 +281,7 @@ func (b *Book) Members(now time.Time) []Member {
 		}
 		out = append(out, m)
 	}
-	slices.SortStableFunc(out, func(a, b Member) int {
+	slices.SortFunc(out, func(a, b Member) int {
 		if a.Role != b.Role {
 			return strings.Compare(a.Role, b.Role) // "core" before "edge"
 		}

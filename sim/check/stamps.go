@@ -204,7 +204,7 @@ func (t *stampTable) judgeNodes(j *judge) {
 	for name := range byPlace {
 		names = append(names, name)
 	}
-	slices.SortStableFunc(names, func(a, b anchored) int {
+	slices.SortFunc(names, func(a, b anchored) int {
 		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.anchors, b.anchors))
 	})
 	for _, name := range names {

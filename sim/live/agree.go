@@ -199,7 +199,7 @@ func (r *run) finals(ctx context.Context, digests map[[2]string]digest) ([]check
 		}
 		list = append(list, f)
 	}
-	slices.SortStableFunc(list, func(a, b check.Final) int { return strings.Compare(a.Node, b.Node) })
+	slices.SortFunc(list, func(a, b check.Final) int { return strings.Compare(a.Node, b.Node) })
 	return list, nil
 }
 

@@ -363,7 +363,7 @@ func exists(path string) bool {
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 func sortedPairs(m map[[2]string]check.Sample) [][2]string {
-	return slices.SortedStableFunc(maps.Keys(m), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
+	return slices.SortedFunc(maps.Keys(m), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) })
 }
 
 func sortResets(list []check.Reset) {

@@ -73,7 +73,7 @@ func storiesOf(r *sim.Result, problems []problem) (out []json.RawMessage, left i
 	for p := range calls {
 		order = append(order, p)
 	}
-	slices.SortStableFunc(order, func(a, b place) int {
+	slices.SortFunc(order, func(a, b place) int {
 		return cmp.Or(cmp.Compare(broken[b.String()], broken[a.String()]), cmp.Compare(len(calls[b]), len(calls[a])),
 			cmp.Compare(a.space, b.space), cmp.Compare(a.session, b.session))
 	})
@@ -175,7 +175,7 @@ func (h *holders) columns(p place, ids []int) (nodes []string, more int) {
 	for i, n := range h.r.Plan.Nodes {
 		rank[n.Name] = i
 	}
-	slices.SortStableFunc(nodes, func(a, b string) int { return cmp.Compare(rank[a], rank[b]) })
+	slices.SortFunc(nodes, func(a, b string) int { return cmp.Compare(rank[a], rank[b]) })
 	return nodes, more
 }
 

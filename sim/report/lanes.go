@@ -50,7 +50,7 @@ func lanesOf(r *sim.Result, problems []problem) []lane {
 			others = append(others, lane{Name: name, Role: "other"})
 		}
 	}
-	slices.SortStableFunc(others, func(a, b lane) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(others, func(a, b lane) int { return cmp.Compare(a.Name, b.Name) })
 	all := slices.Concat(cores, edges)
 	for _, l := range slices.Backward(others) {
 		all = besideItsNode(all, l, len(cores))

@@ -34,7 +34,7 @@ type count struct{ Name, Times string }
 
 // factsOf lists the facts, the most frequent first.
 func factsOf(r *sim.Result) []count {
-	names := slices.SortedStableFunc(maps.Keys(r.Facts), func(a, b string) int {
+	names := slices.SortedFunc(maps.Keys(r.Facts), func(a, b string) int {
 		return cmp.Or(cmp.Compare(r.Facts[b], r.Facts[a]), strings.Compare(a, b))
 	})
 	out := make([]count, 0, len(names))

@@ -86,7 +86,7 @@ func FormatGrants(grants []Grant) string {
 // sorted checks grants and puts them in order.
 func sorted(grants []Grant) ([]Grant, error) {
 	grants = slices.Clone(grants)
-	slices.SortStableFunc(grants, func(a, b Grant) int { return strings.Compare(a.Space, b.Space) })
+	slices.SortFunc(grants, func(a, b Grant) int { return strings.Compare(a.Space, b.Space) })
 	for i, g := range grants {
 		switch {
 		case g.Space != Every && !session.ValidName(g.Space):

@@ -119,7 +119,7 @@ func (c Config) Validate() error {
 	if c.MaxPingsOut < 1 {
 		bad("pings out: got %d, want at least 1", c.MaxPingsOut)
 	}
-	slices.SortStableFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
+	slices.SortFunc(errs, func(a, b error) int { return strings.Compare(a.Error(), b.Error()) })
 	return errors.Join(errs...)
 }
 

@@ -157,7 +157,7 @@ func (b *Buckets) forget(at time.Time, s Scope) {
 		}
 		left = append(left, user{name, k.used})
 	}
-	slices.SortStableFunc(left, func(a, b user) int { return cmp.Or(a.used.Compare(b.used), cmp.Compare(a.name, b.name)) })
+	slices.SortFunc(left, func(a, b user) int { return cmp.Or(a.used.Compare(b.used), cmp.Compare(a.name, b.name)) })
 	for _, u := range left[:max(len(left)-(MaxBuckets-MaxBuckets/8), 0)] {
 		delete(b.of[s], u.name)
 	}
