@@ -1,24 +1,7 @@
 # causeway: what people and CI run. `make` alone lists the targets.
 GO      ?= go
 BIN     := bin/causeway
-LDFLAGS := -s -w -funcalign=4
-# Code whose speed is of no matter is not inlined: with the line above that makes the binary 2 MB smaller.
-COLD := github.com/causeway-sync/causeway/cmd/... \
-  $(addprefix github.com/causeway-sync/causeway/,client clocksync/... conflict/text/trace core edge examples/... protocol/drive protocol/peers sim/...) \
-  $(addprefix github.com/causeway-sync/causeway/internal/,ahead backup chatfile config console credentials fedavg feed files gossip link \
-    lifecycle linkproxy load mcpserver node resurrected rollout secret telemetry token trust) \
-  $(addprefix github.com/,beevik/... danielgtaylor/... dgraph-io/badger/v4/pb goccy/... golang-jwt/... google/jsonschema-go/... hashicorp/... \
-    miekg/... modelcontextprotocol/... nats-io/jwt/... nats-io/nats-server/v2/conf nats-io/nats.go/jetstream segmentio/... twmb/... yosida95/...) \
-  $(addprefix github.com/nats-io/,nats-server/v2/internal/ldap nats-server/v2/logger nats-server/v2/server/certidp nkeys) \
-  google.golang.org/protobuf/... maragu.dev/... \
-  archive/... crypto/ecdsa crypto/internal/fips140/ecdsa crypto/internal/fips140/rsa crypto/rsa crypto/tls crypto/x509/... \
-  encoding/asn1 encoding/csv encoding/gob encoding/xml expvar flag go/... html/template \
-  internal/profile log/... math/big mime/... net net/http/pprof net/rpc os/exec regexp/... runtime/pprof text/template/... \
-  crypto/ecdh crypto/elliptic crypto/hpke crypto/internal/fips140/bigmod encoding/pem html net/netip os os/user path/filepath text/tabwriter \
-  vendor/golang.org/x/net/dns/... vendor/golang.org/x/net/idna vendor/golang.org/x/net/http/httpproxy vendor/golang.org/x/text/... \
-  golang.org/x/crypto/... github.com/dgraph-io/ristretto/v2 crypto/internal/fips140/mlkem vendor/golang.org/x/crypto/cryptobyte
-# A node serves HTTP/1.1 only, and all that it calls speak that too: HTTP/2 would add 0.5 MB.
-RELEASE := -trimpath -tags nethttpomithttp2 -ldflags '$(LDFLAGS)' $(foreach p,$(COLD),-gcflags=$(p)=-l)
+RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)

@@ -10,7 +10,12 @@
 // networks answer anything with 200.
 package js
 
-import _ "embed"
+import (
+	"bytes"
+	"compress/gzip"
+	_ "embed"
+	"errors"
+)
 
 // Source is causeway.js, a module without dependencies.
 //
@@ -18,6 +23,18 @@ import _ "embed"
 var Source []byte
 
 // Packed is [Source] as gzip has it, for programs that serve it so.
-//
-//go:embed causeway.js.gz
-var Packed []byte
+var Packed = compress(Source)
+
+// compress uses the fastest level, because it runs at the start of every program that imports this package.
+func compress(text []byte) []byte {
+	var out bytes.Buffer
+	w, err := gzip.NewWriterLevel(&out, gzip.BestSpeed)
+	if err == nil {
+		_, err = w.Write(text)
+		err = errors.Join(err, w.Close())
+	}
+	if err != nil {
+		panic("js: compress in memory: " + err.Error())
+	}
+	return out.Bytes()
+}

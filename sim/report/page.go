@@ -8,9 +8,7 @@ import (
 	h "maragu.dev/gomponents/html"
 )
 
-// page is what the report shows. It is written by code and not by a template:
-// templates look methods up by name, for which the linker keeps every method of
-// every library, 4 MB of the binary that runs at the edge.
+// page is what the report shows.
 type page struct {
 	Style      string
 	Script     string

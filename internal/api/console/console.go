@@ -1,21 +1,22 @@
-// Package console has the pages that each node shows to people, packed as they
-// are sent. They use the API like any client. `UPDATE=1 go test ./internal/api/console`
-// packs them again after a change.
+// Package console has the pages that each node shows to people. They use the API like any client.
+//
+// page/modes.json explains the degraded modes in the words of the docs. After a change to those,
+// `UPDATE=1 go test ./internal/api/console` makes the file again.
 package console
 
 import (
 	"bytes"
 	"compress/gzip"
 	"embed"
-	"fmt"
-	"io"
+	"errors"
 	"path"
+	"sync"
 
 	"github.com/causeway-sync/causeway/client/js"
 )
 
-//go:embed packed
-var packed embed.FS
+//go:embed page
+var page embed.FS
 
 // media has the types of the files, by the end of their names.
 var media = map[string]string{
@@ -23,20 +24,39 @@ var media = map[string]string{
 	".json": "application/json",
 }
 
-// File gives a file as gzip has it, and its media type. ok is false if there is none.
-func File(name string) (content []byte, mediaType string, ok bool) {
-	if name == "causeway.js" {
-		return js.Packed, media[".js"], true
-	}
-	content, err := packed.ReadFile("packed/" + name + ".gz")
-	return content, media[path.Ext(name)], err == nil
+// File is a file of the console.
+type File struct {
+	Media   string
+	Content []byte
+	Gzipped []byte
 }
 
-// Unpack gives what was packed.
-func Unpack(content []byte) ([]byte, error) {
-	r, err := gzip.NewReader(bytes.NewReader(content))
-	if err != nil {
-		return nil, fmt.Errorf("unpack: %w", err)
+// Find returns the named file. ok is false if there is none.
+func Find(name string) (f File, ok bool) {
+	f, ok = files()[name]
+	return f, ok
+}
+
+// files reads and compresses the console when it is first asked for.
+var files = sync.OnceValue(func() map[string]File {
+	all := map[string]File{"causeway.js": {media[".js"], js.Source, js.Packed}}
+	entries, err := page.ReadDir("page")
+	must(err)
+	for _, entry := range entries {
+		content, err := page.ReadFile("page/" + entry.Name())
+		must(err)
+		var gzipped bytes.Buffer
+		w := gzip.NewWriter(&gzipped)
+		_, err = w.Write(content)
+		must(errors.Join(err, w.Close()))
+		all[entry.Name()] = File{media[path.Ext(entry.Name())], content, gzipped.Bytes()}
 	}
-	return io.ReadAll(r)
+	return all
+})
+
+// must is for reading embedded files and writing to memory, which cannot fail.
+func must(err error) {
+	if err != nil {
+		panic("console: " + err.Error())
+	}
 }

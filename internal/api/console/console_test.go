@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,51 +13,43 @@ import (
 	"testing"
 )
 
-// TestPacked keeps what is served equal to its sources.
-func TestPacked(t *testing.T) {
+func TestFiles(t *testing.T) {
 	t.Parallel()
-	sources := map[string][]byte{"modes.json": modes(t)}
-	files, err := filepath.Glob("page/*")
+	sources, err := filepath.Glob("page/*")
 	if err != nil {
 		t.Fatal(err)
 	}
-	const client = "../../../client/js/causeway.js"
-	for _, file := range append(files, client) {
-		if sources[filepath.Base(file)], err = os.ReadFile(file); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for name, want := range sources {
-		packed, _, _ := File(name)
-		if have, err := Unpack(packed); err == nil && bytes.Equal(have, want) {
-			continue
-		}
-		if os.Getenv("UPDATE") == "" {
-			t.Errorf("what is packed of %s differs from its source; run UPDATE=1 go test ./internal/api/console", name)
-			continue
-		}
-		var b bytes.Buffer
-		w, err := gzip.NewWriterLevel(&b, gzip.BestCompression)
+	for _, source := range append(sources, "../../../client/js/causeway.js") {
+		want, err := os.ReadFile(source)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := w.Write(want); err != nil {
+		f, ok := Find(filepath.Base(source))
+		if !ok || f.Media == "" || !bytes.Equal(f.Content, want) {
+			t.Fatalf("%s: found %v, with type %q and %d of %d bytes", source, ok, f.Media, len(f.Content), len(want))
+		}
+		r, err := gzip.NewReader(bytes.NewReader(f.Gzipped))
+		if err != nil {
 			t.Fatal(err)
 		}
-		if err := w.Close(); err != nil {
-			t.Fatal(err)
+		if have, err := io.ReadAll(r); err != nil || !bytes.Equal(have, want) {
+			t.Errorf("%s: the compressed form differs from the source: %v", source, err)
 		}
-		to := filepath.Join("packed", name+".gz")
-		if name == filepath.Base(client) {
-			to = client + ".gz"
-		}
-		if err := os.WriteFile(to, b.Bytes(), 0o644); err != nil {
+	}
+}
+
+// TestModesDocumented keeps what the console says about degraded modes equal to the docs.
+func TestModesDocumented(t *testing.T) {
+	t.Parallel()
+	const file = "page/modes.json"
+	want := modes(t)
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(file, want, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	kept, err := filepath.Glob("packed/*.gz")
-	if err != nil || len(kept) != len(sources)-1 {
-		t.Errorf("want %d packed files, have %q, %v", len(sources)-1, kept, err)
+	if have, err := os.ReadFile(file); err != nil || !bytes.Equal(have, want) {
+		t.Errorf("%s differs from the docs (%v); run UPDATE=1 go test ./internal/api/console", file, err)
 	}
 }
 
@@ -121,9 +114,9 @@ func modes(t *testing.T) []byte {
 	if len(all) < 30 {
 		t.Fatalf("want all degraded modes in docs/*.md, have %d: is their form another one?", len(all))
 	}
-	text, err := json.Marshal(all)
+	text, err := json.MarshalIndent(all, "", "  ")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return text
+	return append(text, '\n')
 }

@@ -21,7 +21,7 @@ func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
 	if name == "" {
 		name = "index.html"
 	}
-	content, media, ok := console.File(name)
+	file, ok := console.Find(name)
 	if !ok {
 		writeProblem(w, r, a.log, a.unrouted(r))
 		return
@@ -31,18 +31,12 @@ func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
 	h.Set("Cache-Control", "no-cache")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Vary", "Accept-Encoding")
+	content := file.Content
 	if takesGzip(r) {
 		h.Set("Content-Encoding", "gzip")
-	} else if content, ok = unpacked(content); !ok {
-		writeProblem(w, r, a.log, problem("internal", "the console is damaged"))
-		return
+		content = file.Gzipped
 	}
-	send(w, http.StatusOK, media, content)
-}
-
-func unpacked(content []byte) ([]byte, bool) {
-	content, err := console.Unpack(content)
-	return content, err == nil
+	send(w, http.StatusOK, file.Media, content)
 }
 
 // wantsPage reports whether a browser asks for the node itself.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -44,7 +43,7 @@ func (l *way) stop() {
 	<-l.done // it was told to end
 }
 
-// footprintLine measures an edge with many sessions: memory, start, size.
+// footprintLine measures an edge with many sessions: memory and start.
 func footprintLine(ctx context.Context, b *bench) error {
 	dir := filepath.Join(b.dir, "footprint")
 	edge, err := b.edge(ctx, dir, "")
@@ -85,11 +84,6 @@ func footprintLine(ctx context.Context, b *bench) error {
 	start := median(took)
 	b.add(row{what: "  cold start until ready", budget: "<= 1 s", measured: millis(start),
 		verdict: judge(start <= time.Second)})
-	info, err := os.Stat(b.binary)
-	if err != nil {
-		return err
-	}
-	b.add(row{what: "binary, stripped", measured: fmt.Sprintf("%.1f MB", float64(info.Size())/1e6)})
 	return nil
 }
 
