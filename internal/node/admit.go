@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"sync"
 	"time"
@@ -194,33 +193,19 @@ func (n *Node) noteIntake(used uint64, at time.Time) {
 	overloaded := !a.shedAt.IsZero() && at.Sub(a.shedAt) < shedFor
 	inside, queued := a.gate.Inside(), a.gate.Queued()
 	a.mu.Unlock()
-	n.named("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
+	n.modes.Note("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
 	if unmappable {
-		n.named("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)
+		n.modes.Note("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)
 	} else {
-		n.named("disk_reserve", disk == intake.Reserve,
+		n.modes.Note("disk_reserve", disk == intake.Reserve,
 			"%d bytes are free; new writes are refused until there is more; erasing sessions still works", free)
 	}
-	n.named("memory_low", mem == intake.Low,
+	n.modes.Note("memory_low", mem == intake.Low,
 		"%d of %d bytes are used; imports and backlog are turned away", used, a.memory)
-	n.named("memory_reserve", mem == intake.Reserve,
+	n.modes.Note("memory_reserve", mem == intake.Reserve,
 		"%d of %d bytes are used; writes are turned away", used, a.memory)
-	n.named("overloaded", overloaded,
+	n.modes.Note("overloaded", overloaded,
 		"writes were turned away lately; %d are carried out, %d wait", inside, queued)
-}
-
-// named puts a degraded mode in force or out of it, and tells the log when that
-// is news.
-func (n *Node) named(name string, on bool, detail string, args ...any) {
-	if !on {
-		if n.problems.clear(name) {
-			n.cfg.Log.Info("no longer degraded", slog.String("mode", name))
-		}
-		return
-	}
-	if text := fmt.Sprintf(detail, args...); n.problems.set(name, text, n.wall()) {
-		n.cfg.Log.Warn("degraded", slog.String("mode", name), slog.String("detail", text))
-	}
 }
 
 // status is what the gate has done, for the node's status.

@@ -68,11 +68,11 @@ func TestAdmissionLetsInWhoFits(t *testing.T) {
 		t.Errorf("one too many: %v", err)
 	}
 	n.noteIntake(0, time.Now())
-	if d := n.problems.all(); len(d) != 1 || d[0].Name != "overloaded" {
+	if d := n.modes.All(); len(d) != 1 || d[0].Name != "overloaded" {
 		t.Errorf("degraded: %+v", d)
 	}
 	n.noteIntake(0, time.Now().Add(shedFor))
-	if d := n.problems.all(); len(d) != 0 {
+	if d := n.modes.All(); len(d) != 0 {
 		t.Errorf("degraded: %+v", d)
 	}
 	leaves[0]()
@@ -132,7 +132,7 @@ func TestAdmissionByReserves(t *testing.T) {
 		{20 << 20, "", nil, nil, nil},
 	} {
 		n.noteIntake(s.used, time.Now())
-		d := n.problems.all()
+		d := n.modes.All()
 		if (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
 			t.Errorf("%d bytes used: degraded %+v, want %q", s.used, d, s.mode)
 		}
@@ -159,7 +159,7 @@ func TestAdmissionByDisk(t *testing.T) {
 	} {
 		n := openOnDisk(t, DefaultLimitsConfig(), func() (uint64, error) { return s.free, s.err })
 		n.noteIntake(0, time.Now())
-		if d := n.problems.all(); (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
+		if d := n.modes.All(); (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
 			t.Errorf("%d bytes free: degraded %+v, want %q", s.free, d, s.mode)
 		}
 		if err := n.Ready(t.Context()); !errors.Is(err, s.live) {

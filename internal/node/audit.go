@@ -35,7 +35,7 @@ func (n *Node) audit(ctx context.Context) error {
 		}
 	}
 	for _, p := range a.Problems() {
-		n.named(p.Name, true, "%s", p.Detail)
+		n.modes.Note(p.Name, true, "%s", p.Detail)
 	}
 	if err := n.removeResurrected(ctx); err != nil {
 		return err

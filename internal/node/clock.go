@@ -305,9 +305,9 @@ func (n *Node) noteClock(r *clocksync.Report) {
 	for a := clocksync.AlarmUnsure; a <= clocksync.AlarmOffset; a++ {
 		name := "clock_" + a.String()
 		if a == r.Alarm {
-			n.problems.set(name, detail, n.wall())
+			n.modes.Set(name, detail)
 		} else {
-			n.problems.clear(name)
+			n.modes.Clear(name)
 		}
 	}
 }

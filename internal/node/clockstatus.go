@@ -59,10 +59,10 @@ func (n *Node) edgeClockStatus() []service.EdgeClock {
 		}
 	}
 	if len(wrong) == 0 {
-		n.problems.clear("edge_clocks")
+		n.modes.Clear("edge_clocks")
 	} else {
-		n.problems.set("edge_clocks", fmt.Sprintf("%d nodes have a clock alarm: %s; their writes are taken all the same",
-			len(wrong), strings.Join(wrong[:min(len(wrong), 5)], ", ")), now)
+		n.modes.Set("edge_clocks", fmt.Sprintf("%d nodes have a clock alarm: %s; their writes are taken all the same",
+			len(wrong), strings.Join(wrong[:min(len(wrong), 5)], ", ")))
 	}
 	return list
 }

@@ -43,7 +43,7 @@ func (k *fileKeeper) stillDamaged() []protocol.File {
 	if len(list) > 0 {
 		example = describeFile(list[0])
 	}
-	k.node.named("file_damaged", len(list) > 0, "%d files are damaged, and no good copy has come yet; one is %s", len(list), example)
+	k.node.modes.Note("file_damaged", len(list) > 0, "%d files are damaged, and no good copy has come yet; one is %s", len(list), example)
 	return list
 }
 

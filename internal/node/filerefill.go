@@ -97,14 +97,14 @@ func (r *refill) round(ctx context.Context) (done bool) {
 			k.node.cfg.Log.Warn("files are compared again before the node is ready after a restart", slog.Any("error", err))
 		}
 	}
-	k.node.named("files_not_compared", filling && lacks == "" && len(away) > 0,
+	k.node.modes.Note("files_not_compared", filling && lacks == "" && len(away) > 0,
 		"%s cannot be reached, and may have files that this node lacks", strings.Join(away, ", "))
 	k.setLacks(lacks)
 	return len(peers) > 0 && compared+old == len(peers)
 }
 
 func (k *fileKeeper) setLacks(lacks string) {
-	k.node.named("files_missing", lacks != "" && lacks != notCompared, "the node lacks files of other core nodes: %s", lacks)
+	k.node.modes.Note("files_missing", lacks != "" && lacks != notCompared, "the node lacks files of other core nodes: %s", lacks)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.lacks = lacks

@@ -32,13 +32,13 @@ func (n *Node) lookForLate() {
 	}
 	n.late.Store(int64(len(late)))
 	if len(late) == 0 {
-		n.problems.clear("late_writes")
+		n.modes.Clear("late_writes")
 		return
 	}
 	first := late[0]
 	detail := fmt.Sprintf("%d writes came to sessions that had been forgotten, the first to %s of %s; they are kept: "+
 		"read them at GET …/late, and take them away by DELETE …/late", len(late), first.Session, first.Space)
-	if n.problems.set("late_writes", detail, n.wall()) {
+	if n.modes.Set("late_writes", detail) {
 		n.cfg.Log.Warn("writes came to sessions that had been forgotten", slog.Int("writes", len(late)),
 			slog.String("space", first.Space), slog.String("session", first.Session), slog.String("op", first.Dot.String()))
 	}

@@ -45,7 +45,7 @@ type coreGuard struct {
 
 func (n *Node) newGuard() *coreGuard {
 	return &coreGuard{named: func(open bool) {
-		n.named(fallbackOpen, open,
+		n.modes.Note(fallbackOpen, open,
 			"the core did not take writes in time; those at level core are answered as local until it does again")
 	}}
 }

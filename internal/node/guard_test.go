@@ -45,7 +45,7 @@ func TestBreakerOfTheCore(t *testing.T) {
 			t.Errorf("question %d: %q, want %q", i, got, want)
 		}
 	}
-	if d := n.problems.all(); asked != breakerTrips || len(d) != 1 || d[0].Name != fallbackOpen {
+	if d := n.modes.All(); asked != breakerTrips || len(d) != 1 || d[0].Name != fallbackOpen {
 		t.Errorf("asked %d times, degraded %+v, want %d and %s", asked, d, breakerTrips, fallbackOpen)
 	}
 
@@ -60,8 +60,8 @@ func TestBreakerOfTheCore(t *testing.T) {
 	for !n.guard.closed() {
 		<-time.After(time.Millisecond) // until the next probe
 	}
-	if got := ask(nil); got != "" || len(n.problems.all()) != 0 {
-		t.Errorf("when it is back: %q, degraded %+v", got, n.problems.all())
+	if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
+		t.Errorf("when it is back: %q, degraded %+v", got, n.modes.All())
 	}
 	if s := n.coreStatus(); s.Breaker != "closed" || s.Firm != 1 || s.FellBack != 1+4*breakerTrips+1 {
 		t.Errorf("status %+v", s)
@@ -93,8 +93,8 @@ func TestCoreIsHeardOfAgain(t *testing.T) {
 			t.Fatalf("%s: %q before, want %q", name, got, fallbackOpen)
 		}
 		heard()
-		if got := ask(nil); got != "" || len(n.problems.all()) != 0 {
-			t.Errorf("%s: %q after, degraded %+v", name, got, n.problems.all())
+		if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
+			t.Errorf("%s: %q after, degraded %+v", name, got, n.modes.All())
 		}
 	}
 	ask(errors.New("too late"))

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -78,18 +79,18 @@ type Config struct {
 
 // Node holds the store and the replica. Open it, run it, then close it.
 type Node struct {
-	cfg      Config
-	store    *watchedStore
-	replica  *replica.Replica // touched by the committer only
-	hub      hub
-	started  time.Time
-	born     time.Time // the same, by the clock of this process
-	idle     idle
-	problems problems
-	repairs  atomic.Uint64            // records repaired since the start
-	dropped  atomic.Uint64            // messages dropped since the start
-	clashes  atomic.Uint64            // see [service.Status.Conflicts]
-	damage   chan func(*loop.Repairs) // calls for the loop that repairs
+	cfg     Config
+	store   *watchedStore
+	replica *replica.Replica // touched by the committer only
+	hub     hub
+	started time.Time
+	born    time.Time // the same, by the clock of this process
+	idle    idle
+	modes   *degraded.Modes
+	repairs atomic.Uint64            // records repaired since the start
+	dropped atomic.Uint64            // messages dropped since the start
+	clashes atomic.Uint64            // see [service.Status.Conflicts]
+	damage  chan func(*loop.Repairs) // calls for the loop that repairs
 
 	near       bool         // see Near
 	ticket     drive.Ticket // of the run before; see [loop.Started]
@@ -164,6 +165,7 @@ func Open(cfg Config) (*Node, error) {
 		damage: make(chan func(*loop.Repairs), damageQueue),
 		acked:  drive.Acks{Near: cfg.Near}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
+	n.modes = degraded.New(n.wall, cfg.Log)
 	if err := n.openClock(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -542,7 +544,7 @@ func (n *Node) atCore(space string, d vclock.Dot) bool {
 // renewed notes that the store has a new origin.
 func (n *Node) renewed(origin vclock.Origin, why string) {
 	n.setOrigin(origin)
-	n.problems.set("origin_renewed", why, n.wall())
+	n.modes.Set("origin_renewed", why)
 	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(origin)))
 	if err := n.store.AdoptIdentity(); err != nil { // the next start then renews the origin again
 		n.cfg.Log.Error("new identity not recorded", slog.Any("error", err))

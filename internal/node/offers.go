@@ -28,5 +28,11 @@ func (n *Node) Wall() time.Time { return n.wall() }
 
 // SetDegraded puts a degraded mode in force or out of it, and logs the change.
 func (n *Node) SetDegraded(name string, on bool, detail string, args ...any) {
-	n.named(name, on, detail, args...)
+	n.modes.Note(name, on, detail, args...)
 }
+
+// Degrade puts a degraded mode in force; name is stable, detail is for people.
+func (n *Node) Degrade(name, detail string) { n.modes.Set(name, detail) }
+
+// Recover takes a degraded mode out of force.
+func (n *Node) Recover(name string) { n.modes.Clear(name) }

@@ -20,7 +20,7 @@ import (
 func (n *Node) seen(err error) error {
 	if corrupt, ok := errors.AsType[*session.CorruptError](err); ok {
 		if !errors.Is(corrupt, session.ErrHistoryAway) {
-			n.problems.set("record_damaged", corrupt.Error(), n.wall())
+			n.modes.Set("record_damaged", corrupt.Error())
 		}
 		select {
 		case n.damage <- func(r *loop.Repairs) { r.Met(corrupt) }:
@@ -140,9 +140,9 @@ func (h repairHost) Unanswered(ask protocol.OpAsk) {
 
 func (h repairHost) Repaired(key []byte, err error, left *session.CorruptError) {
 	if left == nil {
-		h.problems.clear("record_damaged")
+		h.modes.Clear("record_damaged")
 	} else {
-		h.problems.set("record_damaged", left.Error(), h.wall())
+		h.modes.Set("record_damaged", left.Error())
 	}
 	record := slog.String("record", fmt.Sprintf("%q", key))
 	switch {

@@ -18,7 +18,7 @@ var errRevoked = fmt.Errorf("the core takes nothing from this node until it is i
 // SetRevoked has the node refuse the writes of clients, since they could never reach the core, or take them again.
 func (n *Node) SetRevoked(revoked bool) {
 	n.revoked.Store(revoked)
-	n.named("revoked", revoked, "the node was revoked, or joined again elsewhere: it takes no writes. "+
+	n.modes.Note("revoked", revoked, "the node was revoked, or joined again elsewhere: it takes no writes. "+
 		"What it has not sent stays here; export it, or invite the node again")
 }
 

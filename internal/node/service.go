@@ -377,15 +377,15 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 			Problems: []string{}},
 	}
 	if stats.Failed != nil {
-		n.problems.set("store_failed", fmt.Sprintf(
-			"no more writes are taken: %v; restart when the disk is sound", stats.Failed), n.wall())
+		n.modes.Set("store_failed", fmt.Sprintf(
+			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
 	st.Intake, st.Guard, st.Retention = n.admission.status(), n.coreStatus(), n.retention()
 	st.Disk = n.diskBytes()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
 	}
-	st.Degraded = n.problems.all()
+	st.Degraded = n.modes.All()
 	n.mu.Lock()
 	report := n.report
 	if !n.receipted.IsZero() {

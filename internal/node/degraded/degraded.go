@@ -1,6 +1,10 @@
+// Package degraded keeps the list of degraded modes that a node shows in its status, such as disk_low or clock_offset.
+// Each part of the node puts its own modes in force and takes them out again.
 package degraded
 
 import (
+	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -8,45 +12,59 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// problems are the named degraded modes in force. The zero value has none.
-type problems struct {
-	mu   sync.Mutex
+// Modes are the degraded modes in force. A mode's name is stable; its detail is for people.
+type Modes struct {
+	now func() time.Time
+	log *slog.Logger
+
+	mu   sync.Mutex // guards list
 	list []service.Degradation
 }
 
-// set puts a mode in force or updates its detail; it keeps the first time. It
+// New returns an empty list, which dates its modes by now.
+func New(now func() time.Time, log *slog.Logger) *Modes { return &Modes{now: now, log: log} }
+
+// Set puts a mode in force or updates its detail; it keeps the first time. It
 // reports whether the mode is new.
-func (p *problems) set(name, detail string, at time.Time) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for i := range p.list {
-		if p.list[i].Name == name {
-			p.list[i].Detail = detail
+func (m *Modes) Set(name, detail string) bool {
+	at := m.now()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for i := range m.list {
+		if m.list[i].Name == name {
+			m.list[i].Detail = detail
 			return false
 		}
 	}
-	p.list = append(p.list, service.Degradation{Name: name, Since: at.UTC(), Detail: detail})
+	m.list = append(m.list, service.Degradation{Name: name, Since: at.UTC(), Detail: detail})
 	return true
 }
 
-// clear takes a mode out of force. It reports whether it was.
-func (p *problems) clear(name string) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	before := len(p.list)
-	p.list = slices.DeleteFunc(p.list, func(d service.Degradation) bool { return d.Name == name })
-	return len(p.list) < before
+// Clear takes a mode out of force. It reports whether it was.
+func (m *Modes) Clear(name string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before := len(m.list)
+	m.list = slices.DeleteFunc(m.list, func(d service.Degradation) bool { return d.Name == name })
+	return len(m.list) < before
 }
 
-// all returns the modes in force, oldest first.
-func (p *problems) all() []service.Degradation {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return append([]service.Degradation{}, p.list...)
+// All returns the modes in force, oldest first.
+func (m *Modes) All() []service.Degradation {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return append([]service.Degradation{}, m.list...)
 }
 
-// Degrade puts a degraded mode in force; name is stable, detail is for people.
-func (n *Node) Degrade(name, detail string) { n.problems.set(name, detail, n.wall()) }
-
-// Recover takes a degraded mode out of force.
-func (n *Node) Recover(name string) { n.problems.clear(name) }
+// Note puts a mode in force or takes it out of force, and logs the change. detail is a format for args.
+func (m *Modes) Note(name string, on bool, detail string, args ...any) {
+	if !on {
+		if m.Clear(name) {
+			m.log.Info("no longer degraded", slog.String("mode", name))
+		}
+		return
+	}
+	if text := fmt.Sprintf(detail, args...); m.Set(name, text) {
+		m.log.Warn("degraded", slog.String("mode", name), slog.String("detail", text))
+	}
+}
