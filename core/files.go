@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -22,7 +22,7 @@ const peersEvery = 10 * time.Second
 func (c *Core) carryFiles(ctx context.Context) error {
 	// The list first: a node that answers about files and not for the list is taken for one of an earlier release.
 	for _, subject := range []string{protocol.FileListSubject(c.cfg.Node), protocol.FileSubject(c.cfg.Node)} {
-		cancel, err := c.bus.Subscribe(subject, func(_, reply string, data []byte) { c.node.AnswerFile(data, reply, c.bus.Publish) })
+		cancel, err := c.bus.Subscribe(subject, func(_, reply string, data []byte) { c.node.Files().Answer(data, reply, c.bus.Publish) })
 		if err != nil {
 			return fmt.Errorf("listen on %s: %w", subject, err)
 		}
@@ -36,8 +36,8 @@ func (c *Core) carryFiles(ctx context.Context) error {
 	defer carrying.Wait()
 	var peers atomic.Pointer[[]string]
 	peers.Store(new([]string))
-	c.node.FetchFiles(c.fileWay(""), func() []string { return *peers.Load() })
-	carrying.Go(func() { _ = c.node.RefillFiles(ctx) }) // it ends with ctx
+	c.node.Files().FetchThrough(c.fileWay(""), func() []string { return *peers.Load() })
+	carrying.Go(func() { _ = c.node.Files().RunRefill(ctx) }) // it ends with ctx
 	bringing := make(map[string]bool)
 	for pause := meetRetry; ; {
 		if names, err := c.bus.PeerNames(ctx); err != nil {
@@ -50,7 +50,7 @@ func (c *Core) carryFiles(ctx context.Context) error {
 		for _, name := range *peers.Load() {
 			if !bringing[name] {
 				bringing[name] = true
-				carrying.Go(func() { _ = c.node.BringFiles(ctx, c.fileWay(name)) }) // it ends with ctx
+				carrying.Go(func() { _ = c.node.Files().Bring(ctx, c.fileWay(name)) }) // it ends with ctx
 			}
 		}
 		select {
@@ -62,7 +62,7 @@ func (c *Core) carryFiles(ctx context.Context) error {
 }
 
 // fileWay leads to one other core node.
-func (c *Core) fileWay(name string) node.FileWay {
-	return node.FileWay{Ask: c.link.Ask, Core: func() string { return name }, Busy: func() bool { return false },
+func (c *Core) fileWay(name string) filekeeper.Way {
+	return filekeeper.Way{Ask: c.link.Ask, Core: func() string { return name }, Busy: func() bool { return false },
 		Absent: func(err error) bool { return errors.Is(err, link.ErrNoResponder) }}
 }

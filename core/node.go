@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -122,7 +123,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.Report(c.report)
 	c.node.HearRollouts(c.edges)
 	c.node.ForgetWhen(c.level)
-	c.node.EnoughCores(node.AllCores)
+	c.node.Files().EnoughCores(filekeeper.AllCores)
 	if c.bus, err = StartBus(ctx, c.busConfig()); err != nil {
 		return err
 	}
@@ -133,7 +134,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		c.access.ExchangeTrust(c.ledger)
 	}
 	c.node.RemoveThrough(c.bus.Remove)
-	c.node.TellEdgesThrough(c.bus.Publish)
+	c.node.Files().TellEdgesThrough(c.bus.Publish)
 	c.node.ServesWhile(c.serves)
 	if err := c.openDelivery(); err != nil {
 		return err

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -169,8 +170,8 @@ func (e *Edge) attachedCores() []string {
 	return nil
 }
 
-func (e *Edge) fileWay() node.FileWay {
-	return node.FileWay{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }}
+func (e *Edge) fileWay() filekeeper.Way {
+	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }}
 }
 
 func (e *Edge) openLink() error {
@@ -196,7 +197,7 @@ func (e *Edge) openLink() error {
 		})
 		e.recordsMoved() // since the last run
 	}
-	e.node.FetchFiles(e.fileWay(), e.attachedCores)
+	e.node.Files().FetchThrough(e.fileWay(), e.attachedCores)
 	e.signals = link.NewSignalWire(e.link)
 	e.node.SignalThrough(e.signals)
 	if e.instance, err = node.NewInstance(); err != nil {
@@ -246,8 +247,8 @@ func (e *Edge) Run(ctx context.Context) error {
 			lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
 			lifecycle.Part{Name: "signals", Run: e.signals.Run},
 			lifecycle.Part{Name: "report", Run: e.tellCore},
-			lifecycle.Part{Name: "files up", Run: func(ctx context.Context) error { return e.node.BringFiles(ctx, e.fileWay()) }},
-			lifecycle.Part{Name: "offered files", Run: e.node.OfferFiles},
+			lifecycle.Part{Name: "files up", Run: func(ctx context.Context) error { return e.node.Files().Bring(ctx, e.fileWay()) }},
+			lifecycle.Part{Name: "offered files", Run: e.node.Files().RunOffers},
 			lifecycle.Part{Name: "sync", Run: e.sync.Run})
 	}
 	if e.news != nil && e.link != nil {
@@ -386,7 +387,7 @@ func (e *Edge) onFact(f protocol.Fact) {
 		}
 		e.notReady = time.Time{}
 		e.node.CoreAnswers()
-		e.node.EnoughCores(f.Required)
+		e.node.Files().EnoughCores(f.Required)
 		e.setState(service.LinkStatus{State: "attached", Core: f.Core})
 	case protocol.AttachmentLost:
 		if f.Reason != "link" && !e.shared.Has(e.cfg.Node, time.Now()) { // that the link is lost was told

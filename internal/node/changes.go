@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -113,7 +115,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 		return msg, err
 	}
 	found := make([]session.Message, 1)
-	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
 		m := &found[0]
 		if *m, err = session.MessageByID(r, space, id, message); err != nil {
 			return err
@@ -121,7 +123,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 		if service.Brief(ctx) {
 			m.Content, m.ToolCalls, m.Metadata, m.More = nil, nil, nil, nil
 		}
-		if err := x.all(id, messageTexts(m)); err != nil {
+		if err := x.Message(id, m); err != nil {
 			return err
 		}
 		return n.noteDurability(r, space, found)
@@ -162,7 +164,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 ) {
 	next = since
 	var set *ahead.Set
-	list := func(r session.Reader, x *largeRead) error {
+	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
 			var p drive.Page
 			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.now())
@@ -179,14 +181,14 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 		if id != "" {
 			r = set.Over(r)
 		}
-		kept, err := x.changes(r, id, changes, b.Bytes)
+		kept, err := x.Changes(r, id, changes, b.Bytes)
 		if err == nil && kept < len(changes) {
 			changes, more = changes[:kept], true
 			next, err = cursorBehind(since, changes)
 		}
 		return err
 	}
-	err = n.withLarge(ctx, space, func(x *largeRead) error {
+	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		set = n.ahead.Load() // first, as in show
 		return n.read(ctx, func(r session.Reader) error { return list(r, x) })
 	})
@@ -195,4 +197,16 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	}
 	n.traces.Mark(space, changes)
 	return changes, next, more, err
+}
+
+// cursorBehind returns the cursor of a follower who had since, and has got the changes.
+func cursorBehind(since vclock.Vector, changes []session.Change) (vclock.Vector, error) {
+	for i := range changes {
+		dot, err := vclock.ParseDot(changes[i].Dot)
+		if err != nil {
+			return since, fmt.Errorf("change %s: %w", changes[i].Dot, err)
+		}
+		since = since.With(dot)
+	}
+	return since, nil
 }

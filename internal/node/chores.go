@@ -136,7 +136,7 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.mu.Lock()
 	n.idle.decide.Changed(n.running(), space, sessions...)
 	n.idle.mu.Unlock()
-	n.files.changed(space, sessions...)
+	n.files.Changed(space, sessions...)
 	n.rollouts.changed(space, sessions...)
 	n.hub.notify(space, sessions...)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -16,7 +17,7 @@ func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool)
 	if err := n.carried(space); err != nil {
 		return t, err
 	}
-	err = n.withLarge(ctx, space, func(x *largeRead) error {
+	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		err := n.look(func(r session.Reader) error {
 			t, err = session.ToolOf(r, space, id, do)
 			return err
@@ -24,7 +25,7 @@ func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool)
 		if err != nil {
 			return err
 		}
-		return x.all(id, toolTexts(&t))
+		return x.Tool(id, &t)
 	})
 	return t, err
 }

@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"path/filepath"
 
+	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -27,8 +29,8 @@ func (n *Node) IsAhead(space, id string) bool { return n.ahead.Load().Of(space, 
 
 // TidyFiles removes the files of a session that are not needed, and counts the others.
 func (n *Node) TidyFiles(space, id string) (int, error) {
-	n.files.tidy(space, id)
-	list, err := n.files.disk.List(space, id)
+	n.files.Tidy(space, id)
+	list, err := (&files.Store{Dir: filepath.Join(n.cfg.Store.Dir, "files")}).List(space, id)
 	return len(list), err
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
@@ -46,7 +47,7 @@ func (n *Node) lookForLate() {
 
 // Late implements [service.Service].
 func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, limit int) (late service.Late, err error) {
-	list := func(r session.Reader, x *largeRead) error {
+	list := func(r session.Reader, x *largevalue.Reader) error {
 		if late.Version, err = session.Vector(r, space, id); err != nil {
 			return err
 		}
@@ -54,7 +55,7 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 		if err != nil {
 			return err
 		}
-		kept, err := x.changes(r, id, late.Writes, maxChangesBytes)
+		kept, err := x.Changes(r, id, late.Writes, maxChangesBytes)
 		if err == nil && kept < len(late.Writes) {
 			late.Writes = late.Writes[:kept]
 			late.Next, err = vclock.ParseDot(late.Writes[kept-1].Dot)
@@ -64,7 +65,7 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 		}
 		return drive.NameChanges(r, space, late.Writes)
 	}
-	err = n.withLarge(ctx, space, func(x *largeRead) error {
+	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		return n.View(func(r session.Reader) error { return list(r, x) })
 	})
 	return late, err

@@ -130,7 +130,7 @@ func (n *Node) classOfFrames(frames []*protocol.Frame) store.Class {
 func (n *Node) tidyIfFull(ops []session.Op) {
 	for i := range ops {
 		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
-			n.files.tidySoon()
+			n.files.TidySoon()
 			return
 		}
 	}

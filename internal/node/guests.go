@@ -93,7 +93,7 @@ func (n *Node) Prefetch(_ context.Context, space, id string) (here bool, err err
 		return err
 	})
 	if err == nil {
-		n.files.want(space, id)
+		n.files.Want(space, id)
 	}
 	return here, err
 }

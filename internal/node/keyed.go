@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -40,12 +41,12 @@ func (s KeyStore) Look(ctx context.Context, space string, read func(session.Read
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
-	return s.node.withLarge(ctx, space, func(x *largeRead) error {
+	return largevalue.Read(ctx, s.node.files, space, func(x *largevalue.Reader) error {
 		if s.node.mayHide(space) {
 			set := s.node.ahead.Load()
-			return s.node.read(ctx, func(r session.Reader) error { return read(expanding{set.Guarded(r, s.node.cfg.Name, space), x}) })
+			return s.node.read(ctx, func(r session.Reader) error { return read(x.Over(set.Guarded(r, s.node.cfg.Name, space))) })
 		}
-		return s.node.show(ctx, func(r session.Reader) error { return read(expanding{r, x}) })
+		return s.node.show(ctx, func(r session.Reader) error { return read(x.Over(r)) })
 	})
 }
 

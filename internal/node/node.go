@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -130,10 +131,9 @@ type Node struct {
 	inventory inventory.Inventory
 	root      string // names the cluster's root in backups; empty without certificates
 	diskUse   diskUse
-	serves    func() error                                            // nil at an edge; see [Node.ServesWhile]
-	tellEdge  atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
+	serves    func() error // nil at an edge; see [Node.ServesWhile]
 
-	files    *fileKeeper
+	files    *filekeeper.Keeper
 	rollouts *rollouts
 	live     atomic.Pointer[settings]
 	traces   *telemetry.Tracer // nil: nobody asked for traces
@@ -180,7 +180,7 @@ func Open(cfg Config) (*Node, error) {
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	n.files = newFileKeeper(n) // after settle, which may give the store a new identity
+	n.files = n.openFiles() // after settle, which may give the store a new identity
 	n.inventory.Hold(inventory.Ops, opsHolding{n})
 	n.inventory.Hold(inventory.Files, n.files)
 	if n.rollouts, err = newRollouts(n); err != nil {
@@ -227,22 +227,18 @@ func (n *Node) found() drive.Opening {
 
 // Run owns the store's committer and the node's own chores until ctx ends.
 func (n *Node) Run(ctx context.Context) error {
-	return lifecycle.Run(ctx,
+	return lifecycle.Run(ctx, append(n.files.Parts(),
 		lifecycle.Part{Name: "store", Run: n.store.Run},
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
 		lifecycle.Part{Name: "clock", Run: n.runClock},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
-		lifecycle.Part{Name: "files", Run: n.keepFiles},
-		lifecycle.Part{Name: "wanted files", Run: n.fetchWanted},
-		lifecycle.Part{Name: "damaged files", Run: n.mendFiles},
-		lifecycle.Part{Name: "room for files", Run: n.keepRoom},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.watch},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.fillRecent},
 		lifecycle.Part{Name: "audit", Run: n.runAudit},
-		lifecycle.Part{Name: "traces", Run: n.traces.Run})
+		lifecycle.Part{Name: "traces", Run: n.traces.Run})...)
 }
 
 // Around runs the node, and inside it the given parts: they are stopped first,
@@ -494,7 +490,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 		}
 	}
 	if class == store.Erase {
-		n.files.tidySoon()
+		n.files.TidySoon()
 	}
 	return done, refused, nil
 }

@@ -4,12 +4,13 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// Files returns the store for the files of sessions.
-func (n *Node) Files() service.FileStore { return n.files }
+// Files returns the keeper of the files of sessions.
+func (n *Node) Files() *filekeeper.Keeper { return n.files }
 
 // RolloutService returns the node's rollouts as clients use them.
 func (n *Node) RolloutService() service.Rollouts { return n.rollouts }

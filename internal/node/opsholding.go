@@ -15,9 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// verifyFor is how long one call of [inventory.Holding.Verify] goes on.
-const verifyFor = 5 * time.Second
-
 // opsHolding implements [inventory.Holding] for the store: the ops, and all that is built from them.
 type opsHolding struct{ *Node }
 
@@ -62,7 +59,7 @@ func (n opsHolding) Verify(ctx context.Context, after string, repair bool) (chec
 	if len(from) == 0 {
 		from = nil
 	}
-	until := time.Now().Add(verifyFor)
+	until := time.Now().Add(inventory.VerifyFor)
 	err = n.View(func(r session.Reader) error {
 		for e, err := range r.Scan(nil, from, false) {
 			if err = errors.Join(err, ctx.Err()); err != nil {

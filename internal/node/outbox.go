@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -41,7 +42,7 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead) (ops uint64,
 			}
 			first.Seq = fold.Last + 1
 		}
-		op, err := opAt(r, h.Space, first)
+		op, err := largevalue.OpAt(r, h.Space, first)
 		if errors.Is(err, session.ErrCorrupt) {
 			_ = n.seen(err) // it has been passed on to be repaired
 			continue
@@ -57,19 +58,6 @@ func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead) (ops uint64,
 		}
 	}
 	return ops, since, nil
-}
-
-func opAt(r session.Reader, space string, d vclock.Dot) (op session.Op, err error) {
-	rec, ok, err := session.RecordAt(r, space, d)
-	if err != nil {
-		return op, err
-	}
-	if !ok {
-		err = errors.New("record is gone")
-	} else if op, err = session.DecodeOp(rec.Known()); err == nil {
-		return op, nil
-	}
-	return op, &session.CorruptError{Key: session.OpKey(space, d.Origin, d.Seq), Err: err}
 }
 
 // SessionStatus implements [service.Service].
@@ -127,7 +115,7 @@ func (n *Node) unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot) 
 	if len(s.Ops) == service.MaxUnsentOps {
 		return nil
 	}
-	op, err := opAt(r, s.Space, d)
+	op, err := largevalue.OpAt(r, s.Space, d)
 	if err != nil {
 		return err
 	}

@@ -70,12 +70,6 @@ func (at topic) rollout() string {
 	return strings.TrimPrefix(name, rollout.Prefix)
 }
 
-// isRollout reports whether a session is one, by its name.
-func isRollout(id string) bool {
-	name, _ := session.NameOf(id)
-	return strings.HasPrefix(name, rollout.Prefix)
-}
-
 // place is the node's name if it takes part: core nodes use complete versions only.
 func (r *rollouts) place() string {
 	if r.edges != nil {
@@ -325,7 +319,7 @@ func (n *Node) HearRollouts(edges func() []service.EdgeStatus) { n.rollouts.edge
 // changed notes that there are rollouts.
 func (r *rollouts) changed(space string, sessions ...string) {
 	for _, id := range sessions {
-		if r.edges != nil && isRollout(id) {
+		if r.edges != nil && rollout.Is(id) {
 			r.mu.Lock()
 			r.known[topic{space, id}] = time.Time{}
 			r.mu.Unlock()

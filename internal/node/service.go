@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
+	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -68,7 +70,7 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 		return a, err
 	}
 	host := n.writing(ctx, class, cmd.Space, cmd.Session)
-	if cmd, err = host.large.pack(cmd); err != nil {
+	if cmd, err = host.large.Pack(cmd); err != nil {
 		return a, err
 	}
 	w := loop.Write{Host: host, Cmd: cmd, Core: n.level(&cmd, level) == service.Core, Brief: service.Brief(ctx)}
@@ -76,13 +78,13 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	w.Do(func(out loop.Outcome, e error) {
 		a, id, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), cmp.Or(out.Session, id), e
 	})
-	err = n.expandAnswer(ctx, cmd.Space, id, &a, err)
+	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, id, &a, err)
 	return a, err
 }
 
 // usual gives a command what the node is configured to add.
 func (n *Node) usual(cmd session.Command) session.Command {
-	if isRollout(cmd.Session) {
+	if rollout.Is(cmd.Session) {
 		return cmd // versions stay
 	}
 	switch do := cmd.Do.(type) {
@@ -108,11 +110,11 @@ type writeHost struct {
 	ctx       context.Context
 	class     store.Class // how full the disk may be; see classOf
 	begun     int64       // see [telemetry.Tracer.Now]
-	large     *largeWrite
+	large     *largevalue.Writer
 }
 
 func (n *Node) writing(ctx context.Context, class store.Class, space, id string) writeHost {
-	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: &largeWrite{files: n.files}}
+	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
 }
 
 // View outlives the request's context: a write that is committed must not fail while its answer is read.
@@ -122,12 +124,12 @@ func (h writeHost) View(read func(session.Reader) error) error {
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set
-	err := h.large.commit(h.ctx, h.id, func(ready func() error) error {
+	err := h.large.Commit(h.ctx, h.id, func(ready func() error) error {
 		return h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
 			now := h.now()
 			set = h.ahead.Load()
 			return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {
-				clear(h.large.needed)
+				h.large.Reset()
 				if err := do(tx, h.replica, now); err != nil {
 					return err
 				}
@@ -153,7 +155,7 @@ func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c,
 
 func (h writeHost) Tried(_ session.Reader, now replica.Now, a *drive.Answer, err error) {
 	if err == nil {
-		h.large.note(a)
+		h.large.Note(a)
 	}
 	if drive.RunsAhead(h.replica, now) {
 		h.clockAhead.Store(true)
@@ -179,8 +181,8 @@ func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
 
 func (h writeHost) AwaitCore(space string, d vclock.Dot, then func(fallback string)) {
 	fallback := h.firmly(h.ctx, space, d)
-	if fallback == "" {
-		fallback = h.large.awaitCore(h.ctx)
+	if fallback == "" && !h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout) {
+		fallback = fallbackTimeout
 	}
 	then(fallback)
 }
@@ -204,7 +206,7 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 	if err := n.carried(space); err != nil {
 		return doc, err
 	}
-	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
 		if doc, err = session.View(r, space, id); err != nil {
 			return err
 		}
@@ -214,7 +216,7 @@ func (n *Node) Session(ctx context.Context, space, id string) (doc session.Docum
 		if service.Brief(ctx) {
 			doc.Context, doc.Conflicts = nil, nil
 		}
-		return x.all(id, documentTexts(&doc))
+		return x.Document(id, &doc)
 	})
 	return doc, err
 }
@@ -226,15 +228,15 @@ func (n *Node) Sessions(ctx context.Context, space string, q service.ListQuery) 
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
-	err = n.withLarge(ctx, space, func(x *largeRead) error {
-		x.reserve = nil // the allowance counts the memory
+	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
+		x.Unreserved() // the allowance counts the memory
 		docs, next, err = n.sessions(ctx, space, q, x)
 		return err
 	})
 	return docs, next, err
 }
 
-func (n *Node) sessions(ctx context.Context, space string, q service.ListQuery, x *largeRead) (docs []session.Document, next string, err error) {
+func (n *Node) sessions(ctx context.Context, space string, q service.ListQuery, x *largevalue.Reader) (docs []session.Document, next string, err error) {
 	set := n.ahead.Load() // first, as in show
 	front := n.store.recentOf(space)
 	if set.Of(space, "") != nil { // their heads do not go through the store
@@ -259,7 +261,7 @@ func (n *Node) sessions(ctx context.Context, space string, q service.ListQuery, 
 			n.store.want(space)
 		}
 		for i := range docs {
-			if err := x.all(docs[i].ID, documentTexts(&docs[i])); err != nil {
+			if err := x.Document(docs[i].ID, &docs[i]); err != nil {
 				return err
 			}
 		}
@@ -282,7 +284,7 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 		return n.noteDurability(r, space, msgs)
 	})
 	for i := range msgs {
-		msgs[i].MissingFiles = n.files.missing(space, id, msgs[i].FilesShown())
+		msgs[i].MissingFiles = n.files.Missing(space, id, msgs[i].FilesShown())
 	}
 	return msgs, next, err
 }
@@ -292,7 +294,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 	if err := n.carried(space); err != nil {
 		return p, err
 	}
-	kept := keptFiles{n.files, space, id, map[protocol.File]bool{}}
+	kept := n.files.ForModel(space, id)
 	if q.Files == nil {
 		q.Files = kept
 	}
@@ -303,7 +305,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 		return n.noteDurability(r, space, p.Messages)
 	}
 	if err = n.showLarge(ctx, space, view); err == nil {
-		kept.refetch(ctx, func() { err = n.showLarge(ctx, space, view) })
+		kept.Refetch(ctx, func() { err = n.showLarge(ctx, space, view) })
 	}
 	return p, err
 }
@@ -313,14 +315,14 @@ func (n *Node) Copy(ctx context.Context, space, id, after string, limit int) (pa
 	if err := n.carried(space); err != nil {
 		return part, err
 	}
-	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largeRead) error {
+	err = n.showAndExpand(ctx, space, func(r session.Reader, x *largevalue.Reader) error {
 		if part, err = session.CopyOf(r, space, id, after, limit); err == nil && part.Session != nil {
 			part.Session.ID, err = session.ShownName(r, space, id)
 		}
 		if err != nil {
 			return err
 		}
-		return x.copy(id, &part)
+		return x.Copy(id, &part)
 	})
 	return part, err
 }
@@ -430,4 +432,33 @@ func (n *Node) Ready(context.Context) error {
 		return err
 	}
 	return n.admission.ready()
+}
+
+// showLarge is [Node.show] with an reader that shows the large values of messages. The allowance of the page counts the memory.
+func (n *Node) showLarge(ctx context.Context, space string, read func(session.Reader) error) error {
+	return largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
+		x.Unreserved()
+		return n.show(ctx, func(r session.Reader) error { return read(x.Over(r)) })
+	})
+}
+
+// showAndExpand is [Node.show] for a read that expands what it has found by itself.
+func (n *Node) showAndExpand(ctx context.Context, space string, read func(session.Reader, *largevalue.Reader) error) error {
+	return largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
+		return n.show(ctx, func(r session.Reader) error { return read(r, x) })
+	})
+}
+
+// noteDurability says in messages how durable they are. A message is at the core when its op and its file are.
+func (n *Node) noteDurability(r session.Reader, space string, msgs []session.Message) error {
+	for i := range msgs {
+		unsent, err := largevalue.Unsent(n.files, r, space, &msgs[i])
+		if err != nil {
+			return err
+		}
+		if msgs[i].Durability = n.durability(space, msgs[i].Dot); unsent {
+			msgs[i].Durability = string(service.Local)
+		}
+	}
+	return nil
 }

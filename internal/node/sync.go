@@ -141,7 +141,7 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	case protocol.Receipts:
 		s.node.Receipted()
 	case protocol.FileHeld:
-		s.node.files.lostAtCore(m.File)
+		s.node.files.LostAtCore(m.File)
 		return
 	}
 	s.Input(ctx, protocol.Received{Message: m})

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
@@ -20,7 +21,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 	cmds = slices.Clone(cmds)
 	for i := range cmds { // before the commit, which other writes wait for
 		var err error
-		if cmds[i], err = host.large.pack(cmds[i]); err != nil {
+		if cmds[i], err = host.large.Pack(cmds[i]); err != nil {
 			return nil, fmt.Errorf("write %d: %w", i, err)
 		}
 	}
@@ -54,9 +55,8 @@ func (n *Node) Together(ctx context.Context, space string, level service.Durabil
 	a service.Answer, err error,
 ) {
 	host := n.writingTogether(ctx, space)
-	err = n.withLarge(ctx, space, func(x *largeRead) error {
-		x.pending = host.large
-		a, err = n.together(host, level, func(w loop.Writing) error { return do(packedWriting{w, x, host.large}) })
+	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
+		a, err = n.together(host, level, func(w loop.Writing) error { return do(host.large.Packing(w, x)) })
 		return err
 	})
 	return a, err

@@ -130,3 +130,9 @@ func Kept(r session.Reader, yield func(space, id string, own Own)) error {
 	}
 	return nil
 }
+
+// Is reports whether a session is a rollout, by its name.
+func Is(id string) bool {
+	name, _ := session.NameOf(id)
+	return strings.HasPrefix(name, Prefix)
+}

@@ -12,8 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// FileWay is a way to core nodes for files.
-type FileWay struct {
+// Way is a way to core nodes for files.
+type Way struct {
 	// Ask sends a question, in the order of the calls, and calls then with the answer.
 	Ask func(subject string, data []byte, wait time.Duration, then func(answer []byte, err error))
 	// Core names the core node at the other end; empty: there is none now.
@@ -30,23 +30,23 @@ const (
 )
 
 // EnoughCores says how many core nodes are to have a file.
-func (n *Node) EnoughCores(required int) {
-	n.files.mu.Lock()
-	defer n.files.mu.Unlock()
-	n.files.enough = required
+func (k *Keeper) EnoughCores(required int) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.enough = required
 }
 
-// BringFiles brings files to a core node until ctx ends.
-func (n *Node) BringFiles(ctx context.Context, way FileWay) error {
-	h := &filesHost{k: n.files, way: way, ctx: ctx, calls: make(chan func()), timer: time.NewTimer(time.Hour)}
+// Bring brings files to a core node until ctx ends.
+func (k *Keeper) Bring(ctx context.Context, way Way) error {
+	h := &filesHost{k: k, way: way, ctx: ctx, calls: make(chan func()), timer: time.NewTimer(time.Hour)}
 	come := make(chan struct{}, 1)
-	n.files.mu.Lock()
-	n.files.come[come] = true
-	n.files.mu.Unlock()
+	k.mu.Lock()
+	k.come[come] = true
+	k.mu.Unlock()
 	defer func() {
-		n.files.mu.Lock()
-		defer n.files.mu.Unlock()
-		delete(n.files.come, come)
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		delete(k.come, come)
 	}()
 	f := loop.Files{Host: h}
 	tick := time.NewTicker(reachEvery)
@@ -72,14 +72,14 @@ func (n *Node) BringFiles(ctx context.Context, way FileWay) error {
 
 // filesHost implements [loop.FilesHost].
 type filesHost struct {
-	k     *fileKeeper
-	way   FileWay
+	k     *Keeper
+	way   Way
 	ctx   context.Context
 	calls chan func() // closed by nobody
 	timer *time.Timer
 }
 
-func (h *filesHost) Now() protocol.Instant { return h.k.node.running() }
+func (h *filesHost) Now() protocol.Instant { return h.k.running() }
 
 func (h *filesHost) Wake(after time.Duration) { h.timer.Reset(after) }
 
@@ -114,7 +114,7 @@ func (h *filesHost) Say(core string, part protocol.FilePart, then func(*protocol
 		}
 	}
 	if err != nil {
-		h.k.node.cfg.Log.Error("part of a file cannot be sent", slog.Any("error", err))
+		h.k.cfg.Log.Error("part of a file cannot be sent", slog.Any("error", err))
 		go answered(nil, err)
 		return
 	}
@@ -123,13 +123,13 @@ func (h *filesHost) Say(core string, part protocol.FilePart, then func(*protocol
 
 func (h *filesHost) Held(core string, held protocol.FileHeld) { h.k.held(core, held.File, held.Cores) }
 
-// AnswerFile takes parts of files from other nodes, and gives them parts; data is an encoded
+// Answer takes parts of files from other nodes, and gives them parts; data is an encoded
 // [protocol.FilePart], [protocol.FileAsk] or [protocol.FileListAsk]. It is for core nodes.
-func (n *Node) AnswerFile(data []byte, reply string, publish func(subject string, data []byte) error) {
+func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, data []byte) error) {
 	m, err := protocol.DecodeMessage(data)
 	if err != nil || reply == "" {
-		n.MessageDropped()
-		n.cfg.Log.Warn("message about a file dropped", slog.Any("error", err))
+		k.node.MessageDropped()
+		k.cfg.Log.Warn("message about a file dropped", slog.Any("error", err))
 		return
 	}
 	answer := func(m protocol.Message) {
@@ -138,44 +138,44 @@ func (n *Node) AnswerFile(data []byte, reply string, publish func(subject string
 			err = publish(reply, data)
 		}
 		if err != nil {
-			n.cfg.Log.Debug("answer about a file not sent", slog.Any("error", err)) // it is asked for again
+			k.cfg.Log.Debug("answer about a file not sent", slog.Any("error", err)) // it is asked for again
 		}
 	}
 	switch m := m.(type) {
 	case protocol.FilePart:
 		if len(m.Data) > 0 && m.At+uint64(len(m.Data)) < m.Size {
-			answer(n.files.take(m))
+			answer(k.take(m))
 			return
 		}
-		go func() { answer(n.files.take(m)) }() // all of it is read
+		go func() { answer(k.take(m)) }() // all of it is read
 	case protocol.FileAsk:
-		answer(n.files.give(m))
+		answer(k.give(m))
 	case protocol.FileListAsk:
-		if page, err := n.files.list(m); err == nil {
+		if page, err := k.list(m); err == nil {
 			answer(page)
 		} else {
-			n.cfg.Log.Warn("files not listed for another core node", slog.Any("error", err)) // it asks again
+			k.cfg.Log.Warn("files not listed for another core node", slog.Any("error", err)) // it asks again
 		}
 	default:
-		n.MessageDropped()
-		n.cfg.Log.Warn("message about a file dropped", slog.String("kind", fmt.Sprintf("%T", m)))
+		k.node.MessageDropped()
+		k.cfg.Log.Warn("message about a file dropped", slog.String("kind", fmt.Sprintf("%T", m)))
 	}
 }
 
 // take stores a part of a file of another node.
-func (k *fileKeeper) take(part protocol.FilePart) protocol.FileHeld {
+func (k *Keeper) take(part protocol.FilePart) protocol.FileHeld {
 	_, before, _ := k.disk.Held(part.File) // a fault is met again below
 	held, whole, err := k.disk.Add(part, k.peers() > 0)
 	told := protocol.FileHeld{File: part.File, Held: uint64(held)}
 	switch {
 	case errors.Is(err, files.ErrOtherSum):
-		k.node.cfg.Log.Warn("file came damaged, and is fetched again", slog.String("file", part.ID))
+		k.cfg.Log.Warn("file came damaged, and is fetched again", slog.String("file", part.ID))
 	case err != nil:
 		told.Full = true
-		k.node.cfg.Log.Debug("part of a file not stored", slog.Any("error", err))
+		k.cfg.Log.Debug("part of a file not stored", slog.Any("error", err))
 	case whole:
 		if !before {
-			k.changed(part.Space, part.Session) // the session may have been erased meanwhile
+			k.Changed(part.Space, part.Session) // the session may have been erased meanwhile
 			k.stored(part.File, held)
 		}
 		told.Cores = k.cores(part.File)
@@ -184,7 +184,7 @@ func (k *fileKeeper) take(part protocol.FilePart) protocol.FileHeld {
 }
 
 // give answers who lacks a file. Without a part it is not here.
-func (k *fileKeeper) give(ask protocol.FileAsk) protocol.Message {
+func (k *Keeper) give(ask protocol.FileAsk) protocol.Message {
 	part, size, err := k.disk.ReadPart(ask.File, int64(ask.At), ask.Most)
 	if err == nil {
 		return protocol.FilePart{File: ask.File, Size: uint64(size), At: min(ask.At, uint64(size)), Data: part}
@@ -192,7 +192,7 @@ func (k *fileKeeper) give(ask protocol.FileAsk) protocol.Message {
 	if k.seeks(ask.File) {
 		go func() { // other core nodes may have it
 			if err := k.get(context.Background(), ask.File); err != nil {
-				k.node.cfg.Log.Debug("file not found for another node", slog.Any("error", err))
+				k.cfg.Log.Debug("file not found for another node", slog.Any("error", err))
 			}
 		}()
 	}
@@ -204,7 +204,7 @@ const maxSought = 1024
 
 // seeks reports whether the other core nodes are to be asked for a file. That is done once in each filesLook: they ask
 // back, and for a file that none of them has that would not end.
-func (k *fileKeeper) seeks(f protocol.File) bool {
+func (k *Keeper) seeks(f protocol.File) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.sought[f] || len(k.sought) >= maxSought {

@@ -1,4 +1,4 @@
-package filekeeper
+package filekeeper_test
 
 import (
 	"bytes"
@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -25,17 +27,19 @@ import (
 
 // fileNode is a node that runs, and its API.
 type fileNode struct {
-	*Node
-	t testing.TB
-	h http.Handler
+	*node.Node
+	dir string // of the store
+	t   testing.TB
+	h   http.Handler
 }
 
 func openFiles(t testing.TB) *fileNode {
 	t.Helper()
-	limits := DefaultLimitsConfig()
+	limits := node.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
-	n, err := Open(Config{Name: "edge-1", Role: "edge", Cluster: "test", Store: store.DefaultOptions(t.TempDir()), Sweep: time.Hour,
-		CoreTimeout: time.Second, Clock: DefaultClockConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
+	dir := t.TempDir()
+	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
+		CoreTimeout: time.Second, Clock: node.DefaultClockConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +49,7 @@ func openFiles(t testing.TB) *fileNode {
 		done <- n.Around(ctx, lifecycle.Part{Name: "test", Run: func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }})
 	}()
 	t.Cleanup(func() { stop(); <-done })
-	f := &fileNode{n, t, httpapi.NewServer(n, httpapi.Options{Files: n.files}).HTTP.Handler}
+	f := &fileNode{n, dir, t, httpapi.NewServer(n, httpapi.Options{Files: n.Files()}).HTTP.Handler}
 	f.call("POST", "/v1/spaces/default/sessions", `{"id":"s"}`)
 	return f
 }
@@ -98,7 +102,7 @@ func TestFileRefusals(t *testing.T) {
 	if w := f.call("DELETE", upload, ""); w.Code != 204 {
 		t.Errorf("cancel: %d %s", w.Code, w.Body)
 	}
-	if left, err := f.files.disk.List("default", "s"); err != nil || len(left) > 0 {
+	if left, err := f.Files().Disk().List("default", "s"); err != nil || len(left) > 0 {
 		t.Errorf("left are %v, %v", left, err)
 	}
 }
@@ -132,7 +136,7 @@ func TestDamagedFileIsNotGiven(t *testing.T) {
 	f := openFiles(t)
 	content := strings.Repeat("0123456789", 9000)
 	at := f.call("POST", filesPath, content).Header().Get("Location")
-	paths, err := filepath.Glob(filepath.Join(f.cfg.Store.Dir, "files", "*", "sha256-*"))
+	paths, err := filepath.Glob(filepath.Join(f.dir, "files", "*", "sha256-*"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,8 +173,8 @@ func TestFilesGoWithTheirSession(t *testing.T) {
 	f.call("POST", "/v1/spaces/default/sessions/s/messages", `{"id":"m2","role":"user","content":"`+idOf("redacted")+`"}`)
 	f.call("DELETE", "/v1/spaces/default/sessions/s/messages/m2", "")
 	count := func() int {
-		f.files.tidy("default", "s")
-		list, err := f.files.disk.List("default", "s")
+		f.Files().Tidy("default", "s")
+		list, err := f.Files().Disk().List("default", "s")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -179,8 +183,8 @@ func TestFilesGoWithTheirSession(t *testing.T) {
 	if got := count(); got != 3 {
 		t.Errorf("%d files, want all 3: a message may still come", got)
 	}
-	old := time.Now().Add(-2 * filesGrace)
-	paths, err := filepath.Glob(filepath.Join(f.cfg.Store.Dir, "files", "*", "sha256-*"))
+	old := time.Now().Add(-2 * filekeeper.Grace)
+	paths, err := filepath.Glob(filepath.Join(f.dir, "files", "*", "sha256-*"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -270,7 +274,7 @@ func TestFileOfAnotherNode(t *testing.T) {
 	t.Parallel()
 	f := openFiles(t)
 	file := protocol.File{Space: "default", Session: "s", ID: idOf("hello")}
-	if _, whole, err := f.files.disk.Add(protocol.FilePart{File: file, Size: 5, Data: []byte("hello")}, false); err != nil || !whole {
+	if _, whole, err := f.Files().Disk().Add(protocol.FilePart{File: file, Size: 5, Data: []byte("hello")}, false); err != nil || !whole {
 		t.Fatal(whole, err)
 	}
 	if w := f.call("GET", filesPath, ""); !strings.Contains(w.Body.String(), `"at_core":true`) {

@@ -15,13 +15,13 @@ import (
 const askEdgesEvery = time.Minute
 
 // foundDamaged is told of a file that was taken out of use.
-func (k *fileKeeper) foundDamaged(f protocol.File, why error) {
-	k.node.cfg.Log.Error("file is damaged, and is fetched again", fileAttrs(f), slog.Any("error", why))
+func (k *Keeper) foundDamaged(f protocol.File, why error) {
+	k.cfg.Log.Error("file is damaged, and is fetched again", fileAttrs(f), slog.Any("error", why))
 	k.forget(f)
 	k.noteDamaged(f)
 }
 
-func (k *fileKeeper) noteDamaged(f protocol.File) {
+func (k *Keeper) noteDamaged(f protocol.File) {
 	k.mu.Lock()
 	k.damaged[f] = time.Time{}
 	k.mu.Unlock()
@@ -30,7 +30,7 @@ func (k *fileKeeper) noteDamaged(f protocol.File) {
 }
 
 // stillDamaged returns the damaged files that are neither replaced nor removed yet, and keeps their degraded mode.
-func (k *fileKeeper) stillDamaged() []protocol.File {
+func (k *Keeper) stillDamaged() []protocol.File {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for f := range k.damaged {
@@ -43,13 +43,12 @@ func (k *fileKeeper) stillDamaged() []protocol.File {
 	if len(list) > 0 {
 		example = describeFile(list[0])
 	}
-	k.node.modes.Note("file_damaged", len(list) > 0, "%d files are damaged, and no good copy has come yet; one is %s", len(list), example)
+	k.cfg.Modes.Note("file_damaged", len(list) > 0, "%d files are damaged, and no good copy has come yet; one is %s", len(list), example)
 	return list
 }
 
 // mendFiles replaces damaged files with good copies from other nodes, until ctx ends.
-func (n *Node) mendFiles(ctx context.Context) error {
-	k := n.files
+func (k *Keeper) mendFiles(ctx context.Context) error {
 	tick := time.NewTicker(filesLook)
 	defer tick.Stop()
 	for {
@@ -61,7 +60,7 @@ func (n *Node) mendFiles(ctx context.Context) error {
 		}
 		for _, f := range k.stillDamaged() {
 			if err := k.fetchWhole(ctx, f); err != nil {
-				n.cfg.Log.Debug("damaged file not fetched", fileAttrs(f), slog.Any("error", err))
+				k.cfg.Log.Debug("damaged file not fetched", fileAttrs(f), slog.Any("error", err))
 				k.askEdges(f)
 			}
 		}
@@ -73,11 +72,11 @@ func (n *Node) mendFiles(ctx context.Context) error {
 const edgesAnswer = 3 * time.Second
 
 // mendNow waits for a good copy of a damaged file for a short while, and reports whether one is here.
-func (k *fileKeeper) mendNow(ctx context.Context, f protocol.File) bool {
+func (k *Keeper) mendNow(ctx context.Context, f protocol.File) bool {
 	if k.fetchWhole(ctx, f) == nil {
 		return true
 	}
-	if k.node.tellEdge.Load() == nil {
+	if k.tellEdge.Load() == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, edgesAnswer) // mendFiles has asked them
@@ -95,14 +94,14 @@ func (k *fileKeeper) mendNow(ctx context.Context, f protocol.File) bool {
 }
 
 // TellEdgesThrough sets how a core node sends a message to an edge.
-func (n *Node) TellEdgesThrough(publish func(subject string, data []byte) error) {
-	n.tellEdge.Store(&publish)
+func (k *Keeper) TellEdgesThrough(publish func(subject string, data []byte) error) {
+	k.tellEdge.Store(&publish)
 }
 
 // askEdges tells the nodes that wrote in a file's session that this core node has lost the file. An edge that has only
 // read the file offers it within a day.
-func (k *fileKeeper) askEdges(f protocol.File) {
-	publish := k.node.tellEdge.Load()
+func (k *Keeper) askEdges(f protocol.File) {
+	publish := k.tellEdge.Load()
 	k.mu.Lock()
 	asked, damaged := k.damaged[f]
 	due := publish != nil && damaged && time.Since(asked) >= askEdgesEvery
@@ -116,7 +115,7 @@ func (k *fileKeeper) askEdges(f protocol.File) {
 	data, err := protocol.AppendMessage(nil, protocol.FileHeld{File: f})
 	writers, unread := k.node.Held(f.Space, f.Session)
 	if err = errors.Join(err, unread); err == nil {
-		told := map[string]bool{k.node.cfg.Name: true}
+		told := map[string]bool{k.cfg.Node: true}
 		for origin := range writers.All() {
 			if name := origin.Node(); !told[name] {
 				told[name] = true
@@ -125,13 +124,13 @@ func (k *fileKeeper) askEdges(f protocol.File) {
 		}
 	}
 	if err != nil {
-		k.node.cfg.Log.Warn("edges not asked for a damaged file", fileAttrs(f), slog.Any("error", err))
+		k.cfg.Log.Warn("edges not asked for a damaged file", fileAttrs(f), slog.Any("error", err))
 	}
 }
 
-// lostAtCore acts on a core node's word that it has lost a file.
-func (k *fileKeeper) lostAtCore(f protocol.File) {
+// LostAtCore acts on a core node's word that it has lost a file.
+func (k *Keeper) LostAtCore(f protocol.File) {
 	if _, err := k.sendAgain(f); err != nil {
-		k.node.cfg.Log.Warn("file that the core has lost is not marked", fileAttrs(f), slog.Any("error", err))
+		k.cfg.Log.Warn("file that the core has lost is not marked", fileAttrs(f), slog.Any("error", err))
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -15,35 +14,35 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// FetchFiles says how files are fetched that are not here: from one of these core nodes.
-func (n *Node) FetchFiles(way FileWay, cores func() []string) {
-	n.files.mu.Lock()
-	defer n.files.mu.Unlock()
-	n.files.way, n.files.others = &way, cores
+// FetchThrough says how files are fetched that are not here: from one of these core nodes.
+func (k *Keeper) FetchThrough(way Way, cores func() []string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.way, k.others = &way, cores
 }
 
 // wayToCore returns nil if the node has no core, or is the only core node.
-func (k *fileKeeper) wayToCore() *FileWay {
+func (k *Keeper) wayToCore() *Way {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.way
 }
 
-// get fetches a file from the core, for fetchWait at most.
-func (k *fileKeeper) get(ctx context.Context, f protocol.File) error {
+// get fetches a file from the core, for FetchWait at most.
+func (k *Keeper) get(ctx context.Context, f protocol.File) error {
 	if k.wayToCore() == nil {
-		if k.disk.Wanted(f) && !k.node.cfg.Alone { // an edge may bring it
+		if k.disk.Wanted(f) && !k.cfg.Alone { // an edge may bring it
 			return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
 		}
 		return fmt.Errorf("%s: %w", f.ID, refusal.ErrNoFile)
 	}
-	ctx, cancel := context.WithTimeout(ctx, fetchWait)
+	ctx, cancel := context.WithTimeout(ctx, FetchWait)
 	defer cancel()
 	return k.fetchOnce(ctx, f, k.reachable())
 }
 
 // fetchOnce tries each of the core nodes for a file, or waits for whoever does so already.
-func (k *fileKeeper) fetchOnce(ctx context.Context, f protocol.File, cores []string) error {
+func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string) error {
 	if !k.enter(f) {
 		return k.await(ctx, f)
 	}
@@ -51,7 +50,7 @@ func (k *fileKeeper) fetchOnce(ctx context.Context, f protocol.File, cores []str
 	for _, core := range cores {
 		err := k.fetchFrom(ctx, *k.wayToCore(), core, f)
 		if err == nil {
-			k.changed(f.Space, f.Session) // the session may have been erased meanwhile
+			k.Changed(f.Space, f.Session) // the session may have been erased meanwhile
 			return nil
 		}
 		if err := k.told(err); errors.Is(err, refusal.ErrDiskReserve) {
@@ -61,8 +60,8 @@ func (k *fileKeeper) fetchOnce(ctx context.Context, f protocol.File, cores []str
 	return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
 }
 
-// want has the files of a session fetched for somebody who is about to come.
-func (k *fileKeeper) want(space, id string) {
+// Want has the files of a session fetched for somebody who is about to come.
+func (k *Keeper) Want(space, id string) {
 	select {
 	case k.wanted <- [2]string{space, id}:
 	default: // too many at once: each is fetched when somebody looks
@@ -70,37 +69,37 @@ func (k *fileKeeper) want(space, id string) {
 }
 
 // fetchWanted fetches the files of sessions that are wanted, until ctx ends.
-func (n *Node) fetchWanted(ctx context.Context) error {
+func (k *Keeper) fetchWanted(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case at := <-n.files.wanted:
-			n.awaitSession(ctx, at[0], at[1], fetchWait)
-			if err := n.files.fetchAll(ctx, at[0], at[1]); err != nil && ctx.Err() == nil {
-				n.cfg.Log.Info("files not fetched beforehand", slog.String("space", at[0]), slog.String("session", at[1]), slog.Any("error", err))
+		case at := <-k.wanted:
+			k.node.AwaitSession(ctx, at[0], at[1], FetchWait)
+			if err := k.fetchAll(ctx, at[0], at[1]); err != nil && ctx.Err() == nil {
+				k.cfg.Log.Info("files not fetched beforehand", slog.String("space", at[0]), slog.String("session", at[1]), slog.Any("error", err))
 			}
 		}
 	}
 }
 
-func (k *fileKeeper) fetchAll(ctx context.Context, space, id string) error {
+func (k *Keeper) fetchAll(ctx context.Context, space, id string) error {
 	var named map[string]bool
-	err := k.node.show(ctx, func(r session.Reader) (err error) {
+	err := k.node.Show(ctx, func(r session.Reader) (err error) {
 		named, _, err = session.FilesNamed(r, space, id)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	for _, name := range k.missing(space, id, slices.Sorted(maps.Keys(named))) {
+	for _, name := range k.Missing(space, id, slices.Sorted(maps.Keys(named))) {
 		err = errors.Join(err, k.fetchWhole(ctx, protocol.File{Space: space, Session: id, ID: name}))
 	}
 	return err
 }
 
 // fetchWhole fetches a file in as many tries as bring it further.
-func (k *fileKeeper) fetchWhole(ctx context.Context, f protocol.File) error {
+func (k *Keeper) fetchWhole(ctx context.Context, f protocol.File) error {
 	for before := int64(0); ; {
 		err := k.get(ctx, f)
 		if err == nil {
@@ -115,7 +114,7 @@ func (k *fileKeeper) fetchWhole(ctx context.Context, f protocol.File) error {
 }
 
 // enter says that somebody fetches a file; false: somebody does already.
-func (k *fileKeeper) enter(f protocol.File) bool {
+func (k *Keeper) enter(f protocol.File) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.fetching[f] != nil {
@@ -125,7 +124,7 @@ func (k *fileKeeper) enter(f protocol.File) bool {
 	return true
 }
 
-func (k *fileKeeper) leave(f protocol.File) {
+func (k *Keeper) leave(f protocol.File) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	close(k.fetching[f])
@@ -133,7 +132,7 @@ func (k *fileKeeper) leave(f protocol.File) {
 }
 
 // await waits until somebody else has fetched a file.
-func (k *fileKeeper) await(ctx context.Context, f protocol.File) error {
+func (k *Keeper) await(ctx context.Context, f protocol.File) error {
 	k.mu.Lock()
 	done := k.fetching[f]
 	k.mu.Unlock()
@@ -151,7 +150,7 @@ func (k *fileKeeper) await(ctx context.Context, f protocol.File) error {
 
 var errNotThere = errors.New("the core node does not have it")
 
-func (k *fileKeeper) fetchFrom(ctx context.Context, way FileWay, core string, f protocol.File) error {
+func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, f protocol.File) error {
 	ctx, cancel := context.WithCancel(ctx) // ends the answers that come after the fetch is over
 	defer cancel()
 	done := make(chan error, 1)
@@ -172,14 +171,14 @@ func (k *fileKeeper) fetchFrom(ctx context.Context, way FileWay, core string, f 
 
 // fetchHost implements [loop.FetchHost].
 type fetchHost struct {
-	k     *fileKeeper
-	way   FileWay
+	k     *Keeper
+	way   Way
 	ctx   context.Context
 	calls chan func() // closed by nobody
 	core  string
 }
 
-func (h *fetchHost) Now() protocol.Instant { return h.k.node.running() }
+func (h *fetchHost) Now() protocol.Instant { return h.k.running() }
 
 func (h *fetchHost) Held(f protocol.File) (int64, error) {
 	held, _, err := h.k.disk.Held(f)
@@ -213,27 +212,4 @@ func (h *fetchHost) Ask(ask protocol.FileAsk, then func(*protocol.FilePart, erro
 
 func (h *fetchHost) Add(part protocol.FilePart) (int64, bool, error) {
 	return h.k.disk.Add(part, false)
-}
-
-// awaitSession waits for a session that may still be on its way.
-func (n *Node) awaitSession(ctx context.Context, space, id string, left time.Duration) {
-	if id == "" || left <= 0 {
-		return
-	}
-	woken, wake := waker()
-	defer n.hub.watch(topic{space, id}, wake)()
-	timer := time.NewTimer(left)
-	defer timer.Stop()
-	for {
-		if at, err := n.Held(space, id); err != nil || !at.IsEmpty() {
-			return // whoever reads the session reports a fault
-		}
-		select {
-		case <-woken:
-		case <-timer.C:
-			return
-		case <-ctx.Done():
-			return
-		}
-	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // Report implements [inventory.Holding].
-func (k *fileKeeper) Report(_ context.Context, st *service.Status) (service.Stock, error) {
+func (k *Keeper) Report(_ context.Context, st *service.Status) (service.Stock, error) {
 	// First: a request that ends now has put its file into the queue by the time the queue is counted.
 	comparing := k.storing.Load() > 0 || !k.scanned.Load()
 	k.mu.Lock()
@@ -28,14 +28,14 @@ func (k *fileKeeper) Report(_ context.Context, st *service.Status) (service.Stoc
 }
 
 // Lacks implements [inventory.Holding].
-func (k *fileKeeper) Lacks() string {
+func (k *Keeper) Lacks() string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.lacks
 }
 
-// Refill implements [inventory.Holding]; see [Node.OfferFiles] and [Node.RefillFiles].
-func (k *fileKeeper) Refill() {
+// Refill implements [inventory.Holding]; see [Keeper.RunOffers] and [Keeper.RunRefill].
+func (k *Keeper) Refill() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.evicts() {
@@ -45,12 +45,12 @@ func (k *fileKeeper) Refill() {
 }
 
 // Verify implements [inventory.Holding]. It reads each file, and asks the core, or the other core nodes, about it.
-func (k *fileKeeper) Verify(ctx context.Context, after string, repair bool) (service.Checked, error) {
+func (k *Keeper) Verify(ctx context.Context, after string, repair bool) (service.Checked, error) {
 	v := fileCheck{k: k, repair: repair, cores: k.reachable()}
 	if after == "" {
 		v.begin()
 	}
-	until := time.Now().Add(verifyFor)
+	until := time.Now().Add(inventory.VerifyFor)
 	for f, err := range k.disk.All(after) {
 		if errors.Is(err, files.ErrDamaged) {
 			v.found(false, "%v", err)
@@ -70,10 +70,10 @@ func (k *fileKeeper) Verify(ctx context.Context, after string, repair bool) (ser
 	return v.Checked, nil
 }
 
-// fileCheck is one call of [fileKeeper.Verify].
+// fileCheck is one call of [Keeper.Verify].
 type fileCheck struct {
 	service.Checked
-	k      *fileKeeper
+	k      *Keeper
 	repair bool
 	cores  []string
 	tidied files.Session
@@ -127,7 +127,7 @@ func (v *fileCheck) file(ctx context.Context, f files.Stored) error {
 }
 
 // Save implements [inventory.Holding]. A damaged file is fetched again, or else left out and named.
-func (k *fileKeeper) Save(ctx context.Context, to inventory.Backup) error {
+func (k *Keeper) Save(ctx context.Context, to inventory.Backup) error {
 	saved := make(map[protocol.File]bool)
 	known := k.stillDamaged() // these may be replaced while the backup runs
 	for f, err := range k.disk.All("") {
@@ -156,7 +156,7 @@ func (k *fileKeeper) Save(ctx context.Context, to inventory.Backup) error {
 }
 
 // save reads a file twice, since a part that is in the backup cannot be taken back.
-func (k *fileKeeper) save(ctx context.Context, to inventory.Backup, f protocol.File) error {
+func (k *Keeper) save(ctx context.Context, to inventory.Backup, f protocol.File) error {
 	err := k.disk.Check(f)
 	if errors.Is(err, files.ErrDamaged) && k.mendNow(ctx, f) {
 		err = k.disk.Check(f)

@@ -10,31 +10,36 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// keptFiles gives the files of a session for a model. It implements [modelapi.Files].
-type keptFiles struct {
-	*fileKeeper
+// ModelFiles gives the files of a session for a model. It implements [modelapi.Files].
+type ModelFiles struct {
+	keeper         *Keeper
 	space, session string
 	wanted         map[protocol.File]bool // files that were here, and that a view has missed
+}
+
+// ForModel returns the files of a session for one view of a model.
+func (k *Keeper) ForModel(space, id string) ModelFiles {
+	return ModelFiles{k, space, id, map[protocol.File]bool{}}
 }
 
 // refetchWait is how long a model's view waits for files that were evicted or damaged.
 const refetchWait = 5 * time.Second
 
-// refetch fetches the files that a view has missed, and calls again if any came. Files that take too long are fetched
+// Refetch fetches the files that a view has missed, and calls again if any came. Files that take too long are fetched
 // in the background.
-func (k keptFiles) refetch(ctx context.Context, again func()) {
-	if len(k.wanted) == 0 {
+func (m ModelFiles) Refetch(ctx context.Context, again func()) {
+	if len(m.wanted) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, refetchWait)
 	defer cancel()
 	came := false
-	for f := range k.wanted {
-		defer k.pin(f)()
-		came = k.get(ctx, f) == nil || came // the view names a file that has not come
+	for f := range m.wanted {
+		defer m.keeper.Pin(f)()
+		came = m.keeper.get(ctx, f) == nil || came // the view names a file that has not come
 	}
 	if ctx.Err() != nil {
-		k.want(k.space, k.session)
+		m.keeper.Want(m.space, m.session)
 	}
 	if came {
 		again()
@@ -45,15 +50,15 @@ func (k keptFiles) refetch(ctx context.Context, again func()) {
 const headBytes = 128 << 10
 
 // Find implements [modelapi.Files].
-func (k keptFiles) Find(name string) *modelapi.Kept {
+func (m ModelFiles) Find(name string) *modelapi.Kept {
 	if !protocol.ValidFileID(name) {
 		return nil
 	}
-	f := protocol.File{Space: k.space, Session: k.session, ID: name}
-	head, size, err := k.disk.ReadPart(f, 0, headBytes)
+	f := protocol.File{Space: m.space, Session: m.session, ID: name}
+	head, size, err := m.keeper.disk.ReadPart(f, 0, headBytes)
 	if err != nil {
-		if k.disk.Wanted(f) {
-			k.wanted[f] = true
+		if m.keeper.disk.Wanted(f) {
+			m.wanted[f] = true
 		}
 		return nil
 	}
@@ -62,11 +67,11 @@ func (k keptFiles) Find(name string) *modelapi.Kept {
 		return nil
 	}
 	return &modelapi.Kept{Type: media, Size: size, Head: head, Read: func() []byte {
-		content, _, err := k.disk.ReadPart(f, 0, int(size))
+		content, _, err := m.keeper.disk.ReadPart(f, 0, int(size))
 		if err != nil {
 			return nil
 		}
-		k.used(f)
+		m.keeper.used(f)
 		return content
 	}}
 }

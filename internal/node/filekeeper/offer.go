@@ -14,10 +14,9 @@ import (
 // offerRetry is the pause before an offer of files is tried again.
 const offerRetry = 2 * time.Second
 
-// OfferFiles makes sure, until ctx ends, that the core still has the files that it once confirmed to this edge. The
+// RunOffers makes sure, until ctx ends, that the core still has the files that it once confirmed to this edge. The
 // edge asks at its start, each day, and at [inventory.Holding.Refill]. What the core lacks is sent again.
-func (n *Node) OfferFiles(ctx context.Context) error {
-	k := n.files
+func (k *Keeper) RunOffers(ctx context.Context) error {
 	daily := time.NewTicker(filesGrace)
 	defer daily.Stop()
 	k.Refill()
@@ -34,7 +33,7 @@ func (n *Node) OfferFiles(ctx context.Context) error {
 }
 
 // offerAll goes through all files, from where a lost link stopped it, until it is done or ctx ends.
-func (k *fileKeeper) offerAll(ctx context.Context) {
+func (k *Keeper) offerAll(ctx context.Context) {
 	k.mu.Lock()
 	asked := k.offers
 	k.mu.Unlock()
@@ -43,7 +42,7 @@ func (k *fileKeeper) offerAll(ctx context.Context) {
 		if after, err = k.offer(ctx, after, k.reachable); err == nil {
 			break
 		}
-		k.node.cfg.Log.Debug("files not offered yet", slog.Any("error", err))
+		k.cfg.Log.Debug("files not offered yet", slog.Any("error", err))
 		select {
 		case <-ctx.Done():
 			return
@@ -59,7 +58,7 @@ var errNoCore = errors.New("no core node can be reached")
 
 // offer asks core nodes about each confirmed file behind a cursor, and sends again what they lack. It returns how far
 // it came.
-func (k *fileKeeper) offer(ctx context.Context, after string, cores func() []string) (string, error) {
+func (k *Keeper) offer(ctx context.Context, after string, cores func() []string) (string, error) {
 	var tidied files.Session
 	for f, err := range k.disk.All(after) {
 		if errors.Is(err, files.ErrDamaged) {
@@ -83,16 +82,16 @@ func (k *fileKeeper) offer(ctx context.Context, after string, cores func() []str
 }
 
 // sendIfNeeded sends a file again, unless the core has removed it with reason. tidied is the session of the call before.
-func (k *fileKeeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed bool, err error) {
+func (k *Keeper) sendIfNeeded(f files.Stored, tidied *files.Session) (needed bool, err error) {
 	if *tidied != f.Session {
 		*tidied = f.Session
-		k.tidy(f.Space, f.Session.ID)
+		k.Tidy(f.Space, f.Session.ID)
 	}
 	return k.sendAgain(f.File())
 }
 
 // confirmed asks core nodes whether a file is safe: each of them has it, and at an edge so have enough others.
-func (k *fileKeeper) confirmed(ctx context.Context, f files.Stored, cores []string) (bool, error) {
+func (k *Keeper) confirmed(ctx context.Context, f files.Stored, cores []string) (bool, error) {
 	if len(cores) == 0 {
 		return false, errNoCore
 	}
@@ -112,7 +111,7 @@ func (k *fileKeeper) confirmed(ctx context.Context, f files.Stored, cores []stri
 }
 
 // reachable returns the core nodes that files can be fetched from, and that can be asked about files.
-func (k *fileKeeper) reachable() []string {
+func (k *Keeper) reachable() []string {
 	k.mu.Lock()
 	others := k.others
 	k.mu.Unlock()
@@ -123,7 +122,7 @@ func (k *fileKeeper) reachable() []string {
 }
 
 // askCore sends a question about files, and waits for an answer of type T.
-func askCore[T protocol.Message](ctx context.Context, k *fileKeeper, subject string, question protocol.Message) (told T, err error) {
+func askCore[T protocol.Message](ctx context.Context, k *Keeper, subject string, question protocol.Message) (told T, err error) {
 	data, err := protocol.AppendMessage(nil, question)
 	if err != nil {
 		return told, err

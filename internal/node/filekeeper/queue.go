@@ -21,15 +21,15 @@ type fileWaiting struct {
 }
 
 // stored notes a file that is to go to core nodes.
-func (k *fileKeeper) stored(f protocol.File, size int64) {
+func (k *Keeper) stored(f protocol.File, size int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.node.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
+	if k.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
 		return // its mark stays: there may be a core one day
 	}
 	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
 	if !known {
-		k.waiting = slices.Insert(k.waiting, at, fileWaiting{File: f, size: size, since: k.node.wall()})
+		k.waiting = slices.Insert(k.waiting, at, fileWaiting{File: f, size: size, since: k.node.Wall()})
 	}
 	for come := range k.come {
 		nudge(come)
@@ -41,7 +41,7 @@ func compareFiles(w fileWaiting, f protocol.File) int {
 }
 
 // behind gives the next file that a core node is to get.
-func (k *fileKeeper) behind(core string, f protocol.File) (next protocol.File, size int64, ok bool) {
+func (k *Keeper) behind(core string, f protocol.File) (next protocol.File, size int64, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
@@ -57,11 +57,11 @@ func (k *fileKeeper) behind(core string, f protocol.File) (next protocol.File, s
 	return next, 0, false
 }
 
-// AllCores, for [Node.EnoughCores], is what a core node uses: it brings a file to each of the others itself.
+// AllCores, for [Keeper.EnoughCores], is what a core node uses: it brings a file to each of the others itself.
 const AllCores = 0
 
 // held notes that a core node has a file, as others may: so many in all.
-func (k *fileKeeper) held(core string, f protocol.File, cores int) {
+func (k *Keeper) held(core string, f protocol.File, cores int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	at, known := slices.BinarySearchFunc(k.waiting, f, compareFiles)
@@ -78,15 +78,15 @@ func (k *fileKeeper) held(core string, f protocol.File, cores int) {
 	}
 	k.waiting = slices.Delete(k.waiting, at, at+1)
 	if err := k.disk.Settle(f); err != nil {
-		k.node.cfg.Log.Warn("file is brought to the core again after a restart", slog.Any("error", err))
+		k.cfg.Log.Warn("file is brought to the core again after a restart", slog.Any("error", err))
 	}
 }
 
 // peers is how many other core nodes there are; at a core node.
-func (k *fileKeeper) peers() int { return k.node.cfg.Cores - 1 }
+func (k *Keeper) peers() int { return k.cfg.Cores - 1 }
 
 // cores is how many core nodes are known to have a file that this core node has.
-func (k *fileKeeper) cores(f protocol.File) int {
+func (k *Keeper) cores(f protocol.File) int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if at, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits {
@@ -99,7 +99,7 @@ func (k *fileKeeper) cores(f protocol.File) int {
 }
 
 // status says what is not at the core yet.
-func (k *fileKeeper) status(st *service.Status) {
+func (k *Keeper) status(st *service.Status) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for i := range k.waiting {
@@ -113,7 +113,7 @@ func (k *fileKeeper) status(st *service.Status) {
 }
 
 // forget has a file brought nowhere.
-func (k *fileKeeper) forget(f protocol.File) {
+func (k *Keeper) forget(f protocol.File) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if at, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits {
@@ -123,7 +123,7 @@ func (k *fileKeeper) forget(f protocol.File) {
 
 // sendAgain has a file brought to core nodes again, because one of them has lost it. It reports false if the file is
 // not here.
-func (k *fileKeeper) sendAgain(f protocol.File) (bool, error) {
+func (k *Keeper) sendAgain(f protocol.File) (bool, error) {
 	k.forget(f) // with what was known of who has it
 	size, err := k.disk.Unsettle(f)
 	if errors.Is(err, files.ErrUnknown) {

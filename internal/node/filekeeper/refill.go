@@ -29,14 +29,14 @@ var (
 	errPeerOld  = errors.New("the core node is of a release that does not list its files")
 )
 
-// RefillFiles gets the files that other core nodes have and this core node lacks, until ctx ends. It compares at the
+// RunRefill gets the files that other core nodes have and this core node lacks, until ctx ends. It compares at the
 // start, each day, and at [inventory.Holding.Refill].
 //
 // A node on a new or restored disk is incomplete until it has compared with the others and has all their files. A node
 // that was complete before is so at once, since the others keep for it what came while it was away. It becomes
 // incomplete if a comparison shows that it has lost files.
-func (n *Node) RefillFiles(ctx context.Context) error {
-	r := refill{k: n.files, outcomes: make(map[string]error)}
+func (k *Keeper) RunRefill(ctx context.Context) error {
+	r := refill{k: k, outcomes: make(map[string]error)}
 	for pause := refillRetry; ; {
 		wait := filesGrace
 		done := r.round(ctx)
@@ -57,9 +57,9 @@ func (n *Node) RefillFiles(ctx context.Context) error {
 	}
 }
 
-// refill is the state of [Node.RefillFiles].
+// refill is the state of [Keeper.RunRefill].
 type refill struct {
-	k        *fileKeeper
+	k        *Keeper
 	outcomes map[string]error // of the last comparison with each core node
 	short    map[string]bool  // core nodes that had files which were not all fetched
 }
@@ -82,7 +82,7 @@ func (r *refill) round(ctx context.Context) (done bool) {
 		case errors.Is(err, errPeerAway):
 			away = append(away, peer)
 		default:
-			k.node.cfg.Log.Debug("files not compared", slog.String("node", peer), slog.Any("error", err))
+			k.cfg.Log.Debug("files not compared", slog.String("node", peer), slog.Any("error", err))
 			if filling || r.short[peer] {
 				unfinished = append(unfinished, fmt.Sprintf("not all have come from %s: %v", peer, err))
 			}
@@ -94,17 +94,17 @@ func (r *refill) round(ctx context.Context) (done bool) {
 	}
 	if filling && compared > 0 && compared == len(peers) {
 		if err := k.disk.MarkComplete(k.node.Incarnation()); err != nil {
-			k.node.cfg.Log.Warn("files are compared again before the node is ready after a restart", slog.Any("error", err))
+			k.cfg.Log.Warn("files are compared again before the node is ready after a restart", slog.Any("error", err))
 		}
 	}
-	k.node.modes.Note("files_not_compared", filling && lacks == "" && len(away) > 0,
+	k.cfg.Modes.Note("files_not_compared", filling && lacks == "" && len(away) > 0,
 		"%s cannot be reached, and may have files that this node lacks", strings.Join(away, ", "))
 	k.setLacks(lacks)
 	return len(peers) > 0 && compared+old == len(peers)
 }
 
-func (k *fileKeeper) setLacks(lacks string) {
-	k.node.modes.Note("files_missing", lacks != "" && lacks != notCompared, "the node lacks files of other core nodes: %s", lacks)
+func (k *Keeper) setLacks(lacks string) {
+	k.cfg.Modes.Note("files_missing", lacks != "" && lacks != notCompared, "the node lacks files of other core nodes: %s", lacks)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.lacks = lacks
@@ -142,7 +142,7 @@ func (r *refill) compareWith(ctx context.Context, peer string, filling bool) err
 
 // withoutList finds out why nobody answers for the list of a core node. A node of an earlier release still answers
 // questions about single files. It cannot fetch what it lacks either, so it is offered all files.
-func (k *fileKeeper) withoutList(ctx context.Context, peer string) error {
+func (k *Keeper) withoutList(ctx context.Context, peer string) error {
 	none := protocol.File{Space: "default", Session: "none", ID: "sha256-" + strings.Repeat("0", 64)}
 	if _, err := askCore[protocol.FileHeld](ctx, k, protocol.FileSubject(peer), protocol.FilePart{File: none, Size: 1}); err != nil {
 		return fmt.Errorf("%w: %w", errPeerAway, err)
@@ -158,7 +158,7 @@ func (k *fileKeeper) withoutList(ctx context.Context, peer string) error {
 }
 
 // missingOf returns those files of another core node that this node should have, and lacks.
-func (k *fileKeeper) missingOf(listed []protocol.FileListed, filling bool) (missing []protocol.File, err error) {
+func (k *Keeper) missingOf(listed []protocol.FileListed, filling bool) (missing []protocol.File, err error) {
 	var at files.Session
 	var need fileNeed
 	for _, f := range listed {
@@ -184,7 +184,7 @@ func (k *fileKeeper) missingOf(listed []protocol.FileListed, filling bool) (miss
 }
 
 // fetchEach fetches files from one core node, a few at a time. It tries all, and returns the first error.
-func (k *fileKeeper) fetchEach(ctx context.Context, peer string, list []protocol.File) error {
+func (k *Keeper) fetchEach(ctx context.Context, peer string, list []protocol.File) error {
 	errs := make([]error, len(list))
 	var next atomic.Int64
 	var fetchers sync.WaitGroup
@@ -200,7 +200,7 @@ func (k *fileKeeper) fetchEach(ctx context.Context, peer string, list []protocol
 }
 
 // list answers a [protocol.FileListAsk].
-func (k *fileKeeper) list(ask protocol.FileListAsk) (page protocol.FileList, err error) {
+func (k *Keeper) list(ask protocol.FileListAsk) (page protocol.FileList, err error) {
 	for f, err := range k.disk.All(ask.After) {
 		if errors.Is(err, files.ErrDamaged) {
 			continue // eachSession logs it

@@ -27,19 +27,19 @@ type roomMaker struct {
 }
 
 // evicts reports whether the node may remove files that are still needed: it is an edge, and its core has them.
-func (k *fileKeeper) evicts() bool { return k.node.cfg.Role == "edge" && !k.node.cfg.Alone }
+func (k *Keeper) evicts() bool { return k.cfg.Edge && !k.cfg.Alone }
 
 // roomFor returns an error unless so many more bytes of files may be written. An edge makes the room if it can.
-func (k *fileKeeper) roomFor(bytes int64) error {
-	k.node.store.Remeasure() // files are written much faster than ops
+func (k *Keeper) roomFor(bytes int64) error {
+	k.cfg.Volume.Remeasure() // files are written much faster than ops
 	if k.evicts() {
 		k.makeRoom(context.Background(), bytes)
 	}
-	return k.node.store.Room(bytes)
+	return k.cfg.Volume.Room(bytes)
 }
 
 // keepRoom keeps an edge's files below their cap, and its disk above the reserve, until ctx ends.
-func (n *Node) keepRoom(ctx context.Context) error {
+func (k *Keeper) keepRoom(ctx context.Context) error {
 	tick := time.NewTicker(roomEvery)
 	defer tick.Stop()
 	for {
@@ -48,26 +48,26 @@ func (n *Node) keepRoom(ctx context.Context) error {
 			return ctx.Err()
 		case <-tick.C:
 		}
-		if n.files.evicts() {
-			n.files.makeRoom(ctx, 0)
+		if k.evicts() {
+			k.makeRoom(ctx, 0)
 		}
 	}
 }
 
 // makeRoom evicts files until so many more bytes fit above the reserve, and the files are within their cap.
-func (k *fileKeeper) makeRoom(ctx context.Context, more int64) {
+func (k *Keeper) makeRoom(ctx context.Context, more int64) {
 	k.room.mu.Lock()
 	defer k.room.mu.Unlock()
-	reserve := int64(k.node.cfg.Store.ReserveBytes)
+	reserve := int64(k.cfg.Reserve)
 	short := func(want int64) int64 {
-		free, known := k.node.store.Free()
+		free, known := k.cfg.Volume.Free()
 		if !known {
 			return 0
 		}
 		return want - int64(free)
 	}
 	excess := short(reserve + max(reserve/8, roomMargin) + more)
-	if limit := int64(k.node.cfg.FileCache); limit > 0 {
+	if limit := int64(k.cfg.Cache); limit > 0 {
 		_, total := k.disk.Total()
 		excess = max(excess, total-limit)
 	}
@@ -79,7 +79,7 @@ func (k *fileKeeper) makeRoom(ctx context.Context, more int64) {
 		err = k.evict(ctx, excess, time.Now().Add(-idleFile))
 	}
 	if err != nil {
-		k.node.cfg.Log.Warn("files not removed for room", slog.Any("error", err))
+		k.cfg.Log.Warn("files not removed for room", slog.Any("error", err))
 	}
 }
 
@@ -88,7 +88,7 @@ func (k *fileKeeper) makeRoom(ctx context.Context, more int64) {
 //
 // A core that was restored from a backup may have lost a file that it once confirmed. So the core is asked again about
 // each file, as long as it answers.
-func (k *fileKeeper) evict(ctx context.Context, bytes int64, before time.Time) error {
+func (k *Keeper) evict(ctx context.Context, bytes int64, before time.Time) error {
 	candidates, total, err := k.evictable(before)
 	if err != nil {
 		return err
@@ -105,7 +105,7 @@ func (k *fileKeeper) evict(ctx context.Context, bytes int64, before time.Time) e
 		if unanswered != nil {
 			cores = nil
 		} else if !safe {
-			k.lostAtCore(f.File())
+			k.LostAtCore(f.File())
 			continue
 		}
 		gone, failed := k.evictOne(f.File())
@@ -114,14 +114,14 @@ func (k *fileKeeper) evict(ctx context.Context, bytes int64, before time.Time) e
 		}
 	}
 	if count > 0 {
-		k.node.store.Remeasure()
-		k.node.cfg.Log.Info("files removed for room; the core has them", slog.Int("files", count), slog.Int64("bytes", freed))
+		k.cfg.Volume.Remeasure()
+		k.cfg.Log.Info("files removed for room; the core has them", slog.Int("files", count), slog.Int64("bytes", freed))
 	}
 	return err
 }
 
 // evictable returns the files that may be evicted, the least recently used first, and their size.
-func (k *fileKeeper) evictable(before time.Time) (list []files.Stored, bytes int64, err error) {
+func (k *Keeper) evictable(before time.Time) (list []files.Stored, bytes int64, err error) {
 	k.mu.Lock()
 	waiting := len(k.waiting)
 	k.mu.Unlock()
@@ -140,7 +140,7 @@ func (k *fileKeeper) evictable(before time.Time) (list []files.Stored, bytes int
 	return list, bytes, nil
 }
 
-func (k *fileKeeper) evictOne(f protocol.File) (bool, error) {
+func (k *Keeper) evictOne(f protocol.File) (bool, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if _, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits || k.pinned[f] > 0 {
@@ -149,8 +149,8 @@ func (k *fileKeeper) evictOne(f protocol.File) (bool, error) {
 	return k.disk.Evict(f)
 }
 
-// pin keeps a file from being evicted until unpin is called.
-func (k *fileKeeper) pin(f protocol.File) (unpin func()) {
+// Pin keeps a file from being evicted until unpin is called.
+func (k *Keeper) Pin(f protocol.File) (unpin func()) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.pinned[f]++
@@ -164,11 +164,11 @@ func (k *fileKeeper) pin(f protocol.File) (unpin func()) {
 }
 
 // used notes that a client has read a file.
-func (k *fileKeeper) used(f protocol.File) {
+func (k *Keeper) used(f protocol.File) {
 	if !k.evicts() {
 		return
 	}
 	if err := k.disk.Touch(f, time.Now()); err != nil {
-		k.node.cfg.Log.Debug("use of a file not noted", fileAttrs(f), slog.Any("error", err))
+		k.cfg.Log.Debug("use of a file not noted", fileAttrs(f), slog.Any("error", err))
 	}
 }

@@ -21,8 +21,7 @@ const (
 
 // keepFiles removes files that are not needed, until ctx ends. It looks at all sessions each day, and at those that
 // have changed in between.
-func (n *Node) keepFiles(ctx context.Context) error {
-	k := n.files
+func (k *Keeper) keepFiles(ctx context.Context) error {
 	all := time.Now().Add(filesFirst)
 	tick := time.NewTicker(filesLook)
 	defer tick.Stop()
@@ -34,10 +33,10 @@ func (n *Node) keepFiles(ctx context.Context) error {
 			k.scanned.Store(err == nil)
 		case time.Now().After(all):
 			all = time.Now().Add(filesGrace)
-			err = k.eachSession(ctx, func(space, id string) error { k.tidy(space, id); return nil })
+			err = k.eachSession(ctx, func(space, id string) error { k.Tidy(space, id); return nil })
 		}
 		if err != nil && ctx.Err() == nil {
-			n.cfg.Log.Warn("files not looked through", slog.Any("error", err))
+			k.cfg.Log.Warn("files not looked through", slog.Any("error", err))
 		}
 		select {
 		case <-ctx.Done():
@@ -51,16 +50,16 @@ func (n *Node) keepFiles(ctx context.Context) error {
 		clear(k.sought)
 		k.mu.Unlock()
 		for at := range touched {
-			k.tidy(at[0], at[1])
+			k.Tidy(at[0], at[1])
 		}
 	}
 }
 
 // eachSession calls visit for each session that has files. A damaged label is logged, and stops nothing.
-func (k *fileKeeper) eachSession(ctx context.Context, visit func(space, id string) error) error {
+func (k *Keeper) eachSession(ctx context.Context, visit func(space, id string) error) error {
 	for s, err := range k.disk.Sessions() {
 		if errors.Is(err, files.ErrDamaged) {
-			k.node.cfg.Log.Error("files of a session are passed over", slog.Any("error", err))
+			k.cfg.Log.Error("files of a session are passed over", slog.Any("error", err))
 			continue
 		}
 		if err == nil {
@@ -74,9 +73,9 @@ func (k *fileKeeper) eachSession(ctx context.Context, visit func(space, id strin
 }
 
 // recall takes up what an earlier run left to do for a session: files to remove, to send or to fetch again.
-func (k *fileKeeper) recall(space, id string) error {
+func (k *Keeper) recall(space, id string) error {
 	if k.erased(space, id) {
-		k.tidy(space, id)
+		k.Tidy(space, id)
 		return nil
 	}
 	entries, err := k.disk.List(space, id)
@@ -92,8 +91,8 @@ func (k *fileKeeper) recall(space, id string) error {
 	return errors.Join(err, other)
 }
 
-// changed notes sessions whose files may have to go.
-func (k *fileKeeper) changed(space string, sessions ...string) {
+// Changed notes sessions whose files may have to go.
+func (k *Keeper) Changed(space string, sessions ...string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, id := range sessions {
@@ -101,15 +100,15 @@ func (k *fileKeeper) changed(space string, sessions ...string) {
 	}
 }
 
-// tidy removes the files of a session that are not needed.
-func (k *fileKeeper) tidy(space, id string) {
+// Tidy removes the files of a session that are not needed.
+func (k *Keeper) Tidy(space, id string) {
 	// Stale also without a finished file: abandoned uploads count against the session's limit.
 	if err := errors.Join(k.dropUnneeded(space, id), k.disk.Stale(space, id, filesGrace)); err != nil {
-		k.node.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
+		k.cfg.Log.Warn("files of a session not looked through", slog.String("space", space), slog.String("session", id), slog.Any("error", err))
 	}
 }
 
-func (k *fileKeeper) dropUnneeded(space, id string) error {
+func (k *Keeper) dropUnneeded(space, id string) error {
 	if !k.disk.Has(space, id) {
 		return nil
 	}
@@ -141,7 +140,7 @@ func (k *fileKeeper) dropUnneeded(space, id string) error {
 }
 
 // erased reports whether a session is known to be erased or forgotten.
-func (k *fileKeeper) erased(space, id string) bool {
+func (k *Keeper) erased(space, id string) bool {
 	return errors.Is(k.node.View(func(r session.Reader) error {
 		_, err := session.View(r, space, id)
 		return err
@@ -162,7 +161,7 @@ func (n fileNeed) keeps(id string, age time.Duration) bool {
 	return n.named[id] || !n.gone && (!n.known || age <= filesGrace && !n.referred[id])
 }
 
-func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
+func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 	err = k.node.View(func(r session.Reader) (err error) {
 		need.named, need.gone, err = session.FilesNamed(r, space, id)
 		if errors.Is(err, session.ErrHistoryAway) { // any file may be named there; that is not worth a fetch
@@ -171,7 +170,7 @@ func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
 		if err == nil && !need.gone {
 			need.referred, err = session.FilesReferred(r, space, id)
 		}
-		own := func(o vclock.Origin) bool { return o.Node() == k.node.cfg.Name }
+		own := func(o vclock.Origin) bool { return o.Node() == k.cfg.Node }
 		waits, bad := replica.Waiting(r, space, id, own) // what waits may name further ones
 		need.known = !waits
 		return errors.Join(err, bad)
@@ -180,12 +179,12 @@ func (k *fileKeeper) needOf(space, id string) (need fileNeed, err error) {
 		return fileNeed{}, nil // it may come; and one that expired is erased when it is forgotten
 	}
 	// A core node that is being filled may have the session, and lack the message that names a file.
-	need.known = need.known && !k.node.coreFills()
+	need.known = need.known && !k.node.Filling()
 	return need, err
 }
 
-// tidySoon has the files of the sessions that have changed looked through now.
-func (k *fileKeeper) tidySoon() {
+// TidySoon has the files of the sessions that have changed looked through now.
+func (k *Keeper) TidySoon() {
 	select {
 	case k.soon <- struct{}{}:
 	default:

@@ -1,3 +1,8 @@
+// Package largevalue stores and reads the values that are too large for an op, such as a long tool result. A [Writer]
+// puts them into files of the session and leaves references in the ops. A [Reader] replaces the references by the
+// values, and fetches the files that are not here. Clients see neither step.
+//
+// Package large decides which values go into a file, and has the format of a reference.
 package largevalue
 
 import (
@@ -10,22 +15,23 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// largeRead gives one client's read the values that lie in files; see package large. It never waits inside a view of
+// Reader gives one client's read the values that lie in files; see package large. It never waits inside a view of
 // the store: a file that is not here ends the read, is fetched, and the read begins again.
-type largeRead struct {
-	files   *fileKeeper
+type Reader struct {
+	files   *filekeeper.Keeper
 	space   string
 	reserve func(bytes int) error  // is asked before a value is read; may be nil
 	fetched map[protocol.File]bool // true also if the fetch failed
-	pending *largeWrite            // the commit that reads, whose files may not be on the disk yet; may be nil
+	pending *Writer                // the commit that reads, whose files may not be on the disk yet; may be nil
 
 	taken, reserved int // bytes of the present attempt; the most of any attempt
 }
@@ -47,9 +53,9 @@ func (e fileAway) Is(target error) bool {
 // largeWait is how long a read waits for a file that is on its way from another edge to the core.
 const largeWait = 5 * time.Second
 
-// withLarge calls read until it has the files that it needs, or one of them cannot be fetched.
-func (n *Node) withLarge(ctx context.Context, space string, read func(*largeRead) error) error {
-	x := largeRead{files: n.files, space: space, reserve: service.Reserver(ctx)}
+// Read calls read until it has the files that it needs, or one of them cannot be fetched.
+func Read(ctx context.Context, files *filekeeper.Keeper, space string, read func(*Reader) error) error {
+	x := Reader{files: files, space: space, reserve: service.Reserver(ctx)}
 	for begun := (time.Time{}); ; x.taken = 0 {
 		err := read(&x)
 		away, ok := errors.AsType[fileAway](err)
@@ -59,45 +65,26 @@ func (n *Node) withLarge(ctx context.Context, space string, read func(*largeRead
 		if x.fetched == nil {
 			x.fetched, begun = map[protocol.File]bool{}, time.Now()
 			var cancel func()
-			ctx, cancel = context.WithTimeout(ctx, fetchWait)
+			ctx, cancel = context.WithTimeout(ctx, filekeeper.FetchWait)
 			defer cancel()
 		}
 		x.fetched[away.File] = true
-		defer n.files.pin(away.File)()
-		if err := n.files.getSoon(ctx, away.File, begun.Add(largeWait)); errors.Is(err, refusal.ErrDiskReserve) {
+		defer files.Pin(away.File)()
+		if err := files.FetchSoon(ctx, away.File, begun.Add(largeWait)); errors.Is(err, refusal.ErrDiskReserve) {
 			return err
 		} // after other failures the read decides: the value may have been replaced meanwhile
 	}
 }
 
-// getSoon fetches a file. An op travels ahead of its file, so it asks again until a time if the core lacks the file.
-func (k *fileKeeper) getSoon(ctx context.Context, f protocol.File, until time.Time) error {
-	for pause := largePoll; ; pause = min(2*pause, time.Second/4) {
-		err := k.get(ctx, f)
-		if err == nil || k.disk.Holds(f) {
-			return nil
-		}
-		cutOff := k.node.cfg.Cores == 0 && len(k.reachable()) == 0
-		if cutOff || errors.Is(err, refusal.ErrDiskReserve) || time.Now().After(until) {
-			return err
-		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			return err
-		}
-	}
-}
-
 // value reads what a reference of a session refers to.
-func (x *largeRead) value(id string, ref large.Ref) ([]byte, error) {
+func (x *Reader) value(id string, ref large.Ref) ([]byte, error) {
 	f := protocol.File{Space: x.space, Session: id, ID: ref.File}
 	if x.pending != nil && x.pending.needed[f] {
 		if value, ok := x.pending.packer.Value(ref); ok {
 			return value, nil
 		}
 	}
-	if x.reserve != nil && x.files.disk.Holds(f) {
+	if x.reserve != nil && x.files.Holds(f) {
 		if x.taken += ref.Size; x.taken > x.reserved {
 			if err := x.reserve(x.taken - x.reserved); err != nil {
 				return nil, err
@@ -105,28 +92,24 @@ func (x *largeRead) value(id string, ref large.Ref) ([]byte, error) {
 			x.reserved = x.taken
 		}
 	}
-	value, _, err := x.files.disk.ReadPart(f, int64(ref.At), ref.Size)
-	if errors.Is(err, files.ErrUnknown) || errors.Is(err, files.ErrDamaged) {
+	value, err := x.files.ReadPart(f, int64(ref.At), ref.Size)
+	if errors.Is(err, refusal.ErrNoFile) || errors.Is(err, refusal.ErrFileDamaged) {
 		return nil, fileAway{f, x.fetched[f]}
 	}
-	if err != nil {
-		return nil, x.files.told(err)
-	}
-	x.files.used(f)
-	return value, nil
+	return value, err
 }
 
 // Expand implements [large.Expander].
-func (x *largeRead) Expand(id string, text []byte) ([]byte, error) {
+func (x *Reader) Expand(id string, text []byte) ([]byte, error) {
 	_, err := x.expand(id, nil, (*json.RawMessage)(&text))
 	return text, err
 }
 
 // expand replaces JSON texts of a session by what their clients wrote. spare says whether the answer may do without a
 // file that is not here; it may be nil. Null stands for the values of such files, and missing lists them.
-func (x *largeRead) expand(id string, spare func(protocol.File) (bool, error), texts ...*json.RawMessage) (missing []string, err error) {
+func (x *Reader) expand(id string, spare func(protocol.File) (bool, error), texts ...*json.RawMessage) (missing []string, err error) {
 	for _, text := range texts {
-		if !large.Marked(*text) || isRollout(id) {
+		if !large.Marked(*text) || rollout.Is(id) {
 			continue
 		}
 		*text, err = large.Expand(*text, func(ref large.Ref) ([]byte, error) {
@@ -153,25 +136,27 @@ func (x *largeRead) expand(id string, spare func(protocol.File) (bool, error), t
 // expanding is a reader of the store with which package session shows the large values of messages.
 type expanding struct {
 	session.Reader
-	*largeRead
+	large.Expander
 }
 
-// showLarge is [Node.show] with an [expanding] reader. The allowance of the page counts the memory.
-func (n *Node) showLarge(ctx context.Context, space string, read func(session.Reader) error) error {
-	return n.withLarge(ctx, space, func(x *largeRead) error {
-		x.reserve = nil
-		return n.show(ctx, func(r session.Reader) error { return read(expanding{r, x}) })
-	})
+// Over returns r with the large values of messages in place. The result is a [large.Expander] too.
+func (x *Reader) Over(r session.Reader) session.Reader { return expanding{r, x} }
+
+// Unreserved stops reserving memory for the values, for a read whose page has an allowance that counts them.
+func (x *Reader) Unreserved() { x.reserve = nil }
+
+// Message expands a message of a session.
+func (x *Reader) Message(id string, m *session.Message) error { return x.all(id, messageTexts(m)) }
+
+// Document expands the context of a session, and its conflicts.
+func (x *Reader) Document(id string, doc *session.Document) error {
+	return x.all(id, documentTexts(doc))
 }
 
-// showAndExpand is [Node.show] for a read that expands what it has found by itself.
-func (n *Node) showAndExpand(ctx context.Context, space string, read func(session.Reader, *largeRead) error) error {
-	return n.withLarge(ctx, space, func(x *largeRead) error {
-		return n.show(ctx, func(r session.Reader) error { return read(r, x) })
-	})
-}
+// Tool expands the results of a tool call.
+func (x *Reader) Tool(id string, t *session.Tool) error { return x.all(id, toolTexts(t)) }
 
-func (x *largeRead) all(id string, texts []*json.RawMessage) error {
+func (x *Reader) all(id string, texts []*json.RawMessage) error {
 	_, err := x.expand(id, nil, texts...)
 	return err
 }
@@ -214,8 +199,8 @@ func changeTexts(c *session.Change) []*json.RawMessage {
 	return texts
 }
 
-// copy expands a part of a copy.
-func (x *largeRead) copy(id string, part *session.Copy) (err error) {
+// Copy expands a part of a copy.
+func (x *Reader) Copy(id string, part *session.Copy) (err error) {
 	var texts []*json.RawMessage
 	if part.Session != nil {
 		texts = append(texts, &part.Session.Context)
@@ -248,11 +233,11 @@ func (x *largeRead) copy(id string, part *session.Copy) (err error) {
 	return x.all(id, texts)
 }
 
-// changes expands the changes of a session, or of the space if id is empty, and returns how many of them make the page.
+// Changes expands the changes of a session, or of the space if id is empty, and returns how many of them make the page.
 // The page ends once its large values have so many bytes, and before a change whose file has to be fetched.
 //
 // Old changes refer to values that were replaced since, and whose files are removed. Null stands for those.
-func (x *largeRead) changes(r session.Reader, id string, list []session.Change, most int) (n int, err error) {
+func (x *Reader) Changes(r session.Reader, id string, list []session.Change, most int) (n int, err error) {
 	replaced, size := x.replaced(r), 0
 	for i := range list {
 		c, of := &list[i], id
@@ -283,7 +268,7 @@ func (x *largeRead) changes(r session.Reader, id string, list []session.Change, 
 }
 
 // replaced returns a function that reports whether nothing that a session shows refers to a file.
-func (x *largeRead) replaced(r session.Reader) func(protocol.File) (bool, error) {
+func (x *Reader) replaced(r session.Reader) func(protocol.File) (bool, error) {
 	var named map[string]map[string]bool // by session
 	return func(f protocol.File) (bool, error) {
 		if named[f.Session] == nil {
@@ -308,25 +293,13 @@ func sessionOf(r session.Reader, space, op string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("change %s: %w", op, err)
 	}
-	found, err := opAt(r, space, dot)
+	found, err := OpAt(r, space, dot)
 	return found.Session, err
 }
 
-// cursorBehind returns the cursor of a follower who had since, and has got the changes.
-func cursorBehind(since vclock.Vector, changes []session.Change) (vclock.Vector, error) {
-	for i := range changes {
-		dot, err := vclock.ParseDot(changes[i].Dot)
-		if err != nil {
-			return since, fmt.Errorf("change %s: %w", changes[i].Dot, err)
-		}
-		since = since.With(dot)
-	}
-	return since, nil
-}
-
-// expandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer does
+// ExpandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer does
 // without a message or a value of the context whose file cannot be fetched. The result of a tool is never left out.
-func (n *Node) expandAnswer(ctx context.Context, space, id string, a *service.Answer, failed error) error {
+func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id string, a *service.Answer, failed error) error {
 	tool := a.Tool
 	if refused, ok := errors.AsType[*session.ToolError](failed); ok {
 		tool = &refused.Tool
@@ -340,7 +313,7 @@ func (n *Node) expandAnswer(ctx context.Context, space, id string, a *service.An
 				continue
 			}
 			stored := *text
-			err = n.withLarge(ctx, space, func(x *largeRead) error {
+			err = Read(ctx, files, space, func(x *Reader) error {
 				*text = stored
 				some, err := x.expand(id, func(f protocol.File) (bool, error) { return mayLack && x.fetched[f], nil }, text)
 				missing = append(missing, some...)
@@ -368,33 +341,33 @@ func (n *Node) expandAnswer(ctx context.Context, space, id string, a *service.An
 	return failed
 }
 
-// unsent reports whether the core may lack a file that holds values of a message.
-func (k *fileKeeper) unsent(r session.Reader, space string, m *session.Message) (bool, error) {
+// Unsent reports whether the core may lack a file that holds values of a message.
+func Unsent(files *filekeeper.Keeper, r session.Reader, space string, m *session.Message) (bool, error) {
 	if m.Dot.IsZero() || len(m.Content)+len(m.ToolCalls)+len(m.Metadata)+len(m.More) < session.MaxMessageBytes/4 {
 		return false, nil
 	}
-	op, err := opAt(r, space, m.Dot)
+	op, err := OpAt(r, space, m.Dot)
 	if err != nil {
 		return false, err
 	}
 	for f := range filesOf(&op) {
-		if !k.atCore(f) {
+		if !files.AtCore(f) {
 			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// noteDurability says in messages how durable they are. A message is at the core when its op and its file are.
-func (n *Node) noteDurability(r session.Reader, space string, msgs []session.Message) error {
-	for i := range msgs {
-		unsent, err := n.files.unsent(r, space, &msgs[i])
-		if err != nil {
-			return err
-		}
-		if msgs[i].Durability = n.durability(space, msgs[i].Dot); unsent {
-			msgs[i].Durability = string(service.Local)
-		}
+// OpAt returns an op as it is stored, with references in place of its large values. A missing op counts as damage.
+func OpAt(r session.Reader, space string, d vclock.Dot) (op session.Op, err error) {
+	rec, ok, err := session.RecordAt(r, space, d)
+	if err != nil {
+		return op, err
 	}
-	return nil
+	if !ok {
+		err = errors.New("record is gone")
+	} else if op, err = session.DecodeOp(rec.Known()); err == nil {
+		return op, nil
+	}
+	return op, &session.CorruptError{Key: session.OpKey(space, d.Origin, d.Seq), Err: err}
 }

@@ -14,34 +14,39 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// largeWrite puts the values of one client's write that are too large for ops into files; see package large.
+// Writer puts the values of one client's write that are too large for ops into files; see package large.
 //
 // Only the commit tells which session an op goes to, and whether the write is refused or a repeat. So the commit runs
 // once to find the files that it needs, is taken back, and runs again when these are on the disk. A refused write
 // leaves no file, and no op is committed before its file is durable.
-type largeWrite struct {
-	files   *fileKeeper
+type Writer struct {
+	files   *filekeeper.Keeper
 	packer  large.Packer
 	nonce   string                 // salts the files of commands without an idempotency key
 	needed  map[protocol.File]bool // by the present run of the commit; true: its op is new
 	written map[protocol.File]bool
 }
 
+// NewWriter returns the writer for one write of a client.
+func NewWriter(files *filekeeper.Keeper) *Writer { return &Writer{files: files} }
+
 // errFilesFirst takes a commit back whose files are not on the disk yet.
 var errFilesFirst = errors.New("the files of the write have to be stored first")
 
-// pack returns a command that fits into ops. The command of the caller is not changed.
-func (w *largeWrite) pack(cmd session.Command) (_ session.Command, err error) {
-	if isRollout(cmd.Session) {
+// Pack returns a command that fits into ops. The command of the caller is not changed.
+func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
+	if rollout.Is(cmd.Session) {
 		return cmd, nil // nodes read the versions of a rollout straight from the store
 	}
-	p := packing{largeWrite: w, cmd: &cmd}
+	p := packing{Writer: w, cmd: &cmd}
 	switch do := cmd.Do.(type) {
 	case session.OpenSession:
 		p.patch("context", &do.Context)
@@ -84,7 +89,7 @@ func (w *largeWrite) pack(cmd session.Command) (_ session.Command, err error) {
 
 // packing packs the parts of one command, and keeps the first error.
 type packing struct {
-	*largeWrite
+	*Writer
 	cmd *session.Command
 	err error
 }
@@ -191,12 +196,19 @@ const leafBytes = 12
 // packedWriting packs each command of a commit, and reads large values.
 type packedWriting struct {
 	loop.Writing
-	*largeRead
-	large *largeWrite
+	large.Expander
+	writer *Writer
+}
+
+// Packing returns tx with each command packed by w. The result is a [large.Expander] too: it reads through x, and
+// finds the values that w has not stored yet.
+func (w *Writer) Packing(tx loop.Writing, x *Reader) loop.Writing {
+	x.pending = w
+	return packedWriting{tx, x, w}
 }
 
 func (p packedWriting) Write(cmd session.Command) (drive.Answer, error) {
-	cmd, err := p.large.pack(cmd)
+	cmd, err := p.writer.Pack(cmd)
 	if err != nil {
 		return drive.Answer{}, err
 	}
@@ -216,8 +228,11 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 	}
 }
 
-// note takes the files of a command that was carried out in the commit.
-func (w *largeWrite) note(a *drive.Answer) {
+// Reset forgets what [Writer.Note] was told. Each run of the commit begins with it.
+func (w *Writer) Reset() { clear(w.needed) }
+
+// Note takes the files of a command that was carried out in the commit.
+func (w *Writer) Note(a *drive.Answer) {
 	for i := range a.Ops {
 		for f := range filesOf(&a.Ops[i]) {
 			if w.needed == nil {
@@ -229,7 +244,7 @@ func (w *largeWrite) note(a *drive.Answer) {
 }
 
 // lacking lists the files that the new ops need and that this write has not stored.
-func (w *largeWrite) lacking() (list []protocol.File) {
+func (w *Writer) lacking() (list []protocol.File) {
 	for f, fresh := range w.needed {
 		if fresh && !w.written[f] {
 			list = append(list, f)
@@ -238,9 +253,9 @@ func (w *largeWrite) lacking() (list []protocol.File) {
 	return list
 }
 
-// commit carries out update, and stores the files that its ops need before. update calls ready as the last step of its
+// Commit carries out update, and stores the files that its ops need before. update calls ready as the last step of its
 // transaction. from is the session that the write was addressed to.
-func (w *largeWrite) commit(ctx context.Context, from string, update func(ready func() error) error) error {
+func (w *Writer) Commit(ctx context.Context, from string, update func(ready func() error) error) error {
 	err := update(func() error {
 		if len(w.lacking()) > 0 {
 			return errFilesFirst
@@ -250,8 +265,7 @@ func (w *largeWrite) commit(ctx context.Context, from string, update func(ready 
 	if !errors.Is(err, errFilesFirst) {
 		return err
 	}
-	w.files.storing.Add(1)
-	defer w.files.storing.Add(-1)
+	defer w.files.Storing()()
 	defer w.send()
 	if err := w.store(ctx, from, true); err != nil {
 		return err
@@ -262,7 +276,7 @@ func (w *largeWrite) commit(ctx context.Context, from string, update func(ready 
 }
 
 // store writes the lacking files to the disk.
-func (w *largeWrite) store(ctx context.Context, from string, mayWait bool) error {
+func (w *Writer) store(ctx context.Context, from string, mayWait bool) error {
 	for _, f := range w.lacking() {
 		content, err := w.content(ctx, f, from, mayWait)
 		if err != nil {
@@ -272,11 +286,8 @@ func (w *largeWrite) store(ctx context.Context, from string, mayWait bool) error
 		for i, part := range content {
 			size, readers[i] = size+len(part), bytes.NewReader(part)
 		}
-		if err := w.files.roomFor(0); err != nil { // before the session gets a directory
-			return w.files.told(err)
-		}
-		if _, _, err := w.files.disk.Put(f.Space, f.Session, io.MultiReader(readers...), int64(size), f.ID); err != nil {
-			return w.files.told(err)
+		if err := w.files.Store(f, io.MultiReader(readers...), int64(size)); err != nil {
+			return err
 		}
 		if w.written == nil {
 			w.written = map[protocol.File]bool{}
@@ -288,63 +299,33 @@ func (w *largeWrite) store(ctx context.Context, from string, mayWait bool) error
 
 // content gives the bytes of a file. One that this write has not packed belongs to a late write, which is carried over
 // from a cleared session to the next one.
-func (w *largeWrite) content(ctx context.Context, f protocol.File, from string, mayWait bool) ([][]byte, error) {
+func (w *Writer) content(ctx context.Context, f protocol.File, from string, mayWait bool) ([][]byte, error) {
 	if content, ok := w.packer.Files[f.ID]; ok {
 		return content, nil
 	}
 	f.Session = from
-	defer w.files.pin(f)()
-	if mayWait && !w.files.disk.Holds(f) {
-		if err := w.files.get(ctx, f); err != nil {
-			return nil, err
-		}
-	}
-	size, err := w.files.disk.Size(f)
-	if err != nil {
-		return nil, w.files.told(err)
-	}
-	content, _, err := w.files.disk.ReadPart(f, 0, int(size))
-	return [][]byte{content}, w.files.told(err)
+	content, err := w.files.ReadAll(ctx, f, mayWait)
+	return [][]byte{content}, err
 }
 
 // send has the stored files brought to the core. That begins after the commit, so that they go behind their ops.
-func (w *largeWrite) send() {
+func (w *Writer) send() {
 	for f := range w.written {
-		if size, err := w.files.disk.Size(f); err == nil { // else it was erased or found damaged meanwhile
-			w.files.stored(f, size)
-		}
-		w.files.changed(f.Space, f.Session)
+		w.files.Send(f)
 	}
 }
 
-// awaitCore waits until the core's quorum has the files of the write, and says why if it does not have them in time.
-func (w *largeWrite) awaitCore(ctx context.Context) (fallback string) {
+// AwaitCore waits until the core's quorum has the files of the write. It reports false if that takes too long.
+func (w *Writer) AwaitCore(ctx context.Context, timeout time.Duration) bool {
 	if len(w.needed) == 0 {
-		return ""
+		return true
 	}
-	ctx, cancel := context.WithTimeout(ctx, w.files.node.cfg.CoreTimeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	tick := time.NewTicker(largePoll)
-	defer tick.Stop()
 	for f := range w.needed {
-		for !w.files.atCore(f) {
-			select {
-			case <-tick.C:
-			case <-ctx.Done():
-				return fallbackTimeout
-			}
+		if !w.files.AwaitCore(ctx, f) {
+			return false
 		}
 	}
-	return ""
-}
-
-// largePoll is the time between two looks at whether a file has reached the core.
-const largePoll = 5 * time.Millisecond
-
-// atCore reports whether this node has no reason to think that the core's quorum lacks a file.
-func (k *fileKeeper) atCore(f protocol.File) bool {
-	if cores := k.node.cfg.Cores; cores > 0 {
-		return k.cores(f) > cores/2
-	}
-	return !k.disk.Waits(f)
+	return true
 }

@@ -17,11 +17,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 )
+
+// VerifyFor is how long one call of [Holding.Verify] goes on.
+const VerifyFor = 5 * time.Second
 
 // Holding is what a running node holds of one kind.
 type Holding interface {

@@ -1,0 +1,147 @@
+// Package filekeeper keeps the files of a node's sessions. It stores and serves them for clients, brings them to the core,
+// fetches those that are missing or damaged, evicts them when an edge needs room, and removes those that no session needs.
+//
+// Package files has their format on the disk. Package loop decides which part of a file is sent or asked for next.
+package filekeeper
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Config is what a [Keeper] needs.
+type Config struct {
+	Node    string // the node's name
+	Dir     string // of the files
+	Edge    bool
+	Alone   bool   // the node has no core
+	Cores   int    // how many core nodes there are; at a core node
+	Largest int64  // bytes of the largest file that a client may store
+	Cache   uint64 // bytes of files that an edge keeps, as far as the core has the others; zero: no limit
+	Reserve uint64 // bytes that are to stay free on the disk
+	Volume  Volume
+	Modes   *degraded.Modes
+	Log     *slog.Logger
+}
+
+// Volume tells how much room the disk has. The node's store implements it.
+type Volume interface {
+	// Remeasure has the free bytes measured again.
+	Remeasure()
+	Free() (bytes uint64, known bool)
+	// Room returns an error unless so many more bytes may be written.
+	Room(bytes int64) error
+}
+
+// Node is what a [Keeper] needs to know about the node and its sessions.
+type Node interface {
+	// View reads the store. Show reads what clients see, which includes sessions that are here ahead of their space.
+	View(read func(session.Reader) error) error
+	Show(ctx context.Context, read func(session.Reader) error) error
+	// Readable returns an error for a session that clients cannot read, and Writable for a space that they cannot write to.
+	Readable(ctx context.Context, space, id string) error
+	Writable(space string) error
+	// Held returns the version of a session.
+	Held(space, id string) (vclock.Vector, error)
+	// AwaitSession waits for a session that may still be on its way.
+	AwaitSession(ctx context.Context, space, id string, wait time.Duration)
+	// Filling reports whether this is a core node that lacks ops which the streams or other core nodes have.
+	Filling() bool
+	// Seen converts an error of the store to one of the API, and has a damaged record repaired.
+	Seen(err error) error
+	// Incarnation names the node's present storage.
+	Incarnation() string
+	// Wall returns the corrected time.
+	Wall() time.Time
+	// MessageDropped counts a message of another node that could not be read.
+	MessageDropped()
+}
+
+// Keeper has the files of sessions. It implements [service.FileStore] for clients, and [inventory.Holding].
+type Keeper struct {
+	cfg  Config
+	node Node
+	disk *files.Store
+	born time.Time
+
+	storing  atomic.Int64  // requests of clients that are storing a file now
+	scanned  atomic.Bool   // the disk was looked through since the start, so waiting is whole
+	compare  chan struct{} // has a value when the files are to be compared with other nodes
+	mending  chan struct{} // has a value when a file was found damaged
+	soon     chan struct{} // has a value when the touched sessions are to be looked at without a pause
+	room     roomMaker
+	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
+
+	mu      sync.Mutex // guards what follows
+	waiting []fileWaiting
+	enough  int                    // core nodes that are to have a file
+	come    map[chan struct{}]bool // are told when there is a new one
+	touched map[[2]string]bool     // sessions that changed
+	wanted  chan [2]string         // sessions whose files somebody is about to want
+	way     *Way                   // nil: the node has no core, or is the only core node
+	others  func() []string        // the core nodes at the other end of way
+	// fetching has a file that is fetched now; its channel is closed afterwards.
+	fetching map[protocol.File]chan struct{}
+	sought   map[protocol.File]bool      // files that another node asked for in vain lately
+	pinned   map[protocol.File]int       // files that clients are waiting for, which are not evicted
+	damaged  map[protocol.File]time.Time // with when edges were last asked for the file
+	offers   int                         // at an edge: offers of all files that were asked for and are not finished
+	lacks    string                      // at a core node: see [inventory.Holding.Lacks]
+}
+
+// New returns the keeper of a node whose store has its final identity for this start. Run its [Keeper.Parts].
+func New(cfg Config, n Node) *Keeper {
+	k := &Keeper{cfg: cfg, node: n, born: time.Now(), enough: 1,
+		compare: make(chan struct{}, 1), mending: make(chan struct{}, 1), soon: make(chan struct{}, 1),
+		come: make(map[chan struct{}]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
+		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
+		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
+	k.disk = &files.Store{Dir: cfg.Dir, Room: k.roomFor, Damaged: k.foundDamaged}
+	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
+		k.lacks = notCompared
+	}
+	return k
+}
+
+// Parts returns the work that every node does in the background. A node that has other nodes to exchange files with
+// also runs [Keeper.Bring], and [Keeper.RunOffers] at an edge or [Keeper.RunRefill] at a core node.
+func (k *Keeper) Parts() []lifecycle.Part {
+	return []lifecycle.Part{
+		{Name: "files", Run: k.keepFiles},
+		{Name: "wanted files", Run: k.fetchWanted},
+		{Name: "damaged files", Run: k.mendFiles},
+		{Name: "room for files", Run: k.keepRoom},
+	}
+}
+
+// running is the time for the objects of package loop.
+func (k *Keeper) running() protocol.Instant { return protocol.Instant(time.Since(k.born)) }
+
+// fileAttrs name a file in the log.
+func fileAttrs(f protocol.File) slog.Attr {
+	return slog.Group("", slog.String("space", f.Space), slog.String("session", f.Session), slog.String("file", f.ID))
+}
+
+// describeFile names a file for people.
+func describeFile(f protocol.File) string {
+	return fmt.Sprintf("file %s of session %s in space %s", f.ID, f.Session, f.Space)
+}
+
+// nudge puts a value into a channel that holds one, unless it is there already.
+func nudge(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}

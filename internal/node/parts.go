@@ -1,0 +1,60 @@
+package node
+
+import (
+	"context"
+	"path/filepath"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// partHost is the node as the packages below this one see it. It implements [filekeeper.Node].
+type partHost struct{ *Node }
+
+func (h partHost) Show(ctx context.Context, read func(session.Reader) error) error {
+	return h.show(ctx, read)
+}
+
+func (h partHost) Writable(space string) error { return h.writable(space) }
+
+func (h partHost) Filling() bool { return h.coreFills() }
+
+func (h partHost) Seen(err error) error { return h.seen(err) }
+
+func (h partHost) Readable(ctx context.Context, space, id string) error {
+	_, err := h.Session(service.WithBrief(ctx), space, id)
+	return err
+}
+
+func (h partHost) AwaitSession(ctx context.Context, space, id string, left time.Duration) {
+	if id == "" || left <= 0 {
+		return
+	}
+	woken, wake := waker()
+	defer h.hub.watch(topic{space, id}, wake)()
+	timer := time.NewTimer(left)
+	defer timer.Stop()
+	for {
+		if at, err := h.Held(space, id); err != nil || !at.IsEmpty() {
+			return // whoever reads the session reports a fault
+		}
+		select {
+		case <-woken:
+		case <-timer.C:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (n *Node) openFiles() *filekeeper.Keeper {
+	c := &n.cfg
+	return filekeeper.New(filekeeper.Config{
+		Node: c.Name, Dir: filepath.Join(c.Store.Dir, "files"), Edge: c.Role == "edge", Alone: c.Alone, Cores: c.Cores,
+		Largest: int64(c.Limits.FileBytes), Cache: c.FileCache, Reserve: c.Store.ReserveBytes,
+		Volume: n.store, Modes: n.modes, Log: c.Log,
+	}, partHost{n})
+}
