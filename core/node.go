@@ -121,7 +121,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		return err
 	}
 	c.node.Report(c.report)
-	c.node.HearRollouts(c.edges)
+	c.node.Rollouts().DecideBy(c.edges)
 	c.node.ForgetWhen(c.level)
 	c.node.Files().EnoughCores(filekeeper.AllCores)
 	if c.bus, err = StartBus(ctx, c.busConfig()); err != nil {
@@ -291,7 +291,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "stream size", Run: c.followStreamBytes},
 		{Name: "reports", Run: c.hearEdges},
 		{Name: "files of edges", Run: c.carryFiles},
-		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.SpreadVersions(ctx, c.leads) }},
+		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.Rollouts().Spread(ctx, c.leads) }},
 	}
 	parts = append(parts, c.access.RedisParts(c.cfg.Redis)...)
 	if c.own != nil {

@@ -24,7 +24,7 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timer.C:
-		case <-e.node.RolloutsMoved():
+		case <-e.node.Rollouts().Moved():
 		}
 		core, begun := e.attachedTo(), time.Now()
 		if core == "" {
@@ -44,7 +44,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *drive.Repor
 		return err
 	}
 	report := reportOf(&st, e.cfg.Site)
-	report.Core, report.Rollouts = core, e.node.Rollouts()
+	report.Core, report.Rollouts = core, e.node.Rollouts().InUse()
 	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
 		return nil
 	}

@@ -137,7 +137,7 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.decide.Changed(n.running(), space, sessions...)
 	n.idle.mu.Unlock()
 	n.files.Changed(space, sessions...)
-	n.rollouts.changed(space, sessions...)
+	n.rollouts.Changed(space, sessions...)
 	n.hub.notify(space, sessions...)
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -134,7 +135,7 @@ type Node struct {
 	serves    func() error // nil at an edge; see [Node.ServesWhile]
 
 	files    *filekeeper.Keeper
-	rollouts *rollouts
+	rollouts *rollouts.Manager
 	live     atomic.Pointer[settings]
 	traces   *telemetry.Tracer // nil: nobody asked for traces
 
@@ -183,7 +184,7 @@ func Open(cfg Config) (*Node, error) {
 	n.files = n.openFiles() // after settle, which may give the store a new identity
 	n.inventory.Hold(inventory.Ops, opsHolding{n})
 	n.inventory.Hold(inventory.Files, n.files)
-	if n.rollouts, err = newRollouts(n); err != nil {
+	if n.rollouts, err = rollouts.Open(cfg.Name, partHost{n}, n.files, cfg.Log); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return n, nil
@@ -232,7 +233,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
 		lifecycle.Part{Name: "clock", Run: n.runClock},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
-		lifecycle.Part{Name: "rollouts", Run: n.rollouts.watch},
+		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},

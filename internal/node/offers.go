@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
-	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // Files returns the keeper of the files of sessions.
 func (n *Node) Files() *filekeeper.Keeper { return n.files }
 
-// RolloutService returns the node's rollouts as clients use them.
-func (n *Node) RolloutService() service.Rollouts { return n.rollouts }
+// Rollouts returns the node's rollouts.
+func (n *Node) Rollouts() *rollouts.Manager { return n.rollouts }
 
 // Traces returns the node's tracer, which may be nil.
 func (n *Node) Traces() *telemetry.Tracer { return n.traces }

@@ -10,12 +10,16 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// partHost is the node as the packages below this one see it. It implements [filekeeper.Node].
+// partHost is the node as the packages below this one see it. It implements [filekeeper.Node] and [rollouts.Node].
 type partHost struct{ *Node }
 
 func (h partHost) Show(ctx context.Context, read func(session.Reader) error) error {
 	return h.show(ctx, read)
 }
+
+func (h partHost) Carried(space string) error { return h.carried(space) }
+
+func (h partHost) Notify(space, id string) { h.hub.notify(space, id) }
 
 func (h partHost) Writable(space string) error { return h.writable(space) }
 

@@ -25,7 +25,7 @@ type learned struct {
 }
 
 // Trains implements [service.Rollouts].
-func (r *rollouts) Trains(_ context.Context, space, id, base string) (bool, error) {
+func (r *Manager) Trains(_ context.Context, space, id, base string) (bool, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	use := r.used[topic{space, id}]
@@ -33,7 +33,7 @@ func (r *rollouts) Trains(_ context.Context, space, id, base string) (bool, erro
 }
 
 // Learn implements [service.Rollouts]: the update goes to the core as a file of a session of its own.
-func (r *rollouts) Learn(ctx context.Context, space, id, base string, examples uint64, content []byte) (bool, error) {
+func (r *Manager) Learn(ctx context.Context, space, id, base string, examples uint64, content []byte) (bool, error) {
 	from, err := r.model(ctx, space, id, base)
 	if err != nil {
 		return false, err
@@ -61,19 +61,19 @@ func (r *rollouts) Learn(ctx context.Context, space, id, base string, examples u
 }
 
 // send stores a model as a file, and adds the message that names it.
-func (r *rollouts) send(ctx context.Context, space, id string, m session.Draft, content []byte) error {
-	f, err := r.node.files.PutFile(ctx, space, id, bytes.NewReader(content), "")
+func (r *Manager) send(ctx context.Context, space, id string, m session.Draft, content []byte) error {
+	f, err := r.files.PutFile(ctx, space, id, bytes.NewReader(content), "")
 	if err != nil {
 		return err
 	}
 	m.Content = fmt.Appendf(nil, `[{"type":"file","file":{"file_id":%q,"filename":"model.safetensors"}}]`, f.ID)
-	_, err = r.node.Write(ctx, session.Command{Space: space, Session: id, Actor: r.node.cfg.Name,
+	_, err = r.node.Write(ctx, session.Command{Space: space, Session: id, Actor: r.name,
 		Do: session.Append{Messages: []session.Draft{m}}}, service.Local)
 	return err
 }
 
 // model reads the file of a message.
-func (r *rollouts) model(ctx context.Context, space, id, message string) (*fedavg.Model, error) {
+func (r *Manager) model(ctx context.Context, space, id, message string) (*fedavg.Model, error) {
 	m, err := r.node.MessageByID(ctx, space, id, message)
 	if err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func (r *rollouts) model(ctx context.Context, space, id, message string) (*fedav
 	if len(names) != 1 {
 		return nil, fmt.Errorf("%w: version %s is no file", fedavg.ErrModel, message)
 	}
-	file, err := r.node.files.OpenFile(ctx, space, id, names[0])
+	file, err := r.files.OpenFile(ctx, space, id, names[0])
 	if err != nil {
 		return nil, err
 	}
@@ -94,7 +94,7 @@ func (r *rollouts) model(ctx context.Context, space, id, message string) (*fedav
 }
 
 // learnAside learns from the newest version beside the other rollouts, one at a time.
-func (r *rollouts) learnAside(ctx context.Context, at topic, list []rollout.Version) {
+func (r *Manager) learnAside(ctx context.Context, at topic, list []rollout.Version) {
 	if r.busy.Swap(true) {
 		return
 	}
@@ -106,7 +106,7 @@ func (r *rollouts) learnAside(ctx context.Context, at topic, list []rollout.Vers
 			err = r.learn(ctx, at, v)
 		}
 		if err != nil && ctx.Err() == nil {
-			r.node.cfg.Log.Warn("nothing learned", slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.Any("error", err))
+			r.log.Warn("nothing learned", slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.Any("error", err))
 			r.mu.Lock()
 			r.known[at] = time.Now().Add(spreadRetry)
 			r.mu.Unlock()
@@ -115,7 +115,7 @@ func (r *rollouts) learnAside(ctx context.Context, at topic, list []rollout.Vers
 }
 
 // forgetUpdates erases what edges learned from versions that are no longer the newest.
-func (r *rollouts) forgetUpdates(ctx context.Context, at topic, list []rollout.Version) error {
+func (r *Manager) forgetUpdates(ctx context.Context, at topic, list []rollout.Version) error {
 	newest := list[len(list)-1].ID
 	if r.tidied[at] == newest {
 		return nil
@@ -125,7 +125,7 @@ func (r *rollouts) forgetUpdates(ctx context.Context, at topic, list []rollout.V
 		if old[i].Plan.Learn == nil {
 			continue
 		}
-		cmd := session.Command{Space: at.space, Session: rollout.UpdatesOf(at.session, old[i].ID), Actor: r.node.cfg.Name, Do: session.EraseSession{}}
+		cmd := session.Command{Space: at.space, Session: rollout.UpdatesOf(at.session, old[i].ID), Actor: r.name, Do: session.EraseSession{}}
 		if _, err := r.node.Write(ctx, cmd, service.Local); err != nil && !errors.Is(err, session.ErrNoSession) && !errors.Is(err, session.ErrSessionErased) {
 			return err
 		}
@@ -135,7 +135,7 @@ func (r *rollouts) forgetUpdates(ctx context.Context, at topic, list []rollout.V
 }
 
 // updates gives the last update of each node that is here, in the order in which the nodes sent their first.
-func (r *rollouts) updates(ctx context.Context, space, id string) (list []session.Message, err error) {
+func (r *Manager) updates(ctx context.Context, space, id string) (list []session.Message, err error) {
 	at := map[string]int{} // by node
 	for q := (service.MessageQuery{Limit: service.MaxPage}); ; {
 		page, next, err := r.node.Messages(ctx, space, id, q)
@@ -162,13 +162,13 @@ func (r *rollouts) updates(ctx context.Context, space, id string) (list []sessio
 }
 
 // learn makes the next version of what enough edges have learned from a complete one, at the core node that decides.
-func (r *rollouts) learn(ctx context.Context, at topic, v *rollout.Version) error {
+func (r *Manager) learn(ctx context.Context, at topic, v *rollout.Version) error {
 	from := rollout.UpdatesOf(at.session, v.ID)
 	messages, err := r.updates(ctx, at.space, from)
 	if errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrSessionErased) {
 		return nil // nobody has learned anything yet, or this is done
 	}
-	if err != nil || !v.Plan.Learn.Due(len(messages), v.At, r.node.wall()) {
+	if err != nil || !v.Plan.Learn.Due(len(messages), v.At, r.node.Wall()) {
 		return err
 	}
 	base, err := r.model(ctx, at.space, at.session, v.ID)
@@ -188,7 +188,7 @@ func (r *rollouts) learn(ctx context.Context, at topic, v *rollout.Version) erro
 	}
 	mean, left, err := fedavg.Average(base, updates)
 	for _, l := range left {
-		r.node.cfg.Log.Warn("update has no effect", slog.String("rollout", at.rollout()), slog.String("version", v.ID),
+		r.log.Warn("update has no effect", slog.String("rollout", at.rollout()), slog.String("version", v.ID),
 			slog.String("node", l.Node), slog.String("why", l.Why))
 	}
 	if errors.Is(err, fedavg.ErrModel) && len(left) == len(updates) {
@@ -212,15 +212,15 @@ func (r *rollouts) learn(ctx context.Context, at topic, v *rollout.Version) erro
 	if err := r.publish(ctx, at, &next, mean); err != nil {
 		return err
 	}
-	erase := session.Command{Space: at.space, Session: from, Actor: r.node.cfg.Name, Do: session.EraseSession{}}
+	erase := session.Command{Space: at.space, Session: from, Actor: r.name, Do: session.EraseSession{}}
 	_, err = r.node.Write(ctx, erase, service.Local)
 	return err
 }
 
 // redact takes updates away that have no effect.
-func (r *rollouts) redact(ctx context.Context, space, id string, left []fedavg.LeftOut, sent map[string]string) error {
+func (r *Manager) redact(ctx context.Context, space, id string, left []fedavg.LeftOut, sent map[string]string) error {
 	for _, l := range left {
-		cmd := session.Command{Space: space, Session: id, Actor: r.node.cfg.Name, Do: session.RedactMessage{ID: sent[l.Node]}}
+		cmd := session.Command{Space: space, Session: id, Actor: r.name, Do: session.RedactMessage{ID: sent[l.Node]}}
 		if _, err := r.node.Write(ctx, cmd, service.Local); err != nil {
 			return err
 		}
@@ -229,7 +229,7 @@ func (r *rollouts) redact(ctx context.Context, space, id string, left []fedavg.L
 }
 
 // publish starts the version that was learned.
-func (r *rollouts) publish(ctx context.Context, at topic, next *rollout.Metadata, mean *fedavg.Model) error {
+func (r *Manager) publish(ctx context.Context, at topic, next *rollout.Metadata, mean *fedavg.Model) error {
 	content, err := mean.Append(nil)
 	if err != nil {
 		return err
@@ -238,7 +238,7 @@ func (r *rollouts) publish(ctx context.Context, at topic, next *rollout.Metadata
 	if err != nil {
 		return err
 	}
-	r.node.cfg.Log.Info("version learned", slog.String("rollout", at.rollout()), slog.String("from", next.Learned.From),
+	r.log.Info("version learned", slog.String("rollout", at.rollout()), slog.String("from", next.Learned.From),
 		slog.String("nodes", strings.Join(next.Learned.By, ",")))
 	id, err := service.FreeVersionID(content, func(id string) (bool, error) { return r.node.HasMessage(at.space, at.session, id) })
 	if err != nil {

@@ -1,8 +1,14 @@
+// Package rollouts runs the rollouts of a node. At an edge it tells applications which version to use, and takes their
+// verdicts and what they have learned. At a core node it moves versions on or takes them back by what the edges report,
+// and averages the edges' updates into the next version of a model.
+//
+// The rules are in the pure packages rollout and fedavg. This package reads and writes the sessions, and keeps the time.
 package rollouts
 
 import (
 	"context"
 	"errors"
+	"io"
 	"log/slog"
 	"slices"
 	"strings"
@@ -16,9 +22,39 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// rollouts decides which versions the applications of this node use. It implements [service.Rollouts].
-type rollouts struct {
-	node  *Node
+// Node is what a [Manager] needs of the node. A rollout is a session, which it reads and writes as a client does.
+type Node interface {
+	Spaces(ctx context.Context) ([]string, error)
+	Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error)
+	Messages(ctx context.Context, space, id string, q service.MessageQuery) (page []session.Message, next string, err error)
+	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
+	HasMessage(space, id, message string) (bool, error)
+
+	// View reads the store. Show reads what clients see, which includes sessions that are here ahead of their space.
+	View(read func(session.Reader) error) error
+	Show(ctx context.Context, read func(session.Reader) error) error
+	// Update runs do in the next commit.
+	Update(ctx context.Context, do func(session.Tx) error) error
+	// Carried returns an error for a space that clients cannot use here.
+	Carried(space string) error
+	// Notify wakes the followers of a session.
+	Notify(space, id string)
+	// Wall returns the corrected time.
+	Wall() time.Time
+}
+
+// Files stores and reads models.
+type Files interface {
+	PutFile(ctx context.Context, space, id string, from io.Reader, want string) (service.File, error)
+	OpenFile(ctx context.Context, space, id, name string) (service.FileContent, error)
+}
+
+// Manager decides which versions the applications of this node use. It implements [service.Rollouts].
+type Manager struct {
+	name  string // of the node
+	node  Node
+	files Files
+	log   *slog.Logger
 	edges func() []service.EdgeStatus // nil: this is no core node
 
 	mu    sync.Mutex // guards what follows
@@ -32,6 +68,9 @@ type rollouts struct {
 	moved chan struct{} // has a value when the core is to hear of something
 }
 
+// topic names the session of a rollout.
+type topic struct{ space, session string }
+
 // rolloutUse is a rollout that applications of this node use.
 type rolloutUse struct {
 	own   rollout.Own
@@ -42,19 +81,21 @@ type rolloutUse struct {
 // usedFor is how long a rollout counts as used here after an application asked for its version.
 const usedFor = time.Hour
 
-func newRollouts(n *Node) (*rollouts, error) {
-	r := &rollouts{node: n, used: make(map[topic]*rolloutUse), known: make(map[topic]time.Time), tidied: make(map[topic]string), moved: make(chan struct{}, 1)}
+// Open reads which versions the applications of the named node used in its last run.
+func Open(name string, n Node, files Files, log *slog.Logger) (*Manager, error) {
+	r := &Manager{name: name, node: n, files: files, log: log, moved: make(chan struct{}, 1),
+		used: make(map[topic]*rolloutUse), known: make(map[topic]time.Time), tidied: make(map[topic]string)}
 	return r, n.View(func(v session.Reader) error {
 		return rollout.Kept(v, func(space, id string, own rollout.Own) { r.used[topic{space, id}] = &rolloutUse{own: own} })
 	})
 }
 
 // versions reads a rollout; see [rollout.Load].
-func (r *rollouts) versions(ctx context.Context, at topic) (list []rollout.Version, old []string, err error) {
-	if err := r.node.carried(at.space); err != nil {
+func (r *Manager) versions(ctx context.Context, at topic) (list []rollout.Version, old []string, err error) {
+	if err := r.node.Carried(at.space); err != nil {
 		return nil, nil, err
 	}
-	err = r.node.show(ctx, func(v session.Reader) (err error) {
+	err = r.node.Show(ctx, func(v session.Reader) (err error) {
 		list, old, err = rollout.Load(v, at.space, at.session)
 		return err
 	})
@@ -71,15 +112,15 @@ func (at topic) rollout() string {
 }
 
 // place is the node's name if it takes part: core nodes use complete versions only.
-func (r *rollouts) place() string {
+func (r *Manager) place() string {
 	if r.edges != nil {
 		return ""
 	}
-	return r.node.cfg.Name
+	return r.name
 }
 
 // use gives what is remembered of a rollout, with its versions as they are now.
-func (r *rollouts) use(ctx context.Context, at topic) (*rolloutUse, error) {
+func (r *Manager) use(ctx context.Context, at topic) (*rolloutUse, error) {
 	list, _, err := r.versions(ctx, at)
 	if err != nil {
 		return nil, err
@@ -96,7 +137,7 @@ func (r *rollouts) use(ctx context.Context, at topic) (*rolloutUse, error) {
 }
 
 // UseVersion implements [service.Rollouts].
-func (r *rollouts) UseVersion(ctx context.Context, space, id string) (*session.Message, error) {
+func (r *Manager) UseVersion(ctx context.Context, space, id string) (*session.Message, error) {
 	at := topic{space, id}
 	use, err := r.use(ctx, at)
 	if err != nil {
@@ -120,7 +161,7 @@ func (r *rollouts) UseVersion(ctx context.Context, space, id string) (*session.M
 }
 
 // keep writes down what is remembered of a rollout, and has the core told.
-func (r *rollouts) keep(ctx context.Context, at topic) error {
+func (r *Manager) keep(ctx context.Context, at topic) error {
 	select {
 	case r.moved <- struct{}{}:
 	default: // it will hear of this too
@@ -130,7 +171,7 @@ func (r *rollouts) keep(ctx context.Context, at topic) error {
 
 // save writes down what is remembered of a rollout. It reads that inside the commit, so that an older state cannot
 // overwrite a newer one.
-func (r *rollouts) save(ctx context.Context, at topic) error {
+func (r *Manager) save(ctx context.Context, at topic) error {
 	return r.node.Update(ctx, func(tx session.Tx) error {
 		r.mu.Lock()
 		own := r.used[at].own
@@ -140,7 +181,7 @@ func (r *rollouts) save(ctx context.Context, at topic) error {
 }
 
 // JudgeVersion implements [service.Rollouts].
-func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j service.Judgement) (bool, error) {
+func (r *Manager) JudgeVersion(ctx context.Context, space, id string, j service.Judgement) (bool, error) {
 	at := topic{space, id}
 	r.mu.Lock()
 	use := r.used[at]
@@ -153,17 +194,17 @@ func (r *rollouts) JudgeVersion(ctx context.Context, space, id string, j service
 		return false, nil
 	}
 	if !j.OK {
-		r.node.cfg.Log.Warn("application refuses a version", slog.String("space", space), slog.String("rollout", at.rollout()),
+		r.log.Warn("application refuses a version", slog.String("space", space), slog.String("rollout", at.rollout()),
 			slog.String("version", j.Version), slog.String("why", j.Why))
 	}
-	defer r.node.hub.notify(space, id) // another version may be used from now on
+	defer r.node.Notify(space, id) // another version may be used from now on
 	return true, r.keep(ctx, at)
 }
 
 func shorten(s string) string { return strings.ToValidUTF8(s[:min(len(s), protocol.MaxNameBytes)], "") }
 
-// watch refuses versions of which applications say nothing in time, until ctx ends.
-func (r *rollouts) watch(ctx context.Context) error {
+// Run refuses versions of which applications say nothing in time, until ctx ends.
+func (r *Manager) Run(ctx context.Context) error {
 	const every = time.Second
 	tick := time.NewTicker(every)
 	defer tick.Stop()
@@ -183,7 +224,7 @@ func (r *rollouts) watch(ctx context.Context) error {
 		for at, version := range r.overdue(waited) {
 			j := service.Judgement{Version: version, Why: "the application has not said that it is good"}
 			if _, err := r.JudgeVersion(ctx, at.space, at.session, j); err != nil && ctx.Err() == nil {
-				r.node.cfg.Log.Warn("refusal of a version not kept", slog.Any("error", err))
+				r.log.Warn("refusal of a version not kept", slog.Any("error", err))
 			}
 		}
 	}
@@ -193,7 +234,7 @@ func (r *rollouts) watch(ctx context.Context) error {
 // restart again and again must be refused in the end.
 const waitsSaved = time.Minute
 
-func (r *rollouts) saveWaits(ctx context.Context) {
+func (r *Manager) saveWaits(ctx context.Context) {
 	r.mu.Lock()
 	var open []topic
 	for at, use := range r.used {
@@ -204,13 +245,13 @@ func (r *rollouts) saveWaits(ctx context.Context) {
 	r.mu.Unlock()
 	for _, at := range open {
 		if err := r.save(ctx, at); err != nil && ctx.Err() == nil {
-			r.node.cfg.Log.Warn("what applications use is not kept", slog.Any("error", err))
+			r.log.Warn("what applications use is not kept", slog.Any("error", err))
 		}
 	}
 }
 
 // overdue notes that time has passed, and gives the versions that nobody vouched for in time.
-func (r *rollouts) overdue(waited time.Duration) map[topic]string {
+func (r *Manager) overdue(waited time.Duration) map[topic]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	over := make(map[topic]string)
@@ -224,12 +265,11 @@ func (r *rollouts) overdue(waited time.Duration) map[topic]string {
 	return over
 }
 
-// RolloutsMoved has a value when there is news in Rollouts.
-func (n *Node) RolloutsMoved() <-chan struct{} { return n.rollouts.moved }
+// Moved has a value when there is news in [Manager.InUse].
+func (r *Manager) Moved() <-chan struct{} { return r.moved }
 
-// Rollouts says which versions the applications of this node use, for the core.
-func (n *Node) Rollouts() []protocol.RolloutUse {
-	r := n.rollouts
+// InUse says which versions the applications of this node use, for the core.
+func (r *Manager) InUse() []protocol.RolloutUse {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var list []protocol.RolloutUse
@@ -256,12 +296,12 @@ func (n *Node) Rollouts() []protocol.RolloutUse {
 const awayAfter = 5 * time.Minute
 
 // edgesOf gives the edges that use a rollout.
-func (r *rollouts) edgesOf(at topic, all []service.EdgeStatus) []rollout.Edge {
+func (r *Manager) edgesOf(at topic, all []service.EdgeStatus) []rollout.Edge {
 	var edges []rollout.Edge
 	for i := range all {
 		for _, use := range all[i].Rollouts {
 			if use.Space == at.space && use.Session == at.session {
-				here := all[i].Core != "" || r.node.wall().Sub(all[i].Heard) < awayAfter
+				here := all[i].Core != "" || r.node.Wall().Sub(all[i].Heard) < awayAfter
 				edges = append(edges, rollout.Edge{Node: all[i].Node, Here: here, Version: use.Version,
 					Good: use.Good, Refused: use.Refused, Why: use.Why})
 			}
@@ -271,7 +311,7 @@ func (r *rollouts) edgesOf(at topic, all []service.EdgeStatus) []rollout.Edge {
 }
 
 // Rollout implements [service.Rollouts].
-func (r *rollouts) Rollout(ctx context.Context, space, id string) (service.Rollout, error) {
+func (r *Manager) Rollout(ctx context.Context, space, id string) (service.Rollout, error) {
 	at := topic{space, id}
 	list, _, err := r.versions(ctx, at)
 	if err != nil {
@@ -281,7 +321,7 @@ func (r *rollouts) Rollout(ctx context.Context, space, id string) (service.Rollo
 	if r.edges != nil {
 		edges = r.edgesOf(at, r.edges())
 	} else {
-		edges = r.edgesOf(at, []service.EdgeStatus{{Node: r.node.cfg.Name, Heard: r.node.wall(), Rollouts: r.node.Rollouts()}})
+		edges = r.edgesOf(at, []service.EdgeStatus{{Node: r.name, Heard: r.node.Wall(), Rollouts: r.InUse()}})
 	}
 	return service.RolloutOf(at.name(), at.rollout(), list, edges, r.edges != nil), nil
 }
@@ -289,8 +329,8 @@ func (r *rollouts) Rollout(ctx context.Context, space, id string) (service.Rollo
 const namesPage = 64
 
 // Names implements [service.Rollouts].
-func (r *rollouts) Names(_ context.Context, space string) (names []string, err error) {
-	if err := r.node.carried(space); err != nil {
+func (r *Manager) Names(_ context.Context, space string) (names []string, err error) {
+	if err := r.node.Carried(space); err != nil {
 		return nil, err
 	}
 	err = r.node.View(func(v session.Reader) error {
@@ -313,11 +353,11 @@ func (r *rollouts) Names(_ context.Context, space string) (names []string, err e
 	return names, err
 }
 
-// HearRollouts makes the node one that decides about rollouts, by what the edges report. It is called before Run.
-func (n *Node) HearRollouts(edges func() []service.EdgeStatus) { n.rollouts.edges = edges }
+// DecideBy makes the node one that decides about rollouts, by what the edges report. It is called before Run.
+func (r *Manager) DecideBy(edges func() []service.EdgeStatus) { r.edges = edges }
 
-// changed notes that there are rollouts.
-func (r *rollouts) changed(space string, sessions ...string) {
+// Changed notes that there are rollouts.
+func (r *Manager) Changed(space string, sessions ...string) {
 	for _, id := range sessions {
 		if r.edges != nil && rollout.Is(id) {
 			r.mu.Lock()
@@ -327,27 +367,27 @@ func (r *rollouts) changed(space string, sessions ...string) {
 	}
 }
 
-// SpreadVersions decides about rollouts until ctx ends. leads tells of which spaces this node does.
-func (n *Node) SpreadVersions(ctx context.Context, leads func() func(space string) bool) error {
-	spaces, err := n.Spaces(ctx)
+// Spread decides about rollouts until ctx ends. leads tells of which spaces this node does.
+func (r *Manager) Spread(ctx context.Context, leads func() func(space string) bool) error {
+	spaces, err := r.node.Spaces(ctx)
 	for _, space := range spaces {
-		names, readErr := n.rollouts.Names(ctx, space)
+		names, readErr := r.Names(ctx, space)
 		err = errors.Join(err, readErr)
-		n.rollouts.changed(space, names...)
+		r.Changed(space, names...)
 	}
 	if err != nil {
-		n.cfg.Log.Warn("some rollouts stand still until somebody changes them", slog.Any("error", err))
+		r.log.Warn("some rollouts stand still until somebody changes them", slog.Any("error", err))
 	}
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	defer n.rollouts.learning.Wait()
+	defer r.learning.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
 		}
-		n.rollouts.spread(ctx, leads)
+		r.spread(ctx, leads)
 	}
 }
 
@@ -355,7 +395,7 @@ func (n *Node) SpreadVersions(ctx context.Context, leads func() func(space strin
 const spreadRetry = 30 * time.Second
 
 // spread looks at each rollout once.
-func (r *rollouts) spread(ctx context.Context, leads func() func(space string) bool) {
+func (r *Manager) spread(ctx context.Context, leads func() func(space string) bool) {
 	now := time.Now()
 	var due []topic
 	r.mu.Lock()
@@ -380,19 +420,19 @@ func (r *rollouts) spread(ctx context.Context, leads func() func(space string) b
 			delete(r.known, at)
 		case err != nil && ctx.Err() == nil:
 			r.known[at] = now.Add(spreadRetry)
-			r.node.cfg.Log.Warn("rollout stands still", slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.Any("error", err))
+			r.log.Warn("rollout stands still", slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.Any("error", err))
 		}
 		r.mu.Unlock()
 	}
 }
 
 // decide writes down what becomes of the newest version of a rollout, if anything does.
-func (r *rollouts) decide(ctx context.Context, at topic, edges []service.EdgeStatus) error {
+func (r *Manager) decide(ctx context.Context, at topic, edges []service.EdgeStatus) error {
 	list, old, err := r.versions(ctx, at)
 	if err != nil {
 		return err
 	}
-	change := rollout.Next(at.name(), list, r.edgesOf(at, edges), r.node.wall())
+	change := rollout.Next(at.name(), list, r.edgesOf(at, edges), r.node.Wall())
 	if change == nil {
 		if n := len(list); n > 0 && list[n-1].Complete() && slices.ContainsFunc(list, func(v rollout.Version) bool { return v.Plan.Learn != nil }) {
 			r.learnAside(ctx, at, list)
@@ -400,15 +440,15 @@ func (r *rollouts) decide(ctx context.Context, at topic, edges []service.EdgeSta
 		return nil
 	}
 	change.Old = old
-	cmd := session.Command{Space: at.space, Session: at.session, Actor: r.node.cfg.Name, Do: session.PatchContext{Patch: change.Patch()}}
+	cmd := session.Command{Space: at.space, Session: at.session, Actor: r.name, Do: session.PatchContext{Patch: change.Patch()}}
 	if _, err := r.node.Write(ctx, cmd, service.Local); err != nil {
 		return err
 	}
 	what := []any{slog.String("space", at.space), slog.String("rollout", at.rollout()), slog.String("version", change.ID)}
 	if change.Back != "" {
-		r.node.cfg.Log.Warn("version taken back", append(what, slog.String("why", change.Back))...)
+		r.log.Warn("version taken back", append(what, slog.String("why", change.Back))...)
 	} else {
-		r.node.cfg.Log.Info("version goes on", append(what, slog.Int("step", change.Begun))...)
+		r.log.Info("version goes on", append(what, slog.Int("step", change.Begun))...)
 	}
 	return nil
 }
