@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -44,7 +45,7 @@ func TestNotAlone(t *testing.T) {
 func TestTellAway(t *testing.T) {
 	t.Parallel()
 	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "test", Store: store.CoreOptions(t.TempDir()),
-		Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig()})
+		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

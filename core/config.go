@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -113,7 +114,7 @@ type Config struct {
 	// Limits bounds what clients may ask of the node.
 	Limits node.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
-	Clock node.ClockConfig `yaml:"clock"`
+	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
 	Log string `yaml:"log" help:"debug, info, warn or error"`
 }
@@ -126,7 +127,7 @@ func DefaultConfig() Config {
 		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
-		Clock: node.DefaultClockConfig(), Log: "info",
+		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }
 

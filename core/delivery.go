@@ -94,7 +94,7 @@ func (d *delivery) listen(ctx context.Context) (stop func(), err error) {
 		}
 		cancels = append(cancels, c)
 	}
-	tell := func(_, reply string, data []byte) { d.node.AnswerClock(data, reply, d.bus.Publish) }
+	tell := func(_, reply string, data []byte) { d.node.Clock().Answer(data, reply, d.bus.Publish) }
 	if c, err = d.bus.Subscribe(protocol.ClockSubjects, tell); err != nil {
 		stop()
 		return nil, fmt.Errorf("listen on %s: %w", protocol.ClockSubjects, err)

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -117,7 +118,7 @@ type Config struct {
 	// Limits bounds what clients may ask of the node.
 	Limits node.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
-	Clock node.ClockConfig `yaml:"clock"`
+	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
 	Log string `yaml:"log" help:"debug, info, warn or error"`
 }
@@ -130,7 +131,7 @@ func DefaultConfig() Config {
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
-		Clock: node.DefaultClockConfig(), Log: "info",
+		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session/sessiontest"
 )
@@ -95,7 +96,7 @@ func openNode(t *testing.T) http.Handler {
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes = 1 << 20
 	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: o, Spaces: []string{node.AllSpaces}, CoreTimeout: time.Second,
-		Sweep: time.Second, Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig(), Alone: true})
+		Sweep: time.Second, Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig(), Alone: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -55,7 +56,7 @@ type served struct {
 
 func serveAccess(t *testing.T, c AccessConfig) *served {
 	t.Helper()
-	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "acme", Spaces: []string{node.AllSpaces}, Clock: node.DefaultClockConfig(),
+	n, err := node.Open(node.Config{Name: "core-1", Role: "core", Cluster: "acme", Spaces: []string{node.AllSpaces}, Clock: clock.DefaultConfig(),
 		Store: store.DefaultOptions(filepath.Join(c.Data, "store")), CoreTimeout: time.Second, Sweep: time.Second, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
@@ -335,7 +336,7 @@ func openNode(t *testing.T) *node.Node {
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes = 1 << 20
 	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
-		Log: slog.New(slog.DiscardHandler), Clock: node.DefaultClockConfig()})
+		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

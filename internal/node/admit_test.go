@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -27,7 +28,7 @@ func openOnDisk(t *testing.T, limits LimitsConfig, free func() (uint64, error)) 
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes, o.Free = 1<<20, free
 	n, err := Open(Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
-		Log: slog.New(slog.DiscardHandler), Limits: limits, Clock: DefaultClockConfig()})
+		Log: slog.New(slog.DiscardHandler), Limits: limits, Clock: clock.DefaultConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

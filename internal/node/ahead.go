@@ -23,9 +23,7 @@ func (h uplinkHost) AskSession(core string, ask protocol.SessionAsk, then func(a
 
 // askForOps asks a core node for ops of a session.
 func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message) ([]byte, error) {
-	n.mu.Lock()
-	request := n.request
-	n.mu.Unlock()
+	request := n.requester()
 	data, err := protocol.AppendMessage(nil, ask)
 	if err != nil || request == nil {
 		return nil, errors.Join(err, protocol.ErrUnexpected)

@@ -167,7 +167,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
 			var p drive.Page
-			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.now())
+			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.clock.Now())
 			changes, next, more = p.Changes, p.Next, p.More
 			if p.Again > 0 {
 				n.hub.notifyAfter(space, p.Again)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
@@ -29,14 +28,4 @@ func CheckTokens(ctx context.Context, data string, issuers []ProviderConfig, log
 	}
 	_, err := t.readKept()
 	return err
-}
-
-// Check warns of a PTP clock that is not there. A node starts without it.
-func (c ClockConfig) Check(log *slog.Logger) {
-	if c.PTP == "" {
-		return
-	}
-	if _, err := os.Stat(c.PTP); err != nil {
-		log.Warn("clock.ptp: the node starts, but without this clock", slog.Any("error", err))
-	}
 }

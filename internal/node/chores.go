@@ -70,7 +70,7 @@ func (h sweepHost) write(class store.Class, cmd session.Command, then func(error
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 	h.idle.mu.Lock()
 	defer h.idle.mu.Unlock()
-	return h.idle.decide.Due(r, h.running(), h.now(), h.cfg.SweepGrace)
+	return h.idle.decide.Due(r, h.running(), h.clock.Now(), h.cfg.SweepGrace)
 }
 
 func (h sweepHost) Changed(since time.Duration) []drive.Changed {
@@ -79,7 +79,7 @@ func (h sweepHost) Changed(since time.Duration) []drive.Changed {
 	return h.idle.decide.Since(protocol.Instant(since))
 }
 
-func (h sweepHost) Cutoff() uint64 { return drive.SweepCutoff(h.now().Wall, h.cfg.SweepGrace) }
+func (h sweepHost) Cutoff() uint64 { return drive.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
 
 // Holds reports whether enough core stores are known to hold an op.
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {

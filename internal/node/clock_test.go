@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
@@ -97,7 +98,7 @@ func openWith(t *testing.T, name, dir string, m *machine, change func(*node.Conf
 	c := &clocked{machine: m, dir: dir, log: lines{make(chan string, 100_000)}}
 	cfg := node.Config{
 		Name: name, Role: role, Cluster: "test", Spaces: []string{node.AllSpaces}, Store: store.DefaultOptions(dir),
-		CoreTimeout: time.Second, Sweep: time.Hour, ProbeCore: role == "edge", Clock: node.DefaultClockConfig(), Read: m.read,
+		CoreTimeout: time.Second, Sweep: time.Hour, ProbeCore: role == "edge", Clock: clock.DefaultConfig(), Read: m.read,
 		Log: slog.New(slog.NewTextHandler(io.Writer(c.log), nil)),
 	}
 	cfg.Clock.Chrony = "off"
@@ -183,7 +184,7 @@ func (c *clocked) say(t *testing.T, id, text string) session.Message {
 func attach(edge, core *clocked) {
 	edge.AskThrough(func(_ context.Context, _ string, data []byte) (answer []byte, err error) {
 		err = errors.New("no answer")
-		core.AnswerClock(data, "reply", func(_ string, data []byte) error {
+		core.Clock().Answer(data, "reply", func(_ string, data []byte) error {
 			answer, err = data, nil
 			return nil
 		})
@@ -451,31 +452,4 @@ func TestConfiguredServers(t *testing.T) {
 		cfg.Clock.Servers = []string{new(ntptest.Server).Start(t), new(ntptest.Server).Start(t)}
 	})
 	c.await(t, "msg=clock", "state=synced")
-}
-
-func TestClockConfig(t *testing.T) {
-	t.Parallel()
-	if err := node.DefaultClockConfig().Validate(); err != nil {
-		t.Errorf("default: %v", err)
-	}
-	own := node.DefaultClockConfig()
-	own.Servers, own.Poll = []string{"192.168.1.1", "localhost:123", "[fd00::1]:123"}, 2e9
-	if err := own.Validate(); err != nil {
-		t.Errorf("own servers every 2 s: %v", err)
-	}
-	for want, spoil := range map[string]func(*node.ClockConfig){
-		"clock.servers[0]": func(c *node.ClockConfig) { c.Servers = []string{"ntp://x"} },
-		"clock.smeared[0]": func(c *node.ClockConfig) { c.Servers, c.Smeared = []string{"a.example"}, []string{"a.example"} },
-		"clock.chrony":     func(c *node.ClockConfig) { c.Chrony = "yes" },
-		"clock.ptp":        func(c *node.ClockConfig) { c.PTP = "ptp0" },
-		"clock.ptp_ahead":  func(c *node.ClockConfig) { c.PTPAhead = 37e9 },
-		"clock.poll":       func(c *node.ClockConfig) { c.Servers, c.Poll = []string{"time.example.org"}, 2e9 },
-		"clock.limit":      func(c *node.ClockConfig) { c.Limit = 5e6 },
-	} {
-		c := node.DefaultClockConfig()
-		spoil(&c)
-		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), want+":") {
-			t.Errorf("Validate() = %v, want an error of %s", err, want)
-		}
-	}
 }

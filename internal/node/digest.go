@@ -129,9 +129,7 @@ func (n *Node) askDigest(ctx context.Context, core string, ask protocol.DigestAs
 	if core == anyCore {
 		core = protocol.AllCores
 	}
-	n.mu.Lock()
-	request := n.request
-	n.mu.Unlock()
+	request := n.requester()
 	if request == nil {
 		return d, fmt.Errorf("%w: no core is configured", refusal.ErrUnavailable)
 	}

@@ -93,9 +93,7 @@ func (n *Node) askCore(ctx context.Context, ask func(context.Context, Requester)
 			n.guard.fellBack.Add(1)
 		}
 	}()
-	n.mu.Lock()
-	request := n.request
-	n.mu.Unlock()
+	request := n.requester()
 	if request == nil {
 		return fallbackNoCore
 	}
@@ -152,9 +150,7 @@ func (n *Node) probeCore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.mu.Lock()
-	request := n.request
-	n.mu.Unlock()
+	request := n.requester()
 	if behind || request == nil {
 		return refusal.ErrUnavailable
 	}

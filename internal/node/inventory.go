@@ -18,7 +18,7 @@ func (n *Node) Inventory() *inventory.Inventory { return &n.inventory }
 
 // Backup implements [service.Backup]. Others read and write meanwhile.
 func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
-	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.wall().UTC()}
+	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}
 	if err := n.inventory.Complete(); err != nil {
 		if !partial {
 			return err

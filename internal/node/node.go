@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
@@ -62,7 +63,7 @@ type Config struct {
 	// SessionTTL is the idle time of sessions that are opened here without one; zero: none.
 	SessionTTL time.Duration
 	Log        *slog.Logger
-	Clock      ClockConfig
+	Clock      clock.Config
 	ProbeCore  bool                     // ask the core for the time over the link
 	Read       func() clocksync.Reading // the machine's clocks; [source.System] when nil
 	Sources    []source.Source          // of time, beside those that Clock names
@@ -111,9 +112,7 @@ type Node struct {
 	reading sync.Mutex    // guards what follows
 	texts   session.Texts // that were read; those that are edited are the replica's
 
-	clock        *source.Clock
-	clockSources []string    // their names, by number
-	clockAhead   atomic.Bool // the hybrid clock may run ahead of the corrected time
+	clock *clock.Clock
 
 	mu         sync.Mutex // guards what follows
 	origin     vclock.Origin
@@ -121,7 +120,6 @@ type Node struct {
 	ackers     chan struct{}         // closed and replaced when acked moves
 	report     func(*service.Status) // the shell's part of the status
 	watch      []*Progress
-	edgeClocks map[string]edgeClock                         // by node; at a core node
 	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
 	receipted  time.Time                                    // when the last receipt came
 	request    Requester                                    // to the core nodes; nil without a link
@@ -148,7 +146,7 @@ type Node struct {
 }
 
 // Requester sends a request over NATS and returns the first answer.
-type Requester func(ctx context.Context, subject string, data []byte) ([]byte, error)
+type Requester = func(ctx context.Context, subject string, data []byte) ([]byte, error)
 
 // Open opens the store and settles under which origin the node writes. A
 // store that is new, was copied or restored, or lost acknowledged commits gets
@@ -162,22 +160,21 @@ func Open(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
 	n := &Node{
-		cfg: cfg, store: watched(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(), edgeClocks: make(map[string]edgeClock),
+		cfg: cfg, store: watched(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
 		damage: make(chan func(*loop.Repairs), damageQueue),
 		acked:  drive.Acks{Near: cfg.Near}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
-	n.modes = degraded.New(n.wall, cfg.Log)
-	if err := n.openClock(); err != nil {
+	n.modes = degraded.New(n.Wall, cfg.Log)
+	if n.clock, err = n.openClock(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
-	n.started, n.born = n.wall(), time.Now()
-	n.traces = telemetry.FromEnv(os.Getenv, cfg.Name, cfg.Version, n.wall, cfg.Log)
+	n.started, n.born = n.Wall(), time.Now()
+	n.traces = telemetry.FromEnv(os.Getenv, cfg.Name, cfg.Version, n.Wall, cfg.Log)
 	if cfg.Limits == (LimitsConfig{}) {
 		cfg.Limits = DefaultLimitsConfig()
 	}
 	n.admission, n.guard = newAdmission(cfg.Limits), n.newGuard()
 	n.live.Store(configured(&cfg))
-	n.clockAhead.Store(true) // an earlier run may have had a wrong clock
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -231,7 +228,7 @@ func (n *Node) Run(ctx context.Context) error {
 	return lifecycle.Run(ctx, append(n.files.Parts(),
 		lifecycle.Part{Name: "store", Run: n.store.Run},
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
-		lifecycle.Part{Name: "clock", Run: n.runClock},
+		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.watchIntake},
@@ -299,7 +296,7 @@ func (n *Node) setOrigin(origin vclock.Origin) {
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued, err error) {
 	err = n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
-		done, err = r.Do(tx, n.replica, n.now(), n.identity())
+		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity())
 		return err
 	})
 	if err != nil {
@@ -385,7 +382,7 @@ func (n *Node) released(r protocol.FeedSeq) {
 func (n *Node) Receipted() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.receipted = n.wall().UTC()
+	n.receipted = n.Wall().UTC()
 }
 
 // MessageDropped counts a message of a peer that could not be read or was refused.
@@ -404,6 +401,23 @@ func (n *Node) AskThrough(r Requester) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.request = r
+}
+
+// requester returns how the core nodes are asked; nil without a link.
+func (n *Node) requester() Requester {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.request
+}
+
+// Reconnected says that there is a link again: sources of time that were silent are asked at once, and so are other
+// nodes for damaged ops.
+func (n *Node) Reconnected() {
+	n.clock.Reconnected()
+	select {
+	case n.damage <- (*loop.Repairs).Tick:
+	default:
+	}
 }
 
 // RemoveThrough sets how core nodes are taken out of the cluster. It is called
@@ -474,7 +488,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	begun, class := n.traces.Now(), n.classOfFrames(frames)
 	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
-		if done, refused, err = drive.Ingest(tx, n.replica, n.now(), frames); err != nil || extra == nil {
+		if done, refused, err = drive.Ingest(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
 			return err
 		}
 		return extra(tx)

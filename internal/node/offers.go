@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -15,6 +16,9 @@ func (n *Node) Files() *filekeeper.Keeper { return n.files }
 // Rollouts returns the node's rollouts.
 func (n *Node) Rollouts() *rollouts.Manager { return n.rollouts }
 
+// Clock returns the node's clock.
+func (n *Node) Clock() *clock.Clock { return n.clock }
+
 // Traces returns the node's tracer, which may be nil.
 func (n *Node) Traces() *telemetry.Tracer { return n.traces }
 
@@ -25,7 +29,7 @@ func (n *Node) Log() *slog.Logger { return n.cfg.Log }
 func (n *Node) Cluster() string { return n.cfg.Cluster }
 
 // Wall returns the corrected time.
-func (n *Node) Wall() time.Time { return n.wall() }
+func (n *Node) Wall() time.Time { return n.clock.Wall() }
 
 // SetDegraded puts a degraded mode in force or out of it, and logs the change.
 func (n *Node) SetDegraded(name string, on bool, detail string, args ...any) {

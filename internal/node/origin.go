@@ -1,13 +1,17 @@
 package node
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/base32"
 	"encoding/hex"
 	"fmt"
 	"strings"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrWrongNode says that the data directory belongs to another node or cluster.
@@ -37,4 +41,25 @@ func NewInstance() (string, error) {
 		return "", fmt.Errorf("name this start of the process: %w", err)
 	}
 	return hex.EncodeToString(b[:]), nil
+}
+
+// reanchor makes the node write under a new origin with a new hybrid clock.
+// Stamps of one origin never go back; those of the new one begin at the
+// corrected time.
+func (n *Node) reanchor(ctx context.Context) error {
+	var done drive.Reanchored
+	err := n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
+		done, err = drive.Reanchor(tx, n.replica, n.clock.Now(), n.identity())
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("put the hybrid clock back: %w", err)
+	}
+	n.clock.SetAhead(false)
+	if done.Origin == "" {
+		return nil
+	}
+	n.renewed(done.Origin, fmt.Sprintf("stamps were %v ahead of the time that the sources agree on",
+		done.Ahead.Round(time.Second)))
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
@@ -61,4 +62,13 @@ func (n *Node) openFiles() *filekeeper.Keeper {
 		Largest: int64(c.Limits.FileBytes), Cache: c.FileCache, Reserve: c.Store.ReserveBytes,
 		Volume: n.store, Modes: n.modes, Log: c.Log,
 	}, partHost{n})
+}
+
+func (n *Node) openClock() (*clock.Clock, error) {
+	c := &n.cfg
+	opts := clock.Options{Config: c.Clock, Node: c.Name, Read: c.Read, Sources: c.Sources, Dropped: n.MessageDropped, Modes: n.modes, Log: c.Log}
+	if c.ProbeCore {
+		opts.Core = n.requester
+	}
+	return clock.Open(opts)
 }

@@ -122,7 +122,7 @@ func (h repairHost) FetchContents(ask protocol.ContentsAsk, then func(answer []b
 	then(h.askForOps(h.ctx, core, ask))
 }
 
-func (h repairHost) Wall() uint64 { return uint64(max(h.wall().UnixMilli(), 0)) }
+func (h repairHost) Wall() uint64 { return uint64(max(h.clock.Wall().UnixMilli(), 0)) }
 
 func (h repairHost) Touch(heads []protocol.FeedHead) {
 	for _, f := range heads {
@@ -184,9 +184,7 @@ func (n *Node) mended(key []byte) {
 
 // fetchOp asks other nodes for an op.
 func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) ([]byte, error) {
-	n.mu.Lock()
-	request := n.request
-	n.mu.Unlock()
+	request := n.requester()
 	if request == nil {
 		return nil, errors.New("no core is configured")
 	}

@@ -126,7 +126,7 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 	var set *ahead.Set
 	err := h.large.Commit(h.ctx, h.id, func(ready func() error) error {
 		return h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
-			now := h.now()
+			now := h.clock.Now()
 			set = h.ahead.Load()
 			return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {
 				h.large.Reset()
@@ -158,7 +158,7 @@ func (h writeHost) Tried(_ session.Reader, now replica.Now, a *drive.Answer, err
 		h.large.Note(a)
 	}
 	if drive.RunsAhead(h.replica, now) {
-		h.clockAhead.Store(true)
+		h.clock.SetAhead(true)
 	}
 }
 
@@ -374,7 +374,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Version: n.cfg.Version,
 		Origin: string(n.Origin()), Started: n.started.UTC(),
 		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(),
-		Clock: n.clockStatus(),
+		Clock: n.clock.Status(),
 		Store: service.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
 			Problems: []string{}},
 	}

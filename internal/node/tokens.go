@@ -88,7 +88,7 @@ type keptTokens struct {
 
 // OpenTokens reads what the node's data directory has about tokens.
 func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderConfig) (*Tokens, error) {
-	t := &Tokens{own: own, moment: n.clock.Now, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
+	t := &Tokens{own: own, moment: n.clock.Moment, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
 		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{}}
 	var err error
 	if t.providers, err = openProviders(issuers, t.dir, n.cfg.Log); err != nil {

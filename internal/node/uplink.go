@@ -29,7 +29,7 @@ func (h uplinkHost) answer(do func(ctx context.Context) protocol.EdgeInput) {
 
 func (h uplinkHost) Now() protocol.Instant { return protocol.Instant(time.Since(h.s.started)) }
 
-func (h uplinkHost) Wall() uint64 { return uint64(max(h.s.node.wall().UnixMilli(), 0)) }
+func (h uplinkHost) Wall() uint64 { return uint64(max(h.s.node.Wall().UnixMilli(), 0)) }
 
 func (h uplinkHost) Wake(at protocol.Instant) {
 	if at == 0 {

@@ -26,77 +26,77 @@ type edgeClock struct {
 }
 
 // noteEdgeClock remembers how a node's clock is, and raises an alarm for it.
-func (n *Node) noteEdgeClock(ask protocol.ClockAsk, at time.Time) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if _, ok := n.edgeClocks[ask.Node]; !ok && len(n.edgeClocks) >= maxEdgeClocks {
+func (c *Clock) noteEdgeClock(ask protocol.ClockAsk, at time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, ok := c.edges[ask.Node]; !ok && len(c.edges) >= maxEdgeClocks {
 		return
 	}
-	n.edgeClocks[ask.Node] = edgeClock{ask, at}
+	c.edges[ask.Node] = edgeClock{ask, at}
 }
 
 // edgeClockStatus lists the clocks of the nodes that asked lately, and puts the
 // alarm for them in force or out of it.
-func (n *Node) edgeClockStatus() []service.EdgeClock {
-	now := n.wall()
-	n.mu.Lock()
-	maps.DeleteFunc(n.edgeClocks, func(_ string, e edgeClock) bool { return now.Sub(e.at).Abs() > edgeClockAge })
+func (c *Clock) edgeClockStatus() []service.EdgeClock {
+	now := c.Wall()
+	c.mu.Lock()
+	maps.DeleteFunc(c.edges, func(_ string, e edgeClock) bool { return now.Sub(e.at).Abs() > edgeClockAge })
 	var list []service.EdgeClock
-	for name, e := range n.edgeClocks {
-		c := service.EdgeClock{Node: name, State: e.State.String(), Alarm: e.Alarm.String(),
+	for name, e := range c.edges {
+		st := service.EdgeClock{Node: name, State: e.State.String(), Alarm: e.Alarm.String(),
 			DriftPPM: e.Drift.PPM(), At: e.at.UTC()}
 		if e.Known {
-			c.OffsetMS, c.BoundMS = new(millis(e.Off)), new(millis(e.Bound))
+			st.OffsetMS, st.BoundMS = new(millis(e.Off)), new(millis(e.Bound))
 		}
-		list = append(list, c)
+		list = append(list, st)
 	}
-	n.mu.Unlock()
+	c.mu.Unlock()
 	slices.SortFunc(list, func(a, b service.EdgeClock) int { return cmp.Compare(a.Node, b.Node) })
 	var wrong []string
-	for _, c := range list {
-		if c.Alarm != "" {
-			wrong = append(wrong, fmt.Sprintf("%s (%s)", c.Node, c.Alarm))
+	for _, st := range list {
+		if st.Alarm != "" {
+			wrong = append(wrong, fmt.Sprintf("%s (%s)", st.Node, st.Alarm))
 		}
 	}
 	if len(wrong) == 0 {
-		n.modes.Clear("edge_clocks")
+		c.opts.Modes.Clear("edge_clocks")
 	} else {
-		n.modes.Set("edge_clocks", fmt.Sprintf("%d nodes have a clock alarm: %s; their writes are taken all the same",
+		c.opts.Modes.Set("edge_clocks", fmt.Sprintf("%d nodes have a clock alarm: %s; their writes are taken all the same",
 			len(wrong), strings.Join(wrong[:min(len(wrong), 5)], ", ")))
 	}
 	return list
 }
 
-// clockStatus is the clock for people, and the clock's degraded modes.
-func (n *Node) clockStatus() service.ClockStatus {
-	r := n.clock.Report()
-	n.noteClock(&r)
-	c := service.ClockStatus{
+// Status is the clock for people, and the clock's degraded modes.
+func (c *Clock) Status() service.ClockStatus {
+	r := c.source.Report()
+	c.noteAlarm(&r)
+	st := service.ClockStatus{
 		Trust: r.Trust.String(), Now: r.Time.Time(), State: r.State.String(), Alarm: r.Alarm.String(),
-		LimitMS: millis(time.Duration(n.cfg.Clock.Limit)), DriftMeasured: r.Measured, LeapMixed: r.Mixed,
+		LimitMS: millis(time.Duration(c.opts.Limit)), DriftMeasured: r.Measured, LeapMixed: r.Mixed,
 		HoldoverPPM: r.Growth.PPM(), Sources: []service.ClockSource{}, History: []service.ClockPast{},
-		Edges: n.edgeClockStatus(),
+		Edges: c.edgeClockStatus(),
 	}
 	if r.Measured {
-		c.DriftPPM = r.Drift.PPM()
+		st.DriftPPM = r.Drift.PPM()
 	}
 	if r.Known {
-		c.OffsetMS, c.BoundMS = new(millis(r.Offset)), new(millis(r.Bound))
+		st.OffsetMS, st.BoundMS = new(millis(r.Offset)), new(millis(r.Bound))
 	}
 	if r.LastStep.Known {
-		c.LastStep = &service.ClockStep{At: r.LastStep.At.Time(), ByMS: millis(r.LastStep.By)}
+		st.LastStep = &service.ClockStep{At: r.LastStep.At.Time(), ByMS: millis(r.LastStep.By)}
 	}
 	for _, s := range r.Sources {
-		c.Sources = append(c.Sources, sourceStatus(s))
+		st.Sources = append(st.Sources, sourceStatus(s))
 	}
 	for _, p := range r.History {
 		past := service.ClockPast{At: p.At.Time(), State: p.State.String()}
 		if p.Known {
 			past.OffsetMS, past.BoundMS = new(millis(p.Offset)), new(millis(p.Bound))
 		}
-		c.History = append(c.History, past)
+		st.History = append(st.History, past)
 	}
-	return c
+	return st
 }
 
 func sourceStatus(s clocksync.SourceReport) service.ClockSource {

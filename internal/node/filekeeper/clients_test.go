@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -39,7 +40,7 @@ func openFiles(t testing.TB) *fileNode {
 	limits.FileBytes = 100_000
 	dir := t.TempDir()
 	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,
-		CoreTimeout: time.Second, Clock: node.DefaultClockConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
+		CoreTimeout: time.Second, Clock: clock.DefaultConfig(), Limits: limits, Log: slog.New(slog.DiscardHandler), Alone: true})
 	if err != nil {
 		t.Fatal(err)
 	}
