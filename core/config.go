@@ -9,9 +9,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -98,9 +100,9 @@ type Config struct {
 	Hosts []string `yaml:"hosts" help:"names in Host that a proxy on this machine passes on, with commas"`
 	// TLS is the certificate of the API, which speaks HTTPS beyond loopback once the cluster
 	// was founded.
-	TLS node.TLSConfig `yaml:"tls"`
+	TLS front.TLSConfig `yaml:"tls"`
 	// Tokens says which clients need one, once the cluster was founded.
-	Tokens node.TokensConfig `yaml:"tokens"`
+	Tokens authn.Config `yaml:"tokens"`
 	// Vault is where references that begin with vault lead.
 	Vault secret.VaultConfig `yaml:"vault"`
 	// RootKey refers to the key of the cluster's root, if that does not lie in the data
@@ -110,7 +112,7 @@ type Config struct {
 	// reader of a session.
 	Audit string `yaml:"audit" help:"file that gets a JSON line for each refusal, act of an administrator and reader"`
 	// Redis says where clients of Redis are served.
-	Redis node.RedisConfig `yaml:"redis"`
+	Redis front.RedisConfig `yaml:"redis"`
 	// Limits bounds what clients may ask of the node.
 	Limits node.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
@@ -126,7 +128,7 @@ func DefaultConfig() Config {
 		API: "127.0.0.1:7001", NATS: "127.0.0.1:7201", Cluster: "127.0.0.1:7301",
 		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
-		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
+		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }

@@ -252,10 +252,10 @@ func (l *ledger) unstored() (missing []trust.Record) {
 	return slices.DeleteFunc(missing, func(r trust.Record) bool { return l.stored[r.Name] })
 }
 
-// Unsent implements [node.TrustExchange].
+// Unsent implements [authn.TrustExchange].
 func (l *ledger) Unsent() (records int, comparing bool) { return len(l.unstored()), !l.read.Load() }
 
-// Lacks implements [node.TrustExchange]. A node that has not read the stream may not know who was revoked.
+// Lacks implements [authn.TrustExchange]. A node that has not read the stream may not know who was revoked.
 func (l *ledger) Lacks() string {
 	if l.bus.cfg.Replicas <= 1 || l.read.Load() {
 		return ""
@@ -263,7 +263,7 @@ func (l *ledger) Lacks() string {
 	return "the records of the other core nodes are not read yet"
 }
 
-// Refill implements [node.TrustExchange].
+// Refill implements [authn.TrustExchange].
 func (l *ledger) Refill() { l.wake() }
 
 // store puts a record into the stream, and reports whether it is the first of its name.

@@ -6,10 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -107,14 +109,14 @@ type Config struct {
 	Hosts []string `yaml:"hosts" help:"names in Host that a proxy on this machine passes on, with commas"`
 	// TLS is the certificate of the API, which speaks HTTPS beyond loopback once the cluster
 	// was founded.
-	TLS node.TLSConfig `yaml:"tls"`
+	TLS front.TLSConfig `yaml:"tls"`
 	// Tokens says which clients need one, once the cluster was founded.
-	Tokens node.TokensConfig `yaml:"tokens"`
+	Tokens authn.Config `yaml:"tokens"`
 	// Audit is a file that gets a line for each refusal, each act of an administrator, and each
 	// reader of a session.
 	Audit string `yaml:"audit" help:"file that gets a JSON line for each refusal, act of an administrator and reader"`
 	// Redis says where clients of Redis are served.
-	Redis node.RedisConfig `yaml:"redis"`
+	Redis front.RedisConfig `yaml:"redis"`
 	// Limits bounds what clients may ask of the node.
 	Limits node.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
@@ -130,7 +132,7 @@ func DefaultConfig() Config {
 		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions,
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
-		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: node.DefaultTokensConfig(), Redis: node.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
+		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }

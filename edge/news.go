@@ -45,13 +45,13 @@ func (n *news) hear() {
 	}
 }
 
-// Unsent implements [node.TrustExchange]. An exchange that has succeeded leaves nothing unsent.
+// Unsent implements [authn.TrustExchange]. An exchange that has succeeded leaves nothing unsent.
 func (n *news) Unsent() (records int, comparing bool) { return 0, n.heard.Load() != n.settled.Load() }
 
-// Lacks implements [node.TrustExchange].
+// Lacks implements [authn.TrustExchange].
 func (n *news) Lacks() string { return "" }
 
-// Refill implements [node.TrustExchange].
+// Refill implements [authn.TrustExchange].
 func (n *news) Refill() { n.hear() }
 
 // Run asks until ctx ends.

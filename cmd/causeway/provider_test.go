@@ -20,8 +20,8 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -35,14 +35,14 @@ func TestLargeProviderToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	var up atomic.Bool
-	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	issuer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if !up.Load() {
 			w.WriteHeader(http.StatusBadGateway)
 		} else if err := json.NewEncoder(w).Encode(jose.JSONWebKeySet{Keys: []jose.JSONWebKey{{Key: key.Public()}}}); err != nil {
 			t.Error(err)
 		}
 	}))
-	t.Cleanup(provider.Close)
+	t.Cleanup(issuer.Close)
 	const group = "59d6d1ca-47bb-4e7e-a40b-8be3bc5a0ba8"
 	now := time.Now().Unix()
 	login, err := jwt.NewWithClaims(jwt.SigningMethodPS256, jwt.MapClaims{"iss": "https://login.example", "aud": "causeway", "sub": "ann",
@@ -54,7 +54,7 @@ func TestLargeProviderToken(t *testing.T) {
 	base, cfg := porttest.Base(t, 1, 2), core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.NATS, cfg.Tokens.Require = "core-1", t.TempDir(), "127.0.0.1:0", "always"
 	cfg.API, cfg.Redis.Listen = fmt.Sprintf("%s:%d", devHost, base+1), fmt.Sprintf("%s:%d", devHost, base+2)
-	cfg.Tokens.Issuers = []node.ProviderConfig{{Issuer: "https://login.example", Keys: provider.URL, Audience: "causeway",
+	cfg.Tokens.Issuers = []provider.Config{{Issuer: "https://login.example", Keys: issuer.URL, Audience: "causeway",
 		Scopes: map[string]string{group: "read:default"}}}
 	if _, err := credentials.Found(cfg.Data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/mcpserver"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/auth/token"
@@ -29,9 +30,9 @@ type AccessConfig struct {
 	Data         string           // directory of the node
 	Own          *credentials.Set // nil: the cluster was not founded
 	Insecure     bool             // beyond loopback everybody is let in, without TLS
-	TLS          node.TLSConfig
+	TLS          TLSConfig
 	Secrets      *secret.Reader // nil: reads files only
-	Tokens       node.TokensConfig
+	Tokens       authn.Config
 	Audit        string             // file; empty: none
 	Administer   httpapi.Administer // nil: the node does not answer for the cluster's nodes
 	AllowOrigins []string
@@ -43,7 +44,7 @@ type Access struct {
 	cfg    AccessConfig
 	node   *node.Node
 	own    *credentials.Set // nil: the cluster was not founded
-	tokens *node.Tokens     // nil likewise
+	tokens *authn.Tokens    // nil likewise
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // set by Serve
 	audit  *audit.Log
@@ -65,8 +66,11 @@ func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, err
 		return a, nil
 	}
 	var err error
-	if a.tokens, err = n.OpenTokens(a.own, c.Data, c.Tokens.Issuers); err != nil {
+	if a.tokens, err = authn.Open(a.own, c.Data, c.Tokens.Issuers, n.Clock(), n.Log()); err != nil {
 		return nil, err
+	}
+	if records := a.tokens.Holding(); records != nil {
+		n.HoldTrust(trust.RootID(a.own.Root), records)
 	}
 	if c.https() {
 		if a.web, err = newWebCertificate(ctx, n, c); err != nil {
@@ -95,7 +99,7 @@ func (a *Access) ShareRevocations(share func(context.Context, token.Revocation) 
 }
 
 // ExchangeTrust names what exchanges trust records with other nodes; it is called before Serve.
-func (a *Access) ExchangeTrust(with node.TrustExchange) { a.tokens.ExchangeTrust(with) }
+func (a *Access) ExchangeTrust(with authn.TrustExchange) { a.tokens.ExchangeTrust(with) }
 
 // PassRevocations has ask put a [trust.RevokeAsk] to the core; it is called before Serve.
 func (a *Access) PassRevocations(ask func(context.Context, []byte) ([]byte, error)) {
@@ -208,7 +212,7 @@ func (a *Access) server() *httpapi.Server {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
 		o.Identity = httpapi.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
 		switch {
-		case a.cfg.Tokens.Require == node.RequireAlways, a.web != nil:
+		case a.cfg.Tokens.Require == authn.RequireAlways, a.web != nil:
 			o.Entry = httpapi.Holders
 		case a.beyond():
 			o.Entry = httpapi.Anybody

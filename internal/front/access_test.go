@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node"
@@ -62,7 +63,7 @@ func serveAccess(t *testing.T, c AccessConfig) *served {
 		t.Fatal(err)
 	}
 	if c.Tokens.Require == "" {
-		c.Tokens.Require = node.RequireBeyond
+		c.Tokens.Require = authn.RequireBeyond
 	}
 	s := &served{t: t, node: n, client: &http.Client{}}
 	if c.Own, err = credentials.Load(c.Data); err != nil && !errors.Is(err, credentials.ErrNone) {
@@ -201,10 +202,10 @@ func TestEntries(t *testing.T) {
 		code   int // of a read without a token
 	}{
 		"loopback":           {AccessConfig{API: "127.0.0.1:7001"}, false, 200},
-		"loopback, always":   {AccessConfig{API: "127.0.0.1:7001", Tokens: node.TokensConfig{Require: "always"}}, false, 401},
+		"loopback, always":   {AccessConfig{API: "127.0.0.1:7001", Tokens: authn.Config{Require: "always"}}, false, 401},
 		"beyond":             {AccessConfig{API: beyond}, true, 401},
 		"beyond, insecure":   {AccessConfig{API: beyond, Insecure: true}, false, 200},
-		"insecure by always": {AccessConfig{API: beyond, Insecure: true, Tokens: node.TokensConfig{Require: "always"}}, false, 401},
+		"insecure by always": {AccessConfig{API: beyond, Insecure: true, Tokens: authn.Config{Require: "always"}}, false, 401},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -225,7 +226,7 @@ func TestEntries(t *testing.T) {
 func TestCertificateFiles(t *testing.T) {
 	t.Parallel()
 	data, own := founded(t)
-	files := node.TLSConfig{Certificate: filepath.Join(data, "web.crt"), Key: filepath.Join(data, "web.key")}
+	files := TLSConfig{Certificate: filepath.Join(data, "web.crt"), Key: filepath.Join(data, "web.key")}
 	n := openNode(t)
 	pair := func() (certificate, key []byte) {
 		w := &webCertificate{own: own, node: n, addresses: newAddresses("")}

@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 )
 
 // CheckAccess reads the files that [OpenAccess] reads, and gives the errors that OpenAccess would give. It warns of
@@ -17,7 +17,7 @@ import (
 func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
 	var errs []error
 	if c.Own != nil {
-		errs = append(errs, node.CheckTokens(ctx, c.Data, c.Tokens.Issuers, log))
+		errs = append(errs, authn.CheckTokens(ctx, c.Data, c.Tokens.Issuers, log))
 	} else if len(c.Tokens.Issuers) > 0 {
 		log.Warn("tokens.issuers has no effect before the node is in a founded cluster")
 	}

@@ -17,7 +17,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 )
 
 // TestIdentityProvider: a node takes the tokens of a provider, with the rights of the person's
@@ -41,11 +42,11 @@ func TestIdentityProvider(t *testing.T) {
 	if err := os.WriteFile(file, []byte(keys), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	provider := func(issuer, keys string) node.ProviderConfig {
-		return node.ProviderConfig{Issuer: issuer, Keys: keys, Audience: "causeway", Subject: "email", Scopes: map[string]string{"staff": "write:store-42"}}
+	entry := func(issuer, keys string) provider.Config {
+		return provider.Config{Issuer: issuer, Keys: keys, Audience: "causeway", Subject: "email", Scopes: map[string]string{"staff": "write:store-42"}}
 	}
-	c := node.TokensConfig{Require: node.RequireAlways, Issuers: []node.ProviderConfig{
-		provider("https://file.example", file), provider("https://url.example", published.URL)}}
+	c := authn.Config{Require: authn.RequireAlways, Issuers: []provider.Config{
+		entry("https://file.example", file), entry("https://url.example", published.URL)}}
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +84,7 @@ func TestIdentityProvider(t *testing.T) {
 			t.Errorf("exchange of an exchanged token = %d %s", code, text)
 		}
 	}
-	bad := node.TokensConfig{Require: "never", Issuers: []node.ProviderConfig{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"},
+	bad := authn.Config{Require: "never", Issuers: []provider.Config{{Keys: "http://login.example/keys", Scopes: map[string]string{"a": "b"},
 		OAuthScopes: map[string]string{"a": "b"}, Subjects: map[string]string{"a": "b"}, Emails: map[string]string{"*": "admin"}}}}
 	for _, want := range []string{"tokens.require", "issuers[0].issuer", "issuers[0].audience", "issuers[0].keys", "issuers[0].scopes.a",
 		"issuers[0].oauth_scopes.a", "issuers[0].subjects.a", "issuers[0].emails"} {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -14,7 +15,7 @@ import (
 
 // RedisParts serves clients of Redis, if they are to be served. They get at most a quarter of the file
 // descriptors for clients, and the API the rest. Call it before [Access.Serve].
-func (a *Access) RedisParts(cfg node.RedisConfig) []lifecycle.Part {
+func (a *Access) RedisParts(cfg RedisConfig) []lifecycle.Part {
 	if cfg.Listen == "" {
 		return nil
 	}
@@ -30,7 +31,7 @@ func (a *Access) RedisParts(cfg node.RedisConfig) []lifecycle.Part {
 		if beyond && a.web != nil {
 			l = tls.NewListener(l, a.web.config())
 		}
-		who := redisAccess{a.server(), a.cfg.Tokens.Require == node.RequireAlways || beyond && !a.cfg.Insecure}
+		who := redisAccess{a.server(), a.cfg.Tokens.Require == authn.RequireAlways || beyond && !a.cfg.Insecure}
 		s := redisapi.Server{
 			Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who,
 			Audit: a.audit, Budget: n.Budget(), Clients: a.redisConns, Guests: guests,

@@ -37,7 +37,7 @@ const (
 // webCertificate is what clients are shown.
 type webCertificate struct {
 	data  string // directory of the node
-	files node.TLSConfig
+	files TLSConfig
 	keys  *secret.Reader
 	own   *credentials.Set
 	node  *node.Node
@@ -79,7 +79,7 @@ func (w *webCertificate) renew(ctx context.Context) error {
 }
 
 // readPair reads the operator's own certificate and its key.
-func readPair(ctx context.Context, files node.TLSConfig, keys *secret.Reader) (*tls.Certificate, error) {
+func readPair(ctx context.Context, files TLSConfig, keys *secret.Reader) (*tls.Certificate, error) {
 	certificate, err := readCertificate(files)
 	if err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func readPair(ctx context.Context, files node.TLSConfig, keys *secret.Reader) (*
 	return &pair, nil
 }
 
-func readCertificate(files node.TLSConfig) ([]byte, error) {
+func readCertificate(files TLSConfig) ([]byte, error) {
 	certificate, err := os.ReadFile(files.Certificate)
 	if err != nil {
 		return nil, fmt.Errorf("web certificate: %w", err)

@@ -16,6 +16,13 @@ import (
 // Inventory returns what the node holds. Whoever keeps a further kind of data for the node adds its holding.
 func (n *Node) Inventory() *inventory.Inventory { return &n.inventory }
 
+// HoldTrust puts the cluster's trust records into the inventory. Backups name the cluster's root by root. Call it before
+// the API is served.
+func (n *Node) HoldTrust(root string, records inventory.Holding) {
+	n.root = root
+	n.inventory.Hold(inventory.Trust, records)
+}
+
 // Backup implements [service.Backup]. Others read and write meanwhile.
 func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}

@@ -7,22 +7,15 @@ import (
 	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
-	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 )
 
-// CheckTokens gives the errors that [Node.OpenTokens] would give, and warns of an identity provider whose file of keys
+// CheckTokens gives the errors that [Open] would give, and warns of an identity provider whose file of keys
 // cannot be used. It writes nothing, and fetches no keys from a URL.
-func CheckTokens(ctx context.Context, data string, issuers []ProviderConfig, log *slog.Logger) error {
+func CheckTokens(ctx context.Context, data string, issuers []provider.Config, log *slog.Logger) error {
 	t := &Tokens{dir: filepath.Join(data, credentials.Dir)}
 	for i := range issuers {
-		if isURL(issuers[i].Keys) {
-			continue
-		}
-		text, err := openProviderKeys(&issuers[i], t.dir, log).fetch(ctx)
-		if err == nil {
-			_, err = token.ParseKeys(text)
-		}
-		if err != nil {
+		if err := issuers[i].CheckKeys(ctx); err != nil {
 			log.Warn(fmt.Sprintf("tokens.issuers[%d].keys: the node starts, but refuses the tokens of this provider", i), slog.Any("error", err))
 		}
 	}

@@ -3,86 +3,37 @@ package authn
 import (
 	"errors"
 	"fmt"
-	"strconv"
 
-	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/session"
 )
 
-// TokensConfig says when clients need tokens.
-type TokensConfig struct {
+// Config says when clients need tokens.
+type Config struct {
 	// Require is "beyond" for clients of other machines, or "always". Without a founded
 	// cluster there are no tokens.
 	Require string `yaml:"require" help:"who needs a token in a founded cluster: beyond (clients of other machines) or always"`
 	// Issuers are identity providers whose tokens this node takes, and exchanges for ones that
 	// hold at all nodes.
-	Issuers []ProviderConfig `yaml:"issuers"`
+	Issuers []provider.Config `yaml:"issuers"`
 }
 
-// DefaultTokensConfig trusts the machine.
-func DefaultTokensConfig() TokensConfig {
-	return TokensConfig{Require: RequireBeyond, Issuers: []ProviderConfig{}}
+// DefaultConfig trusts the machine.
+func DefaultConfig() Config {
+	return Config{Require: RequireBeyond, Issuers: []provider.Config{}}
 }
 
-// The values of [TokensConfig.Require].
+// The values of [Config.Require].
 const RequireBeyond, RequireAlways = "beyond", "always"
 
 // Validate checks the words.
-func (c TokensConfig) Validate() error {
+func (c Config) Validate() error {
 	var errs []error
 	if c.Require != RequireBeyond && c.Require != RequireAlways {
 		errs = append(errs, &config.FieldError{Path: "tokens.require", Got: fmt.Sprintf("%q", c.Require), Rule: "beyond or always"})
 	}
 	for i := range c.Issuers {
-		errs = append(errs, c.Issuers[i].validate(fmt.Sprintf("tokens.issuers[%d]", i))...)
-	}
-	return errors.Join(errs...)
-}
-
-// TLSConfig names the certificate of the API's listener.
-type TLSConfig struct {
-	// Certificate is a file in PEM, with those between it and its authority, and Key refers to
-	// its key. They are read again when a file changes; while they do not fit the old ones hold.
-	Certificate string `yaml:"certificate" help:"file of the certificate for HTTPS, with its chain; none: one by the cluster"`
-	Key         string `yaml:"key" help:"file of the key of that certificate, or another reference to it"`
-}
-
-// KeyRef is the reference to the key.
-func (c TLSConfig) KeyRef() secret.Ref { return secret.Ref{Key: "tls.key", From: c.Key} }
-
-// Validate reports one without the other.
-func (c TLSConfig) Validate() error {
-	if (c.Certificate == "") != (c.Key == "") {
-		return &config.FieldError{Path: "tls.key", Got: fmt.Sprintf("only one of it and tls.certificate (%q)", c.Certificate), Rule: "both, or none"}
-	}
-	return nil
-}
-
-// RedisConfig says how clients of Redis are served.
-type RedisConfig struct {
-	Listen string   `yaml:"listen" help:"where clients of Redis are served, HOST:PORT; none: nowhere"`
-	Spaces []string `yaml:"spaces" help:"spaces of the databases 0, 1 and so on, with commas; none: default alone"`
-}
-
-// DefaultRedisConfig serves none.
-func DefaultRedisConfig() RedisConfig { return RedisConfig{Spaces: []string{"default"}} }
-
-// Validate reports everything that is wrong. Beyond loopback clients need tokens, and the certificate
-// of the API: that must be there, too.
-func (c *RedisConfig) Validate(api string, insecure, founded bool) error {
-	if c.Listen == "" {
-		return nil
-	}
-	safe := insecure || founded && config.CheckListen("api", api, false) != nil
-	errs := []error{config.CheckListen("redis.listen", c.Listen, safe)}
-	if len(c.Spaces) == 0 {
-		errs = append(errs, &config.FieldError{Path: "redis.spaces", Got: "none", Rule: "at least one"})
-	}
-	for i, space := range c.Spaces {
-		if !session.ValidName(space) {
-			errs = append(errs, &config.FieldError{Path: fmt.Sprintf("redis.spaces[%d]", i), Got: strconv.Quote(space), Rule: "the name of a space"})
-		}
+		errs = append(errs, c.Issuers[i].Validate(fmt.Sprintf("tokens.issuers[%d]", i))...)
 	}
 	return errors.Join(errs...)
 }

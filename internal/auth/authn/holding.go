@@ -34,8 +34,16 @@ type trustHolding struct {
 	damaged atomic.Uint64 // what the last check found and did not repair
 }
 
-// holdTrust adds the trust records of a backup, if the node was restored from one, and puts the records into the inventory.
-func (n *Node) holdTrust(t *Tokens, data string) error {
+// Holding returns the trust records for the node's inventory, or nil if the node keeps none.
+func (t *Tokens) Holding() inventory.Holding {
+	if t.own.Records() == nil {
+		return nil
+	}
+	return &trustHolding{tokens: t}
+}
+
+// addRestoredRecords adds the trust records of a backup, if the node was restored from one.
+func (t *Tokens) addRestoredRecords(data string) error {
 	if t.own.Records() == nil {
 		return nil
 	}
@@ -46,8 +54,6 @@ func (n *Node) holdTrust(t *Tokens, data string) error {
 	if foreign > 0 {
 		t.log.Warn("the backup is of a cluster with another root; its trust records are dropped", slog.Int("records", foreign))
 	}
-	n.root = trust.RootID(t.own.Root)
-	n.inventory.Hold(inventory.Trust, &trustHolding{tokens: t})
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
@@ -18,7 +19,7 @@ import (
 )
 
 // withTrust opens a node on the credentials in data.
-func withTrust(t *testing.T, data string) (*Node, *Tokens) {
+func withTrust(t *testing.T, data string) (*node.Node, *Tokens) {
 	t.Helper()
 	own, err := credentials.Load(data)
 	if err == nil {
@@ -27,11 +28,8 @@ func withTrust(t *testing.T, data string) (*Node, *Tokens) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := openForIntake(t, LimitsConfig{Writes: 1})
-	tokens, err := n.OpenTokens(own, data, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	n, tokens := openOnNode(t, own, data)
+	n.HoldTrust(trust.RootID(own.Root), tokens.Holding())
 	return n, tokens
 }
 

@@ -1,3 +1,8 @@
+// Package authn tells who a client is. It checks, makes and revokes tokens without asking another node, and keeps the
+// revocations and the last trusted time on the disk. It is also the inventory's holding of the cluster's trust records.
+//
+// Package token has the format of a token, and package provider checks those of identity providers. What a client may
+// do is decided by [service.Permit].
 package authn
 
 import (
@@ -19,6 +24,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -52,7 +58,7 @@ type Tokens struct {
 	log     *slog.Logger
 	dir     string
 
-	providers providers
+	providers provider.Set
 	// share tells the cluster of a revocation; nil at an edge, where ask puts a
 	// [trust.RevokeAsk] to the core.
 	share func(context.Context, token.Revocation) error
@@ -86,19 +92,27 @@ type keptTokens struct {
 	Revoked []token.Revocation `json:"revoked,omitempty"`
 }
 
-// OpenTokens reads what the node's data directory has about tokens.
-func (n *Node) OpenTokens(own *credentials.Set, data string, issuers []ProviderConfig) (*Tokens, error) {
-	t := &Tokens{own: own, moment: n.clock.Moment, elapsed: func() time.Duration { return n.cfg.Read().Elapsed }, log: n.cfg.Log,
+// Clock is the node's clock.
+type Clock interface {
+	// Moment returns the corrected time with its bound.
+	Moment() clocksync.Moment
+	// Elapsed returns the machine's monotonic time.
+	Elapsed() time.Duration
+}
+
+// Open reads what the node's data directory has about tokens.
+func Open(own *credentials.Set, data string, issuers []provider.Config, clock Clock, log *slog.Logger) (*Tokens, error) {
+	t := &Tokens{own: own, moment: clock.Moment, elapsed: clock.Elapsed, log: log,
 		dir: filepath.Join(data, credentials.Dir), known: map[[sha256.Size]byte]knownToken{}}
 	var err error
-	if t.providers, err = openProviders(issuers, t.dir, n.cfg.Log); err != nil {
+	if t.providers, err = provider.Open(issuers, t.dir, log); err != nil {
 		return nil, err
 	}
 	t.making = intake.NewBuckets(intake.Quotas{
 		intake.OfClient: {Rate: TokensPerSecond, Burst: TokensAtOnce},
 		intake.OfSpace:  {Rate: TokenFamilyShare * TokensPerSecond, Burst: TokenFamilyShare * TokensAtOnce}, // here a family
 	})
-	if err := n.holdTrust(t, data); err != nil {
+	if err := t.addRestoredRecords(data); err != nil {
 		return nil, err
 	}
 	t.Reread()
@@ -271,7 +285,7 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	if c == nil {
 		var read token.Claims
 		var err error
-		if p, foreign := t.providers.of(text); foreign {
+		if p, foreign := t.providers.Of(text); foreign {
 			read, err = p.Check(text, t.own.Who.Cluster, now)
 		} else {
 			read, err = token.Check(text, keys, t.own.Who.Cluster, now)

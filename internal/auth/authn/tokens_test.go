@@ -2,6 +2,7 @@ package authn
 
 import (
 	"errors"
+	"log/slog"
 	"path/filepath"
 	"strconv"
 	"testing"
@@ -10,7 +11,10 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/store"
 )
 
 // TestTrustedTime: what had expired by the last time that a source vouched for stays so after a
@@ -18,7 +22,6 @@ import (
 func TestTrustedTime(t *testing.T) {
 	t.Parallel()
 	data, own := founded(t)
-	n := openForIntake(t, LimitsConfig{Writes: 1})
 	year := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 	text, err := own.Administer("root", year)
 	if err != nil {
@@ -27,10 +30,7 @@ func TestTrustedTime(t *testing.T) {
 	if err := credentials.WriteFile(filepath.Join(data, credentials.Dir), tokensFile, []byte(`{"time":"2027-01-01T00:10:00Z"}`)); err != nil {
 		t.Fatal(err)
 	}
-	tokens, err := n.OpenTokens(own, data, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, tokens := openOnNode(t, own, data)
 	if _, err := tokens.Check(text); !errors.Is(err, token.ErrExpired) {
 		t.Errorf("Check of a token that had expired = %v", err)
 	}
@@ -59,6 +59,26 @@ func TestTrustedTime(t *testing.T) {
 	}
 }
 
+// openOnNode opens the tokens in data with the clock of a new node.
+func openOnNode(t *testing.T, own *credentials.Set, data string) (*node.Node, *Tokens) {
+	t.Helper()
+	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Store: store.DefaultOptions(t.TempDir()),
+		Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := n.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	tokens, err := Open(own, data, nil, n.Clock(), n.Log())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n, tokens
+}
+
 // founded makes a core node's directory.
 func founded(t *testing.T) (data string, own *credentials.Set) {
 	t.Helper()
@@ -73,10 +93,7 @@ func founded(t *testing.T) (data string, own *credentials.Set) {
 func TestRateOfNewTokens(t *testing.T) {
 	t.Parallel()
 	data, own := founded(t)
-	tokens, err := openForIntake(t, LimitsConfig{Writes: 1}).OpenTokens(own, data, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, tokens := openOnNode(t, own, data)
 	var elapsed time.Duration
 	tokens.elapsed = func() time.Duration { return elapsed }
 	backend := token.Ancestor{ID: "t-1", Subject: "backend", Issued: 1}

@@ -23,11 +23,11 @@ import (
 
 // Limits on fetching the keys of an identity provider.
 const (
-	ProviderKeysBytes = 1 << 20         // of a set of keys
-	ProviderKeysWait  = 3 * time.Second // of a request for a fetch
-	// Tokens with unknown keys cause up to ProviderKeysBurst fetches in a row, and then one in each ProviderKeysGap.
-	ProviderKeysBurst = 3
-	ProviderKeysGap   = 5 * time.Second
+	KeysBytes = 1 << 20         // of a set of keys
+	KeysWait  = 3 * time.Second // of a request for a fetch
+	// Tokens with unknown keys cause up to KeysBurst fetches in a row, and then one in each KeysGap.
+	KeysBurst = 3
+	KeysGap   = 5 * time.Second
 
 	keysEvery      = 10 * time.Minute // between two fetches that nobody asked for
 	keysFirstRetry = time.Second      // after a failure; doubles with each further one
@@ -43,7 +43,7 @@ type providerKeys struct {
 	kept   string // file with a copy of what was fetched last; empty if from is a file
 	log    *slog.Logger
 	client *http.Client
-	wait   time.Duration // see ProviderKeysWait
+	wait   time.Duration // see KeysWait
 	wake   chan struct{} // tells Run that a request waits
 	onDisk []byte        // content of kept; only Run uses it after the start
 
@@ -51,13 +51,13 @@ type providerKeys struct {
 	keys    []token.ProviderKey
 	current bool          // the last fetch succeeded
 	fetched chan struct{} // closed when the running or requested fetch ends; nil if there is none
-	spent   time.Time     // when the fetches that requests caused are paid off, at one in each ProviderKeysGap
+	spent   time.Time     // when the fetches that requests caused are paid off, at one in each KeysGap
 }
 
 // openProviderKeys starts with the keys that an earlier run has kept in dir. A damaged copy is
 // logged and left to be replaced: the cluster's own tokens must work without it.
-func openProviderKeys(c *ProviderConfig, dir string, log *slog.Logger) *providerKeys {
-	k := &providerKeys{from: c.Keys, log: log.With(slog.String("issuer", c.Issuer)), wait: ProviderKeysWait,
+func openProviderKeys(c *Config, dir string, log *slog.Logger) *providerKeys {
+	k := &providerKeys{from: c.Keys, log: log.With(slog.String("issuer", c.Issuer)), wait: KeysWait,
 		client: &http.Client{Timeout: keysTimeout, CheckRedirect: keepTLS}, wake: make(chan struct{}, 1)}
 	if !isURL(c.Keys) {
 		return k
@@ -117,13 +117,13 @@ func (k *providerKeys) refresh() bool {
 func (k *providerKeys) request(now time.Time) <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.fetched != nil || k.spent.After(now.Add((ProviderKeysBurst-1)*ProviderKeysGap)) {
+	if k.fetched != nil || k.spent.After(now.Add((KeysBurst-1)*KeysGap)) {
 		return k.fetched
 	}
 	if k.spent.Before(now) {
 		k.spent = now
 	}
-	k.spent, k.fetched = k.spent.Add(ProviderKeysGap), make(chan struct{})
+	k.spent, k.fetched = k.spent.Add(KeysGap), make(chan struct{})
 	k.wake <- struct{}{} // has room: update empties it, and only the request that sets fetched sends
 	return k.fetched
 }
@@ -205,9 +205,9 @@ func (k *providerKeys) fetch(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	defer from.Close()
-	text, err := io.ReadAll(io.LimitReader(from, ProviderKeysBytes+1))
-	if err == nil && len(text) > ProviderKeysBytes {
-		err = fmt.Errorf("%s: more than %d bytes", k.from, ProviderKeysBytes)
+	text, err := io.ReadAll(io.LimitReader(from, KeysBytes+1))
+	if err == nil && len(text) > KeysBytes {
+		err = fmt.Errorf("%s: more than %d bytes", k.from, KeysBytes)
 	}
 	return text, err
 }
@@ -228,4 +228,16 @@ func (k *providerKeys) open(ctx context.Context) (io.ReadCloser, error) {
 		return nil, errors.Join(fmt.Errorf("%s: %s", k.from, resp.Status), resp.Body.Close())
 	}
 	return resp.Body, nil
+}
+
+// CheckKeys returns an error if the provider's keys are in a file that cannot be used. It fetches no keys from a URL.
+func (c *Config) CheckKeys(ctx context.Context) error {
+	if isURL(c.Keys) {
+		return nil
+	}
+	text, err := (&providerKeys{from: c.Keys}).fetch(ctx)
+	if err == nil {
+		_, err = token.ParseKeys(text)
+	}
+	return err
 }

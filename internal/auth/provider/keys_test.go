@@ -27,7 +27,7 @@ import (
 // standIn is an identity provider that publishes one key at a time.
 type standIn struct {
 	t       *testing.T
-	cfg     ProviderConfig
+	cfg     Config
 	keys    atomic.Pointer[[]byte]
 	down    atomic.Bool
 	gate    sync.RWMutex // while it is locked, fetches hang
@@ -47,7 +47,7 @@ func newStandIn(t *testing.T) *standIn {
 		_, _ = w.Write(*s.keys.Load())
 	}))
 	t.Cleanup(server.Close)
-	s.cfg = ProviderConfig{Issuer: "https://login.example", Keys: server.URL, Audience: "causeway"}
+	s.cfg = Config{Issuer: "https://login.example", Keys: server.URL, Audience: "causeway"}
 	return s
 }
 
@@ -74,9 +74,9 @@ func (s *standIn) rotate() string {
 }
 
 // start runs the provider as a node does that keeps the keys in dir, and waits for the first fetch.
-func (s *standIn) start(dir string) *provider {
+func (s *standIn) start(dir string) *Provider {
 	s.t.Helper()
-	all, err := openProviders([]ProviderConfig{s.cfg}, dir, slog.New(slog.DiscardHandler))
+	all, err := Open([]Config{s.cfg}, dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func (s *standIn) start(dir string) *provider {
 	return p
 }
 
-func checkLogin(p *provider, text string) error {
+func checkLogin(p *Provider, text string) error {
 	_, err := p.Check(text, "acme", token.At(time.Now()))
 	return err
 }
@@ -139,7 +139,7 @@ func TestKeyFetchRate(t *testing.T) {
 	for _, c := range []struct {
 		after time.Duration
 		want  int32
-	}{{0, ProviderKeysBurst}, {ProviderKeysGap - 1, 0}, {ProviderKeysGap, 1}, {time.Hour, ProviderKeysBurst}} {
+	}{{0, KeysBurst}, {KeysGap - 1, 0}, {KeysGap, 1}, {time.Hour, KeysBurst}} {
 		before := s.fetches.Load()
 		for range 20 {
 			if fetched := keys.request(now.Add(c.after)); fetched != nil {
@@ -156,7 +156,7 @@ func TestKeyFetchRate(t *testing.T) {
 func TestKeysWhileOffline(t *testing.T) {
 	t.Parallel()
 	s, dir := newStandIn(t), t.TempDir()
-	lacks := func(p *provider, text, want string) {
+	lacks := func(p *Provider, text, want string) {
 		t.Helper()
 		if err := checkLogin(p, text); !errors.Is(err, refusal.ErrUnavailable) || errors.Is(err, token.ErrInvalid) || !strings.Contains(err.Error(), want) {
 			t.Errorf("Check = %v, want ErrUnavailable with %q", err, want)
@@ -213,12 +213,12 @@ func TestKeysRefused(t *testing.T) {
 	s.rotate()
 	secure := httptest.NewTLSServer(http.RedirectHandler(s.cfg.Keys, http.StatusFound))
 	defer secure.Close()
-	keys := openProviderKeys(&ProviderConfig{Keys: secure.URL}, t.TempDir(), slog.New(slog.DiscardHandler))
+	keys := openProviderKeys(&Config{Keys: secure.URL}, t.TempDir(), slog.New(slog.DiscardHandler))
 	keys.client.Transport = secure.Client().Transport
 	if err := keys.update(t.Context()); err == nil || !strings.Contains(err.Error(), "from HTTPS to HTTP") {
 		t.Errorf("after a redirect: %v", err)
 	}
-	large := append(*s.keys.Load(), strings.Repeat(" ", ProviderKeysBytes)...)
+	large := append(*s.keys.Load(), strings.Repeat(" ", KeysBytes)...)
 	s.keys.Store(&large)
 	keys.from = s.cfg.Keys
 	if err := keys.update(t.Context()); err == nil || !strings.Contains(err.Error(), "more than") {

@@ -1,3 +1,5 @@
+// Package provider checks the tokens of identity providers (OpenID Connect). It fetches their public keys, and keeps a
+// copy on the disk so that a node which starts without a network still takes their tokens.
 package provider
 
 import (
@@ -14,8 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
-// ProviderConfig names an identity provider (OpenID Connect) whose tokens are taken.
-type ProviderConfig struct {
+// Config names an identity provider (OpenID Connect) whose tokens are taken.
+type Config struct {
 	Issuer   string `yaml:"issuer"`   // as its tokens name it, https://login.example
 	Keys     string `yaml:"keys"`     // file or URL of its public keys, a JWK Set
 	Audience string `yaml:"audience"` // as whom causeway is known there
@@ -32,7 +34,7 @@ type ProviderConfig struct {
 }
 
 // rules gives the provider without its keys, and the entries that are wrong.
-func (c *ProviderConfig) rules(path string) (p token.Provider, errs []error) {
+func (c *Config) rules(path string) (p token.Provider, errs []error) {
 	parse := func(key string, entries map[string]string) map[string]token.Scope {
 		scopes := map[string]token.Scope{}
 		for name, text := range entries {
@@ -49,7 +51,8 @@ func (c *ProviderConfig) rules(path string) (p token.Provider, errs []error) {
 	return p, errs
 }
 
-func (c *ProviderConfig) validate(path string) (errs []error) {
+// Validate returns all that is wrong with the entry at a path of the configuration.
+func (c *Config) Validate(path string) (errs []error) {
 	bad := func(key, got, rule string) {
 		errs = append(errs, &config.FieldError{Path: path + "." + key, Got: fmt.Sprintf("%q", got), Rule: rule})
 	}
@@ -78,30 +81,30 @@ func hostPort(u *url.URL) string {
 	return u.Host
 }
 
-// providers are those whose tokens are taken, by issuer.
-type providers map[string]*provider
+// Set has the providers whose tokens are taken, by issuer.
+type Set map[string]*Provider
 
-// provider checks the tokens of one identity provider.
-type provider struct {
+// Provider checks the tokens of one identity provider.
+type Provider struct {
 	rules token.Provider // without keys
 	keys  *providerKeys
 }
 
-// openProviders reads the keys that earlier runs have kept in dir.
-func openProviders(cfg []ProviderConfig, dir string, log *slog.Logger) (providers, error) {
-	all := providers{}
+// Open reads the keys that earlier runs have kept in dir.
+func Open(cfg []Config, dir string, log *slog.Logger) (Set, error) {
+	all := Set{}
 	for i := range cfg {
 		rules, errs := cfg[i].rules(fmt.Sprintf("tokens.issuers[%d]", i))
 		if len(errs) > 0 {
 			return nil, errors.Join(errs...)
 		}
-		all[rules.Issuer] = &provider{rules, openProviderKeys(&cfg[i], dir, log)}
+		all[rules.Issuer] = &Provider{rules, openProviderKeys(&cfg[i], dir, log)}
 	}
 	return all, nil
 }
 
-// of gives the provider that a token says it is from.
-func (all providers) of(text string) (*provider, bool) {
+// Of gives the provider that a token says it is from.
+func (all Set) Of(text string) (*Provider, bool) {
 	if len(all) == 0 {
 		return nil, false
 	}
@@ -110,7 +113,7 @@ func (all providers) of(text string) (*provider, bool) {
 }
 
 // Run keeps the keys of all providers up to date until ctx ends.
-func (all providers) Run(ctx context.Context) error {
+func (all Set) Run(ctx context.Context) error {
 	var parts []lifecycle.Part
 	for issuer, p := range all {
 		parts = append(parts, lifecycle.Part{Name: "keys of " + issuer, Run: p.keys.Run})
@@ -119,9 +122,9 @@ func (all providers) Run(ctx context.Context) error {
 }
 
 // Check reads a token of the provider. If no known key signed the token, Check waits up to
-// [ProviderKeysWait] for the current keys. Errors are those of [token.Provider.Check], and
+// [KeysWait] for the current keys. Errors are those of [token.Provider.Check], and
 // [refusal.ErrUnavailable] if the node lacks the keys to decide.
-func (p *provider) Check(text, cluster string, now token.Clock) (token.Claims, error) {
+func (p *Provider) Check(text, cluster string, now token.Clock) (token.Claims, error) {
 	rules := p.rules
 	rules.Keys, _ = p.keys.known()
 	c, err := rules.Check(text, cluster, now)

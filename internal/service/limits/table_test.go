@@ -13,8 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/authn"
+	"github.com/causeway-sync/causeway/internal/auth/provider"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -75,13 +76,13 @@ func table() []section {
 		{"Tokens and audit", []limit{
 			{"a token", size(token.MaxBytes), "`token_invalid`"},
 			{"a token of an identity provider", size(token.MaxProviderBytes), "`token_invalid`"},
-			{"keys of an identity provider", size(node.ProviderKeysBytes), "the earlier keys stay"},
+			{"keys of an identity provider", size(provider.KeysBytes), "the earlier keys stay"},
 			{"keys in a provider's set", count(token.MaxProviderKeys), "later ones are left out"},
-			{"fetches of keys for tokens with an unknown key", count(node.ProviderKeysBurst) + ", then one in " + span(node.ProviderKeysGap), "`token_invalid`"},
-			{"the wait for such a fetch", span(node.ProviderKeysWait), "`unavailable`"},
+			{"fetches of keys for tokens with an unknown key", count(provider.KeysBurst) + ", then one in " + span(provider.KeysGap), "`token_invalid`"},
+			{"the wait for such a fetch", span(provider.KeysWait), "`unavailable`"},
 			{"tokens from which a token descends", count(token.MaxLineage), "`invalid_body`"},
-			{"new tokens, by the clients of one subject", count(node.TokensPerSecond) + " a second, " + count(node.TokensAtOnce) + " at once", "`rate_limited`"},
-			{"new tokens, by all descendants of one token", count(node.TokenFamilyShare) + " times as many", "`rate_limited`"},
+			{"new tokens, by the clients of one subject", count(authn.TokensPerSecond) + " a second, " + count(authn.TokensAtOnce) + " at once", "`rate_limited`"},
+			{"new tokens, by all descendants of one token", count(authn.TokenFamilyShare) + " times as many", "`rate_limited`"},
 			{"a field of an audit line", size(audit.MaxFieldBytes) + "; a scope " + size(audit.MaxScopeBytes) + "; a list " + count(audit.MaxListItems) + " items", "is cut"},
 			{"audit lines about refusals in " + span(audit.RefusalWindow), count(audit.MaxRefusals) + "; of one address " + count(audit.MaxClientRefusals), "one line counts the rest"},
 			{"an audit file", size(audit.MaxFileBytes), "is [rotated](AUDIT.md#bounds)"},

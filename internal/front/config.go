@@ -1,0 +1,58 @@
+package front
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// TLSConfig names the certificate of the API's listener.
+type TLSConfig struct {
+	// Certificate is a file in PEM, with those between it and its authority, and Key refers to
+	// its key. They are read again when a file changes; while they do not fit the old ones hold.
+	Certificate string `yaml:"certificate" help:"file of the certificate for HTTPS, with its chain; none: one by the cluster"`
+	Key         string `yaml:"key" help:"file of the key of that certificate, or another reference to it"`
+}
+
+// KeyRef is the reference to the key.
+func (c TLSConfig) KeyRef() secret.Ref { return secret.Ref{Key: "tls.key", From: c.Key} }
+
+// Validate reports one without the other.
+func (c TLSConfig) Validate() error {
+	if (c.Certificate == "") != (c.Key == "") {
+		return &config.FieldError{Path: "tls.key", Got: fmt.Sprintf("only one of it and tls.certificate (%q)", c.Certificate), Rule: "both, or none"}
+	}
+	return nil
+}
+
+// RedisConfig says how clients of Redis are served.
+type RedisConfig struct {
+	Listen string   `yaml:"listen" help:"where clients of Redis are served, HOST:PORT; none: nowhere"`
+	Spaces []string `yaml:"spaces" help:"spaces of the databases 0, 1 and so on, with commas; none: default alone"`
+}
+
+// DefaultRedisConfig serves none.
+func DefaultRedisConfig() RedisConfig { return RedisConfig{Spaces: []string{"default"}} }
+
+// Validate reports everything that is wrong. Beyond loopback clients need tokens, and the certificate
+// of the API: that must be there, too.
+func (c *RedisConfig) Validate(api string, insecure, founded bool) error {
+	if c.Listen == "" {
+		return nil
+	}
+	safe := insecure || founded && config.CheckListen("api", api, false) != nil
+	errs := []error{config.CheckListen("redis.listen", c.Listen, safe)}
+	if len(c.Spaces) == 0 {
+		errs = append(errs, &config.FieldError{Path: "redis.spaces", Got: "none", Rule: "at least one"})
+	}
+	for i, space := range c.Spaces {
+		if !session.ValidName(space) {
+			errs = append(errs, &config.FieldError{Path: fmt.Sprintf("redis.spaces[%d]", i), Got: strconv.Quote(space), Rule: "the name of a space"})
+		}
+	}
+	return errors.Join(errs...)
+}
