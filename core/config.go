@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -114,7 +115,7 @@ type Config struct {
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
 	// Limits bounds what clients may ask of the node.
-	Limits node.LimitsConfig `yaml:"limits"`
+	Limits admission.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
 	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
@@ -128,7 +129,7 @@ func DefaultConfig() Config {
 		API: "127.0.0.1:7001", NATS: "127.0.0.1:7201", Cluster: "127.0.0.1:7301",
 		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
-		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
+		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }
@@ -149,7 +150,7 @@ func (c Config) Validate() error {
 		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
 		secret.CheckKey(c.Vault.Address != "", c.RootKeyRef()),
 	}
-	if _, err := node.ParsePolicy(c.Durability); err != nil {
+	if _, err := admission.ParsePolicy(c.Durability); err != nil {
 		errs = append(errs, err)
 	}
 	if c.Data == "" {

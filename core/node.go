@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -101,7 +102,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
 	opts.Log = log
 	opts.ReserveBytes = uint64(cfg.Reserve)
-	policy, err := node.ParsePolicy(cfg.Durability)
+	policy, err := admission.ParsePolicy(cfg.Durability)
 	if err != nil {
 		return err
 	}

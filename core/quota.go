@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -22,7 +22,7 @@ type quotas struct {
 	late uint64
 }
 
-func newQuotas(c node.LimitsConfig) *quotas {
+func newQuotas(c admission.LimitsConfig) *quotas {
 	return &quotas{rate: c.EdgeRate, bytes: int(c.EdgeBytes), of: make(map[string]*intake.Flow)}
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -19,7 +19,7 @@ func TestQuota(t *testing.T) {
 	now := time.Unix(2_000_000_000, 0)
 	frame := trust.Message{Subject: "cw.op.0.store-42.till-7~a", Data: make([]byte, protocol.MaxMessageBytes)}
 	small := trust.Message{Subject: "cw.sig.till-7.store-42.s"}
-	q := newQuotas(node.LimitsConfig{EdgeRate: 2, EdgeBytes: 1 << 10})
+	q := newQuotas(admission.LimitsConfig{EdgeRate: 2, EdgeBytes: 1 << 10})
 	for i, c := range []struct {
 		after time.Duration
 		who   string

@@ -14,7 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // socketRelay takes edges that come by WebSocket, and passes their bytes to the node's own NATS
@@ -45,7 +45,7 @@ func (c *Core) serveWebSocket(ctx context.Context) error {
 		return ctx.Err() // the server has stopped, and the bus says why
 	}
 	r := socketRelay{nats: own.String(), patience: tlsTimeout, stall: socketStall, log: c.log,
-		most: min(int(node.ClientDescriptors()/socketShare), server.DEFAULT_MAX_CONNECTIONS)}
+		most: min(int(process.ClientDescriptors()/socketShare), server.DEFAULT_MAX_CONNECTIONS)}
 	return r.serve(ctx, c.sockets)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/protocol"
@@ -118,7 +119,7 @@ type Config struct {
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
 	// Limits bounds what clients may ask of the node.
-	Limits node.LimitsConfig `yaml:"limits"`
+	Limits admission.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
 	Clock clock.Config `yaml:"clock"`
 	// Log is "debug", "info", "warn" or "error".
@@ -132,7 +133,7 @@ func DefaultConfig() Config {
 		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions,
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
-		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: node.DefaultLimitsConfig(),
+		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info",
 	}
 }
@@ -151,7 +152,7 @@ func (c Config) Validate() error {
 		secret.Check(false, c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),
 	}
-	if _, err := node.ParsePolicy(c.Durability); err != nil {
+	if _, err := admission.ParsePolicy(c.Durability); err != nil {
 		errs = append(errs, err)
 	}
 	if c.Data == "" {

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -72,7 +73,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	opts := store.DefaultOptions(cfg.Data)
 	opts.Log = log
 	opts.ReserveBytes = uint64(cfg.Reserve)
-	policy, err := node.ParsePolicy(cfg.Durability)
+	policy, err := admission.ParsePolicy(cfg.Durability)
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
 	}

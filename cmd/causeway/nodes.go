@@ -12,7 +12,9 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 func runEdge(ctx context.Context, args []string, stdout, stderr io.Writer) error {
@@ -45,7 +47,7 @@ func runCore(ctx context.Context, args []string, stdout, stderr io.Writer) error
 // nodeKeys are keys that the configurations of both kinds of node have.
 type nodeKeys struct {
 	node, data, log *string
-	limits          *node.LimitsConfig
+	limits          *admission.LimitsConfig
 }
 
 // runNode reads the configuration of a node, names the node after the machine and suffix if
@@ -80,7 +82,7 @@ func runNode[T interface{ Validate() error }](
 	}
 	outlast()
 	if ownsProcess(ctx) {
-		node.RaiseMaxProcs()
+		process.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
 		defer node.RelaxWhenBusy()()
 		defer node.ReleaseWhenIdle()()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -36,7 +37,7 @@ func startReplica(t testing.TB, name string) *replicaNode {
 	dir := t.TempDir()
 	n, err := node.Open(node.Config{Name: name, Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir),
 		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler), Clock: clock.DefaultConfig(),
-		Limits: node.DefaultLimitsConfig()})
+		Limits: admission.DefaultLimitsConfig()})
 	if err != nil {
 		t.Fatal(err)
 	}

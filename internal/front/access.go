@@ -204,7 +204,7 @@ func (a *Access) URL() string {
 }
 
 func (a *Access) server() *httpapi.Server {
-	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Clients(), Budget: a.node.Budget(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.Rollouts(), Traces: a.node.Traces(),
+	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Admission().Clients(), Budget: a.node.Admission().Budget(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.Rollouts(), Traces: a.node.Traces(),
 		Backup: a.node.Backup, Verify: a.node.Inventory().Verify, Serving: a.node.Serving,
 		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit = a.audit

@@ -8,9 +8,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // RedisParts serves clients of Redis, if they are to be served. They get at most a quarter of the file
@@ -20,8 +20,8 @@ func (a *Access) RedisParts(cfg RedisConfig) []lifecycle.Part {
 		return nil
 	}
 	n := a.node
-	a.redisConns = min(redisapi.MaxClients, max(int(node.ClientDescriptors()/4), 2))
-	guests := min(redisapi.MaxGuests, a.redisConns/2, max(n.Clients()/4, 1))
+	a.redisConns = min(redisapi.MaxClients, max(int(process.ClientDescriptors()/4), 2))
+	guests := min(redisapi.MaxGuests, a.redisConns/2, max(n.Admission().Clients()/4, 1))
 	return []lifecycle.Part{{Name: "redis", Run: func(ctx context.Context) error {
 		l, err := ListenLater(ctx, "redis.listen", cfg.Listen, n.Log())
 		if err != nil {
@@ -34,7 +34,7 @@ func (a *Access) RedisParts(cfg RedisConfig) []lifecycle.Part {
 		who := redisAccess{a.server(), a.cfg.Tokens.Require == authn.RequireAlways || beyond && !a.cfg.Insecure}
 		s := redisapi.Server{
 			Store: n.KeyStore(), Spaces: cfg.Spaces, Node: n.Name(), Log: n.Log(), Access: who,
-			Audit: a.audit, Budget: n.Budget(), Clients: a.redisConns, Guests: guests,
+			Audit: a.audit, Budget: n.Admission().Budget(), Clients: a.redisConns, Guests: guests,
 		}
 		return s.Serve(ctx, l)
 	}}}

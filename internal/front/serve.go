@@ -12,8 +12,8 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 )
 
@@ -88,5 +88,5 @@ func Limit(l net.Listener, most int) net.Listener { return netutil.LimitListener
 // file descriptors by itself: a store that cannot open its next file takes no more
 // writes. Another listener has so many of the descriptors for clients.
 func forClients(l net.Listener, others int) net.Listener {
-	return Limit(l, int(node.ClientDescriptors())-others)
+	return Limit(l, int(process.ClientDescriptors())-others)
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -52,7 +53,9 @@ func (h sweepHost) Update(do func(session.Tx) error, then func(error)) {
 	then(h.Node.Update(h.ctx, do))
 }
 
-func (h sweepHost) Write(cmd session.Command, then func(error)) { h.write(classOf(cmd.Do), cmd, then) }
+func (h sweepHost) Write(cmd session.Command, then func(error)) {
+	h.write(admission.ClassOf(cmd.Do), cmd, then)
+}
 
 func (h sweepHost) Stored(space string, d vclock.Dot) (yes bool) {
 	if s := h.uplink; s != nil {

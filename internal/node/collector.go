@@ -10,14 +10,16 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 // LimitCollector tells the garbage collector the memory limit until stop is called, for a process that runs one
 // node. Without it the heap grows to twice what is in use, and garbage alone has writes refused or the process
 // killed. GOMEMLIMIT stays as it is.
-func LimitCollector(c *LimitsConfig) (stop func()) {
-	c.Memory = cmp.Or(c.Memory, config.Bytes(memoryLimit())) // or the node would take the collector's aim for its limit
+func LimitCollector(c *admission.LimitsConfig) (stop func()) {
+	c.Memory = cmp.Or(c.Memory, config.Bytes(process.MemoryLimit())) // or the node would take the collector's aim for its limit
 	limit := uint64(c.Memory)
 	if limit == 0 || debug.SetMemoryLimit(-1) < math.MaxInt64 {
 		return func() {}
@@ -27,7 +29,7 @@ func LimitCollector(c *LimitsConfig) (stop func()) {
 		debug.SetMemoryLimit(int64(collectorAim(limit, live, overhead)))
 	}
 	aim()
-	stopAiming := every(intakeEvery, aim)
+	stopAiming := every(admission.Every, aim)
 	return func() {
 		stopAiming()
 		debug.SetMemoryLimit(math.MaxInt64)
@@ -55,7 +57,7 @@ func RelaxWhenBusy() (stop func()) {
 	}
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/heap/live:bytes"}}
 	last, percent := uint64(0), usualGrowth
-	stopWatching := every(intakeEvery, func() {
+	stopWatching := every(admission.Every, func() {
 		metrics.Read(samples)
 		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
 		if next := growth(total-last, live); next != percent {
@@ -72,11 +74,11 @@ func RelaxWhenBusy() (stop func()) {
 
 const (
 	usualGrowth = 100      // of the heap between two collections, in percent of the live heap
-	busyBytes   = 16 << 20 // allocated in intakeEvery
+	busyBytes   = 16 << 20 // allocated in admission.Every
 	busyGrowth  = 40 << 20 // bytes
 )
 
-// growth gives the collector's percentage for a process that has allocated so much in intakeEvery. It moves in steps
+// growth gives the collector's percentage for a process that has allocated so much in admission.Every. It moves in steps
 // of 50, since each change stops the world.
 func growth(allocated, live uint64) int {
 	if allocated < busyBytes {

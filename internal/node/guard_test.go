@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -14,7 +15,7 @@ import (
 // does, not even while it is tried again, until the probe has found it.
 func TestBreakerOfTheCore(t *testing.T) {
 	t.Parallel()
-	n := openForIntake(t, DefaultLimitsConfig())
+	n := openForIntake(t, admission.DefaultLimitsConfig())
 	asked := 0
 	ask := func(fail error) string {
 		return n.askCore(t.Context(), func(context.Context, Requester) error { asked++; return fail })
@@ -76,7 +77,7 @@ func TestBreakerOfTheCore(t *testing.T) {
 // wait for a probe.
 func TestCoreIsHeardOfAgain(t *testing.T) {
 	t.Parallel()
-	n := openForIntake(t, DefaultLimitsConfig())
+	n := openForIntake(t, admission.DefaultLimitsConfig())
 	n.AskThrough(func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("silent") })
 	ask := func(fail error) string {
 		return n.askCore(t.Context(), func(context.Context, Requester) error { return fail })

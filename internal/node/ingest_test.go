@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -37,7 +38,7 @@ func openAt(t *testing.T, name, dir string) (n *node.Node, stop func()) {
 	n, err := node.Open(node.Config{
 		Name: name, Role: "edge", Cluster: "test", Spaces: []string{node.AllSpaces}, Store: store.DefaultOptions(dir),
 		CoreTimeout: time.Second, Sweep: time.Hour, Log: slog.New(slog.DiscardHandler),
-		Clock: clock.DefaultConfig(), Limits: node.DefaultLimitsConfig(),
+		Clock: clock.DefaultConfig(), Limits: admission.DefaultLimitsConfig(),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -1,28 +1,13 @@
 package node
 
 import (
-	"io/fs"
 	"math"
-	"os"
 	"runtime/debug"
 	"testing"
-	"testing/fstest"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
-
-func TestMemoryUsed(t *testing.T) {
-	t.Parallel()
-	statm := func(text string) fs.FS { return fstest.MapFS{"proc/self/statm": {Data: []byte(text)}} }
-	if got, want := memoryUsed(statm("900 12 5 1 0 300 0\n")), uint64(7*os.Getpagesize()); got != want {
-		t.Errorf("got %d bytes, want %d: resident pages without those of files", got, want)
-	}
-	for _, root := range []fs.FS{fstest.MapFS{}, statm("garbage"), statm("900 1 0 0 0 0 0")} {
-		if got := memoryUsed(root); got < 1<<20 {
-			t.Errorf("%v: got %d bytes, want what the runtime holds", root, got)
-		}
-	}
-}
 
 // Memory is released once after a burst, and neither during it nor for the little that an idle node allocates.
 func TestBurstEnds(t *testing.T) {
@@ -59,7 +44,7 @@ func TestGrowth(t *testing.T) {
 func TestLimitCollector(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
 	for _, memory := range []config.Bytes{10 << 30, 20 << 30} { // the second call finds a limit, as with GOMEMLIMIT
-		c := LimitsConfig{Memory: memory}
+		c := admission.LimitsConfig{Memory: memory}
 		defer LimitCollector(&c)()
 		if got := debug.SetMemoryLimit(-1); got != 7<<30 || c.Memory != memory {
 			t.Errorf("with %v: the collector aims at %d and the node has %v, want 7 GiB and no change", memory, got, c.Memory)

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
@@ -67,7 +68,7 @@ type Config struct {
 	ProbeCore  bool                     // ask the core for the time over the link
 	Read       func() clocksync.Reading // the machine's clocks; [source.System] when nil
 	Sources    []source.Source          // of time, beside those that Clock names
-	Limits     LimitsConfig             // of what clients may ask; the zero value counts as [DefaultLimitsConfig]
+	Limits     admission.LimitsConfig   // of what clients may ask; the zero value counts as [admission.DefaultLimitsConfig]
 	Policy     intake.Policy            // how firmly writes are acknowledged that do not say it
 	// Rights gives those of the node's certificate, which may grow; nil: it may use every space.
 	Rights func() trust.Identity
@@ -101,7 +102,7 @@ type Node struct {
 	revoked    atomic.Bool  // see SetRevoked
 	hasDefault bool         // the space default is carried from the start
 
-	admission *admission
+	admission *admission.Controller
 	guard     *coreGuard
 	slots     readSlots
 
@@ -170,10 +171,10 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n.started, n.born = n.Wall(), time.Now()
 	n.traces = telemetry.FromEnv(os.Getenv, cfg.Name, cfg.Version, n.Wall, cfg.Log)
-	if cfg.Limits == (LimitsConfig{}) {
-		cfg.Limits = DefaultLimitsConfig()
+	if cfg.Limits == (admission.LimitsConfig{}) {
+		cfg.Limits = admission.DefaultLimitsConfig()
 	}
-	n.admission, n.guard = newAdmission(cfg.Limits), n.newGuard()
+	n.admission, n.guard = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes), n.newGuard()
 	n.live.Store(configured(&cfg))
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -231,7 +232,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
-		lifecycle.Part{Name: "intake", Run: n.watchIntake},
+		lifecycle.Part{Name: "intake", Run: n.admission.Run},
 		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.fillRecent},
@@ -485,7 +486,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 ) {
 	var done []replica.Ingested
 	var refused []error
-	begun, class := n.traces.Now(), n.classOfFrames(frames)
+	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
 	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
 		if done, refused, err = drive.Ingest(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {

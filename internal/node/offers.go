@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
@@ -15,6 +16,9 @@ func (n *Node) Files() *filekeeper.Keeper { return n.files }
 
 // Rollouts returns the node's rollouts.
 func (n *Node) Rollouts() *rollouts.Manager { return n.rollouts }
+
+// Admission returns what admits the node's writes and shares out its memory.
+func (n *Node) Admission() *admission.Controller { return n.admission }
 
 // Clock returns the node's clock.
 func (n *Node) Clock() *clock.Clock { return n.clock }

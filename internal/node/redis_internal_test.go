@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -16,11 +17,11 @@ import (
 // rules say so.
 func TestRedisGoesByTheRules(t *testing.T) {
 	t.Parallel()
-	policy, err := ParsePolicy([]string{"default/context=core"})
+	policy, err := admission.ParsePolicy([]string{"default/context=core"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	n := openForIntake(t, LimitsConfig{Writes: 2, Waiting: 2, ClientRate: 2, ClientBurst: 2})
+	n := openForIntake(t, admission.LimitsConfig{Writes: 2, Waiting: 2, ClientRate: 2, ClientBurst: 2})
 	n.live.Store(&settings{policy: policy})
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)

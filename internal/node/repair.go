@@ -7,8 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -27,12 +26,7 @@ func (n *Node) seen(err error) error {
 		default:
 		}
 	}
-	for _, c := range classes {
-		if errors.Is(err, c.store) && !errors.Is(err, c.api) { // it may have been seen before
-			return fmt.Errorf("%w: %w", c.api, err)
-		}
-	}
-	return err
+	return admission.Refusal(err)
 }
 
 // withRepair does what a client asked for, see [loop.Mended], and passes its error on as seen does.
@@ -60,15 +54,6 @@ func (n *Node) mend(ctx context.Context, c *session.CorruptError, then func()) {
 }
 
 const damageQueue = 64 // calls waiting for the loop that repairs
-
-// classes maps what the store refuses to what the API says.
-var classes = []struct{ store, api error }{
-	{store.ErrReserve, refusal.ErrDiskReserve},
-	{store.ErrShort, refusal.ErrReadOnly},
-	{store.ErrFailed, refusal.ErrReadOnly},
-	{store.ErrClosed, refusal.ErrUnavailable},
-	{store.ErrTooBig, session.ErrTooBig},
-}
 
 // repairLoop runs [loop.Repairs].
 func (n *Node) repairLoop(ctx context.Context) error {

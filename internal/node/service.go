@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
@@ -59,14 +61,19 @@ func (n *Node) writable(space string) error {
 	return n.member()
 }
 
+// Admit implements [service.Admitter].
+func (n *Node) Admit(ctx context.Context, space, client string, class intake.Class) (func(), []intake.Standing, error) {
+	return n.admission.Admit(ctx, space, client, class)
+}
+
 // Write implements [service.Service].
 func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
 	if err := n.writable(cmd.Space); err != nil {
 		return a, err
 	}
 	cmd = n.usual(cmd)
-	class := classOf(cmd.Do)
-	if err := n.roomFor(class); err != nil {
+	class := admission.ClassOf(cmd.Do)
+	if err := n.admission.RoomFor(class); err != nil {
 		return a, err
 	}
 	host := n.writing(ctx, class, cmd.Space, cmd.Session)
@@ -108,7 +115,7 @@ type writeHost struct {
 	*Node
 	space, id string // that is written to; without an id, perhaps several sessions
 	ctx       context.Context
-	class     store.Class // how full the disk may be; see classOf
+	class     store.Class // how full the disk may be; see admission.ClassOf
 	begun     int64       // see [telemetry.Tracer.Now]
 	large     *largevalue.Writer
 }
@@ -382,7 +389,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		n.modes.Set("store_failed", fmt.Sprintf(
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
-	st.Intake, st.Guard, st.Retention = n.admission.status(), n.coreStatus(), n.retention()
+	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.coreStatus(), n.retention()
 	st.Disk = n.diskBytes()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
@@ -431,7 +438,7 @@ func (n *Node) Ready(context.Context) error {
 	if err := n.member(); err != nil {
 		return err
 	}
-	return n.admission.ready()
+	return n.admission.Ready()
 }
 
 // showLarge is [Node.show] with an reader that shows the large values of messages. The allowance of the page counts the memory.
@@ -461,4 +468,14 @@ func (n *Node) noteDurability(r session.Reader, space string, msgs []session.Mes
 		}
 	}
 	return nil
+}
+
+// tidyIfFull has the files of erased sessions removed at once if writes wait for the room.
+func (n *Node) tidyIfFull(ops []session.Op) {
+	for i := range ops {
+		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
+			n.files.TidySoon()
+			return
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -18,9 +19,9 @@ import (
 
 // settings are the keys of a configuration that a running node can take over.
 type settings struct {
-	Durability []string        `yaml:"durability"`
-	SessionTTL config.Duration `yaml:"session_ttl"`
-	Limits     LimitsConfig    `yaml:"limits"`
+	Durability []string               `yaml:"durability"`
+	SessionTTL config.Duration        `yaml:"session_ttl"`
+	Limits     admission.LimitsConfig `yaml:"limits"`
 
 	policy intake.Policy
 }
@@ -77,7 +78,7 @@ func (n *Node) FollowSettings(ctx context.Context, space string) error {
 func (n *Node) trySettings(ctx context.Context, space string, m *session.Message) {
 	s, err := n.parseSettings(m.Content)
 	if err == nil {
-		before, limited := n.admission.passed()
+		before, limited := n.admission.Passed()
 		n.takeOver(s)
 		n.cfg.Log.Info("settings taken over", slog.String("version", m.ID))
 		select {
@@ -85,7 +86,7 @@ func (n *Node) trySettings(ctx context.Context, space string, m *session.Message
 		case <-ctx.Done():
 			return
 		}
-		if in, out := n.admission.passed(); out-limited > in-before {
+		if in, out := n.admission.Passed(); out-limited > in-before {
 			err = fmt.Errorf("settings: %d writes were over a rate, %d were not", out-limited, in-before)
 		}
 	}
@@ -99,7 +100,7 @@ func (n *Node) trySettings(ctx context.Context, space string, m *session.Message
 }
 
 // usable refuses rates with which a site could not work.
-func usable(l *LimitsConfig) error {
+func usable(l *admission.LimitsConfig) error {
 	for _, rate := range []float64{l.NodeRate, l.SpaceRate, l.ClientRate} {
 		if rate > 0 && rate < 0.1 {
 			return &config.FieldError{Path: "limits", Got: fmt.Sprint(rate), Rule: "no rate below 0.1 writes a second"}
@@ -110,7 +111,7 @@ func usable(l *LimitsConfig) error {
 
 func (n *Node) takeOver(s *settings) {
 	n.live.Store(s)
-	n.admission.setQuotas(s.Limits.quotas())
+	n.admission.SetQuotas(s.Limits)
 }
 
 // parseSettings reads what a version says, in YAML, on top of the configuration.
@@ -125,27 +126,7 @@ func (n *Node) parseSettings(content json.RawMessage) (*settings, error) {
 		err = errors.Join(s.Limits.Validate(), config.CheckSpan("session_ttl", time.Duration(s.SessionTTL)), usable(&s.Limits))
 	}
 	if err == nil && s.Durability != nil {
-		s.policy, err = ParsePolicy(s.Durability)
+		s.policy, err = admission.ParsePolicy(s.Durability)
 	}
 	return s, err
-}
-
-// passed counts writes that were let in, and those over a quota.
-func (a *admission) passed() (in, limited uint64) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, n := range a.gate.Count.Entered {
-		in += n
-	}
-	for _, n := range a.limited {
-		limited += n
-	}
-	return in, limited
-}
-
-// setQuotas replaces the quotas; who was over one begins anew.
-func (a *admission) setQuotas(q intake.Quotas) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.buckets = intake.NewBuckets(q)
 }

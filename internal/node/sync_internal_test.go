@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -30,7 +31,7 @@ func TestRoomEndsThePause(t *testing.T) {
 	t.Parallel()
 	var free atomic.Uint64
 	free.Store(math.MaxInt64)
-	n := openOnDisk(t, DefaultLimitsConfig(), func() (uint64, error) { return free.Load(), nil })
+	n := openOnDisk(t, admission.DefaultLimitsConfig(), func() (uint64, error) { return free.Load(), nil })
 	mc, conn := protocol.DefaultEdgeConfig(), &attaches{}
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin, mc.AttachTimeout = "edge-1", "i1", "main", n.Origin(), time.Hour
 	s, err := NewSync(n, conn, SyncConfig{Machine: mc})

@@ -63,7 +63,7 @@ func (n *Node) Together(ctx context.Context, space string, level service.Durabil
 }
 
 // writingTogether returns the host of a commit with several commands. The store admits the commit as it would an
-// erasure; withRoom judges each command.
+// erasure; admission judges each command.
 func (n *Node) writingTogether(ctx context.Context, space string) writeHost {
 	return n.writing(ctx, store.Erase, space, "")
 }
@@ -80,7 +80,7 @@ func (n *Node) together(host writeHost, level service.Durability, do func(loop.W
 		if core = level == service.Core; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return n.withRoom(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }}, do)
+		return n.admission.WithRoom(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }}, do)
 	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
 	return a, err
 }

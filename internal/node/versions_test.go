@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
@@ -15,7 +16,7 @@ import (
 func TestCheckpointKeepsTheReserve(t *testing.T) {
 	t.Parallel()
 	for free, want := range map[uint64]bool{3 << 18: false, 1 << 30: true} { // the reserve is 1 MiB
-		n := openOnDisk(t, DefaultLimitsConfig(), func() (uint64, error) { return free, nil })
+		n := openOnDisk(t, admission.DefaultLimitsConfig(), func() (uint64, error) { return free, nil })
 		n.cfg.Alone = true
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error, 1)

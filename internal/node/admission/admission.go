@@ -1,3 +1,7 @@
+// Package admission decides whether a node takes a write now. It keeps the quotas and the queue of writes, watches
+// memory and disk, and says how full the disk may be for each kind of write: an erasure still works when an append is refused.
+//
+// The rules for quotas, the queue and the reserves are in the pure package intake.
 package admission
 
 import (
@@ -5,10 +9,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/limits"
@@ -16,12 +21,22 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
-// admission is the shell around package intake: its lock, its clock, and those
+// Store tells how full the disk is. [store.Store] implements it.
+type Store interface {
+	Free() (bytes uint64, known bool)
+	Admits(store.Class) bool
+	Refusal(store.Class) error
+}
+
+// Controller admits the writes of one node. It is the shell around package intake: its lock, its clock, and those
 // who wait.
-type admission struct {
-	maxWait time.Duration
-	memory  uint64 // that the process may take; 0: not known
-	budget  *limits.Budget
+type Controller struct {
+	store        Store
+	reserveBytes uint64 // that are to stay free on the disk
+	modes        *degraded.Modes
+	maxWait      time.Duration
+	memory       uint64 // that the process may take; 0: not known
+	budget       *limits.Budget
 
 	mu         sync.Mutex // guards what follows
 	buckets    *intake.Buckets
@@ -36,12 +51,14 @@ type admission struct {
 	shedAt     time.Time               // when a request was last turned away
 }
 
-func newAdmission(c LimitsConfig) *admission {
+// New returns a controller that keeps reserveBytes free on the disk of s. It notices a shortage only while it runs.
+func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *Controller {
 	memory := uint64(c.Memory)
 	if memory == 0 {
-		memory = memoryLimit()
+		memory = process.MemoryLimit()
 	}
-	return &admission{
+	return &Controller{
+		store: s, reserveBytes: reserveBytes, modes: modes,
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
 		budget:  limits.NewBudget(memory),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
@@ -50,10 +67,9 @@ func newAdmission(c LimitsConfig) *admission {
 }
 
 // Admit implements [service.Admitter].
-func (n *Node) Admit(ctx context.Context, space, client string, class intake.Class) (
+func (a *Controller) Admit(ctx context.Context, space, client string, class intake.Class) (
 	leave func(), standings []intake.Standing, err error,
 ) {
-	a := n.admission
 	at := time.Now()
 	a.mu.Lock()
 	took := a.buckets.Take(at, space, client)
@@ -86,8 +102,8 @@ func (n *Node) Admit(ctx context.Context, space, client string, class intake.Cla
 }
 
 // reserve says what a shortage means for a request whose body has not been read. A live request may be an erasure, so a
-// full disk refuses it only when its commands are known; see classOf.
-func (a *admission) reserve(c intake.Class) error {
+// full disk refuses it only when its commands are known; see ClassOf.
+func (a *Controller) reserve(c intake.Class) error {
 	switch {
 	case c != intake.Live && a.disk.Level().Refuses(c):
 		return fmt.Errorf("%s request: %w: %d bytes are free", c, refusal.ErrDiskReserve, a.free)
@@ -98,7 +114,7 @@ func (a *admission) reserve(c intake.Class) error {
 }
 
 // diskFull is nil unless writes that add something are turned away for lack of room. The caller holds the lock.
-func (a *admission) diskFull() error {
+func (a *Controller) diskFull() error {
 	switch {
 	case a.unmappable:
 		return fmt.Errorf("%w: %w", refusal.ErrDiskReserve, store.ErrAddresses)
@@ -108,15 +124,15 @@ func (a *admission) diskFull() error {
 	return nil
 }
 
-// ready is nil unless every new write is turned away.
-func (a *admission) ready() error {
+// Ready is nil unless every new write is turned away.
+func (a *Controller) Ready() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return cmp.Or(a.diskFull(), a.reserve(intake.Live))
 }
 
 // call tells those whose wait is over. The caller holds the lock.
-func (a *admission) call(m intake.Moved) {
+func (a *Controller) call(m intake.Moved) {
 	for _, t := range m.In {
 		a.waiting[t] <- true
 		delete(a.waiting, t)
@@ -128,14 +144,14 @@ func (a *admission) call(m intake.Moved) {
 	}
 }
 
-func (a *admission) leave() {
+func (a *Controller) leave() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.call(a.gate.Leave(time.Now()))
 }
 
 // await waits for a ticket to be called.
-func (a *admission) await(ctx context.Context, t intake.Ticket, called chan bool) bool {
+func (a *Controller) await(ctx context.Context, t intake.Ticket, called chan bool) bool {
 	timer := time.NewTimer(a.maxWait)
 	defer timer.Stop()
 	select {
@@ -162,12 +178,12 @@ func (a *admission) await(ctx context.Context, t intake.Ticket, called chan bool
 // somebody away.
 const shedFor = 10 * time.Second
 
-// watchIntake looks at memory and disk, and names what is short.
-func (n *Node) watchIntake(ctx context.Context) error {
-	tick := time.NewTicker(intakeEvery)
+// Run looks at memory and disk, and names what is short.
+func (a *Controller) Run(ctx context.Context) error {
+	tick := time.NewTicker(Every)
 	defer tick.Stop()
 	for {
-		n.noteIntake(memoryUsed(os.DirFS("/")), time.Now())
+		a.noteIntake(process.MemoryUsed(), time.Now())
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -176,16 +192,16 @@ func (n *Node) watchIntake(ctx context.Context) error {
 	}
 }
 
-const intakeEvery = 250 * time.Millisecond
+// Every is the pause between two looks at memory and disk.
+const Every = 250 * time.Millisecond
 
-func (n *Node) noteIntake(used uint64, at time.Time) {
-	a := n.admission
-	reserve := n.cfg.Store.ReserveBytes
-	free, known := n.store.Free()
+func (a *Controller) noteIntake(used uint64, at time.Time) {
+	reserve := a.reserveBytes
+	free, known := a.store.Free()
 	if !known {
 		reserve = 0 // as the store does: what cannot be asked is no reason to refuse
 	}
-	unmappable := errors.Is(n.store.Refusal(store.Intake), store.ErrAddresses)
+	unmappable := errors.Is(a.store.Refusal(store.Intake), store.ErrAddresses)
 	a.mu.Lock()
 	a.free, a.unmappable = free, unmappable
 	disk := a.disk.See(free, 2*reserve, reserve)
@@ -193,23 +209,23 @@ func (n *Node) noteIntake(used uint64, at time.Time) {
 	overloaded := !a.shedAt.IsZero() && at.Sub(a.shedAt) < shedFor
 	inside, queued := a.gate.Inside(), a.gate.Queued()
 	a.mu.Unlock()
-	n.modes.Note("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
+	a.modes.Note("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
 	if unmappable {
-		n.modes.Note("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)
+		a.modes.Note("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)
 	} else {
-		n.modes.Note("disk_reserve", disk == intake.Reserve,
+		a.modes.Note("disk_reserve", disk == intake.Reserve,
 			"%d bytes are free; new writes are refused until there is more; erasing sessions still works", free)
 	}
-	n.modes.Note("memory_low", mem == intake.Low,
+	a.modes.Note("memory_low", mem == intake.Low,
 		"%d of %d bytes are used; imports and backlog are turned away", used, a.memory)
-	n.modes.Note("memory_reserve", mem == intake.Reserve,
+	a.modes.Note("memory_reserve", mem == intake.Reserve,
 		"%d of %d bytes are used; writes are turned away", used, a.memory)
-	n.modes.Note("overloaded", overloaded,
+	a.modes.Note("overloaded", overloaded,
 		"writes were turned away lately; %d are carried out, %d wait", inside, queued)
 }
 
-// status is what the gate has done, for the node's status.
-func (a *admission) status() service.IntakeStatus {
+// Status is what the gate has done, for the node's status.
+func (a *Controller) Status() service.IntakeStatus {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s := service.IntakeStatus{Inside: a.gate.Inside(), Waiting: a.gate.Queued(), Reserved: a.reserved,
@@ -222,4 +238,24 @@ func (a *admission) status() service.IntakeStatus {
 		s.Limited[scope.String()] = count
 	}
 	return s
+}
+
+// Passed counts writes that were let in, and those over a quota.
+func (a *Controller) Passed() (in, limited uint64) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, n := range a.gate.Count.Entered {
+		in += n
+	}
+	for _, n := range a.limited {
+		limited += n
+	}
+	return in, limited
+}
+
+// SetQuotas replaces the quotas by those of c; who was over one begins anew.
+func (a *Controller) SetQuotas(c LimitsConfig) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.buckets = intake.NewBuckets(c.quotas())
 }

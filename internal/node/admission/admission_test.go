@@ -9,45 +9,45 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )
 
-func openForIntake(t *testing.T, limits LimitsConfig) *Node {
+func open(t *testing.T, limits LimitsConfig) *Controller {
 	t.Helper()
 	return openOnDisk(t, limits, nil)
 }
 
-// openOnDisk is openForIntake on a disk that says itself what is free.
-func openOnDisk(t *testing.T, limits LimitsConfig, free func() (uint64, error)) *Node {
+// openOnDisk is open on a disk that says itself what is free.
+func openOnDisk(t *testing.T, limits LimitsConfig, free func() (uint64, error)) *Controller {
 	t.Helper()
 	o := store.DefaultOptions(t.TempDir())
 	o.ReserveBytes, o.Free = 1<<20, free
-	n, err := Open(Config{Name: "edge-1", Role: "edge", Store: o, CoreTimeout: time.Second, Sweep: time.Second,
-		Log: slog.New(slog.DiscardHandler), Limits: limits, Clock: clock.DefaultConfig()})
+	s, err := store.Open(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := n.Close(); err != nil {
+		if err := s.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return n
+	return New(limits, s, o.ReserveBytes, degraded.New(time.Now, slog.New(slog.DiscardHandler)))
 }
 
 func TestAdmissionLetsInWhoFits(t *testing.T) {
 	t.Parallel()
-	n := openForIntake(t, LimitsConfig{Writes: 2, Waiting: 2, MaxWait: config.Duration(10 * time.Second)})
+	a := open(t, LimitsConfig{Writes: 2, Waiting: 2, MaxWait: config.Duration(10 * time.Second)})
 	ctx := t.Context()
 	leaves := make([]func(), 2)
 	for i := range leaves {
 		var err error
-		if leaves[i], _, err = n.Admit(ctx, "s", "c", intake.Live); err != nil {
+		if leaves[i], _, err = a.Admit(ctx, "s", "c", intake.Live); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -55,25 +55,25 @@ func TestAdmissionLetsInWhoFits(t *testing.T) {
 	var waits sync.WaitGroup
 	for range 2 {
 		waits.Go(func() {
-			leave, _, err := n.Admit(ctx, "s", "c", intake.Live)
+			leave, _, err := a.Admit(ctx, "s", "c", intake.Live)
 			if err == nil {
 				defer leave()
 			}
 			got <- err
 		})
 	}
-	for n.admission.status().Waiting < 2 {
+	for a.Status().Waiting < 2 {
 		<-time.After(time.Millisecond) // until both wait
 	}
-	if _, _, err := n.Admit(ctx, "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
+	if _, _, err := a.Admit(ctx, "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
 		t.Errorf("one too many: %v", err)
 	}
-	n.noteIntake(0, time.Now())
-	if d := n.modes.All(); len(d) != 1 || d[0].Name != "overloaded" {
+	a.noteIntake(0, time.Now())
+	if d := a.modes.All(); len(d) != 1 || d[0].Name != "overloaded" {
 		t.Errorf("degraded: %+v", d)
 	}
-	n.noteIntake(0, time.Now().Add(shedFor))
-	if d := n.modes.All(); len(d) != 0 {
+	a.noteIntake(0, time.Now().Add(shedFor))
+	if d := a.modes.All(); len(d) != 0 {
 		t.Errorf("degraded: %+v", d)
 	}
 	leaves[0]()
@@ -85,37 +85,37 @@ func TestAdmissionLetsInWhoFits(t *testing.T) {
 			t.Errorf("who waited: %v", err)
 		}
 	}
-	if s := n.admission.status(); s.Inside != 0 || s.Waiting != 0 || s.Entered["live"] != 4 || s.Shed["live"] != 1 {
+	if s := a.Status(); s.Inside != 0 || s.Waiting != 0 || s.Entered["live"] != 4 || s.Shed["live"] != 1 {
 		t.Errorf("status %+v", s)
 	}
 }
 
 func TestAdmissionEndsTheWait(t *testing.T) {
 	t.Parallel()
-	n := openForIntake(t, LimitsConfig{Writes: 1, Waiting: 5, MaxWait: config.Duration(time.Millisecond)})
-	leave, _, err := n.Admit(t.Context(), "s", "c", intake.Live)
+	a := open(t, LimitsConfig{Writes: 1, Waiting: 5, MaxWait: config.Duration(time.Millisecond)})
+	leave, _, err := a.Admit(t.Context(), "s", "c", intake.Live)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := n.Admit(t.Context(), "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
+	if _, _, err := a.Admit(t.Context(), "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
 		t.Errorf("after the longest wait: %v", err)
 	}
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, _, err := n.Admit(gone, "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
+	if _, _, err := a.Admit(gone, "s", "c", intake.Live); !errors.Is(err, refusal.ErrOverloaded) {
 		t.Errorf("when the client has gone: %v", err)
 	}
 	leave()
-	if s := n.admission.status(); s.Inside != 0 || s.Waiting != 0 || len(n.admission.waiting) != 0 {
-		t.Errorf("status %+v, %d tickets", s, len(n.admission.waiting))
+	if s := a.Status(); s.Inside != 0 || s.Waiting != 0 || len(a.waiting) != 0 {
+		t.Errorf("status %+v, %d tickets", s, len(a.waiting))
 	}
 }
 
 func TestAdmissionByReserves(t *testing.T) {
 	t.Parallel()
-	n := openForIntake(t, LimitsConfig{Writes: 10, MaxWait: config.Duration(time.Second), Memory: 64 << 20})
+	a := open(t, LimitsConfig{Writes: 10, MaxWait: config.Duration(time.Second), Memory: 64 << 20})
 	admit := func(c intake.Class) error {
-		leave, _, err := n.Admit(t.Context(), "s", "c", c)
+		leave, _, err := a.Admit(t.Context(), "s", "c", c)
 		if err == nil {
 			leave()
 		}
@@ -132,8 +132,8 @@ func TestAdmissionByReserves(t *testing.T) {
 		{90 << 20, "memory_reserve", refusal.ErrMemoryReserve, refusal.ErrMemoryReserve, refusal.ErrMemoryReserve},
 		{20 << 20, "", nil, nil, nil},
 	} {
-		n.noteIntake(s.used, time.Now())
-		d := n.modes.All()
+		a.noteIntake(s.used, time.Now())
+		d := a.modes.All()
 		if (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
 			t.Errorf("%d bytes used: degraded %+v, want %q", s.used, d, s.mode)
 		}
@@ -158,20 +158,20 @@ func TestAdmissionByDisk(t *testing.T) {
 		{1 << 19, nil, "disk_reserve", refusal.ErrDiskReserve, refusal.ErrDiskReserve},
 		{0, errors.New("not told"), "", nil, nil},
 	} {
-		n := openOnDisk(t, DefaultLimitsConfig(), func() (uint64, error) { return s.free, s.err })
-		n.noteIntake(0, time.Now())
-		if d := n.modes.All(); (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
+		a := openOnDisk(t, DefaultLimitsConfig(), func() (uint64, error) { return s.free, s.err })
+		a.noteIntake(0, time.Now())
+		if d := a.modes.All(); (len(d) != 0) != (s.mode != "") || len(d) > 0 && d[0].Name != s.mode {
 			t.Errorf("%d bytes free: degraded %+v, want %q", s.free, d, s.mode)
 		}
-		if err := n.Ready(t.Context()); !errors.Is(err, s.live) {
+		if err := a.Ready(); !errors.Is(err, s.live) {
 			t.Errorf("%d bytes free: Ready() = %v, want %v", s.free, err, s.live)
 		}
 		refused := uint64(0)
 		for c, want := range map[intake.Class]error{intake.Live: s.live, intake.Import: s.imports} {
-			leave, _, err := n.Admit(t.Context(), "s", "c", c)
+			leave, _, err := a.Admit(t.Context(), "s", "c", c)
 			if err == nil { // a live request is refused when its command is known
 				leave()
-				err = n.roomFor(classOf(session.Append{}))
+				err = a.RoomFor(ClassOf(session.Append{}))
 			}
 			if !errors.Is(err, want) {
 				t.Errorf("%d bytes free: %v request: %v, want %v", s.free, c, err, want)
@@ -180,7 +180,7 @@ func TestAdmissionByDisk(t *testing.T) {
 				refused++
 			}
 		}
-		if st := n.admission.status(); st.Reserved != refused {
+		if st := a.Status(); st.Reserved != refused {
 			t.Errorf("%d bytes free: status %+v, want %d turned away", s.free, st, refused)
 		}
 	}
@@ -213,10 +213,21 @@ func TestLimitsAreChecked(t *testing.T) {
 // TestRefusalIsNamedOnce: however often an error of the store is passed on.
 func TestRefusalIsNamedOnce(t *testing.T) {
 	t.Parallel()
-	var n Node
 	for _, c := range classes {
-		if err := n.seen(n.seen(c.store)); !errors.Is(err, c.api) || strings.Count(err.Error(), c.api.Error()) != 1 {
+		if err := Refusal(Refusal(c.store)); !errors.Is(err, c.api) || strings.Count(err.Error(), c.api.Error()) != 1 {
 			t.Errorf("got %q, want %q once", err, c.api)
+		}
+	}
+}
+
+func TestClientsByMemory(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		memory, descriptors uint64
+		want                int
+	}{{0, 1 << 20, service.MaxConns}, {64 << 20, 1 << 20, 409}, {16 << 30, 1 << 20, service.MaxConns}, {64 << 20, 100, 50}} {
+		if got := clientsIn(c.memory, c.descriptors); got != c.want {
+			t.Errorf("with %d bytes and %d descriptors: %d clients, want %d", c.memory, c.descriptors, got, c.want)
 		}
 	}
 }

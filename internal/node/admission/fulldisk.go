@@ -3,8 +3,10 @@ package admission
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -12,12 +14,12 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// classOf decides how full the disk may be for a command. It goes by what the command does, so it holds for every way in.
+// ClassOf decides how full the disk may be for a command. It goes by what the command does, so it holds for every way in.
 //
 // A command that erases a session makes room, and gets the most. One that only removes something from a session, or
 // lets it expire, frees nothing at once. Applications send these all day, so they must not use up what is kept for
 // erasures. Everything else stops at the reserve.
-func classOf(do session.Action) store.Class {
+func ClassOf(do session.Action) store.Class {
 	switch do := do.(type) {
 	case session.EraseSession, session.ClearSession, session.ClearLate:
 		return store.Erase
@@ -48,10 +50,9 @@ func allNull(members map[string]any) bool {
 	return len(members) > 0
 }
 
-// roomFor returns an error if the disk is too full for a client's write of a class.
-func (n *Node) roomFor(class store.Class) error {
-	err := n.seen(n.store.Refusal(class))
-	a := n.admission
+// RoomFor returns an error if the disk is too full for a client's write of a class.
+func (a *Controller) RoomFor(class store.Class) error {
+	err := Refusal(a.store.Refusal(class))
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err == nil && class == store.Intake {
@@ -63,10 +64,10 @@ func (n *Node) roomFor(class store.Class) error {
 	return err
 }
 
-// withRoom calls do with a transaction that refuses the commands for which the disk is too full. If one is refused,
+// WithRoom calls do with a transaction that refuses the commands for which the disk is too full. If one is refused,
 // so is the whole transaction: its removals may have been meant to make way for what it adds.
-func (n *Node) withRoom(w loop.Writing, do func(loop.Writing) error) error {
-	r := &roomWriting{Writing: w, node: n}
+func (a *Controller) WithRoom(w loop.Writing, do func(loop.Writing) error) error {
+	r := &roomWriting{Writing: w, room: a}
 	if err := do(r); r.refused == nil {
 		return err
 	}
@@ -75,18 +76,18 @@ func (n *Node) withRoom(w loop.Writing, do func(loop.Writing) error) error {
 
 type roomWriting struct {
 	loop.Writing
-	node    *Node
+	room    *Controller
 	opened  string // the session that the last command opened by clearing the one before it
 	refused error
 }
 
 func (r *roomWriting) Write(cmd session.Command) (drive.Answer, error) {
-	class := classOf(cmd.Do)
+	class := ClassOf(cmd.Do)
 	if _, expires := cmd.Do.(session.SetExpiry); expires && cmd.Session == r.opened {
 		class = store.Erase // DEL of Redis clears a session, and lets the empty one expire
 	}
 	if r.refused == nil {
-		r.refused = r.node.roomFor(class)
+		r.refused = r.room.RoomFor(class)
 	}
 	if r.refused != nil {
 		return drive.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
@@ -103,9 +104,9 @@ func (r *roomWriting) Write(cmd session.Command) (drive.Answer, error) {
 // taken in order, so the ops before an erasure cannot be left out.
 const besideErasures = 256 << 10
 
-// classOfFrames decides how full the disk may be for ops of other nodes that come in one commit.
-func (n *Node) classOfFrames(frames []*protocol.Frame) store.Class {
-	if n.store.Admits(store.Intake) {
+// ClassOfFrames decides how full the disk may be for ops of other nodes that come in one commit.
+func (a *Controller) ClassOfFrames(frames []*protocol.Frame) store.Class {
+	if a.store.Admits(store.Intake) {
 		return store.Sync // no need to look
 	}
 	size, erases := 0, len(frames) == 0 // without frames a core node only notes how far it has read a stream
@@ -126,12 +127,21 @@ func (n *Node) classOfFrames(frames []*protocol.Frame) store.Class {
 	return store.Sync
 }
 
-// tidyIfFull has the files of erased sessions removed at once if writes wait for the room.
-func (n *Node) tidyIfFull(ops []session.Op) {
-	for i := range ops {
-		if _, erases := ops[i].Body.(session.Erase); erases && !n.store.Admits(store.Intake) {
-			n.files.TidySoon()
-			return
+// classes maps what the store refuses to what the API says.
+var classes = []struct{ store, api error }{
+	{store.ErrReserve, refusal.ErrDiskReserve},
+	{store.ErrShort, refusal.ErrReadOnly},
+	{store.ErrFailed, refusal.ErrReadOnly},
+	{store.ErrClosed, refusal.ErrUnavailable},
+	{store.ErrTooBig, session.ErrTooBig},
+}
+
+// Refusal converts an error of the store to the one that the API gives. Other errors stay as they are.
+func Refusal(err error) error {
+	for _, c := range classes {
+		if errors.Is(err, c.store) && !errors.Is(err, c.api) { // it may have been converted before
+			return fmt.Errorf("%w: %w", c.api, err)
 		}
 	}
+	return err
 }

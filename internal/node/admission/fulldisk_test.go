@@ -14,7 +14,7 @@ func TestOnlyPatchesThatRemovePassTheReserve(t *testing.T) {
 		`{"a":"null"}`: store.Intake, `{"a":null,"b":1}`: store.Intake, `{"a":null,"b":{}}`: store.Intake,
 		`{"a":[null]}`: store.Intake, `null`: store.Intake, `{"a":null`: store.Intake,
 	} {
-		if got := classOf(session.PatchContext{Patch: []byte(patch)}); got != want {
+		if got := ClassOf(session.PatchContext{Patch: []byte(patch)}); got != want {
 			t.Errorf("%s has class %d, want %d", patch, got, want)
 		}
 	}

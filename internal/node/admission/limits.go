@@ -41,7 +41,7 @@ type LimitsConfig struct {
 	// Memory is what the process may take; 0 takes GOMEMLIMIT, or that of the control
 	// group. With an eighth of it left writes are refused, with a quarter left
 	// imports and backlog are. A quarter is for clients that stay connected: see
-	// [Node.Clients].
+	// [Controller.Clients].
 	Memory config.Bytes `yaml:"memory" help:"memory that the process may take; 0: GOMEMLIMIT or that of the control group"`
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
@@ -36,7 +37,7 @@ type fileNode struct {
 
 func openFiles(t testing.TB) *fileNode {
 	t.Helper()
-	limits := node.DefaultLimitsConfig()
+	limits := admission.DefaultLimitsConfig()
 	limits.FileBytes = 100_000
 	dir := t.TempDir()
 	n, err := node.Open(node.Config{Name: "edge-1", Role: "edge", Cluster: "test", Store: store.DefaultOptions(dir), Sweep: time.Hour,

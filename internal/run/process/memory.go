@@ -1,3 +1,5 @@
+// Package process finds out what the system gives this process: memory, also as a control group limits it, file
+// descriptors and processors.
 package process
 
 import (
@@ -11,41 +13,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/internal/service/limits"
 )
 
-// clientBytes is what a client takes that stays connected.
-const clientBytes = 40 << 10
-
-// Clients gives how many clients may stay connected.
-func (n *Node) Clients() int { return clientsIn(n.admission.memory, ClientDescriptors()) }
-
-// Budget returns the memory from which all ways in reserve what they keep for clients.
-func (n *Node) Budget() *limits.Budget { return n.admission.budget }
-
-// clientsIn leaves those who stay connected a quarter of the memory, if that is known, and
-// half of the connections, so that others find one.
-func clientsIn(memory, descriptors uint64) int {
-	most := min(descriptors/2, service.MaxConns)
-	if memory > 0 {
-		most = min(most, memory/4/clientBytes)
-	}
-	return int(most)
-}
-
-// memoryLimit is what the process may take: GOMEMLIMIT, else what its control
+// MemoryLimit is what the process may take: GOMEMLIMIT, else what its control
 // group allows, else 0 for not known.
-func memoryLimit() uint64 {
+func MemoryLimit() uint64 {
 	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
 		return uint64(limit)
 	}
 	return groupLimit(os.DirFS("/"))
 }
 
-// memoryUsed is the anonymous memory of the process that is resident. Where the system does not tell, it is what
+// MemoryUsed is the anonymous memory of the process that is resident. Where the system does not tell, it is what
 // the Go runtime holds. That is more: Badger allocates large buffers and touches a part of them.
+func MemoryUsed() uint64 { return memoryUsed(os.DirFS("/")) }
+
 func memoryUsed(root fs.FS) uint64 {
 	var size, resident, shared uint64 // in pages: proc_pid_statm(5)
 	if text, err := fs.ReadFile(root, "proc/self/statm"); err == nil {

@@ -1,11 +1,11 @@
 package process
 
 import (
+	"io/fs"
+	"os"
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // TestGroupLimit: systemd's MemoryMax= and the limits of containers are found, and the
@@ -50,14 +50,15 @@ func TestGroupLimit(t *testing.T) {
 	}
 }
 
-func TestClientsByMemory(t *testing.T) {
+func TestMemoryUsed(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		memory, descriptors uint64
-		want                int
-	}{{0, 1 << 20, service.MaxConns}, {64 << 20, 1 << 20, 409}, {16 << 30, 1 << 20, service.MaxConns}, {64 << 20, 100, 50}} {
-		if got := clientsIn(c.memory, c.descriptors); got != c.want {
-			t.Errorf("with %d bytes and %d descriptors: %d clients, want %d", c.memory, c.descriptors, got, c.want)
+	statm := func(text string) fs.FS { return fstest.MapFS{"proc/self/statm": {Data: []byte(text)}} }
+	if got, want := memoryUsed(statm("900 12 5 1 0 300 0\n")), uint64(7*os.Getpagesize()); got != want {
+		t.Errorf("got %d bytes, want %d: resident pages without those of files", got, want)
+	}
+	for _, root := range []fs.FS{fstest.MapFS{}, statm("garbage"), statm("900 1 0 0 0 0 0")} {
+		if got := memoryUsed(root); got < 1<<20 {
+			t.Errorf("%v: got %d bytes, want what the runtime holds", root, got)
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
 func TestRaiseMaxProcs(t *testing.T) {
@@ -12,12 +12,12 @@ func TestRaiseMaxProcs(t *testing.T) {
 	runtime.SetDefaultGOMAXPROCS()
 	usual := runtime.GOMAXPROCS(0)
 	t.Setenv("GOMAXPROCS", "1")
-	if node.RaiseMaxProcs(); runtime.GOMAXPROCS(0) != usual {
+	if process.RaiseMaxProcs(); runtime.GOMAXPROCS(0) != usual {
 		t.Errorf("%d with GOMAXPROCS set, want %d", runtime.GOMAXPROCS(0), usual)
 	}
 	t.Setenv("GOMAXPROCS", "")
 	for range 2 {
-		if node.RaiseMaxProcs(); runtime.GOMAXPROCS(0) != usual+1 {
+		if process.RaiseMaxProcs(); runtime.GOMAXPROCS(0) != usual+1 {
 			t.Errorf("%d, want %d", runtime.GOMAXPROCS(0), usual+1)
 		}
 	}

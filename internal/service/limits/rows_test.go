@@ -7,7 +7,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -21,7 +21,7 @@ import (
 const tooLarge = "`too_large`"
 
 func requestLimits() []limit {
-	defaults := node.DefaultLimitsConfig()
+	defaults := admission.DefaultLimitsConfig()
 	return []limit{
 		{"headers", size(httpapi.MaxHeaderBytes), "`headers_too_large`"},
 		{"the address, beside the headers", size(httpapi.MaxAddressBytes), "status 431"},
@@ -65,7 +65,7 @@ func sessionLimits() []limit {
 
 func fileLimits() []limit {
 	return []limit{
-		{"a file (`limits.file_bytes`)", size(int(node.DefaultLimitsConfig().FileBytes)), "`file_too_large`"},
+		{"a file (`limits.file_bytes`)", size(int(admission.DefaultLimitsConfig().FileBytes)), "`file_too_large`"},
 		{"files of a session; its open uploads", count(files.MaxFiles) + "; " + count(files.MaxUploads), "`too_many_files`"},
 		{"slowest upload", size(httpapi.SlowestBytes) + " in " + span(httpapi.Patience), "`upload_broken`"},
 		{"an update of a model", size(fedavg.MaxBytes), "`file_too_large`"},
