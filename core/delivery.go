@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -22,7 +23,7 @@ type delivery struct {
 	bus      *Bus
 	log      *slog.Logger
 	loop     *loop.Delivery
-	progress *node.Progress
+	progress *notify.Progress
 	inputs   chan protocol.CoreInput // closed by nobody
 	outcomes chan func()             // of commits that the loop asked for; closed by nobody
 	commit   func(do func(session.Tx) error, then func(error))

@@ -41,7 +41,7 @@ func (n *Node) askForOps(ctx context.Context, core string, ask protocol.Message)
 func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 	n := h.s.node
 	n.ahead.Store(set)
-	go n.hub.notify(space, id) // not under the lock of the loop, which followers take too
+	go n.hub.Notify(space, id) // not under the lock of the loop, which followers take too
 	if dropped != nil {
 		n.cfg.Log.Debug("session waits for its space", slog.String("space", space), slog.String("session", id), slog.Any("error", dropped))
 	}

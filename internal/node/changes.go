@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
+	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -30,8 +31,8 @@ func (n *Node) Changes(ctx context.Context, space, id string, since vclock.Vecto
 		changes, next, err := n.changes(ctx, space, id, since, session.Bounds{Count: limit, Bytes: maxChangesBytes})
 		return changes, next, notYet(err, since)
 	}
-	woken, wake := waker()
-	defer n.hub.watch(topic{space, id}, wake)()
+	woken, wake := notify.Waker()
+	defer n.hub.Watch(space, id, wake)()
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	for {
@@ -133,7 +134,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 
 // Follow implements [service.Service].
 func (n *Node) Follow(space, id string, moved func()) (stop func()) {
-	unwatch := n.hub.watch(topic{space, id}, moved)
+	unwatch := n.hub.Watch(space, id, moved)
 	if n.configured(space) || n.guests == nil {
 		return unwatch
 	}
@@ -170,7 +171,7 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.clock.Now())
 			changes, next, more = p.Changes, p.Next, p.More
 			if p.Again > 0 {
-				n.hub.notifyAfter(space, p.Again)
+				n.hub.NotifyAfter(space, p.Again)
 			}
 		} else {
 			changes, next, more, err = drive.Changes(set.Over(r), space, id, since, b)

@@ -141,7 +141,7 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.mu.Unlock()
 	n.files.Changed(space, sessions...)
 	n.rollouts.Changed(space, sessions...)
-	n.hub.notify(space, sessions...)
+	n.hub.Notify(space, sessions...)
 }
 
 // running is for how long the node has been.

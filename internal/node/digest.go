@@ -201,7 +201,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other service.Diges
 	}
 	if changed {
 		n.repairs.Add(1)
-		n.hub.notify(space, id)
+		n.hub.Notify(space, id)
 		n.cfg.Log.Warn("session built again: it did not show what its ops say",
 			slog.String("space", space), slog.String("session", id))
 	}

@@ -8,5 +8,5 @@
 //
 // One goroutine owns each thing that changes: the committer the store and the replica, [Sync.Run] the loop's Uplink,
 // at core nodes delivery.Run the Delivery, and one ingest each Stream. They exchange inputs over bounded channels. A
-// commit is reported to all who watch ([Progress]) after it, and before anything made of it.
+// commit is reported to all who watch ([notify.Progress]) after it, and before anything made of it.
 package node

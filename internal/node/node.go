@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -86,7 +87,8 @@ type Node struct {
 	cfg     Config
 	store   *watchedStore
 	replica *replica.Replica // touched by the committer only
-	hub     hub
+	hub     notify.Hub
+	feeds   notify.Feeds
 	started time.Time
 	born    time.Time // the same, by the clock of this process
 	idle    idle
@@ -117,10 +119,9 @@ type Node struct {
 
 	mu         sync.Mutex // guards what follows
 	origin     vclock.Origin
-	acked      drive.Acks            // the core's quorum has it
-	ackers     chan struct{}         // closed and replaced when acked moves
-	report     func(*service.Status) // the shell's part of the status
-	watch      []*Progress
+	acked      drive.Acks                                   // the core's quorum has it
+	ackers     chan struct{}                                // closed and replaced when acked moves
+	report     func(*service.Status)                        // the shell's part of the status
 	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
 	receipted  time.Time                                    // when the last receipt came
 	request    Requester                                    // to the core nodes; nil without a link
@@ -316,26 +317,15 @@ func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued
 	if len(done.Cut) == 0 {
 		return done, nil
 	}
-	n.wereCut(done.Cut)
+	n.feeds.Cut(done.Cut)
 	if done.Grown.Seq > 0 { // else all of it was forgotten
-		n.moved(done.Grown)
+		n.feeds.Moved(done.Grown)
 	}
-	n.hub.notifyAll(r.At.Space)
+	n.hub.NotifyAll(r.At.Space)
 	for _, cut := range done.Cut {
 		n.regrown(cut.Feed)
 	}
 	return done, nil
-}
-
-// wereCut tells who watches that feeds end earlier now.
-func (n *Node) wereCut(feeds []protocol.FeedHead) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for _, p := range n.watch {
-		for _, cut := range feeds {
-			p.reset(cut.Feed, cut.Head)
-		}
-	}
 }
 
 // regrown tells of what the feed took in since it was cut back: that may have
@@ -350,27 +340,11 @@ func (n *Node) regrown(f protocol.Feed) {
 		n.cfg.Log.Warn("head of a feed that was cut back cannot be read", slog.Any("error", err))
 		return
 	}
-	n.moved(grown)
+	n.feeds.Moved(grown)
 }
 
-// Watch gives a new reader of which feeds move from now on, by local writes
-// and by ingest.
-func (n *Node) Watch() *Progress {
-	p := newProgress()
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.watch = append([]*Progress{p}, n.watch...)
-	return p
-}
-
-func (n *Node) moved(h protocol.FeedHead) {
-	n.mu.Lock()
-	watch := n.watch
-	n.mu.Unlock()
-	for _, p := range watch {
-		p.note(h)
-	}
-}
+// Watch returns a new reader of which feeds move from now on, by local writes and by ingest.
+func (n *Node) Watch() *notify.Progress { return n.feeds.Watch() }
 
 // released notes how far enough core stores hold a feed.
 func (n *Node) released(r protocol.FeedSeq) {
@@ -499,7 +473,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	}
 	for i, d := range done {
 		if refused[i] == nil && d.Added > 0 {
-			n.moved(protocol.FeedHead{Feed: frames[i].Feed, Head: d.Head})
+			n.feeds.Moved(protocol.FeedHead{Feed: frames[i].Feed, Head: d.Head})
 			n.changed(frames[i].Space, d.Sessions...)
 			n.clashes.Add(uint64(d.Conflicts))
 			n.traces.Passed("apply", begun, frames[i], d.Added)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -20,7 +21,7 @@ func (h partHost) Show(ctx context.Context, read func(session.Reader) error) err
 
 func (h partHost) Carried(space string) error { return h.carried(space) }
 
-func (h partHost) Notify(space, id string) { h.hub.notify(space, id) }
+func (h partHost) Notify(space, id string) { h.hub.Notify(space, id) }
 
 func (h partHost) Writable(space string) error { return h.writable(space) }
 
@@ -37,8 +38,8 @@ func (h partHost) AwaitSession(ctx context.Context, space, id string, left time.
 	if id == "" || left <= 0 {
 		return
 	}
-	woken, wake := waker()
-	defer h.hub.watch(topic{space, id}, wake)()
+	woken, wake := notify.Waker()
+	defer h.hub.Watch(space, id, wake)()
 	timer := time.NewTimer(left)
 	defer timer.Stop()
 	for {

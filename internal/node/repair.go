@@ -85,7 +85,7 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	err := h.Node.Update(h.ctx, func(tx session.Tx) (err error) {
-		space, err = drive.Remake(tx, h.replica, h.identity(), key, h.told)
+		space, err = drive.Remake(tx, h.replica, h.identity(), key, h.feeds.Told)
 		return err
 	})
 	then(space, err)
@@ -111,11 +111,11 @@ func (h repairHost) Wall() uint64 { return uint64(max(h.clock.Wall().UnixMilli()
 
 func (h repairHost) Touch(heads []protocol.FeedHead) {
 	for _, f := range heads {
-		h.touch(f)
+		h.feeds.Touch(f)
 	}
 }
 
-func (h repairHost) Rebuilt(space, id string) { h.hub.notify(space, id) }
+func (h repairHost) Rebuilt(space, id string) { h.hub.Notify(space, id) }
 
 func (h repairHost) Unanswered(ask protocol.OpAsk) {
 	if h.ctx.Err() == nil {
@@ -136,28 +136,6 @@ func (h repairHost) Repaired(key []byte, err error, left *session.CorruptError) 
 		h.cfg.Log.Warn("record repaired", record)
 	case h.ctx.Err() == nil:
 		h.cfg.Log.Error("record not repaired", record, slog.Any("error", err))
-	}
-}
-
-// told gives the furthest head of a feed that those who watch know.
-func (n *Node) told(f protocol.Feed) (head protocol.Head) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for _, p := range n.watch {
-		if h := p.head(f); h.Seq > head.Seq {
-			head = h
-		}
-	}
-	return head
-}
-
-// touch has a feed read again by those who watch; see [drive.Moved.Touch].
-func (n *Node) touch(h protocol.FeedHead) {
-	n.mu.Lock()
-	watch := n.watch
-	n.mu.Unlock()
-	for _, p := range watch {
-		p.touch(h)
 	}
 }
 

@@ -171,7 +171,7 @@ func (h writeHost) Tried(_ session.Reader, now replica.Now, a *drive.Answer, err
 
 func (h writeHost) Written(a *drive.Answer) {
 	h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
-	h.moved(a.Grown)
+	h.feeds.Moved(a.Grown)
 	told := ""
 	for i := range a.Ops { // those of one session stand together
 		if told != a.Ops[i].Session {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -59,7 +60,7 @@ type Sync struct {
 	ended    chan struct{}           // closed by Run when it takes no more inputs
 	started  time.Time
 	timer    *time.Timer
-	progress *Progress
+	progress *notify.Progress
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
 	frames   atomic.Int64 // on their way to the core

@@ -107,7 +107,7 @@ func (h uplinkHost) Seed(heads []protocol.FeedHead) { h.s.progress.Seed(heads) }
 
 func (h uplinkHost) Touch(feeds []protocol.Feed) {
 	for _, f := range feeds {
-		h.s.progress.touch(protocol.FeedHead{Feed: f})
+		h.s.progress.Touch(protocol.FeedHead{Feed: f})
 	}
 }
 

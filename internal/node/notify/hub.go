@@ -1,20 +1,19 @@
+// Package notify tells the parts of a node about commits, without ever making the committer wait. A [Hub] wakes the
+// clients that follow a session or a space. [Feeds] tells the loops how far each feed has grown.
 package notify
 
 import (
 	"sync"
 	"time"
-
-	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
-// hub tells those who watch a topic that it has changed. It never waits for
-// them: whoever commits calls notify, and what is called must return at once.
+// Hub tells those who watch a topic that it has changed. It never waits for
+// them: whoever commits calls Notify, and what is called must return at once.
 // A watcher registers, looks at the state, and looks again when it is told.
-type hub struct {
+type Hub struct {
 	mu     sync.Mutex
 	topics map[topic][]*watcher // no list is empty
-	due    map[string]time.Time // by space: when [hub.notifyAfter] tells its watchers next
+	due    map[string]time.Time // by space: when [Hub.NotifyAfter] tells its watchers next
 }
 
 // watcher is one who watches.
@@ -23,9 +22,10 @@ type watcher struct{ moved func() }
 // topic is a session, or a whole space when session is empty.
 type topic struct{ space, session string }
 
-// watch calls moved after each change of t until stop is called, and perhaps
+// Watch calls moved after each change of a session, or of the space if id is empty, until stop is called, and perhaps
 // once more at that time. moved must not block nor call the hub.
-func (h *hub) watch(t topic, moved func()) (stop func()) {
+func (h *Hub) Watch(space, id string, moved func()) (stop func()) {
+	t := topic{space, id}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.topics == nil {
@@ -36,7 +36,7 @@ func (h *hub) watch(t topic, moved func()) (stop func()) {
 	return func() { h.leave(t, w) }
 }
 
-func (h *hub) leave(t topic, w *watcher) {
+func (h *Hub) leave(t topic, w *watcher) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	list := h.topics[t]
@@ -55,8 +55,8 @@ func (h *hub) leave(t topic, w *watcher) {
 	h.topics[t] = list
 }
 
-// notify tells the watchers of the sessions and of their space.
-func (h *hub) notify(space string, sessions ...string) {
+// Notify tells the watchers of the sessions and of their space.
+func (h *Hub) Notify(space string, sessions ...string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if len(h.topics) == 0 {
@@ -68,8 +68,8 @@ func (h *hub) notify(space string, sessions ...string) {
 	}
 }
 
-// notifyAfter tells the watchers of a space after a while, unless they will be told sooner.
-func (h *hub) notifyAfter(space string, wait time.Duration) {
+// NotifyAfter tells the watchers of a space after a while, unless they will be told sooner.
+func (h *Hub) NotifyAfter(space string, wait time.Duration) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	at := time.Now().Add(wait)
@@ -88,9 +88,9 @@ func (h *hub) notifyAfter(space string, wait time.Duration) {
 	})
 }
 
-// notifyAll tells the watchers of the space and of each of its sessions, when
+// NotifyAll tells the watchers of the space and of each of its sessions, when
 // it is not known which of them changed.
-func (h *hub) notifyAll(space string) {
+func (h *Hub) NotifyAll(space string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for t := range h.topics { // in any order: each is told for itself
@@ -100,14 +100,14 @@ func (h *hub) notifyAll(space string) {
 	}
 }
 
-func (h *hub) tell(t topic) {
+func (h *Hub) tell(t topic) {
 	for _, w := range h.topics[t] {
 		w.moved()
 	}
 }
 
-// waker makes a channel, and a moved function that puts a value into it without waiting.
-func waker() (woken <-chan struct{}, wake func()) {
+// Waker makes a channel, and a moved function that puts a value into it without waiting.
+func Waker() (woken <-chan struct{}, wake func()) {
 	c := make(chan struct{}, 1) // closed by nobody
 	return c, func() {
 		select {
@@ -115,75 +115,4 @@ func waker() (woken <-chan struct{}, wake func()) {
 		default:
 		}
 	}
-}
-
-// Progress collects the feeds that moved since it was last read, for one
-// reader, who waits for Changed and then calls Take; see [drive.Moved].
-type Progress struct {
-	mu      sync.Mutex // guards moved
-	moved   drive.Moved
-	changed chan struct{}
-}
-
-func newProgress() *Progress { return &Progress{changed: make(chan struct{}, 1)} }
-
-// Changed has a value when a feed has moved. It is never closed.
-func (p *Progress) Changed() <-chan struct{} { return p.changed }
-
-// Take returns the latest head of each feed that moved since the last call.
-func (p *Progress) Take() []protocol.FeedHead {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.moved.Take()
-}
-
-// TakeCore is Take for a core half; see [drive.Moved.TakeCore].
-func (p *Progress) TakeCore() []protocol.CoreInput {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.moved.TakeCore()
-}
-
-// Seed says that the reader knows these heads; see [drive.Moved.Seed].
-func (p *Progress) Seed(heads []protocol.FeedHead) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.moved.Seed(heads)
-}
-
-func (p *Progress) head(f protocol.Feed) protocol.Head {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.moved.Head(f)
-}
-
-// touch has a feed read again; see [drive.Moved.Touch].
-func (p *Progress) touch(h protocol.FeedHead) {
-	p.mu.Lock()
-	p.moved.Touch(h.Feed, h.Head)
-	p.mu.Unlock()
-	p.signal()
-}
-
-func (p *Progress) note(h protocol.FeedHead) {
-	p.mu.Lock()
-	ahead := p.moved.Note(h.Feed, h.Head)
-	p.mu.Unlock()
-	if ahead {
-		p.signal()
-	}
-}
-
-func (p *Progress) signal() {
-	select {
-	case p.changed <- struct{}{}:
-	default:
-	}
-}
-
-// reset forgets a feed's furthest head: the feed was cut back.
-func (p *Progress) reset(f protocol.Feed, h protocol.Head) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.moved.Reset(f, h)
 }

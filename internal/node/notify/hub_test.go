@@ -6,18 +6,18 @@ import "testing"
 // other, and what nobody watches is not kept.
 func TestHub(t *testing.T) {
 	t.Parallel()
-	var h hub
+	var h Hub
 	counts := map[string]int{}
-	watch := func(name string, at topic) func() { return h.watch(at, func() { counts[name]++ }) }
+	watch := func(name string, at topic) func() { return h.Watch(at.space, at.session, func() { counts[name]++ }) }
 	stopFirst := watch("first", topic{"default", "s"})
 	stopSecond := watch("second", topic{"default", "s"})
 	stopSpace := watch("space", topic{space: "default"})
 	stopOther := watch("other", topic{"default", "other"})
-	h.notify("default", "s")
+	h.Notify("default", "s")
 	stopFirst()
-	h.notify("default", "s", "unwatched")
-	h.notify("elsewhere", "s")
-	h.notifyAll("default")
+	h.Notify("default", "s", "unwatched")
+	h.Notify("elsewhere", "s")
+	h.NotifyAll("default")
 	want := map[string]int{"first": 1, "second": 3, "space": 3, "other": 1}
 	for name, n := range want {
 		if counts[name] != n {
