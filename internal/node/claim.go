@@ -33,7 +33,7 @@ func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool)
 // askClaim asks the core nodes; nil, with the reason, if none answers in time.
 func (n *Node) askClaim(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold, why string) {
 	ask.Node, ask.At = n.cfg.Name, n.clock.Now().Wall
-	why = n.askCore(ctx, func(ctx context.Context, request Requester) (err error) {
+	why = n.breaker.Do(ctx, func(ctx context.Context, request Requester) (err error) {
 		told, err = n.requestClaim(ctx, request, ask)
 		return err
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/node/breaker"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
@@ -105,7 +106,7 @@ type Node struct {
 	hasDefault bool         // the space default is carried from the start
 
 	admission *admission.Controller
-	guard     *coreGuard
+	breaker   *breaker.Breaker
 	slots     readSlots
 
 	caughtUp  func(context.Context) bool // see ForgetWhen; nil: nothing is forgotten
@@ -175,7 +176,8 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Limits == (admission.LimitsConfig{}) {
 		cfg.Limits = admission.DefaultLimitsConfig()
 	}
-	n.admission, n.guard = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes), n.newGuard()
+	n.admission = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes)
+	n.breaker = breaker.New(n.requester, n.modes)
 	n.live.Store(configured(&cfg))
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -234,7 +236,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
-		lifecycle.Part{Name: "core breaker", Run: n.watchCore},
+		lifecycle.Part{Name: "core breaker", Run: func(ctx context.Context) error { return n.breaker.Run(ctx, n.probeCore) }},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.fillRecent},
 		lifecycle.Part{Name: "audit", Run: n.runAudit},

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/node/breaker"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -189,7 +190,7 @@ func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
 func (h writeHost) AwaitCore(space string, d vclock.Dot, then func(fallback string)) {
 	fallback := h.firmly(h.ctx, space, d)
 	if fallback == "" && !h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout) {
-		fallback = fallbackTimeout
+		fallback = breaker.Timeout
 	}
 	then(fallback)
 }
@@ -389,7 +390,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		n.modes.Set("store_failed", fmt.Sprintf(
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
-	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.coreStatus(), n.retention()
+	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breaker.Status(), n.retention()
 	st.Disk = n.diskBytes()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
