@@ -40,10 +40,7 @@ func (n *Node) LookByRedis(ctx context.Context, space string, read func(session.
 }
 
 // KeepsRecent reports whether the front of a space's list is in memory.
-func (n *Node) KeepsRecent(space string) bool { return n.store.recentOf(space) != nil }
+func (n *Node) KeepsRecent(space string) bool { return n.store.FrontOf(space) != nil }
 
 // FillRecent reads the front of a space's list into memory.
-func (n *Node) FillRecent(ctx context.Context, space string) { n.store.fill(ctx, space) }
-
-// RecentSpaces is of how many spaces that is kept.
-const RecentSpaces = recentSpaces
+func (n *Node) FillRecent(ctx context.Context, space string) { n.store.Fill(ctx, space) }

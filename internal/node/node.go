@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/notify"
+	"github.com/causeway-sync/causeway/internal/node/recent"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -86,7 +87,7 @@ type Config struct {
 // Node holds the store and the replica. Open it, run it, then close it.
 type Node struct {
 	cfg     Config
-	store   *watchedStore
+	store   *recent.Store
 	replica *replica.Replica // touched by the committer only
 	hub     notify.Hub
 	feeds   notify.Feeds
@@ -163,7 +164,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, fmt.Errorf("open store: %w", err)
 	}
 	n := &Node{
-		cfg: cfg, store: watched(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
+		cfg: cfg, store: recent.Watch(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
 		damage: make(chan func(*loop.Repairs), damageQueue),
 		acked:  drive.Acks{Near: cfg.Near}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
@@ -238,7 +239,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
 		lifecycle.Part{Name: "core breaker", Run: func(ctx context.Context) error { return n.breaker.Run(ctx, n.probeCore) }},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
-		lifecycle.Part{Name: "lists", Run: n.store.fillRecent},
+		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
 		lifecycle.Part{Name: "audit", Run: n.runAudit},
 		lifecycle.Part{Name: "traces", Run: n.traces.Run})...)
 }

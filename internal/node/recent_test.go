@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/node/recent"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -55,7 +56,7 @@ func TestCrowdedListIsKeptInMemory(t *testing.T) {
 	if got := newest(t, n, 1000); !got["far"] || len(got) != 602 {
 		t.Errorf("%d sessions, that of another node among them: %t", len(got), got["far"])
 	}
-	for i := range node.RecentSpaces {
+	for i := range recent.Spaces {
 		n.FillRecent(t.Context(), fmt.Sprint("space-", i))
 	}
 	if n.KeepsRecent("default") || !n.KeepsRecent("space-0") {

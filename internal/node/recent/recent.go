@@ -1,3 +1,5 @@
+// Package recent keeps the front of a crowded space's list of sessions in memory, so that listing the most recently
+// active sessions does not read them all. It wraps the store, to see every write.
 package recent
 
 import (
@@ -9,32 +11,34 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// recentSpaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.
-const recentSpaces = 32
+// Spaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.
+const Spaces = 32
 
-// watchedStore is the node's store. For spaces with many active sessions that somebody lists, it keeps a
+// Store is the node's store. For spaces with many active sessions that somebody lists, it keeps a
 // [session.Recent] and shows it every write. A node without such a space pays nothing.
-type watchedStore struct {
+type Store struct {
 	*store.Store
-	wanted  chan string // spaces for fillRecent
+	wanted  chan string // spaces for RunFills
 	watches atomic.Bool // recents is not empty
 
-	mu      sync.Mutex // guards what follows, and each recent
-	recents []*recent  // the one that was listed last stands last
+	mu      sync.Mutex // guards what follows, and each Front
+	recents []*Front   // the one that was listed last stands last
 }
 
-type recent struct {
+// Front is what is kept of one space.
+type Front struct {
 	session.Recent
 	space  string
 	filled bool
 }
 
-func watched(s *store.Store) *watchedStore {
-	return &watchedStore{Store: s, wanted: make(chan string)}
+// Watch wraps a store. All writes must go through the result.
+func Watch(s *store.Store) *Store {
+	return &Store{Store: s, wanted: make(chan string)}
 }
 
 // Update is [store.Store.Update].
-func (s *watchedStore) Update(ctx context.Context, class store.Class, fn func(session.Tx) error) error {
+func (s *Store) Update(ctx context.Context, class store.Class, fn func(session.Tx) error) error {
 	return s.Store.Update(ctx, class, func(tx session.Tx) error {
 		if s.watches.Load() {
 			tx = &watchedTx{tx, s}
@@ -45,7 +49,7 @@ func (s *watchedStore) Update(ctx context.Context, class store.Class, fn func(se
 
 type watchedTx struct {
 	session.Tx
-	store *watchedStore
+	store *Store
 }
 
 // Put implements [session.Tx].
@@ -71,7 +75,7 @@ func (t *watchedTx) AvailableBuffer() []byte {
 }
 
 // take removes what is kept of a space and gives it, or nil. The caller has mu.
-func (s *watchedStore) take(space string) *recent {
+func (s *Store) take(space string) *Front {
 	for i, r := range s.recents {
 		if r.space == space {
 			s.recents = append(s.recents[:i], s.recents[i+1:]...)
@@ -81,8 +85,8 @@ func (s *watchedStore) take(space string) *recent {
 	return nil
 }
 
-// recentOf gives what is kept of a space, nil if it is not filled. It is called before the snapshot of a list is taken.
-func (s *watchedStore) recentOf(space string) *recent {
+// FrontOf gives what is kept of a space, nil if it is not filled. It is called before the snapshot of a list is taken.
+func (s *Store) FrontOf(space string) *Front {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.take(space)
@@ -95,8 +99,8 @@ func (s *watchedStore) recentOf(space string) *recent {
 	return r
 }
 
-// copyOf is called after the snapshot is taken, so that the copy knows all writes in it. r may be nil.
-func (s *watchedStore) copyOf(r *recent) session.Recent {
+// CopyOf is called after the snapshot is taken, so that the copy knows all writes in it. r may be nil.
+func (s *Store) CopyOf(r *Front) session.Recent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r == nil || !r.filled {
@@ -105,32 +109,32 @@ func (s *watchedStore) copyOf(r *recent) session.Recent {
 	return r.Recent
 }
 
-// want has the front of a list read, unless one is being read: a later list asks again.
-func (s *watchedStore) want(space string) {
+// Want has the front of a list read, unless one is being read: a later list asks again.
+func (s *Store) Want(space string) {
 	select {
 	case s.wanted <- space:
 	default:
 	}
 }
 
-// fillRecent reads what lists want, until ctx ends. They do not do it themselves, as it waits for a commit.
-func (s *watchedStore) fillRecent(ctx context.Context) error {
+// RunFills reads what lists want, until ctx ends. They do not do it themselves, as it waits for a commit.
+func (s *Store) RunFills(ctx context.Context) error {
 	for {
 		select {
 		case space := <-s.wanted:
-			s.fill(ctx, space)
+			s.Fill(ctx, space)
 		case <-ctx.Done():
 			return nil
 		}
 	}
 }
 
-// fill starts to watch a space anew. After an error lists go on without it, and ask again.
-func (s *watchedStore) fill(ctx context.Context, space string) {
-	r := &recent{space: space}
+// Fill starts to watch a space anew. After an error lists go on without it, and ask again.
+func (s *Store) Fill(ctx context.Context, space string) {
+	r := &Front{space: space}
 	s.mu.Lock()
 	old := s.take(space)
-	if len(s.recents) == recentSpaces {
+	if len(s.recents) == Spaces {
 		old = s.take(s.recents[0].space)
 	}
 	if old != nil {
