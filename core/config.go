@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
@@ -140,7 +141,7 @@ func (c Config) Validate() error {
 	errs := []error{
 		config.CheckListen("api", c.API, c.Insecure || credentials.Exist(c.Data)),
 		config.CheckListen("nats", c.NATS, c.Insecure || credentials.Exist(c.Data)),
-		node.CheckGossip(c.gossip(), c.Insecure),
+		membership.CheckGossip(c.gossip(), c.Insecure),
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
 		config.CheckSpan("retention", time.Duration(c.Retention)), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),

@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
@@ -45,7 +46,7 @@ type Core struct {
 	signals  *link.SignalWire
 	sync     *node.Sync
 	ring     *gossip.Ring // nil without gossip
-	shared   node.SharedNames
+	shared   membership.SharedNames
 	listener net.Listener
 	sockets  net.Listener // for edges that come by WebSocket; nil: none
 	access   *front.Access
@@ -565,7 +566,7 @@ func (c *Core) report(st *service.Status) {
 	st.Core = cs
 	c.shared.Report(st, time.Now())
 	if c.ring != nil {
-		node.ReportMembers(st, c.ring, nil)
+		membership.ReportMembers(st, c.ring, nil)
 	}
 	c.access.Report(st)
 	st.Intake.Limited["edge"] = c.quotas.refused()

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
@@ -145,7 +146,7 @@ const leastBandwidth = 16 << 10
 func (c Config) Validate() error {
 	errs := []error{
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName), CheckSpaces(c.Spaces),
-		config.CheckListen("api", c.API, c.Insecure || credentials.Exist(c.Data)), node.CheckGossip(c.gossip(), c.Insecure),
+		config.CheckListen("api", c.API, c.Insecure || credentials.Exist(c.Data)), membership.CheckGossip(c.gossip(), c.Insecure),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
 		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)),

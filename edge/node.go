@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
@@ -49,7 +50,7 @@ type Edge struct {
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
 	proxy       *link.Proxy                  // nil: the environment names none
 	mover       drive.Mover                  // owned by the sync loop
-	shared      node.SharedNames             // this node's, if another one has it too
+	shared      membership.SharedNames       // this node's, if another one has it too
 	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
 	started     time.Time
 	secrets     *secret.Reader
@@ -497,7 +498,7 @@ func (e *Edge) report(st *service.Status) {
 	st.Link = &state
 	e.shared.Report(st, time.Now())
 	if e.ring != nil {
-		node.ReportMembers(st, e.ring, e.pilot.Trips())
+		membership.ReportMembers(st, e.ring, e.pilot.Trips())
 	}
 	if e.near != nil {
 		e.near.report(st)

@@ -1,3 +1,5 @@
+// Package membership has what edges and core nodes both tell an operator about the cluster's nodes: the members that
+// gossip knows, two nodes that use one name, and mistakes in the configuration of gossip.
 package membership
 
 import (

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
-	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -25,7 +25,7 @@ func TestCheckGossip(t *testing.T) {
 		{gossip.Config{Listen: "127.0.0.1:1", Advertise: strings.Repeat("x", 500)}, "advertise: got"},
 	} {
 		c.cfg.Card = card
-		err := node.CheckGossip(c.cfg, false)
+		err := membership.CheckGossip(c.cfg, false)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("CheckGossip(%+v) = %v, want %q", c.cfg, err, c.want)
 		}
