@@ -6,6 +6,10 @@
 // decided by package loop: here is the work that it asks for ([Sync]). Edges add
 // their link, core nodes their bus.
 //
+// Each other job has a package below this one, which does not import it and gets only what it needs of the node (see
+// parts.go): filekeeper and largevalue for files, admission and breaker for the guards, clock, rollouts, notify, recent
+// and degraded. Tokens are in internal/auth/authn.
+//
 // One goroutine owns each thing that changes: the committer the store and the replica, [Sync.Run] the loop's Uplink,
 // at core nodes delivery.Run the Delivery, and one ingest each Stream. They exchange inputs over bounded channels. A
 // commit is reported to all who watch ([notify.Progress]) after it, and before anything made of it.

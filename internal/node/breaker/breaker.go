@@ -19,10 +19,11 @@ const (
 	Unreachable = "core_unreachable" // the breaker is not closed: it was not asked
 )
 
-const (
-	Trips      = 3           // failures in a row that open the breaker
-	probeEvery = time.Second // between looks at whether the core is there again
-)
+// Trips is how many failures in a row open the breaker.
+const Trips = 3
+
+// probeEvery is the pause between two looks at whether the core is there again.
+const probeEvery = time.Second
 
 // Breaker is the circuit breaker of the core: it keeps work that needs the core from waiting
 // while the core does not answer. It opens after Trips failures in a row, and closes as soon as
