@@ -1,0 +1,232 @@
+package bus
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/causeway-sync/causeway/internal/run/config"
+)
+
+// A stream has one size limit for all its copies, while each core node has its own stream_bytes. The smallest value
+// counts. A node that finds the streams at another size than its own asks all core nodes for their values, so all nodes
+// come to the same result and none undoes what another did. Without an answer from each node nothing changes.
+
+const (
+	// sizeSubject is where core nodes ask each other for a [sizeWish]. Edges have no right to it.
+	sizeSubject = "cw.cores.size"
+	resizeEvery = 2 * time.Second
+	// serverStoreBytes is the NATS server's own bound, which is never reached: the limits of the streams bound the disk
+	// space. A server that is over its bound refuses each change of a stream, also one that would bring it below.
+	serverStoreBytes = 1 << 55
+	// storedOverhead is more than a stream adds to the subject, headers and data of a message.
+	storedOverhead = 64
+)
+
+// sizeWish is what a core node tells the others before the streams change their size.
+type sizeWish struct {
+	Node    string   `json:"node"`
+	Bytes   int64    `json:"bytes"`   // its stream_bytes
+	Applied []uint64 `json:"applied"` // by partition: the last message that its store has
+}
+
+// opStreamBytes is the limit of each op stream if all streams together may take total.
+func (c BusConfig) opStreamBytes(total int64) int64 {
+	share := total / int64(c.Partitions)
+	return share - share/16 // the rest is for indexes and open blocks
+}
+
+// sideStreamBytes is the limit of the stream of claims, or of trust records, which needs no more than most.
+func sideStreamBytes(most, total int64) int64 { return min(most, total/32) }
+
+// followStreamBytes brings the streams to the size that stream_bytes says, until ctx ends. The degraded mode
+// stream_bytes_pending says what keeps them from it.
+func (c *Core) followStreamBytes(ctx context.Context) error {
+	const mode = "stream_bytes_pending"
+	if c.bus.WaitReady(ctx) != nil {
+		return ctx.Err() // those who need the streams say why there are none
+	}
+	cancel, err := c.bus.answerSize(func(partition int) uint64 { return c.ingests[partition].applied.Load() })
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	tick := time.NewTicker(resizeEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		err := c.bus.resize(ctx)
+		if ctx.Err() == nil {
+			c.node.SetDegraded(mode, err != nil, "the streams do not have the size of stream_bytes (%v) yet: %v", c.cfg.StreamBytes, err)
+		}
+	}
+}
+
+// answerSize tells each core node that asks, this one included, of this node's wish, until cancel is called.
+func (b *Bus) answerSize(applied func(partition int) uint64) (cancel func(), err error) {
+	return b.Subscribe(sizeSubject, func(_, reply string, _ []byte) {
+		wish := sizeWish{Node: b.cfg.Name, Bytes: b.cfg.MaxStoreBytes}
+		for p := range b.cfg.Partitions {
+			wish.Applied = append(wish.Applied, applied(p))
+		}
+		data, err := json.Marshal(wish)
+		if err == nil {
+			err = b.Publish(reply, data)
+		}
+		if err != nil {
+			b.log.Debug("size of the streams not told", slog.Any("error", err))
+		}
+	})
+}
+
+// askSizes gives the wishes of all core nodes, or an error.
+func (b *Bus) askSizes(ctx context.Context) (wishes []sizeWish, err error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	sub, err := b.nc.SubscribeSync(b.nc.NewInbox())
+	if err != nil {
+		return nil, fmt.Errorf("ask the core nodes: %w", err)
+	}
+	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
+	if err := b.nc.PublishRequest(sizeSubject, sub.Subject, nil); err != nil {
+		return nil, fmt.Errorf("ask the core nodes: %w", err)
+	}
+	var names []string
+	for len(wishes) < b.cfg.Replicas {
+		m, err := sub.NextMsgWithContext(ctx)
+		if err != nil {
+			slices.Sort(names)
+			return nil, fmt.Errorf("all %d core nodes must run and be upgraded, but only %v answer", b.cfg.Replicas, names)
+		}
+		var wish sizeWish
+		if err := json.Unmarshal(m.Data, &wish); err != nil {
+			return nil, fmt.Errorf("answer of a core node: %w", err)
+		}
+		if len(wish.Applied) != b.cfg.Partitions || b.cfg.opStreamBytes(wish.Bytes) <= 0 {
+			return nil, fmt.Errorf("%s has %d partitions and stream_bytes %d", wish.Node, len(wish.Applied), wish.Bytes)
+		}
+		if !slices.Contains(names, wish.Node) {
+			wishes, names = append(wishes, wish), append(names, wish.Node)
+		}
+	}
+	return wishes, nil
+}
+
+// resize brings the streams to the smallest stream_bytes of all core nodes. It returns why they do not have this
+// node's value; nil if they do.
+func (b *Bus) resize(ctx context.Context) error {
+	local, err := b.localStreams()
+	if err != nil {
+		return nil // the streams are off at this node, which other degraded modes say
+	}
+	// pending lists the streams that would change if all together were to take total.
+	pending := func(total int64) map[string]int64 {
+		limits := map[string]int64{}
+		for name, limit := range b.streamLimits(total) {
+			s, ok := local[name]
+			if ok && s.Config.MaxBytes != limit && (name != trustStream || s.Config.MaxBytes < limit) { // trust records are never dropped
+				limits[name] = limit
+			}
+		}
+		return limits
+	}
+	if len(pending(b.cfg.MaxStoreBytes)) == 0 {
+		return nil
+	}
+	wishes, err := b.askSizes(ctx)
+	if err != nil {
+		return err
+	}
+	least := slices.MinFunc(wishes, func(a, b sizeWish) int { return cmp.Or(cmp.Compare(a.Bytes, b.Bytes), cmp.Compare(a.Node, b.Node)) })
+	for name, limit := range pending(least.Bytes) {
+		if failed := b.setLimit(ctx, name, limit, wishes); failed != nil {
+			err = fmt.Errorf("stream %s: %w", name, failed) // the other streams need not wait
+		}
+	}
+	if err == nil && least.Bytes < b.cfg.MaxStoreBytes {
+		err = fmt.Errorf("the smallest value counts, and %s has %v", least.Node, config.Bytes(least.Bytes))
+	}
+	return err
+}
+
+// streamLimits gives the limit of each stream by its name, if all together may take total.
+func (b *Bus) streamLimits(total int64) map[string]int64 {
+	limits := map[string]int64{claimStream: sideStreamBytes(claimBytes, total), trustStream: sideStreamBytes(trustBytes, total)}
+	for p := range b.cfg.Partitions {
+		limits[StreamName(p)] = b.cfg.opStreamBytes(total)
+	}
+	return limits
+}
+
+// setLimit changes the limit of a stream, unless that would drop messages which a core store has not applied.
+func (b *Bus) setLimit(ctx context.Context, name string, limit int64, wishes []sizeWish) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*apiTimeout)
+	defer cancel()
+	s, err := b.js.Stream(ctx, name)
+	if err != nil {
+		return err
+	}
+	cfg := s.CachedInfo().Config
+	before := cfg.MaxBytes
+	if before == limit { // another core node was faster
+		return nil
+	}
+	for p := range b.cfg.Partitions {
+		if StreamName(p) != name || limit > before {
+			continue
+		}
+		last := slices.MinFunc(wishes, func(a, b sizeWish) int { return cmp.Compare(a.Applied[p], b.Applied[p]) })
+		fits, err := tailFits(ctx, s, last.Applied[p], limit)
+		if err != nil {
+			return fmt.Errorf("measure what the store of %s has yet to read: %w", last.Node, err)
+		}
+		if !fits {
+			return fmt.Errorf("the store of %s has yet to read more than would fit", last.Node)
+		}
+	}
+	cfg.MaxBytes = limit
+	if _, err := b.js.UpdateStream(ctx, cfg); err != nil {
+		return err
+	}
+	b.log.Info("stream resized", slog.String("stream", name), slog.Int64("from", before), slog.Int64("to", limit))
+	return nil
+}
+
+// tailFits reports whether the messages after applied would all stay in a stream with the limit.
+func tailFits(ctx context.Context, s jetstream.Stream, applied uint64, limit int64) (bool, error) {
+	state := s.CachedInfo().State
+	if state.Bytes <= uint64(limit) {
+		return true, nil
+	}
+	if applied < state.FirstSeq {
+		return false, nil
+	}
+	const largest = maxStoredBytes + 4<<10 // with the subject
+	for seq := state.LastSeq; seq > applied && int64(seq-applied)*largest > limit; seq-- {
+		m, err := s.GetMsg(ctx, seq)
+		if err != nil {
+			return false, err
+		}
+		limit -= int64(len(m.Subject) + len(m.Data) + storedOverhead)
+		for key, values := range m.Header {
+			for _, value := range values {
+				limit -= int64(len(key) + len(value) + len(": \r\n"))
+			}
+		}
+		if limit < 0 {
+			return false, nil
+		}
+	}
+	return true, nil
+}

@@ -1,0 +1,246 @@
+package bus
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+)
+
+// Subjects of the system account. The NATS server itself speaks on them, so core nodes of
+// earlier versions do too.
+const (
+	electedSubjects  = server.JSAdvisoryStreamLeaderElectedPre + ".*"
+	shutdownSubjects = "$SYS.SERVER.*.SHUTDOWN"
+	pingSubject      = "$SYS.REQ.SERVER.PING.IDZ"
+)
+
+const (
+	// leaderLook is the pause between looks whether a new leader takes frames: it announces
+	// itself before it subscribes to the stream's subjects.
+	leaderLook = 20 * time.Millisecond
+	// goneAgain is when readers are told once more that a core node stops. The leader of the streams'
+	// cluster may hear of the stop after them, and put their new consumers on that node.
+	goneAgain = 250 * time.Millisecond
+	// watchBacklog is how many events may wait. What is lost beyond it is made up for by timeouts.
+	watchBacklog = 4 * maxPartitions
+)
+
+// watch follows elections and which core nodes are reached, and tells those who would
+// otherwise wait for a timeout: the readers of the streams, and both halves of sync.
+type watch struct {
+	core    *Core
+	reach   *drive.Reach
+	cutOff  bool
+	leave   bool             // the edges were told to look for another core node
+	elected map[int]bool     // partitions whose new leader was not told of yet
+	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
+}
+
+// watchCores runs a [watch] until ctx ends.
+func (c *Core) watchCores(ctx context.Context) error {
+	events := make(chan *nats.Msg, watchBacklog) // closed by nobody
+	nc, inbox, err := c.bus.hearSystem(events)
+	if err != nil {
+		if ctx.Err() != nil { // the server has stopped
+			return ctx.Err()
+		}
+		return err
+	}
+	defer nc.Close()
+	w := &watch{core: c, reach: drive.NewReach(c.cfg.Nodes()), elected: make(map[int]bool)}
+	ping := time.NewTicker(drive.ReachEvery)
+	defer ping.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case m := <-events:
+			w.hear(m, inbox)
+		case <-w.look:
+			w.tellElected(ctx)
+		case <-ping.C:
+			for _, node := range w.reach.Ping() {
+				c.bus.changes.nodeGone(node)
+			}
+			if err := nc.PublishRequest(pingSubject, inbox, nil); err != nil {
+				c.log.Debug("core nodes not pinged", slog.Any("error", err))
+			}
+		}
+		w.tellCutOff(ctx)
+	}
+}
+
+// hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
+func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
+	// The server closes the connection whenever it loads its options again.
+	nc, err = b.connectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(minRetryWait),
+		nats.ReconnectJitter(0, 0), nats.IgnoreAuthErrorAbort(), nats.IgnoreDiscoveredServers(),
+		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
+			b.log.Debug("watch over the core nodes", slog.Any("error", err))
+		}))
+	if err != nil {
+		return nil, "", err
+	}
+	inbox = nats.NewInbox()
+	for _, subject := range []string{inbox, electedSubjects, server.JSAdvisoryDomainLeaderElected, shutdownSubjects} {
+		if _, err := nc.ChanSubscribe(subject, events); err != nil {
+			nc.Close()
+			return nil, "", fmt.Errorf("listen on %s: %w", subject, err)
+		}
+	}
+	return nc, inbox, nil
+}
+
+func (w *watch) hear(m *nats.Msg, inbox string) {
+	changes := &w.core.bus.changes
+	switch m.Sub.Subject {
+	case server.JSAdvisoryDomainLeaderElected: // that leader makes the consumers
+		changes.allStreams()
+	case electedSubjects:
+		for p := range w.core.cfg.Partitions {
+			if strings.HasSuffix(m.Subject, "."+StreamName(p)) {
+				w.elected[p] = true
+				w.lookSoon()
+			}
+		}
+	case shutdownSubjects:
+		if node, ok := w.sender(m); ok {
+			changes.nodeGone(node)
+			time.AfterFunc(goneAgain, func() { changes.nodeGone(node) })
+		}
+	case inbox:
+		if node, ok := w.sender(m); ok {
+			w.reach.Answered(node)
+		}
+	}
+}
+
+// sender names the other core node that a message is from; false if it is from this one.
+func (w *watch) sender(m *nats.Msg) (node string, ok bool) {
+	var from server.ServerID
+	if err := json.Unmarshal(m.Data, &from); err != nil {
+		w.core.log.Debug("message of a nats server dropped", slog.String("subject", m.Subject), slog.Any("error", err))
+		return "", false
+	}
+	return from.Name, from.Name != w.core.cfg.Node
+}
+
+func (w *watch) lookSoon() {
+	if w.look == nil {
+		w.look = time.After(leaderLook)
+	}
+}
+
+// tellElected tells of the new leaders that a frame from this node would reach.
+func (w *watch) tellElected(ctx context.Context) {
+	c := w.core
+	w.look = nil
+	for p := range w.elected {
+		if !c.bus.takesFrames(p) {
+			w.lookSoon()
+			continue
+		}
+		delete(w.elected, p)
+		c.bus.changes.stream(p)
+		in := protocol.Elected{Partition: p, Partitions: c.cfg.Partitions}
+		c.delivery.input(ctx, in)
+		c.sync.Input(ctx, in)
+	}
+}
+
+// takesFrames reports whether this server knows of a leader that listens for the frames of a partition.
+func (b *Bus) takesFrames(partition int) bool {
+	return b.srv.GlobalAccount().SubscriptionInterest(protocol.PackedSubject(partition))
+}
+
+// tellCutOff has the edges look for another core node while this one reaches no majority, or has a full disk.
+func (w *watch) tellCutOff(ctx context.Context) {
+	if w.reach.CutOff() != w.cutOff {
+		w.cutOff = !w.cutOff
+		w.core.cutOff.Store(w.cutOff)
+		w.core.log.Info("reach of the other core nodes has changed", slog.Bool("majority", !w.cutOff))
+	}
+	if leave := w.cutOff || w.core.diskFull(); leave != w.leave {
+		w.leave = leave
+		w.core.delivery.input(ctx, protocol.CutOff{Is: leave})
+	}
+}
+
+// changes ends waits that a change among the core nodes has made pointless. The zero value is ready.
+type changes struct {
+	mu      sync.Mutex // guards what follows
+	streams alarms[int]
+	nodes   alarms[string]
+}
+
+// ofStream gives a context that ends when a partition's stream or the streams' cluster gets a
+// new leader, or a core node goes.
+func (c *changes) ofStream(partition int) context.Context {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.streams.next(partition)
+}
+
+// ofNode gives a context that ends when a core node stops, or is not reached any more.
+func (c *changes) ofNode(name string) context.Context {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.nodes.next(name)
+}
+
+func (c *changes) stream(partition int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.streams.ring(partition)
+}
+
+func (c *changes) allStreams() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for partition := range c.streams {
+		c.streams.ring(partition)
+	}
+}
+
+func (c *changes) nodeGone(name string) {
+	c.allStreams()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nodes.ring(name)
+}
+
+// alarms holds, by key, the context that the next change ends.
+type alarms[K comparable] map[K]alarm
+
+type alarm struct {
+	ctx context.Context
+	end context.CancelFunc
+}
+
+func (s *alarms[K]) next(key K) context.Context {
+	if *s == nil {
+		*s = make(alarms[K])
+	}
+	if _, ok := (*s)[key]; !ok {
+		ctx, end := context.WithCancel(context.Background())
+		(*s)[key] = alarm{ctx, end}
+	}
+	return (*s)[key].ctx
+}
+
+func (s *alarms[K]) ring(key K) {
+	if waits, ok := (*s)[key]; ok {
+		waits.end()
+		delete(*s, key)
+	}
+}

@@ -1,0 +1,224 @@
+package reports
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+)
+
+const (
+	maxReports      = 16384       // edges that are listed
+	maxPast         = 60          // of each edge, one for each keepReportEvery
+	keepReportEvery = time.Minute // between looks at what is to be written down
+)
+
+// reports has what each edge told of itself last. An edge that is gone so stays known.
+type reports struct {
+	node *node.Node
+	log  *slog.Logger
+
+	mu    sync.Mutex // guards what follows
+	heard map[string]drive.Heard
+	past  map[string]service.EdgePast // of each edge; what was once written there stays
+	news  map[string]bool             // edges whose report is not written down
+}
+
+func openReports(n *node.Node, log *slog.Logger) (*reports, error) {
+	r := &reports{node: n, log: log, heard: make(map[string]drive.Heard), past: make(map[string]service.EdgePast),
+		news: make(map[string]bool)}
+	return r, n.View(func(v session.Reader) error {
+		list, err := drive.ReportsKept(v)
+		for _, h := range list {
+			r.heard[h.Node] = h
+		}
+		return err
+	})
+}
+
+// take notes a report; data is an encoded [protocol.NodeReport].
+func (r *reports) take(subject, _ string, data []byte) {
+	m, err := protocol.DecodeMessage(data)
+	report, ok := m.(protocol.NodeReport)
+	if err != nil || !ok {
+		r.node.MessageDropped()
+		r.log.Warn("report dropped", slog.String("subject", subject), slog.Any("error", err))
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {
+		return
+	}
+	r.heard[report.Node], r.news[report.Node] = drive.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
+}
+
+// left notes that an edge was lost by a core node; data is as at [protocol.LeftSubject].
+func (r *reports) left(_, _ string, data []byte) {
+	m, err := protocol.DecodeMessage(data)
+	gone, ok := m.(protocol.NodeReport)
+	if err != nil || !ok {
+		r.node.MessageDropped()
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if h, known := r.heard[gone.Node]; known && h.Core == gone.Core { // else it is elsewhere already
+		h.Core, h.At = "", uint64(time.Now().UnixMilli())
+		r.heard[gone.Node], r.news[gone.Node] = h, true
+	}
+}
+
+// note adds to the past how the edges are.
+func (r *reports) note(edges []service.EdgeStatus, now time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, e := range edges {
+		since := now
+		if e.Core == "" {
+			since = e.Heard
+		} else if e.BacklogSince != nil {
+			since = *e.BacklogSince
+		}
+		p := r.past[e.Node]
+		p.Backlog = lastOf(append(p.Backlog, e.Backlog))
+		p.Lag = lastOf(append(p.Lag, uint64(max(now.Sub(since), 0)/time.Second)))
+		r.past[e.Node] = p
+	}
+}
+
+func lastOf(list []uint64) []uint64 { return list[max(len(list)-maxPast, 0):] }
+
+// keep writes down what is new, and forgets edges that are gone for good.
+func (r *reports) keep(ctx context.Context, gone func(node string) bool) error {
+	r.mu.Lock()
+	var list []drive.Heard
+	for name := range r.news {
+		if h, known := r.heard[name]; known { // else it was forgotten when the last try failed
+			list = append(list, h)
+		}
+	}
+	clear(r.news)
+	var over []string
+	for name, h := range r.heard {
+		if time.Since(time.UnixMilli(int64(h.At))) > drive.ReportKept || gone(name) {
+			over = append(over, name)
+			delete(r.heard, name)
+			delete(r.past, name)
+		}
+	}
+	r.mu.Unlock()
+	if len(list)+len(over) == 0 {
+		return nil
+	}
+	err := r.node.Update(ctx, func(tx session.Tx) error {
+		if err := drive.KeepReports(tx, list); err != nil {
+			return err
+		}
+		return drive.DropReports(tx, over)
+	})
+	if err != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		for _, h := range list { // tried again
+			r.news[h.Node] = true
+		}
+	}
+	return err
+}
+
+// status lists the edges by name; those that are attached here are heard all the time.
+func (r *reports) status(self string, attached map[string]bool, now time.Time) []service.EdgeStatus {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	list := make([]service.EdgeStatus, 0, len(r.heard))
+	for _, name := range slices.Sorted(maps.Keys(r.heard)) {
+		h := r.heard[name]
+		e := service.EdgeStatus{Node: h.Node, Site: h.Site, Version: h.Version, Heard: moment(h.At), Attached: attached[h.Node],
+			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
+		if e.Attached {
+			e.Heard, e.Core = now.UTC(), self
+		} else if h.Core != self && now.Sub(e.Heard) < drive.ReportAnyway+time.Minute {
+			e.Core = h.Core
+		}
+		if p, ok := r.past[h.Node]; ok {
+			e.Past = &p
+		}
+		if h.BacklogSince > 0 {
+			e.BacklogSince = new(moment(h.BacklogSince))
+		}
+		for _, d := range h.Degraded {
+			e.Degraded = append(e.Degraded, service.EdgeMode{Name: d.Name, Since: moment(d.Since)})
+		}
+		list = append(list, e)
+	}
+	return list
+}
+
+func moment(millis uint64) time.Time { return time.UnixMilli(int64(millis)).UTC() }
+
+// hearEdges takes the reports of all edges until ctx ends.
+func (c *Core) hearEdges(ctx context.Context) error {
+	cancel, err := c.bus.Subscribe(protocol.ReportSubjects, c.reports.take)
+	if err != nil {
+		return fmt.Errorf("listen on %s: %w", protocol.ReportSubjects, err)
+	}
+	defer cancel()
+	unhear, err := c.bus.Subscribe(protocol.LeftSubject, c.reports.left)
+	if err != nil {
+		return fmt.Errorf("listen on %s: %w", protocol.LeftSubject, err)
+	}
+	defer unhear()
+	tick := time.NewTicker(keepReportEvery)
+	defer tick.Stop()
+	for {
+		last := false
+		select {
+		case <-ctx.Done():
+			last = true
+		case <-tick.C:
+		}
+		c.reports.note(c.edges(), time.Now())
+		revoked := c.revokedNodes()
+		if err := c.reports.keep(context.WithoutCancel(ctx), func(name string) bool { return revoked[name] }); err != nil {
+			c.log.Warn("after a restart it is not known how edges are", slog.Any("error", err))
+		}
+		if last {
+			return ctx.Err()
+		}
+	}
+}
+
+// tellLeft lets all core nodes know that an edge is no longer attached here.
+func (c *Core) tellLeft(name string) {
+	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: c.cfg.Node})
+	if err == nil {
+		err = c.bus.Publish(protocol.LeftSubject, data)
+	}
+	if err != nil {
+		c.log.Debug("other core nodes are not told that a node has gone", slog.Any("error", err))
+	}
+}
+
+// revokedNodes names those that were taken out of the cluster.
+func (c *Core) revokedNodes() map[string]bool {
+	out := make(map[string]bool)
+	if c.ledger != nil {
+		c.ledger.Read(func(b *trust.Ledger) {
+			for _, n := range b.Nodes() {
+				out[n.Name] = n.Revoked
+			}
+		})
+	}
+	return out
+}
