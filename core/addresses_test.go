@@ -2,6 +2,8 @@ package core
 
 import (
 	"context"
+	"crypto/rand"
+	"encoding/json"
 	"net"
 	"os"
 	"path/filepath"
@@ -44,7 +46,7 @@ func (f *founded) wayTo(t *testing.T) *linkproxy.Proxy {
 	return p
 }
 
-// addCoreAt lets a second core node join, and takes the record in which it says that edges reach
+// addCoreAt lets a second core node join, and stores the record in which it says that edges reach
 // it at addr. The node does not run.
 func (f *founded) addCoreAt(t *testing.T, addr string) {
 	t.Helper()
@@ -59,13 +61,22 @@ func (f *founded) addCoreAt(t *testing.T, addr string) {
 	}
 	me := trust.Coring{Issuer: own.Issuer.Certificate.Raw, Node: own.Chain[0].Raw, Cores: []string{addr}}
 	f.ledger.Read(func(b *trust.Ledger) { me.Turn = b.Turn("core-2") })
-	record, err := (&ledger{own: own}).sign(trust.CoreRecord("core-2", me), me)
-	if err == nil {
-		err = f.ledger.take(record, false)
-	}
+	body, err := json.Marshal(me)
 	if err != nil {
 		t.Fatal(err)
 	}
+	record, err := trust.Sign(rand.Reader, own.Issuer, trust.CoreRecord("core-2", me), body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, err := json.Marshal(record)
+	if err != nil {
+		t.Fatal(err)
+	}
+	await(t, "the trust stream takes the record", func() bool {
+		_, err := f.bus.PutTrustRecord(t.Context(), record.Name, data)
+		return err == nil
+	})
 }
 
 // TestRunningEdgeUsesNewAddresses: it goes to an address that it heard of after its start, and

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/front"
 )
 
@@ -31,18 +33,23 @@ func configure(cfg Config, log *slog.Logger) (*Core, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool), leaving: make(chan string, 1),
-		quotas: newQuotas(cfg.Limits), leaderless: time.Now(), started: time.Now()}
+	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool),
+		quotas: relay.NewQuotas(cfg.Limits.EdgeRate, int(cfg.Limits.EdgeBytes)), leaderless: time.Now(), started: time.Now()}
 	if err := c.identify(); err != nil {
 		return nil, err
 	}
 	if err := c.cfg.alone(c.own); err != nil {
 		return nil, err
 	}
-	if err := c.busConfig().Validate(); err != nil {
+	var err error
+	if c.bus, err = bus.New(c.busConfig()); err != nil {
 		return nil, err
 	}
-	var err error
+	if c.own != nil {
+		if err := c.openGate(); err != nil {
+			return nil, err
+		}
+	}
 	c.secrets, err = secret.Open(c.cfg.Vault, c.cfg.Data, c.log)
 	return c, err
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/authn"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/front"
@@ -163,8 +163,8 @@ func (c Config) Validate() error {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))
 		}
 	}
-	if c.Partitions < 1 || c.Partitions > maxPartitions {
-		errs = append(errs, bad("partitions", fmt.Sprint(c.Partitions), fmt.Sprintf("1 to %d", maxPartitions)))
+	if c.Partitions < 1 || c.Partitions > bus.MaxPartitions {
+		errs = append(errs, bad("partitions", fmt.Sprint(c.Partitions), fmt.Sprintf("1 to %d", bus.MaxPartitions)))
 	}
 	return errors.Join(errs...)
 }
@@ -214,8 +214,7 @@ func (c Config) alone(own *credentials.Set) error {
 	if c.Nodes() > 1 {
 		return nil
 	}
-	_, err := os.Stat(filepath.Join(raftDir(filepath.Join(c.Data, "streams")), "_meta_"))
-	if joined := own != nil && own.Settings.Invitation != ""; err != nil && !joined {
+	if joined := own != nil && own.Settings.Invitation != ""; !joined && !bus.RanInCluster(filepath.Join(c.Data, "streams")) {
 		return nil
 	}
 	return &config.FieldError{Path: "nodes", Got: "1", Rule: "how many core nodes there are: this one is not the only one"}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -20,7 +21,7 @@ import (
 // for.
 type delivery struct {
 	node     *node.Node
-	bus      *Bus
+	bus      *bus.Bus
 	log      *slog.Logger
 	loop     *loop.Delivery
 	progress *notify.Progress
@@ -39,11 +40,11 @@ type delivery struct {
 	failed   error       // why the node cannot go on
 }
 
-func newDelivery(n *node.Node, bus *Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
+func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
 	*delivery, error,
 ) {
 	d := &delivery{
-		node: n, bus: bus, log: log, progress: n.Watch(), ready: ready,
+		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, loop.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
 		timer: time.NewTimer(time.Hour), outcomes: make(chan func(), 1),

@@ -24,13 +24,13 @@ func (c *Core) diskFull() bool {
 	if err != nil {
 		return false // as the store does with a disk that cannot be asked
 	}
-	return free < max(uint64(c.cfg.Reserve)/2, leastFreeBytes) || c.bus.lg.gaveUp.Load() && free < reviveBytes
+	return free < max(uint64(c.cfg.Reserve)/2, leastFreeBytes) || c.bus.LacksRoom(free)
 }
 
 // leastFreeBytes is the free space below which a disk is full also without a reserve.
 const leastFreeBytes = 64 << 10
 
-// watchDisk keeps the degraded mode disk_full until ctx ends. In a core of several nodes, the [watch] has the edges move.
+// watchDisk keeps the degraded mode disk_full until ctx ends. In a core of several nodes, the [watcher] has the edges move.
 func (c *Core) watchDisk(ctx context.Context) error {
 	tick := time.NewTicker(diskLook)
 	defer tick.Stop()
@@ -64,5 +64,35 @@ func (c *Core) streamsAnswer(ctx context.Context) bool {
 func (c *Core) reportQuorum(st *service.Status, since time.Time) {
 	if !since.IsZero() && (c.hasPeers() || !c.diskFull()) {
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "no_quorum", Since: since.UTC(), Detail: noQuorum})
+	}
+}
+
+// resizeEvery is the pause between looks at the size of the streams.
+const resizeEvery = 2 * time.Second
+
+// followStreamBytes brings the streams to the size that stream_bytes says, until ctx ends. The degraded mode
+// stream_bytes_pending says what keeps them from it.
+func (c *Core) followStreamBytes(ctx context.Context) error {
+	const mode = "stream_bytes_pending"
+	if c.bus.WaitReady(ctx) != nil {
+		return ctx.Err() // those who need the streams say why there are none
+	}
+	cancel, err := c.bus.AnswerSize(func(partition int) uint64 { return c.ingests[partition].applied.Load() })
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	tick := time.NewTicker(resizeEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		err := c.bus.Resize(ctx)
+		if ctx.Err() == nil {
+			c.node.SetDegraded(mode, err != nil, "the streams do not have the size of stream_bytes (%v) yet: %v", c.cfg.StreamBytes, err)
+		}
 	}
 }

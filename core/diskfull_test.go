@@ -27,8 +27,8 @@ func TestFullDisk(t *testing.T) {
 	full := tr.cores[at]
 	full.ingests[0].noRoom.Store(true)
 	await(t, "the edge has moved", func() bool { now := tr.attached(); return now >= 0 && now != at })
-	full.bus.handOver(t.Context()) // spares the test an election
-	if err := full.bus.srv.ShutdownJetStream(); err != nil {
+	full.bus.HandOver(t.Context()) // spares the test an election
+	if err := full.bus.Server().ShutdownJetStream(); err != nil {
 		t.Fatal(err)
 	}
 	await(t, "the node names its disk alone", func() bool {

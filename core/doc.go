@@ -6,6 +6,9 @@
 // store, gives receipts for what is durable there, and hands each attached node what it
 // lacks. What it does, and when, is decided by package loop.
 //
+// This package has the configuration, the wiring, and the hosts of the loop. The NATS server and the
+// administration of the cluster's nodes are packages under internal/cluster.
+//
 // Full streams drop their oldest frames instead of refusing new ones, or a healthy core would stop when they are
 // full. An author sends again what too few stores have read; only one that dies meanwhile takes it along.
 //

@@ -81,7 +81,7 @@ func (tr *trio) start(i int, log slog.Handler) {
 	if err != nil {
 		tr.t.Fatal(err)
 	}
-	c.bus.yieldPatience = 20 * time.Second // for a busy machine
+	c.bus.YieldPatience = 20 * time.Second // for a busy machine
 	tr.cores[i], tr.stops[i] = c, running(tr.t, c.Run)
 }
 
@@ -107,7 +107,7 @@ const clusterLead = "(cluster)"
 // leaders gives who leads the streams' cluster and each stream, as a node sees it.
 func leaders(t *testing.T, c *Core) map[string]string {
 	t.Helper()
-	info, err := c.bus.srv.Jsz(&server.JSzOptions{Streams: true})
+	info, err := c.bus.Server().Jsz(&server.JSzOptions{Streams: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,17 +121,17 @@ func leaders(t *testing.T, c *Core) map[string]string {
 // takeTheLead makes a node the leader of the streams' cluster and of all streams.
 func takeTheLead(t *testing.T, c *Core) {
 	t.Helper()
-	system, err := c.bus.connectSystem("takes the lead")
+	system, err := c.bus.ConnectSystem("takes the lead")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer system.Close()
-	me := []*server.PeerInfo{{Name: c.cfg.Node, Current: true, Active: 1}}
+	forMe := fmt.Appendf(nil, `{"placement":{"preferred":%q}}`, c.cfg.Node)
 	take := func(nc *nats.Conn, subject string, leader func() string) {
 		await(t, c.cfg.Node+" leads after "+subject, func() bool {
 			name := leader()
 			if name != "" && name != c.cfg.Node {
-				if err := stepDown(t.Context(), nc, subject, me); err != nil {
+				if _, err := nc.Request(subject, forMe, 500*time.Millisecond); err != nil {
 					t.Log(err) // as during an election
 				}
 			}
@@ -141,7 +141,7 @@ func takeTheLead(t *testing.T, c *Core) {
 	take(system, server.JSApiLeaderStepDown, func() string { return leaders(t, c)[clusterLead] })
 	for stream := range leaders(t, c) {
 		if stream != clusterLead {
-			take(c.bus.nc, fmt.Sprintf(server.JSApiStreamLeaderStepDownT, stream), func() string { return leaders(t, c)[stream] })
+			take(c.bus.Conn(), fmt.Sprintf(server.JSApiStreamLeaderStepDownT, stream), func() string { return leaders(t, c)[stream] })
 		}
 	}
 }
@@ -209,7 +209,7 @@ func TestHandOver(t *testing.T) {
 	}
 	await(t, "the edge is attached elsewhere", func() bool { at := tr.attached(); return at >= 0 && at != i })
 	awaitWrites("after the hand-over")
-	if !leaving.bus.srv.Running() {
+	if !leaving.bus.Server().Running() {
 		t.Error("the node was gone before that")
 	}
 	letGo()
@@ -248,7 +248,7 @@ func TestEdgesAreToldOfTheCore(t *testing.T) {
 
 	tr.stops[first]()
 	await(t, "the edge hears of the first stream's new leader", elected.Load)
-	await(t, "the stopped node is not connected", func() bool { return tr.cores[second].bus.srv.NumRemotes() == 1 })
+	await(t, "the stopped node is not connected", func() bool { return tr.cores[second].bus.Server().NumRemotes() == 1 })
 	tr.stops[second]()
 	select {
 	case <-holds[second].reached:
@@ -261,20 +261,4 @@ func TestEdgesAreToldOfTheCore(t *testing.T) {
 	}
 	tr.start(first, slog.DiscardHandler)
 	await(t, "the edge hears that the cut is over", func() bool { return !cutOff.Load() })
-}
-
-func TestSuccessor(t *testing.T) {
-	t.Parallel()
-	unfit := []*server.PeerInfo{
-		{Name: "behind", Active: time.Millisecond},
-		{Name: "stopped", Current: true, Offline: true, Active: time.Millisecond},
-		{Name: "silent", Current: true, Active: successorSilence},
-		{Name: "never heard", Current: true},
-	}
-	if name, ok := successor(unfit); ok {
-		t.Errorf("successor is %q, want none", name)
-	}
-	if name, _ := successor(append(unfit, &server.PeerInfo{Name: "fit", Current: true, Active: time.Second})); name != "fit" {
-		t.Errorf("successor is %q, want fit", name)
-	}
 }

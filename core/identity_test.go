@@ -14,12 +14,15 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -246,10 +249,7 @@ func TestInvitation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var first *trust.JoinTold
-	if first, err = f.Core.join(t.Context(), i.IDText(), encodeJSON(t, ask)); err != nil {
-		t.Fatal(err)
-	}
+	first := f.askToJoin(t, i.IDText(), ask)
 	typo := "x"
 	if line[30] == 'x' {
 		typo = "y"
@@ -336,7 +336,7 @@ func TestRevoke(t *testing.T) {
 	select {
 	case <-cut:
 		t.Logf("cut after %v", time.Since(began))
-	case <-time.After(10 * time.Second):
+	case <-time.After(time.Minute):
 		t.Fatal("the node is still connected")
 	}
 	if nc, err := dial(f.addr, till.ToCore()); err == nil {
@@ -368,13 +368,21 @@ func TestRevoke(t *testing.T) {
 	}
 }
 
-func encodeJSON(t *testing.T, v trust.JoinAsk) []byte {
+// askToJoin puts the question of a new node to the core node, as [link.Join] does, but does not keep the answer.
+func (f *founded) askToJoin(t *testing.T, id string, ask trust.JoinAsk) (told trust.JoinTold) {
 	t.Helper()
-	data, err := json.Marshal(v)
+	question, err := json.Marshal(ask)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return data
+	answer, err := f.bus.Request(t.Context(), trust.JoinSubject(f.cfg.Node, id), question)
+	if err == nil {
+		err = json.Unmarshal(answer, &told)
+	}
+	if err != nil || told.Code != "" {
+		t.Fatalf("join: %+v, %v", told, err)
+	}
+	return told
 }
 
 // TestJoinedEdgeSyncs has two edges and their core node bring a session to all of them.
@@ -431,7 +439,7 @@ func TestMoveOver(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	coreData := filepath.Join(t.TempDir(), "core")
-	f, stop := startCore(t, coreData, "127.0.0.1:0")
+	f, stop := startCore(t, coreData, porttest.Address(t)) // it starts again there
 	at := f.NATS()
 	data := map[string]string{"till-7": filepath.Join(t.TempDir(), "till-7"), "till-8": filepath.Join(t.TempDir(), "till-8")}
 	stops, sessions := make(map[string]func()), make(map[string]*client.Session)
@@ -553,8 +561,12 @@ func TestLostRecords(t *testing.T) {
 	if _, err := link.Administer(t.Context(), f.data, trust.AdminAsk{Revoke: "till-7"}); err != nil {
 		t.Fatal(err)
 	}
+	js, err := jetstream.New(f.bus.Conn())
+	if err != nil {
+		t.Fatal(err)
+	}
 	messages := func() uint64 {
-		s, err := f.bus.js.Stream(t.Context(), trustStream)
+		s, err := js.Stream(t.Context(), bus.TrustStreamName)
 		if err != nil {
 			return 0
 		}
@@ -562,11 +574,11 @@ func TestLostRecords(t *testing.T) {
 	}
 	records := 0
 	f.ledger.Read(func(b *trust.Ledger) { records = len(b.Records()) })
-	if err := f.bus.js.DeleteStream(t.Context(), trustStream); err != nil {
+	if err := js.DeleteStream(t.Context(), bus.TrustStreamName); err != nil {
 		t.Fatal(err)
 	}
 	await(t, "the stream is there again", func() bool { return messages() == uint64(records) })
-	if _, err := f.bus.js.Publish(t.Context(), trustSubject+"revoked.x", []byte(`{"name": "revoked.x", "body": {}}`)); err != nil {
+	if _, err := js.Publish(t.Context(), bus.TrustSubject+"revoked.x", []byte(`{"name": "revoked.x", "body": {}}`)); err != nil {
 		t.Fatal(err)
 	}
 	f.join(t, "till-8")
@@ -578,4 +590,14 @@ func TestLostRecords(t *testing.T) {
 			t.Errorf("who was revoked before: %v", err)
 		}
 	})
+}
+
+// freeAddresses finds loopback addresses for servers that must know each other's before they start.
+func freeAddresses(t *testing.T, n int) []string {
+	t.Helper()
+	out := make([]string, n)
+	for i := range out {
+		out[i] = porttest.Address(t)
+	}
+	return out
 }

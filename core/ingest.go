@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -20,7 +21,7 @@ import (
 // ingest reads one partition's stream into the store; it is the host of a [loop.Stream].
 type ingest struct {
 	node      *node.Node
-	bus       *Bus
+	bus       *bus.Bus
 	delivery  *delivery
 	partition int
 	log       *slog.Logger

@@ -9,25 +9,30 @@ import (
 	"net"
 	"path/filepath"
 	"slices"
-	"sort"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats.go"
-
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/cluster/admin"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/internal/cluster/claims"
+	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
+	"github.com/causeway-sync/causeway/internal/cluster/relay"
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
+	"github.com/causeway-sync/causeway/internal/cluster/wsbridge"
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol"
@@ -39,7 +44,7 @@ type Core struct {
 	cfg      Config
 	log      *slog.Logger
 	node     *node.Node
-	bus      *Bus
+	bus      *bus.Bus
 	delivery *delivery
 	ingests  []*ingest
 	link     *link.Link // to our own bus
@@ -51,10 +56,13 @@ type Core struct {
 	sockets  net.Listener // for edges that come by WebSocket; nil: none
 	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
-	ledger   *ledger          // nil likewise
-	quotas   *quotas          // of edges
-	reports  *reports         // likewise
-	leaving  chan string      // retired nodes that have sent all; closed by nobody
+	ledger   *ledger.Ledger   // nil likewise, as are the next four
+	seen     *gate.Sightings
+	gate     *gate.Gate
+	admin    *admin.Service
+	relay    *relay.Relay
+	quotas   *relay.Quotas    // of edges
+	reports  *reports.Reports // likewise
 	secrets  *secret.Reader
 	started  time.Time
 	cutOff   atomic.Bool // most core nodes do not answer; the streams notice that later
@@ -119,21 +127,22 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if c.access, err = front.OpenAccess(ctx, c.node, c.accessConfig()); err != nil {
 		return err
 	}
-	if c.reports, err = openReports(c.node, log); err != nil {
+	c.reports, err = reports.Open(reports.Config{Node: cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes,
+		Revoked: c.revokedNodes, Dropped: c.node.MessageDropped, Log: log})
+	if err != nil {
 		return err
 	}
 	c.node.Report(c.report)
-	c.node.Rollouts().DecideBy(c.edges)
+	c.node.Rollouts().DecideBy(c.reports.Edges)
 	c.node.ForgetWhen(c.level)
 	c.node.Files().EnoughCores(filekeeper.AllCores)
-	if c.bus, err = StartBus(ctx, c.busConfig()); err != nil {
-		return err
+	var admits bus.Gate // nil: everybody may connect
+	if c.own != nil {
+		admits = c.gate
+		c.openAdministration()
 	}
-	if c.ledger != nil {
-		c.ledger.bus, c.ledger.changed, c.ledger.introduce = c.bus, c.recordsMoved, c.introduce
-		c.bus.out = c.ledger.revokedCores()
-		c.access.ShareRevocations(c.shareRevocation)
-		c.access.ExchangeTrust(c.ledger)
+	if err := c.bus.Start(ctx, admits); err != nil {
+		return err
 	}
 	c.node.RemoveThrough(c.bus.Remove)
 	c.node.Files().TellEdgesThrough(c.bus.Publish)
@@ -165,10 +174,10 @@ func (c *Core) openGossip(ctx context.Context) (err error) {
 	return err
 }
 
-func (c *Core) busConfig() BusConfig {
-	bc := DefaultBusConfig()
+func (c *Core) busConfig() bus.Config {
+	bc := bus.DefaultConfig()
 	bc.Name, bc.Cluster, bc.Dir = c.cfg.Node, c.cfg.ClusterName, filepath.Join(c.cfg.Data, "streams")
-	bc.Listen, bc.Log, bc.Credentials, bc.ledger = c.cfg.NATS, c.log, c.own, c.ledger
+	bc.Listen, bc.Log, bc.Credentials = c.cfg.NATS, c.log, c.own
 	bc.Replicas, bc.Partitions = c.cfg.Nodes(), c.cfg.Partitions
 	bc.MaxStoreBytes, bc.MaxAge = int64(c.cfg.StreamBytes), time.Duration(c.cfg.StreamAge)
 	if bc.Replicas > 1 {
@@ -233,9 +242,7 @@ func (c *Core) close() error {
 	if c.ring != nil {
 		errs = append(errs, c.ring.Close())
 	}
-	if c.bus != nil {
-		errs = append(errs, c.bus.Close())
-	}
+	errs = append(errs, c.bus.Close())
 	if c.node != nil {
 		errs = append(errs, c.node.Close())
 	}
@@ -269,7 +276,7 @@ func (c *Core) Run(ctx context.Context) error {
 	return c.run(running, func(inner context.Context) error {
 		select {
 		case <-ctx.Done():
-			c.bus.handOver(inner)
+			c.bus.HandOver(inner)
 			stop(context.Cause(ctx))
 		case <-inner.Done():
 		}
@@ -286,20 +293,20 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "delivery", Run: c.delivery.Run},
 		{Name: "link", Run: c.runLink},
 		{Name: "sync", Run: c.sync.Run},
-		{Name: "claims", Run: (&claims{node: c.node, bus: c.bus, log: c.log, ready: c.caughtUp}).Run},
+		{Name: "claims", Run: (&claims.Judge{Node: c.node, Bus: c.bus, Ready: c.caughtUp, Log: c.log}).Run},
 		{Name: "signals", Run: c.signals.Run},
 		{Name: "readiness", Run: c.tellReady},
 		{Name: "disk", Run: c.watchDisk},
 		{Name: "stream size", Run: c.followStreamBytes},
-		{Name: "reports", Run: c.hearEdges},
+		{Name: "reports", Run: c.reports.Run},
 		{Name: "files of edges", Run: c.carryFiles},
 		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.Rollouts().Spread(ctx, c.leads) }},
 	}
 	parts = append(parts, c.access.RedisParts(c.cfg.Redis)...)
 	if c.own != nil {
-		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.passOn},
-			lifecycle.Part{Name: "identities", Run: c.identities}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
-			lifecycle.Part{Name: "nodes", Run: c.watchNodes})
+		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.relay.Run},
+			lifecycle.Part{Name: "identities", Run: c.admin.Run}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
+			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes})
 	}
 	if c.sockets != nil {
 		parts = append(parts, lifecycle.Part{Name: "websocket", Run: c.serveWebSocket})
@@ -330,8 +337,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 	for i, part := range parts {
 		parts[i].Run = func(inner context.Context) error {
 			err := part.Run(inner)
-			starting := errors.Is(err, ErrNotReady) || errors.Is(err, nats.ErrConnectionClosed)
-			if starting && ctx.Err() != nil { // a stop during the start is no failure
+			if bus.Unavailable(err) && ctx.Err() != nil { // a stop during the start is no failure
 				return inner.Err()
 			}
 			return err
@@ -340,78 +346,6 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 	c.log.Info("core node starts", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()),
 		slog.String("nats", c.NATS()), slog.Int("nodes", c.cfg.Nodes()))
 	return c.node.Around(ctx, parts...)
-}
-
-// tellReady tells the log once when edges may attach, and then of each loss of the quorum.
-func (c *Core) tellReady(ctx context.Context) error {
-	if err := c.bus.WaitReady(ctx); err != nil {
-		return ctx.Err() // those who need the streams say why there are none
-	}
-	for !c.admits("") {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(meetRetry):
-		}
-	}
-	c.log.Info("ready", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()), slog.String("nats", c.NATS()))
-	for had := true; ; {
-		streams := c.bus.Streams()
-		c.tellAway(streams)
-		since := c.noQuorumSince(streams, time.Now())
-		if has := since.IsZero(); has != had {
-			had = has
-			if has {
-				c.log.Info("there is a quorum again")
-			} else if c.hasPeers() || !c.diskFull() {
-				c.log.Warn("no quorum: " + noQuorum)
-			}
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(quorumEvery):
-		}
-	}
-}
-
-// tellAway keeps the degraded mode of a core of which a node is away. The streams notice a crash after two minutes.
-func (c *Core) tellAway(streams []StreamStatus) {
-	const mode = "core_node_away"
-	away := map[string]bool{}
-	for _, s := range streams {
-		for _, p := range s.Peers {
-			if p.Offline {
-				away[p.Node] = true
-			}
-		}
-	}
-	if len(away) == 0 {
-		c.node.Recover(mode)
-		return
-	}
-	c.node.Degrade(mode, strings.Join(slices.Sorted(maps.Keys(away)), ", ")+" cannot be reached")
-}
-
-// noQuorum says what it means that too few core nodes are there.
-const noQuorum = "a stream has no leader; writes are kept and sent when there is one"
-
-// quorumEvery is the pause between looks at the streams' leaders.
-const quorumEvery = 5 * time.Second
-
-// noQuorumSince is zero if each stream has a leader.
-func (c *Core) noQuorumSince(streams []StreamStatus, now time.Time) time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
-	case len(streams) == len(c.ingests) && !slices.ContainsFunc(streams, func(s StreamStatus) bool { return s.Leader == "" }):
-		c.leaderless = time.Time{}
-	case c.othersLead():
-		c.leaderless = time.Time{}
-	case c.leaderless.IsZero():
-		c.leaderless = now
-	}
-	return c.leaderless
 }
 
 func (c *Core) runLink(ctx context.Context) error {
@@ -426,52 +360,13 @@ func (c *Core) runLink(ctx context.Context) error {
 	return c.link.Run(ctx)
 }
 
-// hasPeers reports whether there are other core nodes.
-func (c *Core) hasPeers() bool { return c.cfg.Nodes() > 1 }
-
-// Pauses between questions for the other core nodes: until they are known and
-// the streams are read, and then.
-const (
-	meetRetry = 100 * time.Millisecond
-	meetEvery = time.Minute
-)
-
-// meetPeers tells the way up who the other core nodes are, and when the streams
-// have been read.
-func (c *Core) meetPeers(ctx context.Context) error {
-	if err := c.bus.WaitReady(ctx); err != nil {
-		return err
+// serveWebSocket takes edges by WebSocket until ctx ends.
+func (c *Core) serveWebSocket(ctx context.Context) error {
+	own, ok := c.bus.Addr().(*net.TCPAddr)
+	if !ok {
+		return ctx.Err() // the server has stopped, and the bus says why
 	}
-	pause := meetRetry
-	for {
-		peers, err := c.bus.PeerNames(ctx)
-		if err != nil {
-			c.log.Debug("other core nodes not known", slog.Any("error", err))
-		} else if c.sync.Meet(peers); c.caughtUp() {
-			c.sync.CaughtUp()
-			pause = meetEvery
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
-		}
-	}
-}
-
-// serves returns an error if edges cannot attach here, or what they send cannot reach level core.
-func (c *Core) serves() error {
-	switch {
-	case c.diskFull():
-		return errors.New("disk full: " + diskIsFull)
-	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():
-		return errors.New("no quorum: " + noQuorum)
-	case c.cutOff.Load():
-		return errors.New("no quorum: most core nodes cannot be reached")
-	case !c.admits(""):
-		return errors.New("the node has not read its streams yet, or has not asked the other core nodes")
-	}
-	return nil
+	return wsbridge.Serve(ctx, front.Limit(c.sockets, wsbridge.MaxConns(process.ClientDescriptors())), own.String(), c.log)
 }
 
 // admits reports whether a node's attach may be granted now.
@@ -511,7 +406,7 @@ func (c *Core) onFact(f protocol.Fact) {
 		if f.Reason != "replaced" {
 			delete(c.attached, f.Node)
 			c.tellLoad()
-			c.tellLeft(f.Node)
+			c.reports.TellLeft(f.Node)
 		}
 		c.log.Log(context.Background(), c.levelOf(f.Node), "node gone", slog.String("node", f.Node), slog.String("reason", f.Reason))
 	case protocol.AttachDenied:
@@ -536,49 +431,16 @@ func (c *Core) levelOf(node string) slog.Level {
 	return slog.LevelInfo
 }
 
+// attachedNodes returns the names of the nodes that are attached here.
+func (c *Core) attachedNodes() map[string]bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.attached)
+}
+
 // tellLoad lets edges know how much this node has to do; c.mu is held.
 func (c *Core) tellLoad() {
 	if c.ring != nil {
 		c.ring.SetLoad(len(c.attached))
 	}
-}
-
-// report adds the core's part to the node's status.
-func (c *Core) report(st *service.Status) {
-	cs := &service.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
-	c.mu.Lock()
-	attached := maps.Clone(c.attached)
-	c.mu.Unlock()
-	for name := range attached {
-		cs.Attached = append(cs.Attached, name)
-	}
-	sort.Strings(cs.Attached)
-	st.Edges = c.reports.status(c.cfg.Node, attached, time.Now())
-	streams := c.bus.Streams()
-	since := c.noQuorumSince(streams, time.Now())
-	cs.Quorum = since.IsZero()
-	for _, s := range streams {
-		info := service.StreamInfo{Name: s.Stream, Last: s.Last, Leader: s.Leader,
-			Applied: c.ingests[s.Partition].applied.Load()}
-		cs.Streams = append(cs.Streams, info)
-	}
-	cs.Ready = c.node.Serving() == nil
-	st.Core = cs
-	c.shared.Report(st, time.Now())
-	if c.ring != nil {
-		membership.ReportMembers(st, c.ring, nil)
-	}
-	c.access.Report(st)
-	st.Intake.Limited["edge"] = c.quotas.refused()
-	if c.own != nil && c.own.Settings.Plain && !c.ledger.secured() {
-		for _, certified := range c.bus.gate.connected() {
-			if !certified {
-				st.Trust.Plain++
-			}
-		}
-		st.Degraded = append(st.Degraded, service.Degradation{Name: "plain_nodes", Since: c.started.UTC(),
-			Detail: "nodes without a certificate are let in; have them join, then run causeway cluster secure"})
-	}
-	c.reportVault(st)
-	c.reportQuorum(st, since)
 }

@@ -3,16 +3,14 @@ package core
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"sync"
 	"time"
 
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -78,10 +76,7 @@ func (p *packing) answer(reply string, partition int, seq uint64, failed error) 
 	if failed == nil {
 		told.Stream, told.Seq = StreamName(partition), seq
 	} else {
-		told.Error = &trust.Refusal{Code: http.StatusServiceUnavailable, Description: failed.Error()}
-	}
-	if refused, ok := errors.AsType[*jetstream.APIError](failed); ok {
-		told.Error.ErrCode = int(refused.ErrorCode)
+		told.Error = &trust.Refusal{Code: http.StatusServiceUnavailable, ErrCode: bus.ErrorCode(failed), Description: failed.Error()}
 	}
 	data, err := json.Marshal(told)
 	if err == nil {
@@ -96,11 +91,7 @@ func (p *packing) Store(subject string, data []byte, then func(seq uint64, err e
 	p.tasks.Go(func() {
 		ctx, cancel := context.WithTimeout(p.ctx, drive.SendTimeout)
 		defer cancel()
-		var seq uint64
-		ack, err := p.core.bus.js.Publish(ctx, subject, data, jetstream.WithRetryAttempts(0))
-		if err == nil {
-			seq = ack.Sequence
-		}
+		seq, err := p.core.bus.Store(ctx, subject, data)
 		p.call(func() { then(seq, err) })
 	})
 }

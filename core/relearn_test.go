@@ -55,7 +55,7 @@ func TestCoreLearnsFromEdges(t *testing.T) {
 	administer(trust.AdminAsk{Revoke: "till-2"})
 	administer(trust.AdminAsk{Retire: "till-3"})
 	administer(trust.AdminAsk{Secure: true})
-	if err := f.shareRevocation(ctx, token.Revocation{ID: "t-1"}); err != nil {
+	if err := f.ledger.ShareRevocation(ctx, token.Revocation{ID: "t-1"}); err != nil {
 		t.Fatal(err)
 	}
 	everything := func(b *trust.Ledger) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestRetire: what was written at a node while the core was away comes first; then the node is out.
@@ -20,7 +21,7 @@ func TestRetire(t *testing.T) {
 	if _, err := credentials.Found(coreData, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, stop := startCore(t, coreData, "127.0.0.1:0")
+	f, stop := startCore(t, coreData, porttest.Address(t)) // it starts again there
 	addr := f.addr
 	data, own := f.join(t, "till-7")
 	stop()

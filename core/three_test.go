@@ -131,7 +131,7 @@ func TestThreeWithIdentities(t *testing.T) {
 
 func (c *founded) connectedTo(t *testing.T, name string) bool {
 	t.Helper()
-	list, err := c.bus.srv.Routez(&server.RoutezOptions{})
+	list, err := c.bus.Server().Routez(&server.RoutezOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

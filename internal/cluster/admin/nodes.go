@@ -2,154 +2,76 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
-	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 const (
-	seenFile  = "seen"      // beside the credentials: name and time of each node
 	seeEvery  = time.Minute // between looks who is connected
 	tellsSeen = 10          // so many looks are between two questions to the other core nodes
 )
 
-// sightings has when each node was connected last, to any core node.
-type sightings struct {
-	dir string
-
-	mu sync.Mutex       // guards what follows
-	at map[string]int64 // in seconds since 1970
-}
-
-// openSightings reads what was written down. Without it the times of nodes that are away are
-// not known.
-func openSightings(data string, log *slog.Logger) *sightings {
-	s := &sightings{dir: filepath.Join(data, credentials.Dir), at: make(map[string]int64)}
-	text, err := os.ReadFile(filepath.Join(s.dir, seenFile))
-	if err == nil {
-		err = json.Unmarshal(text, &s.at)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		log.Warn("it is not known when nodes were seen last", slog.Any("error", err))
-	}
-	if s.at == nil { // the file says null
-		s.at = make(map[string]int64)
-	}
-	return s
-}
-
-// note says that nodes are connected.
-func (s *sightings) note(now time.Time, names ...string) {
-	seen := make(map[string]int64, len(names))
-	for _, name := range names {
-		seen[name] = now.Unix()
-	}
-	s.learn(seen, now)
-}
-
-// learn takes what a core node has seen. A time to come is that of a wrong clock.
-func (s *sightings) learn(seen map[string]int64, now time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for name, at := range seen {
-		if have, ok := s.at[name]; at <= now.Unix() && (!ok || have < at || have > now.Unix()) {
-			s.at[name] = at
-		}
+// Retired says that a retired node has sent all that it wrote, so that it can be revoked. It does not wait.
+func (s *Service) Retired(name string) {
+	select {
+	case s.leaving <- name:
+	default: // the node says so again
 	}
 }
 
-// all gives the times of all nodes.
-func (s *sightings) all() map[string]int64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return maps.Clone(s.at)
-}
-
-// last is when a node was seen, and zero if nobody knows.
-func (s *sightings) last(name string) time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if at, ok := s.at[name]; ok {
-		return time.Unix(at, 0).UTC()
-	}
-	return time.Time{}
-}
-
-// write keeps the times of the nodes that are known.
-func (s *sightings) write(known map[string]bool) error {
-	s.mu.Lock()
-	maps.DeleteFunc(s.at, func(name string, _ int64) bool { return !known[name] })
-	text, err := json.Marshal(s.at)
-	s.mu.Unlock()
-	if err == nil {
-		err = credentials.WriteFile(s.dir, seenFile, text)
-	}
-	if err != nil {
-		return fmt.Errorf("write down when nodes were seen: %w", err)
-	}
-	return nil
-}
-
-// watchNodes notes who is connected, and revokes retired nodes that have sent all, until ctx ends.
-func (c *Core) watchNodes(ctx context.Context) error {
+// WatchNodes notes who is connected, and revokes retired nodes that have sent all, until ctx ends.
+func (s *Service) WatchNodes(ctx context.Context) error {
 	tick := time.NewTicker(seeEvery)
 	defer tick.Stop()
 	for looks := 1; ; {
 		select {
 		case <-ctx.Done():
-			c.keepSightings()
+			s.keepSightings()
 			return ctx.Err()
-		case name := <-c.leaving:
-			_, err := c.revoke(ctx, name, false)
-			c.access.Audit().Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
+		case name := <-s.leaving:
+			_, err := s.revoke(ctx, name, false)
+			s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
 				Answer: audit.Answer(err)})
 			if err != nil && ctx.Err() == nil {
-				c.log.Warn("retired node not revoked yet", slog.String("node", name), slog.Any("error", err))
+				s.cfg.Log.Warn("retired node not revoked yet", slog.String("node", name), slog.Any("error", err))
 			}
 			continue
 		case <-tick.C:
 		}
-		c.heard(rollTold{Core: c.cfg.Node, Nodes: c.bus.gate.connected()})
+		s.heard(rollTold{Core: s.name, Nodes: s.cfg.Connected()})
 		if looks++; looks%tellsSeen == 0 {
-			if _, err := c.roll(ctx, rollAsk{}, c.everybody); err != nil && ctx.Err() == nil {
-				c.log.Debug("not heard whom other core nodes saw", slog.Any("error", err))
+			if _, err := s.roll(ctx, rollAsk{}, s.everybody); err != nil && ctx.Err() == nil {
+				s.cfg.Log.Debug("not heard whom other core nodes saw", slog.Any("error", err))
 			}
-			c.keepSightings()
+			s.keepSightings()
 		}
 	}
 }
 
-func (c *Core) keepSightings() {
+func (s *Service) keepSightings() {
 	known := make(map[string]bool)
-	c.ledger.Read(func(b *trust.Ledger) {
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		for _, n := range b.Nodes() {
 			known[n.Name] = true
 		}
 	})
-	if err := c.ledger.seen.write(known); err != nil {
-		c.log.Warn("after a restart it is not known when nodes were seen last", slog.Any("error", err))
+	if err := s.cfg.Seen.Write(known); err != nil {
+		s.cfg.Log.Warn("after a restart it is not known when nodes were seen last", slog.Any("error", err))
 	}
 }
 
 // listNodes lists the nodes of the cluster; with unseen those that nobody has seen for so long,
 // and that were not revoked.
-func (c *Core) listNodes(ctx context.Context, unseen time.Duration) ([]trust.AdminNode, error) {
+func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.AdminNode, error) {
 	var nodes []trust.Node
-	c.ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
-	answers, err := c.roll(ctx, rollAsk{}, c.everybody)
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
+	answers, err := s.roll(ctx, rollAsk{}, s.everybody)
 	if err != nil {
 		return nil, err
 	}
@@ -166,7 +88,7 @@ func (c *Core) listNodes(ctx context.Context, unseen time.Duration) ([]trust.Adm
 		certified, connected := here[n.Name]
 		delete(here, n.Name)
 		list[i] = adminNode(n)
-		list[i].Seen = c.ledger.seen.last(n.Name)
+		list[i].Seen = s.cfg.Seen.Last(n.Name)
 		switch {
 		case list[i].State != "":
 		case certified:
@@ -183,7 +105,7 @@ func (c *Core) listNodes(ctx context.Context, unseen time.Duration) ([]trust.Adm
 	for _, name := range slices.Sorted(maps.Keys(here)) {
 		list = append(list, trust.AdminNode{Name: name, Role: peers.Edge, State: "plain", Seen: now})
 	}
-	c.ledger.Read(func(b *trust.Ledger) { list = append(list, b.Waiting(now)...) })
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { list = append(list, b.Waiting(now)...) })
 	if unseen > 0 {
 		list = slices.DeleteFunc(list, func(n trust.AdminNode) bool { return !n.Unseen(now.Add(-unseen)) })
 	}

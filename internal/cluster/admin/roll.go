@@ -25,19 +25,19 @@ type rollAsk struct {
 
 type rollTold struct {
 	Core  string           `json:"core"`
-	Nodes map[string]bool  `json:"nodes"`          // see [gate.connected]
-	Seen  map[string]int64 `json:"seen,omitempty"` // when others were connected last, see [sightings]
+	Nodes map[string]bool  `json:"nodes"`          // see [gate.Gate.Connected]
+	Seen  map[string]int64 `json:"seen,omitempty"` // when others were connected last, see [gate.Sightings]
 	Has   bool             `json:"has"`            // all records that were asked for
 }
 
-func (c *Core) answerRoll(data []byte) (rollTold, error) {
+func (s *Service) answerRoll(data []byte) (rollTold, error) {
 	var ask rollAsk
 	if err := json.Unmarshal(data, &ask); err != nil {
 		return rollTold{}, err
 	}
-	told := rollTold{Core: c.cfg.Node, Nodes: c.bus.gate.connected(), Seen: c.ledger.seen.all(), Has: true}
+	told := rollTold{Core: s.name, Nodes: s.cfg.Connected(), Seen: s.cfg.Seen.All(), Has: true}
 	maps.DeleteFunc(told.Seen, func(name string, _ int64) bool { _, here := told.Nodes[name]; return here })
-	c.ledger.Read(func(b *trust.Ledger) {
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		for _, name := range ask.Records {
 			told.Has = told.Has && b.Has(name)
 		}
@@ -46,18 +46,18 @@ func (c *Core) answerRoll(data []byte) (rollTold, error) {
 }
 
 // roll asks all core nodes, this one too, until enough is known or rollWait is over.
-func (c *Core) roll(ctx context.Context, ask rollAsk, enough func([]rollTold) bool) ([]rollTold, error) {
+func (s *Service) roll(ctx context.Context, ask rollAsk, enough func([]rollTold) bool) ([]rollTold, error) {
 	question, err := json.Marshal(ask)
 	if err != nil {
 		return nil, err
 	}
-	inbox := c.bus.nc.NewInbox()
-	sub, err := c.bus.nc.SubscribeSync(inbox)
+	inbox := s.cfg.Bus.Conn().NewInbox()
+	sub, err := s.cfg.Bus.Conn().SubscribeSync(inbox)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
-	if err := c.bus.nc.PublishRequest(rollSubject, inbox, question); err != nil {
+	if err := s.cfg.Bus.Conn().PublishRequest(rollSubject, inbox, question); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, rollWait)
@@ -75,18 +75,18 @@ func (c *Core) roll(ctx context.Context, ask rollAsk, enough func([]rollTold) bo
 		if err := json.Unmarshal(m.Data, &told); err != nil {
 			return answers, err
 		}
-		c.heard(told)
+		s.heard(told)
 		answers = append(answers, told)
 	}
 	return answers, nil
 }
 
 // everybody reports whether all core nodes have answered.
-func (c *Core) everybody(answers []rollTold) bool { return len(answers) >= c.cfg.Nodes() }
+func (s *Service) everybody(answers []rollTold) bool { return len(answers) >= s.cfg.Cores }
 
 // heard notes whom a core node has seen.
-func (c *Core) heard(told rollTold) {
+func (s *Service) heard(told rollTold) {
 	now := time.Now()
-	c.ledger.seen.learn(told.Seen, now)
-	c.ledger.seen.note(now, append(slices.Collect(maps.Keys(told.Nodes)), told.Core)...)
+	s.cfg.Seen.Learn(told.Seen, now)
+	s.cfg.Seen.Note(now, append(slices.Collect(maps.Keys(told.Nodes)), told.Core)...)
 }

@@ -21,10 +21,12 @@ import (
 const (
 	startTimeout    = 30 * time.Second // listeners open after the stored streams are recovered
 	shutdownTimeout = 10 * time.Second
-	apiTimeout      = 3 * time.Second // one request to JetStream
 	inspectEvery    = 30 * time.Second
 	reviveEvery     = 2 * time.Second
 )
+
+// APITimeout bounds one request to JetStream.
+const APITimeout = 3 * time.Second
 
 // ErrNotReady says that the streams cannot be used yet: the cluster has no
 // quorum, or the streams were not checked.
@@ -33,15 +35,17 @@ var ErrNotReady = errors.New("core: streams are not ready")
 // Bus is the NATS server inside a core node: the listener for edges, the routes
 // to the other core nodes, and the partition streams.
 //
-// StartBus opens it, Run prepares the streams and watches over them, Close ends
-// it; Run closes it too.
+// [New] makes it, Start opens it, Run prepares the streams and watches over them,
+// Close ends it; Run closes it too.
 type Bus struct {
-	cfg    BusConfig
+	// YieldPatience bounds each step of [Bus.HandOver]. It may be changed before Run.
+	YieldPatience time.Duration
+
+	cfg    Config
 	log    *slog.Logger
 	srv    *server.Server
 	lg     *serverLog
 	system *system
-	gate   *gate
 	nc     *nats.Conn // in-process
 	js     jetstream.JetStream
 
@@ -58,12 +62,11 @@ type Bus struct {
 	// rewindPatience is how long a stream may look shorter than a position
 	// before it counts as recreated: a new leader may still be replaying its log.
 	rewindPatience time.Duration
-	yieldPatience  time.Duration          // see [Bus.yield]
 	reported       map[StreamProblem]bool // logged already; touched by Run only
 
 	routing sync.Mutex // guards what follows
 	learned []string   // cluster addresses beside the configured ones
-	out     int        // core nodes that were revoked, when all shook hands last
+	out     int        // core nodes that had been revoked since the start, when all shook hands last
 	// compression is how routes may be compressed; empty: as at the start. See [Bus.ShakeHands].
 	compression string
 
@@ -73,44 +76,48 @@ type Bus struct {
 	lastError error            // why the streams could not be used when last looked at
 }
 
-// StartBus starts the server and connects to it inside the process. It returns
-// when the listeners are open; the streams may need a quorum that comes later
-// (see [Bus.Run] and [Bus.WaitReady]). Addresses in use and a directory that
-// cannot be used are errors that name them; nothing is left running then.
-func StartBus(ctx context.Context, cfg BusConfig) (*Bus, error) {
+// New validates the configuration and makes a bus. It opens nothing, so that those who need the bus can be made before it starts.
+func New(cfg Config) (*Bus, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	for _, addr := range []string{cfg.Listen, cfg.ClusterListen} {
-		if err := probeAddress(ctx, addr); err != nil {
-			return nil, err
-		}
-	}
-	b := newBus(cfg)
-	if err := b.startServer(ctx); err != nil {
-		return nil, errors.Join(err, b.stopServer())
-	}
-	if err := b.connect(); err != nil {
-		return nil, errors.Join(err, b.stopServer())
-	}
-	return b, nil
+	return newBus(cfg), nil
 }
 
-func newBus(cfg BusConfig) *Bus {
+// Start starts the server and connects to it inside the process. It returns
+// when the listeners are open; the streams may need a quorum that comes later
+// (see [Bus.Run] and [Bus.WaitReady]). Addresses in use and a directory that
+// cannot be used are errors that name them; nothing is left running then.
+//
+// If the bus has credentials, gate decides which clients of other processes may connect; with a nil gate none may.
+func (b *Bus) Start(ctx context.Context, gate Gate) error {
+	for _, addr := range []string{b.cfg.Listen, b.cfg.ClusterListen} {
+		if err := probeAddress(ctx, addr); err != nil {
+			return err
+		}
+	}
+	if err := b.startServer(ctx, gate); err != nil {
+		return errors.Join(err, b.Close())
+	}
+	if err := b.connect(); err != nil {
+		return errors.Join(err, b.Close())
+	}
+	return nil
+}
+
+func newBus(cfg Config) *Bus {
 	log := cfg.Log
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	sys := newSystem()
 	return &Bus{
 		cfg:            cfg,
 		log:            log,
 		lg:             newServerLog(log),
-		system:         sys,
-		gate:           newGate(sys, cfg),
+		system:         newSystem(),
 		ready:          make(chan struct{}),
 		rewindPatience: drive.RewindPatience,
-		yieldPatience:  yieldPatience,
+		YieldPatience:  yieldPatience,
 		ids:            make([]StreamID, cfg.Partitions),
 		reported:       make(map[StreamProblem]bool),
 	}
@@ -147,12 +154,12 @@ func probeAddress(ctx context.Context, addr string) error {
 	return nil
 }
 
-func (b *Bus) startServer(ctx context.Context) error {
+func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 	opts, err := b.cfg.serverOptions()
 	if err != nil {
 		return err
 	}
-	opts.CustomClientAuthentication = b.gate // kept when options are loaded again
+	opts.CustomClientAuthentication = authenticator{b, gate} // kept when options are loaded again
 	srv, err := server.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("core: nats server options: %w", err)
@@ -281,10 +288,12 @@ func (b *Bus) Err() error {
 }
 
 // Close ends the connection and the server, in at most 10 s, after handing
-// stream leadership to other nodes. It may be called more than once.
+// stream leadership to other nodes. It may be called more than once, and without Start.
 func (b *Bus) Close() error {
 	b.closeOnce.Do(func() {
-		b.nc.Close()
+		if b.nc != nil {
+			b.nc.Close()
+		}
 		b.closeErr = b.stopServer()
 	})
 	return b.closeErr
@@ -316,6 +325,20 @@ func (b *Bus) ClientURL() string {
 		return "nats://" + a.String()
 	}
 	return "nats://" + b.cfg.Listen
+}
+
+// Addr is the address of the listener for edges, or nil once the server has stopped.
+func (b *Bus) Addr() net.Addr { return b.srv.Addr() }
+
+// Conn is the node's own connection to the server, for messages with headers and questions with several answers.
+func (b *Bus) Conn() *nats.Conn { return b.nc }
+
+// Server is the NATS server itself. Tests of whole core nodes use it to look at leaders and to cause faults.
+func (b *Bus) Server() *server.Server { return b.srv }
+
+// Unavailable reports whether an error says that the bus is not ready yet, or is closed already.
+func Unavailable(err error) bool {
+	return errors.Is(err, ErrNotReady) || errors.Is(err, nats.ErrConnectionClosed)
 }
 
 // Partitions is the number of streams.
@@ -367,8 +390,8 @@ func (b *Bus) Flush(ctx context.Context) error {
 	return nil
 }
 
-// BusStats counts what went wrong without stopping anything.
-type BusStats struct {
+// Stats counts what went wrong without stopping anything.
+type Stats struct {
 	SlowConsumers  uint64 // times that a subscription of this node lost messages
 	HiddenMessages uint64 // stored messages that one replica did not show and another did
 	Clients        int    // connections, our own in-process ones included
@@ -376,8 +399,8 @@ type BusStats struct {
 }
 
 // Stats returns the present counts.
-func (b *Bus) Stats() BusStats {
-	return BusStats{
+func (b *Bus) Stats() Stats {
+	return Stats{
 		SlowConsumers:  b.slowConsumers.Load(),
 		HiddenMessages: b.hidden.Load(),
 		Clients:        b.srv.NumClients(),

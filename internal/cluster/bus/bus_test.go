@@ -17,19 +17,43 @@ import (
 // patience bounds every wait of these tests for something that must happen.
 const patience = 30 * time.Second
 
-func testConfig(dir string) BusConfig {
-	c := DefaultBusConfig()
+func testConfig(dir string) Config {
+	c := DefaultConfig()
 	c.Name, c.Cluster, c.Dir = "core-1", "test", dir
 	c.Partitions = 2
 	c.MaxStoreBytes = 256 << 20
 	return c
 }
 
+// startBus starts a bus without a gate.
+func startBus(ctx context.Context, cfg Config) (*Bus, error) {
+	b, err := New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return b, b.Start(ctx, nil)
+}
+
+// await looks again and again until something is so.
+func await(t *testing.T, what string, is func() bool) {
+	t.Helper()
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	late := time.After(time.Minute)
+	for !is() {
+		select {
+		case <-tick.C:
+		case <-late:
+			t.Fatalf("not within a minute: %s", what)
+		}
+	}
+}
+
 // runBus starts a bus and waits until its streams are ready. stop ends it and
 // returns what Run returned; it is called at the end of the test in any case.
-func runBus(t *testing.T, cfg BusConfig) (b *Bus, stop func() error) {
+func runBus(t *testing.T, cfg Config) (b *Bus, stop func() error) {
 	t.Helper()
-	b, err := StartBus(t.Context(), cfg)
+	b, err := startBus(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -298,7 +322,7 @@ func TestConsumeNoticesRecreatedStream(t *testing.T) {
 func TestConsumeReportsAHole(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig(t.TempDir())
-	b, err := StartBus(t.Context(), cfg)
+	b, err := startBus(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -347,15 +371,15 @@ func TestAddressInUse(t *testing.T) {
 
 	cfg := testConfig(t.TempDir())
 	cfg.Listen = addr
-	_, err = StartBus(t.Context(), cfg)
+	_, err = startBus(t.Context(), cfg)
 	if ae, ok := errors.AsType[*AddressError](err); !ok || ae.Addr != addr || !errors.Is(err, syscall.EADDRINUSE) {
-		t.Errorf("StartBus on a used address = %v, want %v naming %s", err, syscall.EADDRINUSE, addr)
+		t.Errorf("Start on a used address = %v, want %v naming %s", err, syscall.EADDRINUSE, addr)
 	}
 
 	// The address may be taken between our look and the server's: the server
 	// itself must then neither end the process nor stay half started.
 	b := newBus(cfg)
-	err = b.startServer(t.Context())
+	err = b.startServer(t.Context(), nil)
 	if err == nil || !strings.Contains(err.Error(), addr) {
 		t.Errorf("server on a used address = %v, want an error that names %s", err, addr)
 	}
@@ -368,7 +392,7 @@ func TestAddressInUse(t *testing.T) {
 	cluster.ClusterListen = addr
 	cluster.Peers = []string{addr, "127.0.0.1:1", "127.0.0.1:2"}
 	b = newBus(cluster)
-	err = b.startServer(t.Context())
+	err = b.startServer(t.Context(), nil)
 	if err == nil || !strings.Contains(err.Error(), addr) {
 		t.Errorf("server with a used cluster address = %v, want an error that names %s", err, addr)
 	}
@@ -389,7 +413,7 @@ func TestDriftIsRefused(t *testing.T) {
 		{"subjects", func(c *jetstream.StreamConfig) { c.Subjects = []string{"cw.op.0.>", "other"} }, "subjects"},
 		{"partitions", func(c *jetstream.StreamConfig) { c.Metadata[metaPartitions] = "8" }, "partitions"},
 	}
-	b, _ := runBus(t, func() BusConfig { c := testConfig(t.TempDir()); c.Partitions = 1; return c }())
+	b, _ := runBus(t, func() Config { c := testConfig(t.TempDir()); c.Partitions = 1; return c }())
 	for _, tc := range cases {
 		if err := b.js.DeleteStream(t.Context(), StreamName(0)); err != nil {
 			t.Fatal(err)
@@ -451,7 +475,7 @@ func TestCoreNATS(t *testing.T) {
 
 func TestValidateReportsAll(t *testing.T) {
 	t.Parallel()
-	err := BusConfig{Replicas: 2, Listen: "nowhere", Peers: []string{"x"}}.Validate()
+	err := Config{Replicas: 2, Listen: "nowhere", Peers: []string{"x"}}.Validate()
 	for _, want := range []string{"name", "directory", "replicas", "partitions", "store size", "age", "nats address",
 		"peer", "cluster address"} {
 		if err == nil || !strings.Contains(err.Error(), want) {

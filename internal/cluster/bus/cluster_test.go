@@ -115,20 +115,20 @@ func next(ctx context.Context, b *Bus, subject string, n int) int {
 }
 
 // clusterOfThree starts three buses, and waits until all are ready: one alone has no quorum.
-func clusterOfThree(t *testing.T) (configs []BusConfig, buses []*Bus, stops []func() error) {
+func clusterOfThree(t *testing.T) (configs []Config, buses []*Bus, stops []func() error) {
 	t.Helper()
 	return clusterIn(t, t.TempDir(), t.TempDir(), t.TempDir())
 }
 
-func clusterIn(t *testing.T, dirs ...string) (configs []BusConfig, buses []*Bus, stops []func() error) {
+func clusterIn(t *testing.T, dirs ...string) (configs []Config, buses []*Bus, stops []func() error) {
 	t.Helper()
 	addrs := freeAddresses(t, 3)
-	configs, buses, stops = make([]BusConfig, 3), make([]*Bus, 3), make([]func() error, 3)
+	configs, buses, stops = make([]Config, 3), make([]*Bus, 3), make([]func() error, 3)
 	for i := range 3 {
 		c := testConfig(dirs[i])
 		c.Name = fmt.Sprintf("core-%d", i+1)
 		c.Replicas, c.ClusterListen, c.Peers = 3, addrs[i], []string{addrs[(i+1)%3]} // the others tell of the rest
-		b, err := StartBus(t.Context(), c)
+		b, err := startBus(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -183,7 +183,7 @@ func TestClusterOfThree(t *testing.T) {
 	wantRun(t, got, 51, 100)
 }
 
-func leaderOf(t *testing.T, b *Bus, configs []BusConfig) int {
+func leaderOf(t *testing.T, b *Bus, configs []Config) int {
 	t.Helper()
 	st := b.Streams()
 	for i, c := range configs {

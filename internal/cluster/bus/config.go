@@ -23,11 +23,13 @@ const (
 	MaxPayloadBytes = 1 << 20
 	maxStoredBytes  = 576 << 10
 	dedupWindow     = 2 * time.Minute // an optimisation only: feed numbers make retries idempotent
-	maxPartitions   = 256
 )
 
-// BusConfig is what the embedded NATS server needs.
-type BusConfig struct {
+// MaxPartitions is the largest number of op streams.
+const MaxPartitions = 256
+
+// Config is what the embedded NATS server needs.
+type Config struct {
 	// Name of the core node, unique in the cluster. A node whose directory was
 	// wiped needs a new name: under the old one it could vote for a state that
 	// it no longer has.
@@ -57,15 +59,14 @@ type BusConfig struct {
 	// Credentials are what this node shows and whom it lets in, if the cluster has
 	// identities; nil: whoever reaches the listeners may do everything.
 	Credentials *credentials.Set
-	ledger      *ledger // with Credentials: who is out
 	// Log takes the server's messages too.
 	Log *slog.Logger
 }
 
-// DefaultBusConfig is one core node on a free loopback port. Name, Cluster and
+// DefaultConfig is one core node on a free loopback port. Name, Cluster and
 // Dir are left to the caller.
-func DefaultBusConfig() BusConfig {
-	return BusConfig{
+func DefaultConfig() Config {
+	return Config{
 		Listen:        "127.0.0.1:0",
 		Replicas:      1,
 		Partitions:    4,
@@ -75,7 +76,7 @@ func DefaultBusConfig() BusConfig {
 }
 
 // Validate reports everything that is wrong at once.
-func (c BusConfig) Validate() error {
+func (c Config) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("core: bus: "+format, args...)) }
 	if c.Name == "" || strings.ContainsAny(c.Name, " \t\r\n") {
@@ -87,8 +88,8 @@ func (c BusConfig) Validate() error {
 	if !slices.Contains([]int{1, 3, 5}, c.Replicas) {
 		bad("replicas: got %d, want 1, 3 or 5", c.Replicas)
 	}
-	if c.Partitions < 1 || c.Partitions > maxPartitions {
-		bad("partitions: got %d, want 1 to %d", c.Partitions, maxPartitions)
+	if c.Partitions < 1 || c.Partitions > MaxPartitions {
+		bad("partitions: got %d, want 1 to %d", c.Partitions, MaxPartitions)
 	}
 	if c.MaxStoreBytes < int64(max(c.Partitions, 1))*maxStoredBytes {
 		bad("store size: got %d bytes for %d partitions, want at least %d each",
@@ -104,7 +105,7 @@ func (c BusConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-func (c BusConfig) validateCluster() []error {
+func (c Config) validateCluster() []error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf("core: bus: "+format, args...)) }
 	for _, p := range c.Peers {
@@ -138,7 +139,7 @@ func (c BusConfig) validateCluster() []error {
 // routes are the known cluster addresses, this node's own included, which fills
 // the places of those that are not known: the server takes the expected size of
 // the cluster from their number, and the servers tell each other of the rest.
-func (c BusConfig) routes() []string {
+func (c Config) routes() []string {
 	r := append([]string{c.ClusterListen}, c.Peers...)
 	slices.Sort(r)
 	r = slices.Compact(r)
@@ -163,7 +164,7 @@ func splitAddress(addr string) (host string, port int, err error) {
 	return host, port, nil
 }
 
-func (c BusConfig) serverOptions() (*server.Options, error) {
+func (c Config) serverOptions() (*server.Options, error) {
 	host, port, err := splitAddress(c.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("core: nats address: %w", err)
@@ -210,7 +211,7 @@ func (c BusConfig) serverOptions() (*server.Options, error) {
 	// Servers that told each other of themselves try again for ever too.
 	o.Cluster.ConnectRetries = math.MaxInt32
 	if c.Credentials != nil {
-		o.Cluster.TLSConfig, o.Cluster.TLSTimeout = c.Credentials.AmongCores(), tlsTimeout.Seconds()
+		o.Cluster.TLSConfig, o.Cluster.TLSTimeout = c.Credentials.AmongCores(), TLSTimeout.Seconds()
 	}
 	for _, r := range c.routes() {
 		o.Routes = append(o.Routes, &url.URL{Scheme: "nats-route", Host: r})
@@ -218,17 +219,17 @@ func (c BusConfig) serverOptions() (*server.Options, error) {
 	return o, nil
 }
 
-// tlsTimeout is how long a handshake may take: a busy machine or a thin link needs more than
+// TLSTimeout is how long a handshake may take: a busy machine or a thin link needs more than
 // the 2 s of the server.
-const tlsTimeout = 10 * time.Second
+const TLSTimeout = 10 * time.Second
 
 // plainWait is how long the server waits for a handshake before it takes who connects for a
 // node without a certificate.
 const plainWait = 300 * time.Millisecond
 
-// secure has those who connect as clients speak TLS, and their certificates judged by [gate].
-func (c BusConfig) secure(o *server.Options) {
-	o.TLSConfig, o.TLSTimeout, o.TLSHandshakeFirst = c.Credentials.ForEdges(), tlsTimeout.Seconds(), true
+// secure has those who connect as clients speak TLS, and their certificates judged by the [Gate].
+func (c Config) secure(o *server.Options) {
+	o.TLSConfig, o.TLSTimeout, o.TLSHandshakeFirst = c.Credentials.ForEdges(), TLSTimeout.Seconds(), true
 	if c.Credentials.Settings.Plain {
 		o.AllowNonTLS, o.TLSHandshakeFirstFallback = true, plainWait
 	}

@@ -209,7 +209,7 @@ func hostOf(info *jetstream.ConsumerInfo) string {
 // request bounds a request to JetStream. It ends early when a leader changes or a core node goes:
 // the request may have gone to a node that will never answer.
 func (r *reader) request(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	stop := context.AfterFunc(r.bus.changes.ofStream(r.partition), cancel)
 	return ctx, func() {
 		stop()
@@ -403,7 +403,7 @@ func (r *reader) hidden(ctx context.Context, stream jetstream.Stream, seq, rest 
 
 // fromLeader gives a message that the stream's leader has.
 func (r *reader) fromLeader(ctx context.Context, stream jetstream.Stream, seq uint64) (m Msg, found bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	raw, err := stream.GetMsg(ctx, seq)
 	if errors.Is(err, jetstream.ErrMsgNotFound) {

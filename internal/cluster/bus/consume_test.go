@@ -194,7 +194,7 @@ func TestForeignClusterIsNamed(t *testing.T) {
 		c.Name, c.Cluster = fmt.Sprintf("core-%d", i+1), cluster
 		c.Replicas, c.ClusterListen, c.Peers = 3, addrs[i], addrs
 		c.Log = slog.New(h)
-		b, err := StartBus(t.Context(), c)
+		b, err := startBus(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -225,7 +225,7 @@ func TestForeignClusterIsNamed(t *testing.T) {
 func BenchmarkConsume(b *testing.B) {
 	cfg := testConfig(b.TempDir())
 	cfg.MaxStoreBytes = 8 << 30
-	bus, err := StartBus(b.Context(), cfg)
+	bus, err := startBus(b.Context(), cfg)
 	if err != nil {
 		b.Fatal(err)
 	}

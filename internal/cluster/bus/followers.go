@@ -12,7 +12,7 @@ import (
 // million times. They end after replicaSearch, since a server that is in trouble does not answer.
 const (
 	replicaTries  = 64
-	replicaSearch = 3 * apiTimeout
+	replicaSearch = 3 * APITimeout
 )
 
 // followers reads what the leader of a stream has lost from the other replicas. The zero value is not open yet.

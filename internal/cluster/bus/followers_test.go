@@ -35,7 +35,7 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 		if err := os.WriteFile(name, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		b, err := StartBus(t.Context(), configs[i])
+		b, err := startBus(t.Context(), configs[i])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -83,7 +83,7 @@ func ledBy(t *testing.T, r *reader, leader string) jetstream.Stream {
 		if c.Leader == leader {
 			return stream
 		}
-		_, err = r.bus.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+r.name, fmt.Appendf(nil, `{"placement":{"preferred":%q}}`, leader), apiTimeout)
+		_, err = r.bus.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+r.name, fmt.Appendf(nil, `{"placement":{"preferred":%q}}`, leader), APITimeout)
 	}
 	t.Fatalf("%s does not lead: %v", leader, err)
 	return nil

@@ -11,6 +11,12 @@ import (
 // raftDir is where the NATS server keeps the logs by which several core nodes agree. A single node has none.
 func raftDir(streams string) string { return filepath.Join(streams, "jetstream", "$SYS", "_js_") }
 
+// RanInCluster reports whether the streams in dir were kept together with other core nodes.
+func RanInCluster(dir string) bool {
+	_, err := os.Stat(filepath.Join(raftDir(dir), "_meta_"))
+	return err == nil
+}
+
 // dropSingleStreams deletes the streams of a node that was the only core node and is now one of several. The store has
 // their ops, and edges send again what no receipt has covered. The NATS server would delete these streams too, but only
 // after half a minute. Until then it would take one for its copy of the new stream of the same name, with messages that

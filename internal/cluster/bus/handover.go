@@ -27,13 +27,13 @@ const (
 // errTooFew says that the other core nodes cannot elect a leader without this one.
 var errTooFew = errors.New("the other core nodes that are connected are no majority")
 
-// handOver passes what this node leads to other core nodes, and then closes the connections of
+// HandOver passes what this node leads to other core nodes, and then closes the connections of
 // its edges, which go to those. It is called before a stop, while all parts of the node still run.
 //
 // The server's own shutdown steps down too, but does not stay to vote for the successor, and keeps
 // the edges until its streams are closed. Its lame duck mode waits for seconds, with the edges
 // connected and the streams stopped.
-func (b *Bus) handOver(ctx context.Context) {
+func (b *Bus) HandOver(ctx context.Context) {
 	if b.cfg.Replicas <= 1 {
 		return
 	}
@@ -44,7 +44,7 @@ func (b *Bus) handOver(ctx context.Context) {
 	if !errors.Is(err, errTooFew) {
 		err = errors.Join(err, b.yield(ctx, b.yieldStreams))
 	}
-	edges := b.gate.sendAway()
+	edges := b.sendAway()
 	switch {
 	case errors.Is(err, errTooFew):
 		b.log.Info("nothing is handed over", slog.Any("why", errTooFew))
@@ -58,7 +58,7 @@ func (b *Bus) handOver(ctx context.Context) {
 // yield calls step until that returns nil, or time is up. One call would not do: there may be
 // no successor yet, or this node may be elected again.
 func (b *Bus) yield(ctx context.Context, step func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, b.yieldPatience)
+	ctx, cancel := context.WithTimeout(ctx, b.YieldPatience)
 	defer cancel()
 	for {
 		if b.srv.NumRemotes() <= b.cfg.Replicas/2 {
@@ -89,7 +89,7 @@ func (b *Bus) yieldCluster(ctx context.Context) error {
 	case info.Meta.Leader != b.cfg.Name:
 		return nil
 	}
-	nc, err := b.connectSystem("steps down", nats.NoReconnect())
+	nc, err := b.ConnectSystem("steps down", nats.NoReconnect())
 	if err != nil {
 		return err
 	}

@@ -93,8 +93,8 @@ func (s *system) check(c server.ClientAuthentication) bool {
 	return true
 }
 
-// connectSystem connects to the system account; does tells people what for.
-func (b *Bus) connectSystem(does string, more ...nats.Option) (*nats.Conn, error) {
+// ConnectSystem connects to the system account; does tells people what for.
+func (b *Bus) ConnectSystem(does string, more ...nats.Option) (*nats.Conn, error) {
 	nc, err := nats.Connect("", append(more, nats.Name("core "+b.cfg.Name+" "+does), nats.InProcessServer(b.srv),
 		nats.UserInfo(systemUser, b.system.password), nats.Timeout(startTimeout))...)
 	if err != nil {
@@ -110,7 +110,7 @@ func (b *Bus) Remove(ctx context.Context, name string) error {
 	if b.cfg.Replicas <= 1 {
 		return fmt.Errorf("this is the only core node: %w", refusal.ErrUnsafeRemoval)
 	}
-	nc, err := b.connectSystem("removes "+name, nats.NoReconnect())
+	nc, err := b.ConnectSystem("removes "+name, nats.NoReconnect())
 	if err != nil {
 		return err
 	}

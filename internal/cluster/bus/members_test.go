@@ -44,7 +44,7 @@ func TestRemoveNode(t *testing.T) {
 		c := testConfig(t.TempDir())
 		c.Name = fmt.Sprintf("core-%d", i+1)
 		c.Replicas, c.ClusterListen, c.Peers = 3, addrs[i], []string{addrs[(i+1)%3]}
-		b, err := StartBus(t.Context(), c)
+		b, err := startBus(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -22,7 +21,6 @@ import (
 const (
 	// sizeSubject is where core nodes ask each other for a [sizeWish]. Edges have no right to it.
 	sizeSubject = "cw.cores.size"
-	resizeEvery = 2 * time.Second
 	// serverStoreBytes is the NATS server's own bound, which is never reached: the limits of the streams bound the disk
 	// space. A server that is over its bound refuses each change of a stream, also one that would bring it below.
 	serverStoreBytes = 1 << 55
@@ -38,7 +36,7 @@ type sizeWish struct {
 }
 
 // opStreamBytes is the limit of each op stream if all streams together may take total.
-func (c BusConfig) opStreamBytes(total int64) int64 {
+func (c Config) opStreamBytes(total int64) int64 {
 	share := total / int64(c.Partitions)
 	return share - share/16 // the rest is for indexes and open blocks
 }
@@ -46,35 +44,8 @@ func (c BusConfig) opStreamBytes(total int64) int64 {
 // sideStreamBytes is the limit of the stream of claims, or of trust records, which needs no more than most.
 func sideStreamBytes(most, total int64) int64 { return min(most, total/32) }
 
-// followStreamBytes brings the streams to the size that stream_bytes says, until ctx ends. The degraded mode
-// stream_bytes_pending says what keeps them from it.
-func (c *Core) followStreamBytes(ctx context.Context) error {
-	const mode = "stream_bytes_pending"
-	if c.bus.WaitReady(ctx) != nil {
-		return ctx.Err() // those who need the streams say why there are none
-	}
-	cancel, err := c.bus.answerSize(func(partition int) uint64 { return c.ingests[partition].applied.Load() })
-	if err != nil {
-		return err
-	}
-	defer cancel()
-	tick := time.NewTicker(resizeEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
-		err := c.bus.resize(ctx)
-		if ctx.Err() == nil {
-			c.node.SetDegraded(mode, err != nil, "the streams do not have the size of stream_bytes (%v) yet: %v", c.cfg.StreamBytes, err)
-		}
-	}
-}
-
-// answerSize tells each core node that asks, this one included, of this node's wish, until cancel is called.
-func (b *Bus) answerSize(applied func(partition int) uint64) (cancel func(), err error) {
+// AnswerSize tells each core node that asks, this one included, of this node's wish, until cancel is called.
+func (b *Bus) AnswerSize(applied func(partition int) uint64) (cancel func(), err error) {
 	return b.Subscribe(sizeSubject, func(_, reply string, _ []byte) {
 		wish := sizeWish{Node: b.cfg.Name, Bytes: b.cfg.MaxStoreBytes}
 		for p := range b.cfg.Partitions {
@@ -92,7 +63,7 @@ func (b *Bus) answerSize(applied func(partition int) uint64) (cancel func(), err
 
 // askSizes gives the wishes of all core nodes, or an error.
 func (b *Bus) askSizes(ctx context.Context) (wishes []sizeWish, err error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	sub, err := b.nc.SubscribeSync(b.nc.NewInbox())
 	if err != nil {
@@ -123,9 +94,9 @@ func (b *Bus) askSizes(ctx context.Context) (wishes []sizeWish, err error) {
 	return wishes, nil
 }
 
-// resize brings the streams to the smallest stream_bytes of all core nodes. It returns why they do not have this
+// Resize brings the streams to the smallest stream_bytes of all core nodes. It returns why they do not have this
 // node's value; nil if they do.
-func (b *Bus) resize(ctx context.Context) error {
+func (b *Bus) Resize(ctx context.Context) error {
 	local, err := b.localStreams()
 	if err != nil {
 		return nil // the streams are off at this node, which other degraded modes say
@@ -135,7 +106,7 @@ func (b *Bus) resize(ctx context.Context) error {
 		limits := map[string]int64{}
 		for name, limit := range b.streamLimits(total) {
 			s, ok := local[name]
-			if ok && s.Config.MaxBytes != limit && (name != trustStream || s.Config.MaxBytes < limit) { // trust records are never dropped
+			if ok && s.Config.MaxBytes != limit && (name != TrustStreamName || s.Config.MaxBytes < limit) { // trust records are never dropped
 				limits[name] = limit
 			}
 		}
@@ -162,7 +133,7 @@ func (b *Bus) resize(ctx context.Context) error {
 
 // streamLimits gives the limit of each stream by its name, if all together may take total.
 func (b *Bus) streamLimits(total int64) map[string]int64 {
-	limits := map[string]int64{claimStream: sideStreamBytes(claimBytes, total), trustStream: sideStreamBytes(trustBytes, total)}
+	limits := map[string]int64{claimStream: sideStreamBytes(claimBytes, total), TrustStreamName: sideStreamBytes(trustBytes, total)}
 	for p := range b.cfg.Partitions {
 		limits[StreamName(p)] = b.cfg.opStreamBytes(total)
 	}
@@ -171,7 +142,7 @@ func (b *Bus) streamLimits(total int64) map[string]int64 {
 
 // setLimit changes the limit of a stream, unless that would drop messages which a core store has not applied.
 func (b *Bus) setLimit(ctx context.Context, name string, limit int64, wishes []sizeWish) error {
-	ctx, cancel := context.WithTimeout(ctx, 3*apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 3*APITimeout)
 	defer cancel()
 	s, err := b.js.Stream(ctx, name)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 )
 
 // startSized starts a bus with another stream_bytes. Its store has applied each stream as far as applied says.
-func startSized(t *testing.T, cfg BusConfig, total int64, applied *atomic.Uint64) (*Bus, func() error) {
+func startSized(t *testing.T, cfg Config, total int64, applied *atomic.Uint64) (*Bus, func() error) {
 	t.Helper()
 	cfg.MaxStoreBytes = total
 	b, stop := runBus(t, cfg)
@@ -17,7 +17,7 @@ func startSized(t *testing.T, cfg BusConfig, total int64, applied *atomic.Uint64
 
 func answering(t *testing.T, b *Bus, applied *atomic.Uint64) {
 	t.Helper()
-	if _, err := b.answerSize(func(int) uint64 { return applied.Load() }); err != nil {
+	if _, err := b.AnswerSize(func(int) uint64 { return applied.Load() }); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -38,7 +38,7 @@ func sized(b *Bus, total int64) bool {
 func awaitResize(t *testing.T, b *Bus, text string) {
 	t.Helper()
 	await(t, b.cfg.Name+" resizes with the result: "+text, func() bool {
-		err := b.resize(t.Context())
+		err := b.Resize(t.Context())
 		return err == nil && text == "" || err != nil && text != "" && strings.Contains(err.Error(), text)
 	})
 }

@@ -18,6 +18,9 @@ func givenUp(text string) bool {
 	return strings.Contains(text, "critical write error") || strings.Contains(text, "will be disabled")
 }
 
+// LacksRoom reports whether the server has given streams up, and free bytes on the disk are too few to start them anew.
+func (b *Bus) LacksRoom(free uint64) bool { return b.lg.gaveUp.Load() && free < reviveBytes }
+
 // revive starts JetStream anew if it has given streams up and the disk takes writes again.
 // Edges keep what they cannot publish meanwhile.
 func (b *Bus) revive() error {

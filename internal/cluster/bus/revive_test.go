@@ -8,7 +8,7 @@ import (
 // TestReviveTriesAgain: streams that could not be started anew are not left off for good.
 func TestReviveTriesAgain(t *testing.T) {
 	t.Parallel()
-	b, err := StartBus(t.Context(), testConfig(t.TempDir()))
+	b, err := startBus(t.Context(), testConfig(t.TempDir()))
 	if err != nil {
 		t.Fatal(err)
 	}

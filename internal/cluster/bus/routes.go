@@ -2,40 +2,15 @@ package bus
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"log/slog"
 	"net/url"
 	"slices"
 
 	"github.com/nats-io/nats-server/v2/server"
-
-	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // maxRoutes bounds the addresses that the server dials for other core nodes.
 const maxRoutes = 32
-
-// findPeers has the server dial the core nodes that gossip tells of, until ctx
-// ends.
-func (c *Core) findPeers(ctx context.Context) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-c.ring.Changed():
-		}
-		var found []string
-		for _, m := range c.ring.Members() {
-			if m.Role == peers.Core && m.State != peers.Self && m.Routes != "" {
-				found = append(found, m.Routes)
-			}
-		}
-		if err := c.bus.AddRoutes(found); err != nil {
-			c.log.Warn("core nodes that were found are not dialled", slog.Any("error", err))
-		}
-	}
-}
 
 // AddRoutes has the server dial further cluster addresses. An address that
 // gossip does not name any more is kept, because dropping it would cut a connection. It
@@ -55,8 +30,8 @@ func (b *Bus) AddRoutes(addrs []string) error {
 }
 
 // ShakeHands has all connected core nodes show their certificates again if more core nodes were
-// revoked than at the last call; revoked is their number. The server has no call that ends the
-// connection of one node. But it makes all connections anew when the mode of compression
+// revoked than at the last call; revoked is their number since the start. The server has no call that
+// ends the connection of one node. But it makes all connections anew when the mode of compression
 // changes, so this switches between two modes, neither of which compresses.
 func (b *Bus) ShakeHands(revoked int) error {
 	b.routing.Lock()

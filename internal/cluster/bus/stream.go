@@ -149,13 +149,30 @@ func (b *Bus) prepare(ctx context.Context) error {
 
 // End asks a partition's leader for the number of its last message.
 func (b *Bus) End(ctx context.Context, partition int) (uint64, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	s, err := b.js.Stream(ctx, StreamName(partition))
 	if err != nil {
 		return 0, fmt.Errorf("end of stream %s: %w", StreamName(partition), err)
 	}
 	return s.CachedInfo().State.LastSeq, nil
+}
+
+// Store puts a message into the stream of its subject, with one try, and returns its number there.
+func (b *Bus) Store(ctx context.Context, subject string, data []byte) (seq uint64, err error) {
+	ack, err := b.js.Publish(ctx, subject, data, jetstream.WithRetryAttempts(0))
+	if err != nil {
+		return 0, err
+	}
+	return ack.Sequence, nil
+}
+
+// ErrorCode returns the code with which JetStream refused a request, or 0 for any other error.
+func ErrorCode(err error) int {
+	if refused, ok := errors.AsType[*jetstream.APIError](err); ok {
+		return int(refused.ErrorCode)
+	}
+	return 0
 }
 
 func (b *Bus) setLastError(err error) {
@@ -166,7 +183,7 @@ func (b *Bus) setLastError(err error) {
 
 // PeerNames asks a stream's leader for the names of the other core nodes.
 func (b *Bus) PeerNames(ctx context.Context) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	s, err := b.js.Stream(ctx, StreamName(0))
 	if err != nil {
@@ -189,7 +206,7 @@ func (b *Bus) PeerNames(ctx context.Context) ([]string, error) {
 // ensureStream makes a partition's stream, or checks and repairs its settings.
 // All nodes do it at the same time; the outcome is the same.
 func (b *Bus) ensureStream(ctx context.Context, partition int) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
 	defer cancel()
 	want := b.streamConfig(partition)
 	s, err := b.js.Stream(ctx, want.Name)
@@ -205,7 +222,7 @@ func (b *Bus) ensureStream(ctx context.Context, partition int) error {
 	if fields := fatalDrift(info.Config, want); len(fields) > 0 {
 		return &DriftError{Stream: want.Name, Fields: fields}
 	}
-	want.MaxBytes = info.Config.MaxBytes // the core nodes change that together, see [Bus.resize]
+	want.MaxBytes = info.Config.MaxBytes // the core nodes change that together, see [Bus.Resize]
 	if fields := repairableDrift(info.Config, want); len(fields) > 0 {
 		if _, err := b.js.UpdateStream(ctx, want); err != nil {
 			return fmt.Errorf("stream %s: repair %v: %w", want.Name, fields, err)

@@ -32,24 +32,32 @@ const (
 	// cluster may hear of the stop after them, and put their new consumers on that node.
 	goneAgain = 250 * time.Millisecond
 	// watchBacklog is how many events may wait. What is lost beyond it is made up for by timeouts.
-	watchBacklog = 4 * maxPartitions
+	watchBacklog = 4 * MaxPartitions
 )
 
-// watch follows elections and which core nodes are reached, and tells those who would
-// otherwise wait for a timeout: the readers of the streams, and both halves of sync.
+// A Watcher is told of changes among the core nodes, always from the goroutine of [Bus.Watch].
+type Watcher interface {
+	// Elected says that a partition's stream has a new leader, which a frame from this node would reach.
+	Elected(ctx context.Context, partition int)
+	// Reach says whether this node is cut off from most core nodes. It is called after each event and each ping, also
+	// when nothing has changed.
+	Reach(ctx context.Context, cutOff bool)
+}
+
+// watch is the state of [Bus.Watch].
 type watch struct {
-	core    *Core
+	bus     *Bus
+	watcher Watcher
 	reach   *drive.Reach
-	cutOff  bool
-	leave   bool             // the edges were told to look for another core node
 	elected map[int]bool     // partitions whose new leader was not told of yet
 	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
 }
 
-// watchCores runs a [watch] until ctx ends.
-func (c *Core) watchCores(ctx context.Context) error {
+// Watch follows elections and which core nodes are reached, until ctx ends. It tells those who would
+// otherwise wait for a timeout: the readers of the streams, and watcher.
+func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 	events := make(chan *nats.Msg, watchBacklog) // closed by nobody
-	nc, inbox, err := c.bus.hearSystem(events)
+	nc, inbox, err := b.hearSystem(events)
 	if err != nil {
 		if ctx.Err() != nil { // the server has stopped
 			return ctx.Err()
@@ -57,7 +65,7 @@ func (c *Core) watchCores(ctx context.Context) error {
 		return err
 	}
 	defer nc.Close()
-	w := &watch{core: c, reach: drive.NewReach(c.cfg.Nodes()), elected: make(map[int]bool)}
+	w := &watch{bus: b, watcher: watcher, reach: drive.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
 	ping := time.NewTicker(drive.ReachEvery)
 	defer ping.Stop()
 	for {
@@ -70,20 +78,20 @@ func (c *Core) watchCores(ctx context.Context) error {
 			w.tellElected(ctx)
 		case <-ping.C:
 			for _, node := range w.reach.Ping() {
-				c.bus.changes.nodeGone(node)
+				b.changes.nodeGone(node)
 			}
 			if err := nc.PublishRequest(pingSubject, inbox, nil); err != nil {
-				c.log.Debug("core nodes not pinged", slog.Any("error", err))
+				b.log.Debug("core nodes not pinged", slog.Any("error", err))
 			}
 		}
-		w.tellCutOff(ctx)
+		watcher.Reach(ctx, w.reach.CutOff())
 	}
 }
 
 // hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
 func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
 	// The server closes the connection whenever it loads its options again.
-	nc, err = b.connectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(minRetryWait),
+	nc, err = b.ConnectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(minRetryWait),
 		nats.ReconnectJitter(0, 0), nats.IgnoreAuthErrorAbort(), nats.IgnoreDiscoveredServers(),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
 			b.log.Debug("watch over the core nodes", slog.Any("error", err))
@@ -102,12 +110,12 @@ func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, er
 }
 
 func (w *watch) hear(m *nats.Msg, inbox string) {
-	changes := &w.core.bus.changes
+	changes := &w.bus.changes
 	switch m.Sub.Subject {
 	case server.JSAdvisoryDomainLeaderElected: // that leader makes the consumers
 		changes.allStreams()
 	case electedSubjects:
-		for p := range w.core.cfg.Partitions {
+		for p := range w.bus.cfg.Partitions {
 			if strings.HasSuffix(m.Subject, "."+StreamName(p)) {
 				w.elected[p] = true
 				w.lookSoon()
@@ -129,10 +137,10 @@ func (w *watch) hear(m *nats.Msg, inbox string) {
 func (w *watch) sender(m *nats.Msg) (node string, ok bool) {
 	var from server.ServerID
 	if err := json.Unmarshal(m.Data, &from); err != nil {
-		w.core.log.Debug("message of a nats server dropped", slog.String("subject", m.Subject), slog.Any("error", err))
+		w.bus.log.Debug("message of a nats server dropped", slog.String("subject", m.Subject), slog.Any("error", err))
 		return "", false
 	}
-	return from.Name, from.Name != w.core.cfg.Node
+	return from.Name, from.Name != w.bus.cfg.Name
 }
 
 func (w *watch) lookSoon() {
@@ -143,37 +151,21 @@ func (w *watch) lookSoon() {
 
 // tellElected tells of the new leaders that a frame from this node would reach.
 func (w *watch) tellElected(ctx context.Context) {
-	c := w.core
 	w.look = nil
 	for p := range w.elected {
-		if !c.bus.takesFrames(p) {
+		if !w.bus.takesFrames(p) {
 			w.lookSoon()
 			continue
 		}
 		delete(w.elected, p)
-		c.bus.changes.stream(p)
-		in := protocol.Elected{Partition: p, Partitions: c.cfg.Partitions}
-		c.delivery.input(ctx, in)
-		c.sync.Input(ctx, in)
+		w.bus.changes.stream(p)
+		w.watcher.Elected(ctx, p)
 	}
 }
 
 // takesFrames reports whether this server knows of a leader that listens for the frames of a partition.
 func (b *Bus) takesFrames(partition int) bool {
 	return b.srv.GlobalAccount().SubscriptionInterest(protocol.PackedSubject(partition))
-}
-
-// tellCutOff has the edges look for another core node while this one reaches no majority, or has a full disk.
-func (w *watch) tellCutOff(ctx context.Context) {
-	if w.reach.CutOff() != w.cutOff {
-		w.cutOff = !w.cutOff
-		w.core.cutOff.Store(w.cutOff)
-		w.core.log.Info("reach of the other core nodes has changed", slog.Bool("majority", !w.cutOff))
-	}
-	if leave := w.cutOff || w.core.diskFull(); leave != w.leave {
-		w.leave = leave
-		w.core.delivery.input(ctx, protocol.CutOff{Is: leave})
-	}
 }
 
 // changes ends waits that a change among the core nodes has made pointless. The zero value is ready.

@@ -1,3 +1,11 @@
+// Package ledger keeps a core node's trust records equal to those of the other core nodes.
+//
+// A record is a signed fact, such as "this edge has joined" or "this certificate is revoked"; package trust says what records
+// mean. The cluster's records are in a stream of the bus. Each core node also keeps a copy on its disk, so that it knows who
+// is revoked while there is no quorum, and so that a lost stream can be made again.
+//
+// There are three ways to make a record. [Ledger.Note] has it count at this node at once, and [Ledger.Announce] also tries to
+// tell the other core nodes at once. [Ledger.Write] needs a quorum, and is for records of which only the first one counts.
 package ledger
 
 import (
@@ -5,7 +13,6 @@ import (
 	"crypto/rand"
 	"crypto/x509"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -13,43 +20,53 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/nats-io/nats.go/jetstream"
-
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// The trust stream holds the records of the cluster's nodes, one message a record. Each core
-// node keeps a copy, from which a lost stream is made again.
 const (
-	trustStream  = "CW_TRUST"
-	trustSubject = "cw.trust."
-	trustBytes   = 64 << 20               // at most; of a small store a thirty-second part
 	tellEvery    = 5 * time.Second        // between looks for records that the stream lacks
 	readAgain    = 250 * time.Millisecond // until the stream was read once
 	storedWithin = 100 * time.Millisecond
 )
 
-// ledger keeps the records of this node and those of the stream equal.
-type ledger struct {
-	*credentials.Records
-	bus     *Bus
-	own     *credentials.Set
-	log     *slog.Logger
-	seen    *sightings
-	changed func()        // a record is new
-	there   chan struct{} // closed when the stream is there
-	once    sync.Once     // closes there
-	stream  StreamID      // that was read last; owned by Run, as is next
-	next    uint64        // number in the stream
-	read    atomic.Bool   // the stream was read to its end once
-	due     chan struct{} // has a value when Run has something to do; closed by nobody
-	// introduce writes the record of this node, unless that counts already.
-	introduce func() error
-	warned    map[string]bool // edges whose records were refused; owned by [Core.passOn]
+// Bus has the trust stream, and the connections to the other core nodes; see [bus.Bus].
+type Bus interface {
+	WaitReady(ctx context.Context) error
+	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
+	EnsureTrustStream(ctx context.Context) (bus.TrustStream, error)
+	PutTrustRecord(ctx context.Context, name string, data []byte) (first bool, err error)
+	TrustRecord(ctx context.Context, name string) ([]byte, error)
+	ShakeHands(revoked int) error
+}
 
-	recording sync.Mutex // held by recordStrangers
+// Config is what a [Ledger] needs.
+type Config struct {
+	Data      string // directory of the node
+	Own       *credentials.Set
+	Bus       Bus             // may start after [Open]
+	Cores     int             // number of core nodes
+	Addresses func() []string // where edges reach this node
+	Changed   func()          // is called when a record is new
+	Log       *slog.Logger
+}
+
+// Ledger keeps the records of this node and those of the stream equal.
+type Ledger struct {
+	cfg            Config
+	records        *credentials.Records
+	revokedAtStart int             // core nodes; those never get a connection
+	there          chan struct{}   // closed when the stream is there
+	once           sync.Once       // closes there
+	stream         bus.StreamID    // that was read last; owned by Run, as is next
+	next           uint64          // number in the stream
+	read           atomic.Bool     // the stream was read to its end once
+	due            chan struct{}   // has a value when Run has something to do; closed by nobody
+	warned         map[string]bool // edges whose records were refused; owned by the caller of [Ledger.TakeBack]
+
+	recording sync.Mutex // held by RecordStrangers
 
 	mu     sync.Mutex      // guards what follows
 	stored map[string]bool // records that the stream has
@@ -57,39 +74,45 @@ type ledger struct {
 	strangers map[string][]*x509.Certificate
 }
 
-// openLedger reads the records that the node keeps.
-func openLedger(data string, own *credentials.Set, log *slog.Logger) (*ledger, error) {
-	l := &ledger{own: own, log: log, seen: openSightings(data, log), stored: make(map[string]bool), changed: func() {}, there: make(chan struct{}),
-		due: make(chan struct{}, 1), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
-	var err error
-	l.Records, err = own.OpenRecords(data, func(err error) {
-		log.Warn("record of a node not read; the other core nodes have it", slog.Any("error", err))
+// Open reads the records that the node keeps. It writes nothing and does not use the bus.
+func Open(cfg Config) (*Ledger, error) {
+	records, err := cfg.Own.OpenRecords(cfg.Data, func(err error) {
+		cfg.Log.Warn("record of a node not read; the other core nodes have it", slog.Any("error", err))
 	})
-	return l, err
+	if err != nil {
+		return nil, err
+	}
+	l := &Ledger{cfg: cfg, records: records, stored: make(map[string]bool), there: make(chan struct{}),
+		due: make(chan struct{}, 1), warned: make(map[string]bool), strangers: make(map[string][]*x509.Certificate)}
+	l.revokedAtStart = l.revokedCores()
+	return l, nil
 }
 
+// Read calls read with the records that this node has. The function must not keep its argument.
+func (l *Ledger) Read(read func(*trust.Ledger)) { l.records.Read(read) }
+
 // take adds a record to what this node knows.
-func (l *ledger) take(r trust.Record, stored bool) error {
-	added, err := l.Add(r)
+func (l *Ledger) take(r trust.Record, stored bool) error {
+	added, err := l.records.Add(r)
 	if stored && err == nil {
 		l.mu.Lock()
 		l.stored[r.Name] = true
 		l.mu.Unlock()
 	}
 	if added > 0 {
-		l.changed()
+		l.cfg.Changed()
 	}
 	return err
 }
 
-// inForce reports whether a node's certificate counts.
-func (l *ledger) inForce(who trust.Identity, chain []*x509.Certificate) (err error) {
+// InForce reports whether a node's certificate counts.
+func (l *Ledger) InForce(who trust.Identity, chain []*x509.Certificate) (err error) {
 	l.Read(func(b *trust.Ledger) { err = b.Shown(who, chain, true) })
 	return err
 }
 
 // revokedCores counts the core nodes that were revoked.
-func (l *ledger) revokedCores() (n int) {
+func (l *Ledger) revokedCores() (n int) {
 	l.Read(func(b *trust.Ledger) {
 		for _, node := range b.Nodes() {
 			if node.Role == peers.Core && node.Revoked {
@@ -100,15 +123,15 @@ func (l *ledger) revokedCores() (n int) {
 	return n
 }
 
-// secured reports whether nodes without certificates are out.
-func (l *ledger) secured() (yes bool) {
+// Secured reports whether nodes without certificates are out.
+func (l *Ledger) Secured() (yes bool) {
 	l.Read(func(b *trust.Ledger) { yes = b.Has(trust.SecuredRecord) })
 	return yes
 }
 
 // Run keeps the copy and the stream equal until ctx ends.
-func (l *ledger) Run(ctx context.Context) error {
-	stop, err := l.bus.Subscribe(trustSubject+">", func(_, _ string, data []byte) {
+func (l *Ledger) Run(ctx context.Context) error {
+	stop, err := l.cfg.Bus.Subscribe(bus.TrustSubject+">", func(_, _ string, data []byte) {
 		l.hear(data)
 		l.wake()
 	})
@@ -116,18 +139,18 @@ func (l *ledger) Run(ctx context.Context) error {
 		return err
 	}
 	defer stop()
-	if err := l.bus.WaitReady(ctx); err != nil {
+	if err := l.cfg.Bus.WaitReady(ctx); err != nil {
 		return err
 	}
 	tick := time.NewTicker(tellEvery)
 	defer tick.Stop()
 	for {
 		if err := l.catchUp(ctx); err != nil && ctx.Err() == nil {
-			l.log.Debug("records of nodes not read", slog.Any("error", err)) // until there is a quorum
+			l.cfg.Log.Debug("records of nodes not read", slog.Any("error", err)) // until there is a quorum
 		}
 		// Not at once: others hear of it on the connections that this ends.
-		if err := l.bus.ShakeHands(l.revokedCores()); err != nil {
-			l.log.Warn("core nodes that were revoked stay connected", slog.Any("error", err))
+		if err := l.cfg.Bus.ShakeHands(l.revokedCores() - l.revokedAtStart); err != nil {
+			l.cfg.Log.Warn("core nodes that were revoked stay connected", slog.Any("error", err))
 		}
 		var soon <-chan time.Time
 		if !l.read.Load() {
@@ -148,7 +171,7 @@ func (l *ledger) Run(ctx context.Context) error {
 }
 
 // wake has Run compare the copy and the stream soon. It does not wait.
-func (l *ledger) wake() {
+func (l *Ledger) wake() {
 	select {
 	case l.due <- struct{}{}:
 	default:
@@ -157,51 +180,46 @@ func (l *ledger) wake() {
 
 // hear takes a record before the stream has it: who is out is cut at once. Whether a place of
 // an invitation was still free is decided by the stream.
-func (l *ledger) hear(data []byte) {
+func (l *Ledger) hear(data []byte) {
 	var r trust.Record
 	err := json.Unmarshal(data, &r)
 	if err == nil && !r.Contested() {
 		err = l.take(r, false)
 	}
 	if err != nil {
-		l.log.Warn("record of a node refused", slog.Any("error", err))
+		l.cfg.Log.Warn("record of a node refused", slog.Any("error", err))
 	}
 }
 
 // catchUp reads what is new in the stream, and writes what it lacks.
-func (l *ledger) catchUp(ctx context.Context) error {
-	s, err := l.ensure(ctx)
+func (l *Ledger) catchUp(ctx context.Context) error {
+	s, err := l.cfg.Bus.EnsureTrustStream(ctx)
 	if err != nil {
 		return err
 	}
-	info := s.CachedInfo()
-	if id := streamID(info.Created); id != l.stream { // it was lost
-		l.stream, l.next = id, 1
+	l.once.Do(func() { close(l.there) })
+	if s.ID != l.stream { // it was lost
+		l.stream, l.next = s.ID, 1
 		l.mu.Lock()
 		clear(l.stored)
 		l.mu.Unlock()
 	}
-	for ; l.next <= info.State.LastSeq; l.next++ {
+	for ; l.next <= s.Last; l.next++ {
 		if err := l.readAt(ctx, s, l.next); err != nil {
 			return err
 		}
 	}
 	l.read.Store(true)
-	if err := l.introduce(); err != nil {
-		l.log.Warn("record of this node not written", slog.Any("error", err))
+	if err := l.Introduce(); err != nil {
+		l.cfg.Log.Warn("record of this node not written", slog.Any("error", err))
 	}
-	l.recordStrangers()
+	l.RecordStrangers()
 	return l.tell(ctx)
 }
 
-func (l *ledger) readAt(ctx context.Context, s jetstream.Stream, seq uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	m, err := s.GetMsg(ctx, seq)
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return nil
-	}
-	if err != nil {
+func (l *Ledger) readAt(ctx context.Context, s bus.TrustStream, seq uint64) error {
+	m, found, err := s.Read(ctx, seq)
+	if !found {
 		return err
 	}
 	var r trust.Record
@@ -209,33 +227,14 @@ func (l *ledger) readAt(ctx context.Context, s jetstream.Stream, seq uint64) err
 		err = l.take(r, true)
 	}
 	if err != nil {
-		l.log.Warn("record of a node refused", slog.String("subject", m.Subject), slog.Any("error", err))
+		l.cfg.Log.Warn("record of a node refused", slog.String("subject", m.Subject), slog.Any("error", err))
 	}
 	return nil
 }
 
-// ensure makes the stream.
-func (l *ledger) ensure(ctx context.Context) (jetstream.Stream, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	s, err := l.bus.js.Stream(ctx, trustStream)
-	if errors.Is(err, jetstream.ErrStreamNotFound) {
-		s, err = l.bus.js.CreateStream(ctx, jetstream.StreamConfig{
-			Name: trustStream, Subjects: []string{trustSubject + ">"}, MaxMsgs: -1, MaxMsgSize: 64 << 10,
-			MaxBytes: sideStreamBytes(trustBytes, l.bus.cfg.MaxStoreBytes), Discard: jetstream.DiscardNew,
-			Storage: jetstream.FileStorage, Replicas: l.bus.cfg.Replicas, Compression: jetstream.NoCompression,
-		})
-	}
-	if err != nil {
-		return nil, fmt.Errorf("stream %s: %w", trustStream, err)
-	}
-	l.once.Do(func() { close(l.there) })
-	return s, nil
-}
-
 // tell writes into the stream what it lacks: it was lost, or had no leader when the record
 // was made.
-func (l *ledger) tell(ctx context.Context) error {
+func (l *Ledger) tell(ctx context.Context) error {
 	for _, r := range l.unstored() {
 		if _, err := l.store(ctx, r); err != nil {
 			return err
@@ -245,56 +244,55 @@ func (l *ledger) tell(ctx context.Context) error {
 }
 
 // unstored lists the records that the stream is not known to have.
-func (l *ledger) unstored() (missing []trust.Record) {
+func (l *Ledger) unstored() (missing []trust.Record) {
 	l.Read(func(b *trust.Ledger) { missing = b.Records() })
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.DeleteFunc(missing, func(r trust.Record) bool { return l.stored[r.Name] })
 }
 
-// Unsent implements [authn.TrustExchange].
-func (l *ledger) Unsent() (records int, comparing bool) { return len(l.unstored()), !l.read.Load() }
+// Unsent returns how many records the stream is not known to have, and whether the stream has yet to be read.
+func (l *Ledger) Unsent() (records int, comparing bool) { return len(l.unstored()), !l.read.Load() }
 
-// Lacks implements [authn.TrustExchange]. A node that has not read the stream may not know who was revoked.
-func (l *ledger) Lacks() string {
-	if l.bus.cfg.Replicas <= 1 || l.read.Load() {
+// Lacks says what this node has yet to get from the other core nodes; it is empty if that is nothing. A node that has not
+// read the stream may not know who was revoked.
+func (l *Ledger) Lacks() string {
+	if l.cfg.Cores <= 1 || l.read.Load() {
 		return ""
 	}
 	return "the records of the other core nodes are not read yet"
 }
 
-// Refill implements [authn.TrustExchange].
-func (l *ledger) Refill() { l.wake() }
+// Refill has the records compared with the stream again, in the background.
+func (l *Ledger) Refill() { l.wake() }
 
 // store puts a record into the stream, and reports whether it is the first of its name.
-func (l *ledger) store(ctx context.Context, r trust.Record) (bool, error) {
+func (l *Ledger) store(ctx context.Context, r trust.Record) (bool, error) {
 	data, err := json.Marshal(r)
 	if err != nil {
 		return false, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	return l.bus.take(ctx, trustSubject+r.Name, data, 0)
+	return l.cfg.Bus.PutTrustRecord(ctx, r.Name, data)
 }
 
 // sign makes a record of this node.
-func (l *ledger) sign(name string, body any) (trust.Record, error) {
+func (l *Ledger) sign(name string, body any) (trust.Record, error) {
 	data, err := json.Marshal(body)
 	if err != nil {
 		return trust.Record{}, fmt.Errorf("record %s: %w", name, err)
 	}
-	return trust.Sign(rand.Reader, l.own.Issuer, name, data)
+	return trust.Sign(rand.Reader, l.cfg.Own.Issuer, name, data)
 }
 
-// write makes a record that all core nodes are to have, and reports whether it is the first of
+// Write makes a record that all core nodes are to have, and reports whether it is the first of
 // its name. If it is not, the first one is read.
-func (l *ledger) write(ctx context.Context, name string, body any) (first bool, err error) {
-	wait, cancel := context.WithTimeout(ctx, apiTimeout)
+func (l *Ledger) Write(ctx context.Context, name string, body any) (first bool, err error) {
+	wait, cancel := context.WithTimeout(ctx, bus.APITimeout)
 	defer cancel()
 	select {
 	case <-l.there:
 	case <-wait.Done():
-		return false, ErrNotReady
+		return false, bus.ErrNotReady
 	}
 	r, err := l.sign(name, body)
 	if err != nil {
@@ -305,24 +303,18 @@ func (l *ledger) write(ctx context.Context, name string, body any) (first bool, 
 	} else if err != nil {
 		return false, err
 	}
-	ctx, cancel = context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	s, err := l.bus.js.Stream(ctx, trustStream)
+	data, err := l.cfg.Bus.TrustRecord(ctx, name)
 	if err != nil {
 		return false, err
 	}
-	m, err := s.GetLastMsgForSubject(ctx, trustSubject+name)
-	if err != nil {
-		return false, err
-	}
-	if err := json.Unmarshal(m.Data, &r); err != nil {
+	if err := json.Unmarshal(data, &r); err != nil {
 		return false, err
 	}
 	return false, l.take(r, true)
 }
 
-// note makes a record that counts at once at this node; the others are told by Run.
-func (l *ledger) note(name string, body any) (trust.Record, error) {
+// Note makes a record that counts at once at this node; the others are told by Run.
+func (l *Ledger) Note(name string, body any) (trust.Record, error) {
 	r, err := l.sign(name, body)
 	if err == nil {
 		err = l.take(r, false)
@@ -330,14 +322,38 @@ func (l *ledger) note(name string, body any) (trust.Record, error) {
 	return r, err
 }
 
-// announce is note for what the other core nodes are to hear at once, if there is a quorum.
-func (l *ledger) announce(ctx context.Context, name string, body any) error {
-	r, err := l.note(name, body)
+// Announce is Note for what the other core nodes are to hear at once, if there is a quorum.
+func (l *Ledger) Announce(ctx context.Context, name string, body any) error {
+	r, err := l.Note(name, body)
 	if err != nil {
 		return err
 	}
 	if _, err := l.store(ctx, r); err != nil {
-		l.log.Warn("other core nodes are told later", slog.String("record", name), slog.Any("error", err))
+		l.cfg.Log.Warn("other core nodes are told later", slog.String("record", name), slog.Any("error", err))
 	}
 	return nil
+}
+
+// Introduce tells the other core nodes of this one: its issuer, and where edges reach it. It writes no record if they know that.
+func (l *Ledger) Introduce() error {
+	own := l.cfg.Own
+	me := trust.Coring{Issuer: own.Issuer.Certificate.Raw, Node: own.Chain[0].Raw, Cores: l.cfg.Addresses()}
+	known := false
+	l.Read(func(b *trust.Ledger) { known, me.Turn = b.Introduced(own.Who.Name, me), b.Turn(own.Who.Name) })
+	if known {
+		return nil
+	}
+	_, err := l.Note(trust.CoreRecord(own.Who.Name, me), me)
+	return err
+}
+
+// RevokedNodes reports for each node whether it was taken out of the cluster.
+func (l *Ledger) RevokedNodes() map[string]bool {
+	out := make(map[string]bool)
+	l.Read(func(b *trust.Ledger) {
+		for _, n := range b.Nodes() {
+			out[n.Name] = n.Revoked
+		}
+	})
+	return out
 }

@@ -7,13 +7,12 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
-// quotas bound what each edge sends up.
-type quotas struct {
+// Quotas bound what each edge sends up.
+type Quotas struct {
 	rate  float64 // messages a second; 0: no limit
 	bytes int     // a second; likewise
 
@@ -22,12 +21,13 @@ type quotas struct {
 	late uint64
 }
 
-func newQuotas(c admission.LimitsConfig) *quotas {
-	return &quotas{rate: c.EdgeRate, bytes: int(c.EdgeBytes), of: make(map[string]*intake.Flow)}
+// NewQuotas allows each edge rate messages and so many bytes a second; 0 is no limit.
+func NewQuotas(rate float64, bytes int) *Quotas {
+	return &Quotas{rate: rate, bytes: bytes, of: make(map[string]*intake.Flow)}
 }
 
-// refused is how many messages had to wait.
-func (q *quotas) refused() uint64 {
+// Refused is how many messages had to wait.
+func (q *Quotas) Refused() uint64 {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.late
@@ -35,7 +35,7 @@ func (q *quotas) refused() uint64 {
 
 // take returns [trust.ErrQuota] for a frame or a signal that has to wait. Other messages are few, and
 // an edge cannot do without their answers.
-func (q *quotas) take(now time.Time, name string, m trust.Message) error {
+func (q *Quotas) take(now time.Time, name string, m trust.Message) error {
 	begins := func(prefix string) bool { return strings.HasPrefix(m.Subject, prefix) }
 	if q.rate == 0 && q.bytes == 0 || !begins("cw.op.") && !begins("cw.pack.") && !begins("cw.sig.") {
 		return nil

@@ -1,3 +1,6 @@
+// Package reports keeps, at a core node, what each edge has last told of itself: its backlog, its free space, its degraded modes.
+// The status of a core node lists the edges from these reports. They are also written to the store, so that an edge that is gone
+// stays known after a restart.
 package reports
 
 import (
@@ -9,8 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/auth/trust"
-	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -23,10 +24,32 @@ const (
 	keepReportEvery = time.Minute // between looks at what is to be written down
 )
 
-// reports has what each edge told of itself last. An edge that is gone so stays known.
-type reports struct {
-	node *node.Node
-	log  *slog.Logger
+// Store is where reports are written down.
+type Store interface {
+	View(func(session.Reader) error) error
+	Update(context.Context, func(session.Tx) error) error
+}
+
+// Bus carries the reports to all core nodes.
+type Bus interface {
+	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
+	Publish(subject string, data []byte) error
+}
+
+// Config is what [Reports] needs.
+type Config struct {
+	Node     string // name of this core node
+	Store    Store
+	Bus      Bus
+	Attached func() map[string]bool // the edges that are attached to this node
+	Revoked  func() map[string]bool // the edges whose reports are to be forgotten
+	Dropped  func()                 // counts a message that is no report
+	Log      *slog.Logger
+}
+
+// Reports has what each edge told of itself last.
+type Reports struct {
+	cfg Config
 
 	mu    sync.Mutex // guards what follows
 	heard map[string]drive.Heard
@@ -34,10 +57,11 @@ type reports struct {
 	news  map[string]bool             // edges whose report is not written down
 }
 
-func openReports(n *node.Node, log *slog.Logger) (*reports, error) {
-	r := &reports{node: n, log: log, heard: make(map[string]drive.Heard), past: make(map[string]service.EdgePast),
+// Open reads the reports that were written down.
+func Open(cfg Config) (*Reports, error) {
+	r := &Reports{cfg: cfg, heard: make(map[string]drive.Heard), past: make(map[string]service.EdgePast),
 		news: make(map[string]bool)}
-	return r, n.View(func(v session.Reader) error {
+	return r, cfg.Store.View(func(v session.Reader) error {
 		list, err := drive.ReportsKept(v)
 		for _, h := range list {
 			r.heard[h.Node] = h
@@ -47,12 +71,12 @@ func openReports(n *node.Node, log *slog.Logger) (*reports, error) {
 }
 
 // take notes a report; data is an encoded [protocol.NodeReport].
-func (r *reports) take(subject, _ string, data []byte) {
+func (r *Reports) take(subject, _ string, data []byte) {
 	m, err := protocol.DecodeMessage(data)
 	report, ok := m.(protocol.NodeReport)
 	if err != nil || !ok {
-		r.node.MessageDropped()
-		r.log.Warn("report dropped", slog.String("subject", subject), slog.Any("error", err))
+		r.cfg.Dropped()
+		r.cfg.Log.Warn("report dropped", slog.String("subject", subject), slog.Any("error", err))
 		return
 	}
 	r.mu.Lock()
@@ -64,11 +88,11 @@ func (r *reports) take(subject, _ string, data []byte) {
 }
 
 // left notes that an edge was lost by a core node; data is as at [protocol.LeftSubject].
-func (r *reports) left(_, _ string, data []byte) {
+func (r *Reports) left(_, _ string, data []byte) {
 	m, err := protocol.DecodeMessage(data)
 	gone, ok := m.(protocol.NodeReport)
 	if err != nil || !ok {
-		r.node.MessageDropped()
+		r.cfg.Dropped()
 		return
 	}
 	r.mu.Lock()
@@ -80,7 +104,7 @@ func (r *reports) left(_, _ string, data []byte) {
 }
 
 // note adds to the past how the edges are.
-func (r *reports) note(edges []service.EdgeStatus, now time.Time) {
+func (r *Reports) note(edges []service.EdgeStatus, now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, e := range edges {
@@ -100,7 +124,7 @@ func (r *reports) note(edges []service.EdgeStatus, now time.Time) {
 func lastOf(list []uint64) []uint64 { return list[max(len(list)-maxPast, 0):] }
 
 // keep writes down what is new, and forgets edges that are gone for good.
-func (r *reports) keep(ctx context.Context, gone func(node string) bool) error {
+func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	r.mu.Lock()
 	var list []drive.Heard
 	for name := range r.news {
@@ -121,7 +145,7 @@ func (r *reports) keep(ctx context.Context, gone func(node string) bool) error {
 	if len(list)+len(over) == 0 {
 		return nil
 	}
-	err := r.node.Update(ctx, func(tx session.Tx) error {
+	err := r.cfg.Store.Update(ctx, func(tx session.Tx) error {
 		if err := drive.KeepReports(tx, list); err != nil {
 			return err
 		}
@@ -137,8 +161,9 @@ func (r *reports) keep(ctx context.Context, gone func(node string) bool) error {
 	return err
 }
 
-// status lists the edges by name; those that are attached here are heard all the time.
-func (r *reports) status(self string, attached map[string]bool, now time.Time) []service.EdgeStatus {
+// Edges lists the edges by name; those that are attached here are heard all the time.
+func (r *Reports) Edges() []service.EdgeStatus {
+	self, attached, now := r.cfg.Node, r.cfg.Attached(), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	list := make([]service.EdgeStatus, 0, len(r.heard))
@@ -167,14 +192,14 @@ func (r *reports) status(self string, attached map[string]bool, now time.Time) [
 
 func moment(millis uint64) time.Time { return time.UnixMilli(int64(millis)).UTC() }
 
-// hearEdges takes the reports of all edges until ctx ends.
-func (c *Core) hearEdges(ctx context.Context) error {
-	cancel, err := c.bus.Subscribe(protocol.ReportSubjects, c.reports.take)
+// Run takes the reports of all edges until ctx ends.
+func (r *Reports) Run(ctx context.Context) error {
+	cancel, err := r.cfg.Bus.Subscribe(protocol.ReportSubjects, r.take)
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w", protocol.ReportSubjects, err)
 	}
 	defer cancel()
-	unhear, err := c.bus.Subscribe(protocol.LeftSubject, c.reports.left)
+	unhear, err := r.cfg.Bus.Subscribe(protocol.LeftSubject, r.left)
 	if err != nil {
 		return fmt.Errorf("listen on %s: %w", protocol.LeftSubject, err)
 	}
@@ -188,10 +213,10 @@ func (c *Core) hearEdges(ctx context.Context) error {
 			last = true
 		case <-tick.C:
 		}
-		c.reports.note(c.edges(), time.Now())
-		revoked := c.revokedNodes()
-		if err := c.reports.keep(context.WithoutCancel(ctx), func(name string) bool { return revoked[name] }); err != nil {
-			c.log.Warn("after a restart it is not known how edges are", slog.Any("error", err))
+		r.note(r.Edges(), time.Now())
+		revoked := r.cfg.Revoked()
+		if err := r.keep(context.WithoutCancel(ctx), func(name string) bool { return revoked[name] }); err != nil {
+			r.cfg.Log.Warn("after a restart it is not known how edges are", slog.Any("error", err))
 		}
 		if last {
 			return ctx.Err()
@@ -199,26 +224,13 @@ func (c *Core) hearEdges(ctx context.Context) error {
 	}
 }
 
-// tellLeft lets all core nodes know that an edge is no longer attached here.
-func (c *Core) tellLeft(name string) {
-	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: c.cfg.Node})
+// TellLeft lets all core nodes know that an edge is no longer attached here.
+func (r *Reports) TellLeft(name string) {
+	data, err := protocol.AppendMessage(nil, protocol.NodeReport{Node: name, Core: r.cfg.Node})
 	if err == nil {
-		err = c.bus.Publish(protocol.LeftSubject, data)
+		err = r.cfg.Bus.Publish(protocol.LeftSubject, data)
 	}
 	if err != nil {
-		c.log.Debug("other core nodes are not told that a node has gone", slog.Any("error", err))
+		r.cfg.Log.Debug("other core nodes are not told that a node has gone", slog.Any("error", err))
 	}
-}
-
-// revokedNodes names those that were taken out of the cluster.
-func (c *Core) revokedNodes() map[string]bool {
-	out := make(map[string]bool)
-	if c.ledger != nil {
-		c.ledger.Read(func(b *trust.Ledger) {
-			for _, n := range b.Nodes() {
-				out[n.Name] = n.Revoked
-			}
-		})
-	}
-	return out
 }

@@ -1,3 +1,7 @@
+// Package wsbridge takes edges that come by WebSocket, and passes their bytes to the core node's own NATS port.
+//
+// It decides nothing about who they are: the bytes are TLS with the cluster's certificates, and the gate judges and bounds them
+// like any other connection. The bridge must use a socket for that, because the bus trusts connections from within the process.
 package wsbridge
 
 import (
@@ -12,90 +16,85 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
-	"github.com/causeway-sync/causeway/internal/front"
-	"github.com/causeway-sync/causeway/internal/run/process"
 )
 
-// socketRelay takes edges that come by WebSocket, and passes their bytes to the node's own NATS
-// port. It decides nothing about who they are: the bytes are TLS with the cluster's certificates,
-// and the [gate] judges and bounds them like any other connection. The relay must use a socket for
-// that, because the gate trusts connections from within the process.
-type socketRelay struct {
+// bridge has the settings of [Serve].
+type bridge struct {
 	nats     string        // HOST:PORT
 	patience time.Duration // for each step before the NATS server takes over
 	stall    time.Duration // for a write to the edge
-	most     int           // connections at a time; further ones wait in the listener's queue
 	log      *slog.Logger
 }
 
 const (
 	socketHeaderBytes = 16 << 10
 	socketStall       = time.Minute
-	// socketShare keeps the relay to half of the file descriptors for clients: a connection takes three.
+	// socketShare keeps the bridge to half of the file descriptors for clients: a connection takes three.
 	socketShare = 6
 	// tlsHandshakeRecord is the first byte that a TLS client sends.
 	tlsHandshakeRecord = 0x16
 )
 
-// serveWebSocket takes edges by WebSocket until ctx ends.
-func (c *Core) serveWebSocket(ctx context.Context) error {
-	own, ok := c.bus.srv.Addr().(*net.TCPAddr)
-	if !ok {
-		return ctx.Err() // the server has stopped, and the bus says why
-	}
-	r := socketRelay{nats: own.String(), patience: tlsTimeout, stall: socketStall, log: c.log,
-		most: min(int(process.ClientDescriptors()/socketShare), server.DEFAULT_MAX_CONNECTIONS)}
-	return r.serve(ctx, c.sockets)
+// MaxConns is how many connections a listener for [Serve] may have open, if the node has so many file descriptors for clients.
+// Further ones are to wait in the listener's queue.
+func MaxConns(descriptors uint64) int {
+	return min(int(descriptors/socketShare), server.DEFAULT_MAX_CONNECTIONS)
 }
 
-func (r socketRelay) serve(ctx context.Context, l net.Listener) error {
-	acceptor := link.NewWebSocketAcceptor(r.patience)
+// Serve takes edges at l, and passes their bytes to the NATS port at natsAddr, until ctx ends.
+func Serve(ctx context.Context, l net.Listener, natsAddr string, log *slog.Logger) error {
+	return bridge{nats: natsAddr, patience: bus.TLSTimeout, stall: socketStall, log: log}.serve(ctx, l)
+}
+
+func (b bridge) serve(ctx context.Context, l net.Listener) error {
+	acceptor := link.NewWebSocketAcceptor(b.patience)
 	srv := &http.Server{
-		ReadTimeout: r.patience, WriteTimeout: r.patience, MaxHeaderBytes: socketHeaderBytes,
-		ErrorLog: slog.NewLogLogger(r.log.Handler(), slog.LevelDebug),
+		ReadTimeout: b.patience, WriteTimeout: b.patience, MaxHeaderBytes: socketHeaderBytes,
+		ErrorLog: slog.NewLogLogger(b.log.Handler(), slog.LevelDebug),
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 			edge, err := acceptor.Accept(w, req)
 			if err == nil {
-				err = r.relay(ctx, edge)
+				err = b.relay(ctx, edge)
 			}
 			if err != nil { // no warning: anybody can cause it
-				r.log.Debug("WebSocket connection ended", slog.String("from", req.RemoteAddr), slog.Any("error", err))
+				b.log.Debug("WebSocket connection ended", slog.String("from", req.RemoteAddr), slog.Any("error", err))
 			}
 		}),
 	}
 	srv.SetKeepAlivesEnabled(false)
 	defer context.AfterFunc(ctx, func() { _ = srv.Close() })() // Serve returns then
-	if err := srv.Serve(front.Limit(l, r.most)); ctx.Err() == nil {
+	if err := srv.Serve(l); ctx.Err() == nil {
 		return fmt.Errorf("serve WebSocket at %s: %w", l.Addr(), err)
 	}
 	return ctx.Err()
 }
 
 // relay passes bytes both ways until one side ends, or ctx.
-func (r socketRelay) relay(ctx context.Context, edge net.Conn) error {
+func (b bridge) relay(ctx context.Context, edge net.Conn) error {
 	defer edge.Close()
 	defer context.AfterFunc(ctx, func() { _ = edge.Close() })() // the reader gets the error
-	first, err := r.awaitTLS(edge)
+	first, err := b.awaitTLS(edge)
 	if err != nil {
 		return err
 	}
-	c, err := (&net.Dialer{Timeout: r.patience}).DialContext(ctx, "tcp", r.nats)
+	c, err := (&net.Dialer{Timeout: b.patience}).DialContext(ctx, "tcp", b.nats)
 	if err != nil {
 		return err
 	}
-	bus := c.(*net.TCPConn)
-	defer bus.Close()
-	if _, err := bus.Write(first); err != nil {
+	core := c.(*net.TCPConn)
+	defer core.Close()
+	if _, err := core.Write(first); err != nil {
 		return err
 	}
 	go func() {
 		// Whatever ended this direction, the server closes its end in turn, which ends the other
 		// direction. Until then the server's last words, such as a refusal, reach the edge.
-		_, _ = io.CopyBuffer(struct{ io.Writer }{bus}, edge, make([]byte, relayBuffer))
-		_ = bus.CloseWrite()
+		_, _ = io.CopyBuffer(struct{ io.Writer }{core}, edge, make([]byte, relayBuffer))
+		_ = core.CloseWrite()
 	}()
-	_, err = io.CopyBuffer(stallWriter{edge, r.stall}, struct{ io.Reader }{bus}, make([]byte, relayBuffer))
+	_, err = io.CopyBuffer(stallWriter{edge, b.stall}, struct{ io.Reader }{core}, make([]byte, relayBuffer))
 	return err
 }
 
@@ -105,8 +104,8 @@ const relayBuffer = 8 << 10
 
 // awaitTLS reads the first bytes of an edge, which must begin a TLS handshake. While a cluster moves
 // to certificates its NATS port also takes edges without one, and that must not hold for the world.
-func (r socketRelay) awaitTLS(edge net.Conn) ([]byte, error) {
-	if err := edge.SetDeadline(time.Now().Add(r.patience)); err != nil {
+func (b bridge) awaitTLS(edge net.Conn) ([]byte, error) {
+	if err := edge.SetDeadline(time.Now().Add(b.patience)); err != nil {
 		return nil, err
 	}
 	first := make([]byte, 4) // the server tells TLS from plain NATS by as many

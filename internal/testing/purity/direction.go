@@ -52,7 +52,7 @@ var homes = map[string][]string{
 	"github.com/beevik/ntp":           {"clocksync/source"},
 	"golang.org/x/net":                {"internal/front", "internal/cluster/link"},
 	"golang.org/x/time":               {"internal/service/intake", "internal/cluster/link"},
-	"github.com/nats-io":              {"internal/cluster", "core", "internal/tool/bench", "internal/tool/feed"},
+	"github.com/nats-io":              {"internal/cluster", "internal/tool/bench", "internal/tool/feed"},
 	"github.com/lxzan/gws":            {"internal/api/httpapi", "internal/cluster/link"},
 	"github.com/golang-jwt/jwt":       {"internal/auth/token"},
 	"github.com/go-jose":              {"internal/auth/token"},

@@ -56,7 +56,7 @@ func TestJudge(t *testing.T) {
 		{"internal/node", badger, true},
 		{"edge", nats, true},
 		{"internal/cluster/link", nats, false},
-		{"core", nats, false},
+		{"core", nats, true},
 		{"cmd/causeway", nats, true},
 	} {
 		if got := judge(c.dir, c.path); (got != "") != c.wrong {

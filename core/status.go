@@ -1,0 +1,135 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/cluster/membership"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+// tellReady tells the log once when edges may attach, and then of each loss of the quorum.
+func (c *Core) tellReady(ctx context.Context) error {
+	if err := c.bus.WaitReady(ctx); err != nil {
+		return ctx.Err() // those who need the streams say why there are none
+	}
+	for !c.admits("") {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(meetRetry):
+		}
+	}
+	c.log.Info("ready", slog.String("node", c.cfg.Node), slog.String("api", c.Addr()), slog.String("nats", c.NATS()))
+	for had := true; ; {
+		streams := c.bus.Streams()
+		c.tellAway(streams)
+		since := c.noQuorumSince(streams, time.Now())
+		if has := since.IsZero(); has != had {
+			had = has
+			if has {
+				c.log.Info("there is a quorum again")
+			} else if c.hasPeers() || !c.diskFull() {
+				c.log.Warn("no quorum: " + noQuorum)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(quorumEvery):
+		}
+	}
+}
+
+// tellAway keeps the degraded mode of a core of which a node is away. The streams notice a crash after two minutes.
+func (c *Core) tellAway(streams []StreamStatus) {
+	const mode = "core_node_away"
+	away := map[string]bool{}
+	for _, s := range streams {
+		for _, p := range s.Peers {
+			if p.Offline {
+				away[p.Node] = true
+			}
+		}
+	}
+	if len(away) == 0 {
+		c.node.Recover(mode)
+		return
+	}
+	c.node.Degrade(mode, strings.Join(slices.Sorted(maps.Keys(away)), ", ")+" cannot be reached")
+}
+
+// noQuorum says what it means that too few core nodes are there.
+const noQuorum = "a stream has no leader; writes are kept and sent when there is one"
+
+// quorumEvery is the pause between looks at the streams' leaders.
+const quorumEvery = 5 * time.Second
+
+// noQuorumSince is zero if each stream has a leader.
+func (c *Core) noQuorumSince(streams []StreamStatus, now time.Time) time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case len(streams) == len(c.ingests) && !slices.ContainsFunc(streams, func(s StreamStatus) bool { return s.Leader == "" }):
+		c.leaderless = time.Time{}
+	case c.othersLead():
+		c.leaderless = time.Time{}
+	case c.leaderless.IsZero():
+		c.leaderless = now
+	}
+	return c.leaderless
+}
+
+// serves returns an error if edges cannot attach here, or what they send cannot reach level core.
+func (c *Core) serves() error {
+	switch {
+	case c.diskFull():
+		return errors.New("disk full: " + diskIsFull)
+	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():
+		return errors.New("no quorum: " + noQuorum)
+	case c.cutOff.Load():
+		return errors.New("no quorum: most core nodes cannot be reached")
+	case !c.admits(""):
+		return errors.New("the node has not read its streams yet, or has not asked the other core nodes")
+	}
+	return nil
+}
+
+// report adds the core's part to the node's status.
+func (c *Core) report(st *service.Status) {
+	cs := &service.CoreStatus{Stores: c.cfg.Nodes(), StoresRequired: c.cfg.Required(), Attached: []string{}}
+	for name := range c.attachedNodes() {
+		cs.Attached = append(cs.Attached, name)
+	}
+	sort.Strings(cs.Attached)
+	st.Edges = c.reports.Edges()
+	streams := c.bus.Streams()
+	since := c.noQuorumSince(streams, time.Now())
+	cs.Quorum = since.IsZero()
+	for _, s := range streams {
+		info := service.StreamInfo{Name: s.Stream, Last: s.Last, Leader: s.Leader,
+			Applied: c.ingests[s.Partition].applied.Load()}
+		cs.Streams = append(cs.Streams, info)
+	}
+	cs.Ready = c.node.Serving() == nil
+	st.Core = cs
+	c.shared.Report(st, time.Now())
+	if c.ring != nil {
+		membership.ReportMembers(st, c.ring, nil)
+	}
+	c.access.Report(st)
+	st.Intake.Limited["edge"] = c.quotas.Refused()
+	if c.own != nil && c.own.Settings.Plain && !c.ledger.Secured() {
+		st.Trust.Plain = c.gate.Plain()
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "plain_nodes", Since: c.started.UTC(),
+			Detail: "nodes without a certificate are let in; have them join, then run causeway cluster secure"})
+	}
+	c.reportVault(st)
+	c.reportQuorum(st, since)
+}

@@ -1,0 +1,104 @@
+package core
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/admin"
+	"github.com/causeway-sync/causeway/internal/cluster/gate"
+	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/ledger"
+	"github.com/causeway-sync/causeway/internal/cluster/relay"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+// This file puts together the parts that a core node has only in a cluster with certificates.
+
+// identify reads who the node is, if the cluster has identities.
+func (c *Core) identify() error {
+	own, err := credentials.Load(c.cfg.Data)
+	if errors.Is(err, credentials.ErrNone) {
+		return nil
+	}
+	switch {
+	case err != nil:
+		return err
+	case own.Who.Role != peers.Core:
+		return fmt.Errorf("%s is the directory of an edge", c.cfg.Data)
+	case own.Who.Name != c.cfg.Node:
+		return &node.OtherNodeError{Kept: own.Who.Name, Wanted: c.cfg.Node}
+	}
+	c.own = own
+	c.cfg.ClusterName = own.ClusterName(c.cfg.ClusterName, DefaultConfig().ClusterName)
+	return nil
+}
+
+// openGate reads the trust records, and makes the gate that judges connections by them. It writes nothing.
+func (c *Core) openGate() (err error) {
+	c.ledger, err = ledger.Open(ledger.Config{Data: c.cfg.Data, Own: c.own, Bus: c.bus, Cores: c.cfg.Nodes(),
+		Addresses: c.addresses, Changed: c.recordsMoved, Log: c.log})
+	if err != nil {
+		return err
+	}
+	c.seen = gate.OpenSightings(c.cfg.Data, c.log)
+	c.gate = gate.New(c.own, c.bus, c.ledger, c.seen)
+	return nil
+}
+
+// openAdministration makes the parts that answer administrators and edges. They need the node and its audit log.
+func (c *Core) openAdministration() {
+	c.admin = admin.New(admin.Config{Own: c.own, Data: c.cfg.Data, ClusterName: c.cfg.ClusterName, Cores: c.cfg.Nodes(),
+		Bus: c.bus, Ledger: c.ledger, Seen: c.seen, Connected: c.gate.Connected, Addresses: c.addresses, RootKey: c.rootKey,
+		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
+	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node,
+		Revocation: c.access.Revocation, Retired: c.admin.Retired, Dropped: c.node.MessageDropped, Audit: c.access.Audit(), Log: c.log}
+	c.access.ShareRevocations(c.ledger.ShareRevocation)
+	c.access.ExchangeTrust(c.ledger)
+}
+
+// administer is for the API, which is opened before the service that answers it.
+func (c *Core) administer(ctx context.Context, ask trust.AdminAsk) (trust.AdminTold, error) {
+	return c.admin.Administer(ctx, ask)
+}
+
+// addresses is where edges reach this node.
+func (c *Core) addresses() []string {
+	return []string{gossip.Reachable(strings.TrimPrefix(c.NATS(), "nats://"), c.cfg.Advertise)}
+}
+
+// recordsMoved acts on new records: who is out is cut, and the edges are told to ask.
+func (c *Core) recordsMoved() {
+	c.gate.RecordsMoved()
+	c.access.RecordsMoved()
+	if err := c.bus.Publish(trust.NewsSubject, nil); err != nil {
+		c.log.Debug("edges are not told of news", slog.Any("error", err)) // they ask now and then
+	}
+}
+
+// knowsRevoked reports whether this node has the records that the other core nodes had when it started.
+func (c *Core) knowsRevoked() bool { return c.ledger == nil || c.ledger.Lacks() == "" }
+
+// revokedNodes names those that were taken out of the cluster.
+func (c *Core) revokedNodes() map[string]bool {
+	if c.ledger == nil {
+		return nil
+	}
+	return c.ledger.RevokedNodes()
+}
+
+// request asks other nodes. Edges with certificates hear a question for an op only through the relay.
+func (c *Core) request(ctx context.Context, subject string, data []byte) ([]byte, error) {
+	m, err := protocol.DecodeMessage(data)
+	ask, ok := m.(protocol.OpAsk)
+	if c.relay == nil || err != nil || !ok || subject != protocol.OpAskSubject {
+		return c.link.Request(ctx, subject, data)
+	}
+	return c.relay.AskForOp(ctx, ask.Space, data)
+}

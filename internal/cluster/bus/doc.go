@@ -1,0 +1,14 @@
+// Package bus runs the NATS server inside a core node, and keeps its JetStream streams.
+//
+// A [Bus] is the listener for edges, the routes to the other core nodes, and three kinds of stream: one op stream for each
+// partition, the stream of claims on tool calls, and the stream of trust records. The package knows how to keep these streams
+// whole. It does not know what their messages mean, nor who may connect: a [Gate] decides that.
+//
+//	bus.go, config.go, serverlog.go       starting and stopping the server; plain messages
+//	clients.go                            who is connected
+//	stream.go, claims.go, trust.go        the settings of the streams, and writing to them
+//	consume.go, followers.go, queue.go    reading an op stream in order, also when a replica has holes
+//	resize.go, grow.go, revive.go         another stream_bytes; from one core node to three; after a full disk
+//	routes.go, members.go, watch.go       finding, removing and watching the other core nodes
+//	handover.go                           passing the lead on before a stop
+package bus
