@@ -4,11 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/url"
 	"regexp"
+	"strconv"
 	"strings"
-	"time"
 )
 
 var nodeName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,62}$`)
@@ -22,14 +23,6 @@ func CheckNode(path, name string) error {
 		Rule: "1 to 63 lower-case letters, digits and dashes, beginning with a letter or digit"}
 }
 
-// CheckRange checks a duration.
-func CheckRange(path string, got, low, high time.Duration) error {
-	if low <= got && got <= high {
-		return nil
-	}
-	return &FieldError{Path: path, Got: got.String(), Rule: fmt.Sprintf("%s to %s", low, high)}
-}
-
 // CheckLog checks a log level.
 func CheckLog(path, level string) error {
 	var l slog.Level
@@ -37,6 +30,30 @@ func CheckLog(path, level string) error {
 		return &FieldError{Path: path, Got: fmt.Sprintf("%q", level), Rule: "debug, info, warn or error"}
 	}
 	return nil
+}
+
+// CheckListen returns nil if a listener on addr is safe or wanted: loopback,
+// or anything when insecure is set. It returns a *FieldError for path otherwise.
+// Names other than localhost are not looked up and count as other addresses.
+func CheckListen(path, addr string, insecure bool) error {
+	host, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return &FieldError{Path: path, Got: strconv.Quote(addr), Rule: "HOST:PORT, like 127.0.0.1:7101"}
+	}
+	if n, err := strconv.ParseUint(port, 10, 16); err != nil {
+		return &FieldError{Path: path, Got: strconv.Quote(addr), Rule: "a port from 0 to 65535"}
+	} else if n == 0 && port != "0" {
+		return &FieldError{Path: path, Got: strconv.Quote(addr), Rule: "a port in digits"}
+	}
+	if insecure || host == "localhost" {
+		return nil
+	}
+	if ip := net.ParseIP(host); ip != nil && ip.IsLoopback() {
+		return nil
+	}
+	return &FieldError{Path: path, Got: strconv.Quote(addr), Rule: "a loopback address such as 127.0.0.1:" + port +
+		": other addresses would be open to everybody who can reach them, as there are no credentials yet;" +
+		" set insecure: true if that is what you want"}
 }
 
 // CheckListenOrNone is [CheckListen] for a listener that may be left out.
@@ -67,12 +84,4 @@ func CheckOrigins(path string, origins []string) error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// CheckSpan checks a time that may be 0, for never or for ever, or up to some hundred years.
-func CheckSpan(path string, d time.Duration) error {
-	if d == 0 {
-		return nil
-	}
-	return CheckRange(path, d, time.Second, 100*366*24*time.Hour)
 }
