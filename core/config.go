@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -70,6 +71,8 @@ type Config struct {
 	// PackFrames has small frames of many edges go into one message of a stream, which costs the
 	// core less. A write is at level core only when a core store has it too. The same at all core nodes.
 	PackFrames bool `yaml:"pack_frames" help:"put small frames of many edges into one message of a stream"`
+	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of edges have no effect here.
+	Sync syncconfig.Keys `yaml:",inline" role:"core"`
 	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of the first
 	// release refuse short ones, so "auto" shortens only if that release has never written to this store.
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
@@ -131,7 +134,7 @@ func DefaultConfig() Config {
 		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
-		Clock: clock.DefaultConfig(), Log: "info",
+		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(),
 	}
 }
 
@@ -145,7 +148,7 @@ func (c Config) Validate() error {
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
 		config.CheckSpan("retention", time.Duration(c.Retention)), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),
-		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(),
+		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), c.Vault.Validate(),
 		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
@@ -167,6 +170,11 @@ func (c Config) Validate() error {
 		errs = append(errs, bad("partitions", fmt.Sprint(c.Partitions), fmt.Sprintf("1 to %d", bus.MaxPartitions)))
 	}
 	return errors.Join(errs...)
+}
+
+// syncSettings returns what the configuration tells sync.
+func (c Config) syncSettings() syncconfig.Settings {
+	return syncconfig.Settings{Keys: c.Sync.For(syncconfig.Core), Retention: time.Duration(c.Retention), PackFrames: c.PackFrames}
 }
 
 // RootKeyRef is the reference to the key of the cluster's root.

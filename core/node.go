@@ -118,7 +118,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, SweepGrace: drive.CoreSweepGrace, Log: log,
-		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Retention: time.Duration(cfg.Retention),
+		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
 	})
 	if err != nil {
@@ -187,10 +187,9 @@ func (c *Core) busConfig() bus.Config {
 }
 
 func (c *Core) openDelivery() error {
-	pc := protocol.DefaultCoreConfig()
+	pc := c.cfg.syncSettings().CoreMachine()
 	pc.Node, pc.Incarnation, pc.Cluster = c.cfg.Node, c.node.Incarnation(), c.cfg.ClusterName
 	pc.Stores, pc.StoresRequired, pc.Partitions = c.cfg.Nodes(), c.cfg.Required(), c.cfg.Partitions
-	pc.Packs = c.cfg.PackFrames
 	var err error
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
@@ -220,7 +219,7 @@ func (c *Core) openSync() error {
 	if err != nil {
 		return err
 	}
-	mc := protocol.DefaultEdgeConfig()
+	mc := c.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = c.cfg.Node, instance, c.cfg.ClusterName, c.node.Origin()
 	mc.Everything, mc.UploadOnly, mc.StoresRequired = true, !c.hasPeers(), c.cfg.Required()
 	c.sync, err = node.NewSync(c.node, c.link, node.SyncConfig{

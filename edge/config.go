@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/session"
@@ -66,9 +67,8 @@ type Config struct {
 	// written to nor fetched. Older ones are fetched from the core when somebody reads them.
 	// Zero: the edge keeps everything.
 	History config.Duration `yaml:"history" help:"how long the messages of an idle session are kept here, not only at the core; 0 for ever"`
-	// FileCache caps the bytes of files that the edge keeps. Above it the edge removes files that the core has, the least
-	// recently used first. Zero: the edge does so only when its disk runs short.
-	FileCache config.Bytes `yaml:"file_cache" help:"bytes of files above which those that the core has are removed here; 0: only when the disk runs short"`
+	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of core nodes have no effect here.
+	Sync syncconfig.Keys `yaml:",inline" role:"edge"`
 	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
@@ -135,7 +135,7 @@ func DefaultConfig() Config {
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
-		Clock: clock.DefaultConfig(), Log: "info",
+		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(),
 	}
 }
 
@@ -148,7 +148,7 @@ func (c Config) Validate() error {
 		config.CheckNode("node", c.Node), config.CheckNode("cluster_name", c.ClusterName), CheckSpaces(c.Spaces),
 		config.CheckListen("api", c.API, c.Insecure || credentials.Exist(c.Data)), membership.CheckGossip(c.gossip(), c.Insecure),
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
-		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(),
+		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)),
 		secret.Check(false, c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),
@@ -190,6 +190,14 @@ func (c Config) Validate() error {
 		errs = append(errs, &config.FieldError{Path: "compress", Got: fmt.Sprintf("%q", c.Compress), Rule: "auto, on or off"})
 	}
 	return errors.Join(errs...)
+}
+
+// syncSettings returns what the configuration tells sync.
+func (c Config) syncSettings() syncconfig.Settings {
+	return syncconfig.Settings{
+		Keys: c.Sync.For(syncconfig.Edge), Neighbours: c.Neighbours, GuestIdle: time.Duration(c.GuestIdle),
+		History: time.Duration(c.History), LinkTimeout: time.Duration(c.LinkTimeout),
+	}
 }
 
 // hasCore reports whether the edge may find a core.

@@ -81,8 +81,8 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	e.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, Log: log,
-		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Near: cfg.Neighbours, Alone: !cfg.hasCore(),
-		SessionTTL: time.Duration(cfg.SessionTTL), FileCache: uint64(cfg.FileCache), History: time.Duration(cfg.History), Rights: e.rights(), Versions: cfg.Versions,
+		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
+		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions,
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())
@@ -205,14 +205,11 @@ func (e *Edge) openLink() error {
 	if e.instance, err = node.NewInstance(); err != nil {
 		return err
 	}
-	mc := protocol.DefaultEdgeConfig()
+	mc := e.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, e.instance, e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
-	mc.Near, mc.Quiet = e.cfg.Neighbours, min(2*time.Duration(e.cfg.LinkTimeout), protocol.MaxQuiet)
-	mc.Packs, mc.History = true, time.Duration(e.cfg.History).Truncate(time.Millisecond)
-	sc := node.SyncConfig{
-		Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact, Guests: time.Duration(e.cfg.GuestIdle),
-	}
+	mc.Packs = true
+	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
 		sc.Near = e.near

@@ -35,8 +35,7 @@ func (c *coreHalf) start() error {
 		ring:   func() { n.stepCore(protocol.Wake{}) },
 	}}
 	c.packers = newPackers(n)
-	cfg := protocol.DefaultCoreConfig()
-	cfg.Packs = plan.PackFrames
+	cfg := n.settings().CoreMachine()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = n.name, clusterName, n.disk.identity
 	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.w.cores), n.w.required(), partitions
 	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)

@@ -26,7 +26,7 @@ func (n *node) startNear(cfg *loop.Config) {
 	if !n.near {
 		return
 	}
-	cfg.Machine.Near, n.acks.Near = true, true
+	n.acks.Near = true
 	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
 	who.Wait = n.w.plan.Timing.scale(who.Wait)
 	cfg.Near, cfg.Neighbours, cfg.Ticket = nearHalf{n}, who, n.ticket

@@ -141,11 +141,9 @@ func (n *node) start() {
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = drive.Acks{}, drive.Mover{}
 	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1}
-	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name}
+	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
-		n.sweep.After, n.sweep.Wide = n.w.plan.Retention, n.w.plan.Wide
-	} else {
-		n.sweep.History = n.w.plan.History
+		n.sweep.Wide = n.w.plan.Wide
 	}
 	n.idle = drive.Idle{}
 	n.waiters, n.let, n.heard = nil, map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
@@ -224,7 +222,7 @@ func (n *node) open() error {
 		n.w.facts["storage_moved"]++
 	}
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Near: n.hasSite(), Update: n.disk.mem.Update,
+		Identity: n.identity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Update,
 		Mended: func(key []byte) {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
 			n.w.facts["record_repaired"]++

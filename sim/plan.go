@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/sim/netem"
@@ -41,6 +42,8 @@ type Plan struct {
 	// SpreadLeaders has any core node lead a stream among those with equal copies; else the
 	// first of them leads.
 	SpreadLeaders bool
+	// Config has configuration keys of the nodes. Each node takes those of its role; a key that is zero has its default.
+	Config syncconfig.Keys
 	// History is how long edges keep the contents of idle sessions; zero: for ever.
 	History time.Duration
 	// PackFrames has core nodes pack the frames of edges.

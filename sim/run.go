@@ -102,6 +102,9 @@ func Run(p *Plan, seed uint64, opt Options) (r *Result, err error) {
 }
 
 func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
+	if err := p.Config.Validate(); err != nil {
+		return nil, fmt.Errorf("%w: %w", errPlan, err)
+	}
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
 		byName: map[string][]*node{}, clients: NewClients(), talks: map[string]string{},
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},

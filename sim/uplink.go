@@ -40,15 +40,12 @@ func (n *node) startHalves() error {
 	n.half = uplink{n: n, again: map[protocol.Feed]resent{}, kept: map[protocol.Feed]bool{}}
 	h := &n.half
 	h.alarm = alarm{wanted: func() protocol.Instant { return h.wakeAt }, ring: func() { n.stepEdge(protocol.Wake{}) }}
-	t := n.w.plan.Timing
-	cfg := protocol.DefaultEdgeConfig()
+	t, settings := n.w.plan.Timing, n.settings()
+	cfg := settings.EdgeMachine()
 	cfg.Node, cfg.Cluster, cfg.Origin = n.name, clusterName, n.origin
 	cfg.Instance = fmt.Sprintf("i%016x", n.rng.Uint64())
 	cfg.HeartbeatLost, cfg.KeepaliveEvery = t.scale(cfg.HeartbeatLost), t.scale(cfg.KeepaliveEvery)
-	if n.core == nil {
-		cfg.History = n.w.plan.History.Truncate(time.Millisecond)
-		cfg.Quiet, cfg.Packs = min(t.scale(protocol.QuietFor), protocol.MaxQuiet), true
-	}
+	cfg.Near, cfg.Packs = n.near, n.core == nil
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
 	cfg.BackoffMax = t.scale(cfg.BackoffMax)
 	if n.core != nil {
@@ -57,10 +54,10 @@ func (n *node) startHalves() error {
 		cfg.Everything = slices.Contains(n.plan.Spaces, "*")
 		cfg.Spaces = append(slices.DeleteFunc(slices.Clone(n.plan.Spaces), func(s string) bool { return s == "*" }), "default")
 	}
-	lc := loop.Config{Machine: cfg}
+	lc := loop.Config{Machine: cfg, Settings: settings}
 	n.startNear(&lc)
 	if n.core == nil {
-		if lc.GuestIdle = n.plan.Guests; !n.w.plan.WholeSpaces {
+		if !n.w.plan.WholeSpaces {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
 	} else if len(n.w.cores) > 1 {

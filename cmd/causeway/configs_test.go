@@ -4,12 +4,12 @@ import (
 	"os"
 	"reflect"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
 
 // TestAnnotatedConfigs: the files in configs/ are the defaults, with every key. The name is
@@ -23,6 +23,8 @@ func TestAnnotatedConfigs(t *testing.T) {
 func checkAnnotated[T interface{ Validate() error }](t *testing.T, path string, want T) {
 	t.Helper()
 	var got T
+	// The file lacks the keys that only the other kind of node has.
+	reflect.ValueOf(&got).Elem().FieldByName("Sync").Set(reflect.ValueOf(syncconfig.Default()))
 	if err := config.Load(path, &got); err != nil {
 		t.Fatal(err)
 	}
@@ -48,8 +50,7 @@ func checkAnnotated[T interface{ Validate() error }](t *testing.T, path string, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range v.NumField() {
-		key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("yaml"), ",")
+	for _, key := range config.Keys[T]() {
 		if !regexp.MustCompile(`(?m)^# .*\n#?` + key + `:`).Match(text) {
 			t.Errorf("%s: %s is missing or has no comment above it", path, key)
 		}

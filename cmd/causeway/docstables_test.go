@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
 
 // TestDocumentedConfiguration keeps the table of docs/CONFIGURATION.md equal to
@@ -57,6 +58,8 @@ func TestDocumentedConfiguration(t *testing.T) {
 	for _, name := range names {
 		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", name, keys[name].edge, keys[name].core, keys[name].means)
 	}
+	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](SCENARIOS.md#configuration-keys): `%s`.\n",
+		strings.Join(config.Keys[syncconfig.Keys](), "`, `"))
 	const path = "../../docs/CONFIGURATION.md"
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -18,11 +18,10 @@ import (
 
 // sweep runs [loop.Sweep].
 func (n *Node) sweep(ctx context.Context) error {
-	after := n.cfg.Retention
+	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync}
 	if n.caughtUp == nil {
-		after = 0
+		s.Settings.Retention = 0
 	}
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, After: after, Alone: n.cfg.Alone, History: n.cfg.History}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
 		return err

@@ -74,8 +74,8 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 // retention is nil at a node that has nothing to tell of it.
 func (n *Node) retention() *service.RetentionStatus {
 	s := service.RetentionStatus{Forgotten: n.forgotten.Load(), Late: int(n.late.Load())}
-	if n.cfg.Retention > 0 {
-		s.After = n.cfg.Retention.String()
+	if n.cfg.Sync.Retention > 0 {
+		s.After = n.cfg.Sync.Retention.String()
 	}
 	if s == (service.RetentionStatus{}) {
 		return nil

@@ -31,6 +31,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -47,8 +48,7 @@ type Config struct {
 	Spaces  []string
 	Data    string // the data directory; empty: that of the store
 	Store   store.Options
-	// FileCache is how many bytes of files an edge keeps, as far as the core has the others; zero: no limit.
-	FileCache uint64
+	Sync    syncconfig.Settings
 	// CoreTimeout is how long a write at level core waits for the quorum before
 	// it is answered as local and degraded.
 	CoreTimeout time.Duration
@@ -57,11 +57,6 @@ type Config struct {
 	// SweepGrace is added to a session's expiry before this node writes the
 	// expiry: zero at the node that opened it, more elsewhere.
 	SweepGrace time.Duration
-	// Retention is how long after they expired sessions are forgotten, and how long after
-	// their end they expire; zero: never. See [drive.Forgetting].
-	Retention time.Duration
-	// History is how long the contents of idle sessions are kept; zero: for ever. See [loop.Sweep].
-	History time.Duration
 	// Versions says whether the node writes the checkpoints with which all nodes shorten versions; see [CheckVersions].
 	Versions string
 	// SessionTTL is the idle time of sessions that are opened here without one; zero: none.
@@ -79,9 +74,6 @@ type Config struct {
 	Alone bool
 	// Cores is how many core nodes there are; at a core node.
 	Cores int
-	// Near says that ops go to neighbours and come from them, without the core: see
-	// [drive.Near].
-	Near bool
 }
 
 // Node holds the store and the replica. Open it, run it, then close it.
@@ -166,7 +158,7 @@ func Open(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, store: recent.Watch(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
 		damage: make(chan func(*loop.Repairs), damageQueue),
-		acked:  drive.Acks{Near: cfg.Near}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
+		acked:  drive.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
 	n.modes = degraded.New(n.Wall, cfg.Log)
 	if n.clock, err = n.openClock(); err != nil {
@@ -197,13 +189,13 @@ func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Near: n.cfg.Near, Update: n.store.Prepare, Mended: n.mended,
+		Identity: n.identity(), Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
 	}.Do()
 	if err != nil {
 		return err
 	}
 	n.replica, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
-	if run.Near != n.cfg.Near {
+	if run.Near != n.cfg.Sync.Neighbours {
 		n.Degrade(run.Crowded.Name, run.Crowded.Detail)
 	}
 	if why == "" {

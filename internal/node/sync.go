@@ -42,9 +42,6 @@ type SyncConfig struct {
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
 	// the machine is told LinkUp without a core node then.
 	Refill bool
-	// Guests is how long a space that is not in Machine is carried for visiting
-	// clients after its last use; zero: such spaces are not carried.
-	Guests time.Duration
 	// Near reaches the other edges of the site; nil: they are left alone.
 	Near loop.NearHost
 }
@@ -82,7 +79,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	s.parts.Store(int64(cfg.Partitions))
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
-	lc := loop.Config{Machine: cfg.Machine, GuestIdle: cfg.Guests}
+	lc := loop.Config{Machine: cfg.Machine, Settings: n.cfg.Sync}
 	if cfg.Refill {
 		lc.Refill = drive.NewRefill(rng())
 	}

@@ -47,7 +47,7 @@ func (n *Node) wide() (int, error) {
 // lastCheckpoints writes those that are due when an edge without a core stops: its runs may all be shorter than the
 // pause between two looks.
 func (n *Node) lastCheckpoints(ctx context.Context) {
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name}
+	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Settings: n.cfg.Sync}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
 		s.Host.PutOff(err)

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -144,11 +146,25 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 			args = append(args, "--site", n.Site, "--neighbours", "--gossip", a.gossip, "--join", strings.Join(r.beside(&n), ","))
 		}
 	}
+	args = append(args, configFlags(r.plan.Config, n.Core)...)
 	m.command = args
 	if r.ns != nil {
 		m.command = append(r.ns.exec(lane), args...)
 	}
 	return m, nil
+}
+
+// configFlags returns the flags for those configuration keys of a plan that a core node or an edge has.
+func configFlags(keys syncconfig.Keys, core bool) []string {
+	role := syncconfig.Edge
+	if core {
+		role = syncconfig.Core
+	}
+	var flags []string
+	for _, e := range config.Changed(keys.For(role), syncconfig.Default()) {
+		flags = append(flags, "--"+config.FlagName(e.Key)+"="+e.Text)
+	}
+	return flags
 }
 
 // beside gives where the other edges of an edge's site gossip.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"errors"
 	"io/fs"
 	"path"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/scenarios"
 )
@@ -112,7 +114,7 @@ type builder struct {
 }
 
 var topKeys = []string{
-	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "messages", "window",
+	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "config", "messages", "window",
 	"budget", "commit_ops", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
@@ -156,6 +158,7 @@ func (b *builder) scenario(o object, bare bool) {
 	b.checkNodes()
 	b.required(o.at("required"))
 	b.timing(o.at("timing"))
+	b.config(o.at("config"))
 	b.boolean(o.at("messages"), &p.Messages)
 	b.window(o.at("window"))
 	b.count(o.at("budget"), 0, &p.Budget)
@@ -213,6 +216,35 @@ func (b *builder) timing(v *value) {
 	}
 	b.duration(o.at("fsync"), &b.plan.Timing.Fsync)
 	b.duration(o.at("sweep"), &b.plan.Timing.Sweep)
+}
+
+// config reads the configuration keys of the nodes, and checks them as a node does.
+func (b *builder) config(v *value) {
+	keys := config.Keys[syncconfig.Keys]()
+	o := b.object(v, keys...)
+	for _, key := range keys {
+		var text string
+		if !b.text(o.at(key), &text) {
+			continue
+		}
+		if wrong := config.Set(&b.plan.Config, config.Entry{Key: key, Text: text}); wrong != nil {
+			b.expect(o.at(key), wrong.Rule)
+		}
+	}
+	b.failChecks(o, b.plan.Config.Validate())
+}
+
+// failChecks notes each fault that err joins, at the key of o that the fault names.
+func (b *builder) failChecks(o object, err error) {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, one := range joined.Unwrap() {
+			b.failChecks(o, one)
+		}
+	} else if wrong, ok := errors.AsType[*config.FieldError](err); ok {
+		b.fail(o.near(wrong.Path), wrong.Got, wrong.Rule)
+	} else if err != nil {
+		b.fail(o.value, err.Error(), "a valid configuration")
+	}
 }
 
 // show writes a duration as people do.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -147,6 +148,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.Rollouts > 0 {
 		w.line("rollouts: %d", p.Rollouts)
 	}
+	if keys := configText(p.Config); len(keys) > 0 {
+		w.line("config: %s", keys)
+	}
 	t := p.Timing
 	w.line("timing: %s", flow{}.span("heartbeat", t.Heartbeat).span("fsync", t.Fsync).span("sweep", t.Sweep))
 	w.entries("nodes", len(p.Nodes), func(i int) flow { return nodeText(&p.Nodes[i]) })
@@ -168,6 +172,14 @@ func (w *writer) plan(p *sim.Plan) {
 	w.entries("calls", len(p.Calls), func(i int) flow { return callText(&p.Calls[i]) })
 	w.entries("faults", len(p.Faults), func(i int) flow { return faultText(&p.Faults[i]) })
 	w.line("expect: %s", expectText(&p.Expect))
+}
+
+func configText(keys syncconfig.Keys) flow {
+	var f flow
+	for _, e := range config.Changed(keys, syncconfig.Keys{}) {
+		f = f.text(e.Key, e.Text)
+	}
+	return f
 }
 
 func expectText(e *sim.Expect) flow {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"encoding"
 	"errors"
 	"flag"
@@ -14,27 +15,37 @@ import (
 
 // fields are the keys of one struct.
 type fields struct {
-	names []string // in the order of the struct
-	index map[string]int
+	names []string         // in the order of the struct
+	index map[string][]int // for [reflect.Value.FieldByIndex]
 }
 
 // fieldsOf reads the yaml tags of a struct; a field without one has its name
-// in lower case, "-" hides it.
+// in lower case, "-" hides it. The keys of a field with the option inline count
+// as keys of the struct itself. If that field has a role tag, keys with another
+// role tag are left out.
 func fieldsOf(t reflect.Type) fields {
-	f := fields{index: map[string]int{}}
-	for i := range t.NumField() {
-		sf := t.Field(i)
-		name, _, _ := strings.Cut(sf.Tag.Get("yaml"), ",")
-		if name == "-" || !sf.IsExported() {
-			continue
-		}
-		if name == "" {
-			name = strings.ToLower(sf.Name)
-		}
-		f.names = append(f.names, name)
-		f.index[name] = i
-	}
+	f := fields{index: map[string][]int{}}
+	f.add(t, nil, "")
 	return f
+}
+
+func (f *fields) add(t reflect.Type, outer []int, role string) {
+	for i := range t.NumField() {
+		sf, index := t.Field(i), append(slices.Clone(outer), i)
+		name, option, _ := strings.Cut(sf.Tag.Get("yaml"), ",")
+		name = cmp.Or(name, strings.ToLower(sf.Name))
+		own := sf.Tag.Get("role")
+		switch {
+		case name == "-" || !sf.IsExported() || role != "" && own != "" && own != role:
+		case option == "inline":
+			f.add(sf.Type, index, cmp.Or(own, role))
+		case f.index[name] != nil:
+			panic(fmt.Sprintf("config: %s declares the key %s a second time", t, name))
+		default:
+			f.names = append(f.names, name)
+			f.index[name] = index
+		}
+	}
 }
 
 // Nearest says which known key was probably meant, as the end of a sentence
@@ -165,9 +176,10 @@ func Bind(fs *flag.FlagSet, into any) *Flags {
 }
 
 func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
-	for name, i := range ordered(fieldsOf(v.Type())) {
-		at, fv := joinPath(path, name), v.Field(i)
-		sf := v.Type().Field(i)
+	fields := fieldsOf(v.Type())
+	for _, name := range fields.names {
+		at, fv := joinPath(path, name), v.FieldByIndex(fields.index[name])
+		sf := v.Type().FieldByIndex(fields.index[name])
 		switch {
 		case isText(fv):
 		case fv.Kind() == reflect.Struct:
@@ -184,7 +196,7 @@ func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
 			usage += " (default " + text + ")"
 		}
 		set := func(s string) error { f.given = append(f.given, given{at, s}); return nil }
-		flagName := strings.ReplaceAll(at, "_", "-")
+		flagName := FlagName(at)
 		if fv.Kind() == reflect.Bool {
 			fs.BoolFunc(flagName, usage, set)
 		} else {
@@ -193,22 +205,14 @@ func (f *Flags) bind(fs *flag.FlagSet, path string, v reflect.Value) {
 	}
 }
 
+// FlagName returns the name of the flag for a key, without the leading dashes.
+func FlagName(key string) string { return strings.ReplaceAll(key, "_", "-") }
+
 // Rename gives a flag another name. The former one goes on working.
 func (f *Flags) Rename(from, to string) {
 	old := f.fs.Lookup(from)
 	f.fs.Var(old.Value, to, old.Usage)
 	old.Usage = "the same as --" + to
-}
-
-// ordered yields keys in the order of the struct.
-func ordered(f fields) func(yield func(string, int) bool) {
-	return func(yield func(string, int) bool) {
-		for _, name := range f.names {
-			if !yield(name, f.index[name]) {
-				return
-			}
-		}
-	}
 }
 
 func showText(v reflect.Value) string {
@@ -232,7 +236,7 @@ func (f *Flags) Apply(into any) error {
 	for _, g := range f.given {
 		v := reflect.ValueOf(into).Elem()
 		for key := range strings.SplitSeq(g.path, ".") {
-			v = v.Field(fieldsOf(v.Type()).index[key])
+			v = v.FieldByIndex(fieldsOf(v.Type()).index[key])
 		}
 		if err := setFlag(v, g.text); err != nil {
 			rule := ruleOf(v.Type())
@@ -240,7 +244,7 @@ func (f *Flags) Apply(into any) error {
 				rule = "a list with commas between"
 			}
 			errs = append(errs, &FieldError{
-				At: "--" + strings.ReplaceAll(g.path, "_", "-"), Path: g.path, Got: strconv.Quote(g.text), Rule: rule,
+				At: "--" + FlagName(g.path), Path: g.path, Got: strconv.Quote(g.text), Rule: rule,
 			})
 		}
 	}

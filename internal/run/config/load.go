@@ -169,7 +169,7 @@ func (d *decoder) structure(n ast.Node, path string, v reflect.Value) {
 		case seen[key]:
 			d.fail(kv.Key, at, "the key twice", "it once")
 		default:
-			d.decode(kv.Value, at, v.Field(i))
+			d.decode(kv.Value, at, v.FieldByIndex(i))
 		}
 		seen[key] = true
 	}

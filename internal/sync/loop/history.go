@@ -19,13 +19,13 @@ const (
 	leaveOutAgain = 5 * time.Minute // if the core stores had to be asked
 )
 
-// leaveOut replaces the messages of idle sessions by their outlines; see [Sweep.History].
+// leaveOut replaces the messages of idle sessions by their outlines; see [Sweep.Settings].
 func (s *Sweep) leaveOut(then func()) {
-	if s.History == 0 || s.Alone || s.Host.Ran() < s.nextRound {
+	if s.Settings.History == 0 || s.Alone || s.Host.Ran() < s.nextRound {
 		then()
 		return
 	}
-	before := drive.SweepCutoff(s.Host.Cutoff(), s.History)
+	before := drive.SweepCutoff(s.Host.Cutoff(), s.Settings.History)
 	var list []drive.Idling
 	var end bool
 	err := s.Host.View(func(r session.Reader) error {
@@ -41,7 +41,7 @@ func (s *Sweep) leaveOut(then func()) {
 		s.putOff(err)
 	}
 	if s.more = s.more || !end; end {
-		pause := min(s.History/4, leaveOutEvery)
+		pause := min(s.Settings.History/4, leaveOutEvery)
 		if s.unsure {
 			pause = min(pause, leaveOutAgain)
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -15,7 +16,7 @@ import (
 type Start struct {
 	Identity drive.Identity
 	Found    drive.Opening // by the store, when it was opened
-	Near     bool          // the node is to sync with its neighbours
+	Settings syncconfig.Settings
 	// Update runs a transaction at once. Mended is told of each record that was made anew.
 	Update func(do func(session.Tx) error) error
 	Mended func(key []byte)
@@ -49,12 +50,12 @@ func (s Start) Do() (run Started, err error) {
 	}
 	doubt, _ := s.Found.Doubt()
 	err = s.Update(func(tx session.Tx) (err error) {
-		if s.Near {
+		if s.Settings.Neighbours {
 			if run.Crowded, err = drive.Crowded(tx, drive.MaxNearOrigins); err != nil {
 				return err
 			}
 		}
-		run.Near = s.Near && run.Crowded == drive.Problem{}
+		run.Near = s.Settings.Neighbours && run.Crowded == drive.Problem{}
 		shares, err := drive.Shares(tx, run.Near)
 		if err != nil {
 			return err

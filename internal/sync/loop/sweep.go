@@ -3,6 +3,7 @@ package loop
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -27,7 +28,7 @@ type SweepHost interface {
 	Cutoff() uint64
 	// Holds reports whether enough core stores are known to hold an op.
 	Holds(space string, d vclock.Dot) bool
-	// Stored is [Uplink.Stored]. It is called only with Sweep.History.
+	// Stored is [Uplink.Stored]. It is called only with Settings.History.
 	Stored(space string, d vclock.Dot) bool
 	// Level reports whether this node has read what the streams hold now.
 	Level() bool
@@ -45,12 +46,10 @@ type SweepHost interface {
 // checkpoints.
 type Sweep struct {
 	Host  SweepHost
-	Node  string        // our name
-	After time.Duration // when sessions are forgotten; zero: never. See [drive.Forgetting]
-	Alone bool          // there is no core
-	// History is how long an edge keeps the contents of a session that is neither written to nor fetched;
-	// zero: for ever. See [session.Outline].
-	History time.Duration
+	Node  string // our name
+	Alone bool   // there is no core
+	// Settings say when sessions are forgotten (Retention), and when the contents of idle ones are left out (History).
+	Settings syncconfig.Settings
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
 
@@ -68,8 +67,8 @@ type Sweep struct {
 
 // Start reads for how long the store was in use before.
 func (s *Sweep) Start() error {
-	s.forgetting = drive.Forgetting{After: s.After, Node: s.Node}
-	if s.After == 0 {
+	s.forgetting = drive.Forgetting{After: s.Settings.Retention, Node: s.Node}
+	if s.Settings.Retention == 0 {
 		return nil
 	}
 	return s.Host.View(s.forgetting.Start)
@@ -225,7 +224,7 @@ func (s *Sweep) settle(then func()) {
 
 // forget notes which sessions are over, and forgets those that have been for long enough.
 func (s *Sweep) forget(then func()) {
-	if s.After == 0 {
+	if s.Settings.Retention == 0 {
 		then()
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -84,7 +85,7 @@ func TestForget(t *testing.T) {
 	h := &sweeper{stub: newStub(t, "core-1")}
 	h.write(shop, "a")
 	h.do(shop, "a", session.Move{To: "ended"})
-	s := Sweep{Host: h, Node: "core-1", After: time.Hour}
+	s := Sweep{Host: h, Node: "core-1", Settings: syncconfig.Settings{Retention: time.Hour}}
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,8 @@ package loop
 import (
 	"math/rand/v2"
 	"slices"
-	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -15,12 +15,10 @@ import (
 
 // Config is what an [Uplink] needs besides its host.
 type Config struct {
-	Machine protocol.EdgeConfig
+	Machine  protocol.EdgeConfig
+	Settings syncconfig.Settings
 	// Refill decides which other core nodes a core node visits; nil elsewhere.
 	Refill *drive.Refill
-	// GuestIdle is how long a space that is not in Machine is carried for visiting
-	// clients after its last use; zero: such spaces are not carried.
-	GuestIdle time.Duration
 	// Near reaches the other edges of the site; nil: they are left alone. Neighbours says
 	// whom to ask.
 	Near       NearHost
@@ -98,7 +96,7 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 			return nil, err
 		}
 	}
-	if cfg.GuestIdle > 0 && !cfg.Machine.Everything {
+	if cfg.Settings.GuestIdle > 0 && !cfg.Machine.Everything {
 		err = u.startGuests()
 	}
 	return u, err

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -74,7 +75,7 @@ func TestGuestLeaves(t *testing.T) {
 	t.Parallel()
 	const idle = time.Minute
 	s := newStub(t, "edge-1")
-	u := s.uplink(Config{GuestIdle: idle})
+	u := s.uplink(Config{Settings: syncconfig.Settings{GuestIdle: idle}})
 	if err := u.Enter("market"); err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +100,7 @@ func TestGuestLeaves(t *testing.T) {
 func TestGuestIsCurrent(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "edge-1")
-	u := s.uplink(Config{GuestIdle: time.Minute})
+	u := s.uplink(Config{Settings: syncconfig.Settings{GuestIdle: time.Minute}})
 	served := 0
 	defer u.Visit(Visit{Space: "market", Guest: true, Serve: func(seen uint64, err error) {
 		if served++; seen != 0 || err != nil {

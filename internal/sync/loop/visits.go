@@ -75,7 +75,7 @@ func (u *Uplink) startGuests() error {
 		kept, err = drive.GuestsKept(r)
 		return err
 	})
-	u.guests = drive.NewGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.GuestIdle, u.cfg.Machine.Spaces, kept)
+	u.guests = drive.NewGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept)
 	return err
 }
 

@@ -42,6 +42,7 @@ var pure = []string{
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal",
+	"internal/run/config/value", "internal/sync/syncconfig",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds

@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
 
 // childVariable holds, as JSON, what node the test binary is to be instead of
@@ -42,6 +43,7 @@ type NodeConfig struct {
 	Join                  []string
 	Retention             config.Duration // of a core node
 	StreamBytes           config.Bytes    // of a core node; 0: as always
+	Sync                  syncconfig.Keys
 	Log                   string
 }
 
@@ -99,6 +101,7 @@ func runNode(ctx context.Context, text string) error {
 func (c NodeConfig) coreConfig() core.Config {
 	cfg := core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API = c.Node, c.Data, c.API
+	cfg.Sync = c.Sync
 	cfg.NATS, cfg.Cluster, cfg.Peers, cfg.Size = c.NATS, c.Cluster, c.Peers, c.Nodes
 	cfg.Gossip, cfg.Join, cfg.Retention = c.Gossip, c.Join, c.Retention
 	cfg.StreamBytes = cmp.Or(c.StreamBytes, cfg.StreamBytes)
@@ -108,6 +111,7 @@ func (c NodeConfig) coreConfig() core.Config {
 func (c NodeConfig) edgeConfig() edge.Config {
 	cfg := edge.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API = c.Node, c.Data, c.API
+	cfg.Sync = c.Sync
 	cfg.Core, cfg.Spaces = c.Core, []string{"*"}
 	cfg.Gossip, cfg.Join, cfg.Site = c.Gossip, c.Join, "shop"
 	if c.Spaces != nil {

@@ -114,7 +114,7 @@ func TestDamagedFileComesAgain(t *testing.T) {
 func TestEdgeEvictsFiles(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
-	s := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.FileCache = 250_000 })
+	s := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Sync.FileCache = 250_000 })
 	content := func(word string) string { return strings.Repeat(word, 100_000/len(word)) }
 	held := func(session string) bool { return len(e2etest.FilesAt(t, s.URL, session)) > 0 }
 	ids := map[string]string{}
@@ -155,7 +155,7 @@ func TestEdgeEvictsFiles(t *testing.T) {
 func TestEvictionAsksTheCore(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 0)
-	s := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.FileCache = 150_000 })
+	s := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Sync.FileCache = 150_000 })
 	first := strings.Repeat("1", 100_000)
 	id := e2etest.Attach(t, s.URL, "one", first)
 	awaitSent(t, s)

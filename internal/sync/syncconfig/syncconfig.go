@@ -1,0 +1,94 @@
+package syncconfig
+
+import (
+	"errors"
+	"reflect"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/config/value"
+	"github.com/causeway-sync/causeway/protocol"
+)
+
+// Keys are configuration keys that reach sync. Each field is a single value: a flag, number, text, size or duration.
+//
+// The yaml tag names the key, and the help tag describes it in --help and in the manual. A role tag gives the key to
+// edges only or to core nodes only; without the tag both have it.
+//
+// A field that is zero stands for its default, because programs and plans that were written before the key existed
+// leave it zero. So a flag must be false by default.
+type Keys struct {
+	// FileCache caps the bytes of files that an edge keeps. Above it the edge removes files that the core has, the least
+	// recently used first. Zero: the edge does so only when its disk runs short.
+	FileCache value.Bytes `yaml:"file_cache" role:"edge" help:"bytes of files above which those that the core has are removed here; 0: only when the disk runs short"`
+}
+
+// Default returns the keys as they are when a configuration does not set them.
+func Default() Keys {
+	return Keys{}
+}
+
+// Validate reports everything that is wrong at once, each fault as a [value.FieldError]. It accepts zero for every key.
+func (k Keys) Validate() error {
+	var errs []error
+	if k.FileCache < 0 {
+		errs = append(errs, &value.FieldError{Path: "file_cache", Got: k.FileCache.String(), Rule: "0 or more"})
+	}
+	return errors.Join(errs...)
+}
+
+// Role is a kind of node, as a role tag names it.
+type Role string
+
+// The roles.
+const (
+	Edge Role = "edge"
+	Core Role = "core"
+)
+
+// For returns the keys with which a node of the role runs. Keys that are zero, and keys of the other role, have their
+// defaults.
+func (k Keys) For(role Role) Keys { return overlay(Default(), k, role) }
+
+// overlay returns the struct base with those fields of given that are set and belong to the role.
+func overlay[T any](base, given T, role Role) T {
+	to := reflect.ValueOf(&base).Elem()
+	for field, v := range reflect.ValueOf(given).Fields() {
+		if only := Role(field.Tag.Get("role")); !v.IsZero() && (only == "" || only == role) {
+			to.FieldByIndex(field.Index).Set(v)
+		}
+	}
+	return base
+}
+
+// Settings is what the configuration of one node tells sync.
+type Settings struct {
+	Keys // as [Keys.For] returns them
+
+	// The keys below were released as fields of edge.Config, core.Config and sim.Plan. Programs set those fields, so the
+	// keys stay declared there and are copied here. A new key belongs in Keys.
+
+	Neighbours  bool          // an edge syncs with the other edges of its site; see drive.Near
+	GuestIdle   time.Duration // how long an edge carries a space for visiting clients after its last use; zero: it carries none
+	History     time.Duration // how long an edge keeps the contents of an idle session; zero: for ever. See session.Outline
+	LinkTimeout time.Duration // how soon an idle edge notices a dead link; zero: as soon as a busy one
+	Retention   time.Duration // how long after they expired a core node forgets sessions; zero: never. See drive.Forgetting
+	PackFrames  bool          // a core node puts small frames of many edges into one message of a stream
+}
+
+// EdgeMachine returns the parameters of the machine that syncs a node towards the core. Core nodes run that machine too.
+// The caller adds who the node is and what it carries. The simulator may stretch the times.
+func (s Settings) EdgeMachine() protocol.EdgeConfig {
+	m := protocol.DefaultEdgeConfig()
+	m.Near = s.Neighbours
+	m.History = s.History.Truncate(time.Millisecond)
+	m.Quiet = min(2*s.LinkTimeout, protocol.MaxQuiet)
+	return m
+}
+
+// CoreMachine returns the parameters of the machine that delivers from a core node. The caller adds who the node is and
+// how large the cluster is. The simulator may stretch the times.
+func (s Settings) CoreMachine() protocol.CoreConfig {
+	m := protocol.DefaultCoreConfig()
+	m.Packs = s.PackFrames
+	return m
+}
