@@ -66,6 +66,12 @@ func New(nodes ...string) (*Client, error) {
 		c.nodes = append(c.nodes, strings.TrimSuffix(node, "/"))
 	}
 	t := http.DefaultTransport.(*http.Transport).Clone()
+	// With HTTP/1.1 a try that times out closes its connection. With HTTP/2 the next try would use that connection again.
+	t.Protocols = new(http.Protocols)
+	t.Protocols.SetHTTP1(true)
+	if t.TLSClientConfig != nil {
+		t.TLSClientConfig.NextProtos = nil // the copy offers HTTP/2
+	}
 	t.MaxIdleConns, t.MaxIdleConnsPerHost = 0, maxIdle
 	// A connection whose other end vanished is noticed in 20 s, also while nothing is said.
 	t.DialContext = (&net.Dialer{Timeout: dialPatience, KeepAliveConfig: net.KeepAliveConfig{

@@ -21,6 +21,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/outbound"
 )
 
 // VaultConfig says where HashiCorp Vault is, and who asks (AppRole).
@@ -115,7 +116,7 @@ type Vault struct {
 const vaultTimeout = 10 * time.Second // one call
 
 func newVault(c VaultConfig, data string, log *slog.Logger) (*Vault, error) {
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := outbound.Transport()
 	transport.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CA != "" {
 		text, err := os.ReadFile(c.CA)

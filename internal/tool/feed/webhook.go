@@ -19,6 +19,8 @@ import (
 	"time"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+
+	"github.com/causeway-sync/causeway/internal/run/outbound"
 )
 
 // webhook posts each batch as {"changes": […]}.
@@ -36,7 +38,7 @@ func openWebhook(ctx context.Context, u *url.URL, o Options, secure *tls.Config,
 	if secure != nil && u.Scheme != "https" {
 		return nil, errors.New("--tls-ca and --tls-cert need an address with https://")
 	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := outbound.Transport()
 	if secure != nil {
 		transport.TLSClientConfig = secure
 	}
