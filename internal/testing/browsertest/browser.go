@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,11 @@ import (
 
 // pageTimeout is how long a browser may run.
 const pageTimeout = 3 * time.Minute
+
+// commonFlags are those of every browser of a test.
+var commonFlags = []string{"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
+	"--no-first-run", "--disable-sync", "--disable-background-networking", "--disable-component-update",
+	"--disable-dev-shm-usage", "--disable-breakpad", "--hide-scrollbars", "--force-device-scale-factor=1"}
 
 // Path gives the path of a Chromium, or skips the test.
 func Path(t testing.TB) string {
@@ -35,7 +41,7 @@ func Print(t testing.TB, url string, flags ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), pageTimeout)
 	defer cancel()
-	cmd := command(ctx, t, append(flags, url)...)
+	cmd := exec.CommandContext(ctx, Path(t), slices.Concat(commonFlags, flags, []string{"--user-data-dir=" + newProfile(t), url})...)
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
 	if err := cmd.Run(); err != nil {
@@ -44,9 +50,9 @@ func Print(t testing.TB, url string, flags ...string) string {
 	return out.String()
 }
 
-func command(ctx context.Context, t testing.TB, args ...string) *exec.Cmd {
+// newProfile makes a directory for the data of one browser.
+func newProfile(t testing.TB) string {
 	t.Helper()
-	path := Path(t)
 	profile, err := os.MkdirTemp(t.TempDir(), "profile")
 	if err != nil {
 		t.Fatal(err)
@@ -58,10 +64,7 @@ func command(ctx context.Context, t testing.TB, args ...string) *exec.Cmd {
 			}
 		}
 	})
-	return exec.CommandContext(ctx, path, append([]string{"--headless", "--no-sandbox", "--disable-gpu", "--disable-quic",
-		"--no-first-run", "--disable-sync", "--disable-background-networking", "--disable-component-update",
-		"--disable-dev-shm-usage", "--disable-breakpad", "--hide-scrollbars", "--force-device-scale-factor=1",
-		"--user-data-dir=" + profile}, args...)...)
+	return profile
 }
 
 // Keep stores a picture for a person to look at, if $CAUSEWAY_PICTURES names a

@@ -1,137 +1,80 @@
 package browsertest
 
 import (
-	"bufio"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"os"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
 )
 
 // Page is an open page. Its calls fail the test when they fail; one goroutine
 // makes them.
 type Page struct {
-	t       testing.TB
-	orders  *os.File
-	answers *bufio.Reader
-	session string
-	last    int
+	t   testing.TB
+	tab context.Context
 }
 
-// Open opens a page of the given size in a browser of its own.
-//
-// Source: https://chromedevtools.github.io/devtools-protocol, over pipes: JSON
-// texts with a NUL behind each.
+// Open opens a page of the given size in a browser of its own. flags are those of Chromium, as --name or --name=value.
 func Open(t testing.TB, url string, width, height int, flags ...string) *Page {
 	t.Helper()
-	ordersOut, orders, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(Path(t)))
+	for _, flag := range slices.Concat(commonFlags, flags) {
+		if name, value, ok := strings.Cut(strings.TrimPrefix(flag, "--"), "="); ok {
+			options = append(options, chromedp.Flag(name, value))
+		} else {
+			options = append(options, chromedp.Flag(name, true))
+		}
 	}
-	answers, answersIn, err := os.Pipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithTimeout(context.Background(), pageTimeout)
-	cmd := command(ctx, t, append(flags, "--remote-debugging-pipe", "about:blank")...)
-	cmd.ExtraFiles = []*os.File{ordersOut, answersIn} // its files 3 and 4
-	if err := errors.Join(cmd.Start(), ordersOut.Close(), answersIn.Close()); err != nil {
-		t.Fatal(err)
-	}
-	p := &Page{t: t, orders: orders, answers: bufio.NewReader(answers)}
-	t.Cleanup(func() {
-		_ = p.orders.Close() // then it ends; what it says about that does not matter
-		stop()
-		_ = cmd.Wait()
-		_ = answers.Close()
-	})
-	var target struct{ TargetID string }
-	p.call("Target.createTarget", map[string]any{"url": "about:blank"}, &target)
-	var attached struct{ SessionID string }
-	p.call("Target.attachToTarget", map[string]any{"targetId": target.TargetID, "flatten": true}, &attached)
-	p.session = attached.SessionID
+	ctx, cancel := context.WithTimeout(context.Background(), pageTimeout)
+	t.Cleanup(cancel)
+	browser, quit := chromedp.NewExecAllocator(ctx, options...)
+	t.Cleanup(quit)
+	tab, closeTab := chromedp.NewContext(browser)
+	t.Cleanup(closeTab)
+	p := &Page{t: t, tab: tab}
 	p.Size(width, height)
-	p.call("Page.enable", nil, nil)
 	p.Go(url)
 	return p
+}
+
+// run carries out an action in the page; what names the action in the failure.
+func run[T any](p *Page, what string, action chromedp.Action[T]) T {
+	p.t.Helper()
+	result, err := chromedp.Run(p.tab, action)
+	if err != nil {
+		p.t.Fatalf("%s: %v", what, err)
+	}
+	return result
+}
+
+// command is the action that sends a command of the DevTools protocol.
+func command[P, R any](c cdp.Command[P, R], params P) chromedp.Action[R] {
+	return func(ctx context.Context, t *chromedp.Target) (R, error) { return cdp.Call(ctx, t, c, params) }
 }
 
 // Size makes the page as large as that, in pixels.
 func (p *Page) Size(width, height int) {
 	p.t.Helper()
-	p.call("Emulation.setDeviceMetricsOverride",
-		map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": false}, nil)
+	run(p, "set the size", chromedp.EmulateViewport(int64(width), int64(height)))
 }
 
-// Go leads to another address, in the same tab.
+// Go leads to another address, in the same tab, and waits until the page is loaded.
 func (p *Page) Go(url string) {
 	p.t.Helper()
-	p.call("Page.navigate", map[string]any{"url": url}, nil)
-}
-
-type answer struct {
-	ID     int
-	Result json.RawMessage
-	Error  *struct{ Message string }
-}
-
-// call gives an order and waits for the answer; events are passed over.
-func (p *Page) call(method string, params, into any) {
-	p.t.Helper()
-	p.last++
-	if params == nil {
-		params = struct{}{}
-	}
-	text, err := json.Marshal(map[string]any{"id": p.last, "method": method, "params": params, "sessionId": p.session})
-	if err != nil {
-		p.t.Fatal(err)
-	}
-	if p.session == "" {
-		text = []byte(strings.Replace(string(text), `,"sessionId":""`, "", 1))
-	}
-	if _, err := p.orders.Write(append(text, 0)); err != nil {
-		p.t.Fatalf("%s: %v", method, err)
-	}
-	for {
-		text, err := p.answers.ReadBytes(0)
-		if err != nil {
-			p.t.Fatalf("%s: the browser has gone: %v", method, err)
-		}
-		var a answer
-		if err := json.Unmarshal(text[:len(text)-1], &a); err != nil {
-			p.t.Fatalf("%s: %v in %.200s", method, err, text)
-		}
-		if a.ID != p.last {
-			continue
-		}
-		if a.Error != nil {
-			p.t.Fatalf("%s: %s", method, a.Error.Message)
-		}
-		if into != nil {
-			if err := json.Unmarshal(a.Result, into); err != nil {
-				p.t.Fatalf("%s: %v", method, err)
-			}
-		}
-		return
-	}
+	run(p, "go to "+url, chromedp.Navigate(url))
 }
 
 // Eval gives the value of an expression in the page, as text; a promise is
 // awaited.
 func (p *Page) Eval(expression string) string {
 	p.t.Helper()
-	var got struct {
-		Result           struct{ Value any }
-		ExceptionDetails *struct{ Exception struct{ Description string } }
-	}
-	p.call("Runtime.evaluate", map[string]any{"expression": expression, "awaitPromise": true, "returnByValue": true}, &got)
-	if got.ExceptionDetails != nil {
-		p.t.Fatalf("%s: %s", expression, got.ExceptionDetails.Exception.Description)
-	}
-	return fmt.Sprint(got.Result.Value)
+	return fmt.Sprint(run(p, expression, chromedp.Evaluate[any](expression, chromedp.EvalAwaitPromise)))
 }
 
 // Until waits until an expression is true, and fails with the page's text if
@@ -161,18 +104,18 @@ func (p *Page) RefusesMarkup() {
 	}
 }
 
-// Type types text where the focus is, as a person does.
+// Type puts text where the focus is.
 func (p *Page) Type(text string) {
 	p.t.Helper()
-	p.call("Input.insertText", map[string]any{"text": text}, nil)
+	run(p, "type", command(input.InsertText, input.InsertTextParams{Text: text}))
 }
 
-// Enter presses the key.
+// Enter presses the key. chromedp.KeyEvent would send the line break as an event of its own, which a page cannot prevent.
 func (p *Page) Enter() {
 	p.t.Helper()
-	for _, kind := range []string{"keyDown", "keyUp"} {
-		p.call("Input.dispatchKeyEvent", map[string]any{"type": kind, "key": "Enter", "code": "Enter",
-			"windowsVirtualKeyCode": 13, "text": "\r"}, nil)
+	for _, key := range []input.DispatchKeyEventParams{{Type: "keyDown", Text: "\r"}, {Type: "keyUp"}} {
+		key.Key, key.Code, key.WindowsVirtualKeyCode = "Enter", "Enter", 13
+		run(p, "press Enter", command(input.DispatchKeyEvent, key))
 	}
 }
 
@@ -180,14 +123,12 @@ func (p *Page) Enter() {
 func (p *Page) Dark(dark bool) {
 	p.t.Helper()
 	scheme := map[bool]string{true: "dark", false: "light"}[dark]
-	p.call("Emulation.setEmulatedMedia",
-		map[string]any{"features": []map[string]string{{"name": "prefers-color-scheme", "value": scheme}}}, nil)
+	run(p, "make the page "+scheme, command(emulation.SetEmulatedMedia,
+		emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}))
 }
 
 // Picture gives what is seen, as PNG.
 func (p *Page) Picture() []byte {
 	p.t.Helper()
-	var shot struct{ Data []byte }
-	p.call("Page.captureScreenshot", map[string]any{"format": "png"}, &shot)
-	return shot.Data
+	return run(p, "take a picture", chromedp.CaptureScreenshot())
 }
