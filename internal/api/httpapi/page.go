@@ -1,10 +1,10 @@
 package httpapi
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
-	"html"
 	"maps"
 	"net/http"
 	"slices"
@@ -12,11 +12,11 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	g "maragu.dev/gomponents"
+	h "maragu.dev/gomponents/html"
 )
 
-const pageHead = `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>causeway API</title><style>
+const pageStyle = `
 body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:auto;padding:1rem;color:#222;overflow-wrap:anywhere}
 code,pre{font:14px/1.4 ui-monospace,monospace}pre{background:#f4f4f4;padding:.7rem;white-space:pre-wrap;margin:.5rem 0}
 h2{font-size:1.2rem;margin-top:2rem}summary{padding:.4rem 0;cursor:pointer}details{border-top:1px solid #8884}
@@ -25,9 +25,6 @@ td,th{text-align:left;vertical-align:top;padding:.1rem .8rem .1rem 0;overflow-wr
 input{font:inherit;width:100%;box-sizing:border-box;padding:.5rem}
 nav{columns:9rem;margin:1rem 0}nav a{display:block}.found nav,.found h2{display:none}
 @media(prefers-color-scheme:dark){body{background:#181818;color:#ddd}pre{background:#252525}a{color:#8bf}summary span{color:#aaa}}
-</style></head><body><main><h1>causeway API</h1>
-<p>The same on every node. For programs: <a href="/openapi.json">/openapi.json</a>. In the examples N is the address of a node.</p>
-<label>Search <input type="search" id="q" placeholder="messages, version, 409 …"></label>
 `
 
 // pageScript shows what the words of the search are in, and opens what a link leads to.
@@ -76,106 +73,87 @@ func bySection(routes []route) (titles []string, calls map[string][]*route) {
 	return titles, calls
 }
 
-// paper is a page in the making.
-type paper struct{ strings.Builder }
-
-// put writes HTML, text what people wrote. Not inlined they cost the binary 10 KB less.
-//
-//go:noinline
-func (p *paper) put(parts ...string) {
-	for _, part := range parts {
-		p.WriteString(part)
-	}
-}
-
-//go:noinline
-func (p *paper) text(s string) { p.put(html.EscapeString(s)) }
-
-// heading begins a section, to which the contents lead.
-func (p *paper) heading(title string) {
-	p.put(`<h2 id="`, strings.ReplaceAll(title, " ", "-"), `">`, title, "</h2>\n")
-}
-
 // page shows the document as one page that loads nothing from elsewhere.
 func page(doc *huma.OpenAPI, routes []route) []byte {
-	var p paper
-	p.put(pageHead, "<nav>")
 	titles, calls := bySection(routes)
-	for _, title := range append(slices.Clone(titles), "Problems", "Schemas") {
-		p.put(`<a href="#`, strings.ReplaceAll(title, " ", "-"), `">`, title, "</a>")
-	}
-	p.put("</nav>\n")
-	for _, title := range titles {
-		p.heading(title)
-		for _, rt := range calls[title] {
-			item := doc.Paths[rt.path]
-			p.operation(rt, map[string]*huma.Operation{
-				http.MethodGet: item.Get, http.MethodPost: item.Post, http.MethodPut: item.Put,
-				http.MethodPatch: item.Patch, http.MethodDelete: item.Delete, http.MethodHead: item.Head,
-			}[rt.method])
-		}
-	}
-	p.heading("Problems")
-	p.put(`<table id="codes"><tr><th>status<th>code<th>meaning</tr>`, "\n")
-	for _, k := range kinds {
-		p.put("<tr><td>", strconv.Itoa(k.status), "<td><code>", k.code, "</code><td>")
-		p.text(k.title)
-		p.put("</tr>\n")
-	}
-	p.put("</table>")
-	p.heading("Schemas")
 	schemas := doc.Components.Schemas.Map()
-	for _, name := range slices.Sorted(maps.Keys(schemas)) {
-		text, err := json.MarshalIndent(schemas[name], "", "  ")
-		if err != nil {
-			panic("httpapi: want a schema that encodes, have " + err.Error())
-		}
-		p.put(`<details id="`, name, `"><summary>`, name, "</summary>\n<pre>")
-		p.text(string(text))
-		p.put("</pre></details>\n")
+	content := h.Main(
+		h.H1(g.Text("causeway API")),
+		h.P(g.Text("The same on every node. For programs: "), h.A(h.Href("/openapi.json"), g.Text("/openapi.json")),
+			g.Text(". In the examples N is the address of a node.")),
+		h.Label(g.Text("Search "), h.Input(h.Type("search"), h.ID("q"), h.Placeholder("messages, version, 409 …"))),
+		h.Nav(g.Map(slices.Concat(titles, []string{"Problems", "Schemas"}), pageLink)),
+		g.Map(titles, func(title string) g.Node {
+			return g.Group{pageHeading(title), g.Map(calls[title], func(rt *route) g.Node { return pageCall(rt, doc.Paths[rt.path]) })}
+		}),
+		pageHeading("Problems"), pageProblems(),
+		pageHeading("Schemas"),
+		g.Map(slices.Sorted(maps.Keys(schemas)), func(name string) g.Node { return pageSchema(name, schemas[name]) }))
+	var out bytes.Buffer
+	err := h.Doctype(h.HTML(h.Lang("en"),
+		h.Head(h.Meta(h.Charset("utf-8")), h.Meta(h.Name("viewport"), h.Content("width=device-width")),
+			h.TitleEl(g.Text("causeway API")), h.StyleEl(g.Raw(pageStyle))),
+		h.Body(content, h.Script(g.Raw(pageScript))))).Render(&out)
+	if err != nil {
+		panic("httpapi: want a page in memory, have " + err.Error())
 	}
-	p.put("</main><script>", pageScript, "</script></body></html>\n")
-	return []byte(p.String())
+	return out.Bytes()
 }
 
-func (p *paper) operation(rt *route, op *huma.Operation) {
-	p.put(`<details id="`, rt.name, `"><summary><b>`, rt.method, "</b><code>", rt.path, "</code><span>")
-	p.text(rt.summary)
-	p.put("</span></summary>\n<pre>")
-	p.text(commandOf(rt))
-	p.put("</pre>\n<table>")
-	for _, param := range op.Parameters {
-		p.put("<tr><td><code>", param.Name, "</code><td>", param.In, "<td>")
-		p.text(param.Description)
-		p.put("</tr>\n")
-	}
-	p.put("</table>\n")
+// anchorOf is the id of a section or a schema.
+func anchorOf(title string) string { return strings.ReplaceAll(title, " ", "-") }
+
+func pageLink(title string) g.Node { return h.A(h.Href("#"+anchorOf(title)), g.Text(title)) }
+
+func pageHeading(title string) g.Node { return h.H2(h.ID(anchorOf(title)), g.Text(title)) }
+
+func pageCall(rt *route, item *huma.PathItem) g.Node {
+	op := map[string]*huma.Operation{
+		http.MethodGet: item.Get, http.MethodPost: item.Post, http.MethodPut: item.Put,
+		http.MethodPatch: item.Patch, http.MethodDelete: item.Delete, http.MethodHead: item.Head,
+	}[rt.method]
+	var body, answer g.Node
 	if op.RequestBody != nil {
-		p.put("<p>Body: ")
+		body = h.P(g.Text("Body: bytes of a file"))
 		if m := op.RequestBody.Content["application/json"]; m != nil {
-			p.refs(m.Schema)
-		} else {
-			p.put("bytes of a file")
+			body = h.P(g.Text("Body: "), schemaLinks(m.Schema))
 		}
-		p.put("</p>\n")
 	}
-	p.put("<p>Answer ", strconv.Itoa(rt.status), ": ")
 	if m := op.Responses[strconv.Itoa(rt.status)].Content["application/json"]; m != nil {
-		p.refs(m.Schema)
+		answer = schemaLinks(m.Schema)
 	}
-	p.put("</p></details>\n")
+	return h.Details(h.ID(rt.name),
+		h.Summary(h.B(g.Text(rt.method)), h.Code(g.Text(rt.path)), h.Span(g.Text(rt.summary))),
+		h.Pre(g.Text(commandOf(rt))),
+		h.Table(g.Map(op.Parameters, func(p *huma.Param) g.Node {
+			return h.Tr(h.Td(h.Code(g.Text(p.Name))), h.Td(g.Text(p.In)), h.Td(g.Text(p.Description)))
+		})),
+		body, h.P(g.Textf("Answer %d: ", rt.status), answer))
 }
 
-// refs links the schemas that a schema names.
-func (p *paper) refs(s *huma.Schema) {
+// schemaLinks links the schemas that a schema names.
+func schemaLinks(s *huma.Schema) g.Node {
 	if name, ok := strings.CutPrefix(s.Ref, "#/components/schemas/"); ok {
-		p.put(`<a href="#`, name, `">`, name, "</a> ")
-		return
-	}
-	for _, one := range s.OneOf {
-		p.refs(one)
+		return g.Group{pageLink(name), g.Text(" ")}
 	}
 	if len(s.OneOf) == 0 {
-		p.put("any JSON object")
+		return g.Text("any JSON object")
 	}
+	return g.Map(s.OneOf, schemaLinks)
+}
+
+func pageProblems() g.Node {
+	rows := g.Group{h.Tr(h.Th(g.Text("status")), h.Th(g.Text("code")), h.Th(g.Text("meaning")))}
+	for _, k := range kinds {
+		rows = append(rows, h.Tr(h.Td(g.Textf("%d", k.status)), h.Td(h.Code(g.Text(k.code))), h.Td(g.Text(k.title))))
+	}
+	return h.Table(h.ID("codes"), rows)
+}
+
+func pageSchema(name string, s *huma.Schema) g.Node {
+	text, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		panic("httpapi: want a schema that encodes, have " + err.Error())
+	}
+	return h.Details(h.ID(anchorOf(name)), h.Summary(g.Text(name)), h.Pre(g.Text(string(text))))
 }
