@@ -32,7 +32,7 @@ func AwaitVault(ctx context.Context, c AccessConfig, log *slog.Logger, try func(
 		if err != nil {
 			return errors.Join(err, l.Close())
 		}
-		l = tls.NewListener(l, &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{*made}})
+		l = tls.NewListener(l, &tls.Config{MinVersion: tls.VersionTLS12, NextProtos: clientProtocols, Certificates: []tls.Certificate{*made}})
 	}
 	var why atomic.Pointer[error]
 	first := err

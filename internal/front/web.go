@@ -295,15 +295,16 @@ func (w *webCertificate) refresh(ctx context.Context) error {
 // errNoWeb says that there is nothing to show yet.
 var errNoWeb = errors.New("the core has made no web certificate yet")
 
-// httpProtocol is what is spoken over TLS: WebSockets take over connections of HTTP/1.1.
-const httpProtocol = "http/1.1"
+// clientProtocols are offered to clients over TLS. HTTP/2 lets a browser have more than six requests under way.
+// For a WebSocket, a client opens a connection of its own and asks for HTTP/1.1.
+var clientProtocols = []string{"h2", "http/1.1"}
 
 // config is for the API's listener.
 func (w *webCertificate) config() *tls.Config {
 	forNodes := w.own.ForEdges()
-	forNodes.NextProtos = []string{httpProtocol}
+	forNodes.NextProtos = []string{"http/1.1"}
 	return &tls.Config{
-		MinVersion: tls.VersionTLS12, NextProtos: []string{httpProtocol},
+		MinVersion: tls.VersionTLS12, NextProtos: clientProtocols,
 		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 			if have := w.now.Load(); have != nil {
 				return have, nil

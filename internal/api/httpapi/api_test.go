@@ -317,6 +317,8 @@ type pipes struct {
 	stop  func()
 	conns chan net.Conn
 	done  chan struct{} // closed by Close
+
+	shared *http.ClientConn // if set, all clients use this connection; see overHTTP2
 }
 
 func (p *pipes) Accept() (net.Conn, error) {
@@ -345,6 +347,9 @@ func serve(t *testing.T, svc service.Service) *pipes {
 func serveWith(t *testing.T, svc service.Service, o httpapi.Options) *pipes {
 	p := &pipes{conns: make(chan net.Conn), done: make(chan struct{})}
 	server := httpapi.NewServer(svc, o)
+	server.HTTP.Protocols = new(http.Protocols)
+	server.HTTP.Protocols.SetHTTP1(true)
+	server.HTTP.Protocols.SetUnencryptedHTTP2(true)
 	ended := make(chan error, 2)
 	ctx, stop := context.WithCancel(context.Background())
 	go func() { ended <- server.HTTP.Serve(p) }()
@@ -363,6 +368,9 @@ func serveWith(t *testing.T, svc service.Service, o httpapi.Options) *pipes {
 
 // client is an HTTP client of the server.
 func (p *pipes) client() *http.Client {
+	if p.shared != nil {
+		return &http.Client{Transport: p.shared}
+	}
 	return &http.Client{Transport: &http.Transport{
 		DialContext:       func(context.Context, string, string) (net.Conn, error) { return p.dial(), nil },
 		DisableKeepAlives: true, DisableCompression: true,
@@ -373,9 +381,8 @@ func (p *pipes) client() *http.Client {
 // timeout for answers nor by the one for requests.
 func TestLongPollOutlivesTimeouts(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		p := serve(t, newFixture(t).svc)
-		client := p.client()
+	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
+		client := over(serve(t, newFixture(t).svc)).client()
 		begun := time.Now()
 		since := decodeNext(t, client, "http://node/v1/spaces/default/changes?limit=1000")
 		next := decodeNext(t, client, "http://node/v1/spaces/default/changes?wait=5m&since="+since)

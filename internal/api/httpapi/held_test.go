@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
@@ -18,11 +17,11 @@ const revokedAfter = 10 * time.Second
 
 // heldCall sends a request with a token that is revoked after revokedAfter. inTime fails the test unless it is called
 // within five seconds after that.
-func heldCall(t *testing.T, o httpapi.Options, method string, path func(*http.Client) string, body io.Reader) (resp *http.Response, inTime func()) {
+func heldCall(t *testing.T, over func(*pipes) *pipes, o httpapi.Options, method string, path func(*http.Client) string, body io.Reader) (resp *http.Response, inTime func()) {
 	t.Helper()
 	k := newTokens()
 	o.Tokens, o.Entry = k, httpapi.Anybody
-	client := serveWith(t, newFixture(t).svc, o).client()
+	client := over(serveWith(t, newFixture(t).svc, o)).client()
 	r, err := http.NewRequest(method, "http://localhost"+path(client), body)
 	if err != nil {
 		t.Fatal(err)
@@ -60,8 +59,8 @@ func wantRevoked(t *testing.T, resp *http.Response) {
 
 func TestLongPollEndsWithToken(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		resp, inTime := heldCall(t, httpapi.Options{}, "GET", func(c *http.Client) string {
+	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
+		resp, inTime := heldCall(t, over, httpapi.Options{}, "GET", func(c *http.Client) string {
 			return "/v1/spaces/default/changes?wait=5m&since=" + decodeNext(t, c, "http://localhost/v1/spaces/default/changes?limit=1000")
 		}, nil)
 		inTime()
@@ -71,10 +70,10 @@ func TestLongPollEndsWithToken(t *testing.T) {
 
 func TestSlowBodyEndsWithToken(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
 		body, rest := io.Pipe()
 		defer rest.Close()
-		resp, inTime := heldCall(t, httpapi.Options{}, "POST", fixedPath(at("s-1", "messages")), io.MultiReader(strings.NewReader("{"), body))
+		resp, inTime := heldCall(t, over, httpapi.Options{}, "POST", fixedPath(at("s-1", "messages")), io.MultiReader(strings.NewReader("{"), body))
 		inTime()
 		wantRevoked(t, resp)
 	})
@@ -86,7 +85,7 @@ func TestDownloadEndsWithToken(t *testing.T) {
 	for name, begins := range map[string]bool{"under way": true, "not begun": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
+			eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
 				backup := func(_ context.Context, to io.Writer, _ bool) error {
 					if begins {
 						_, _ = to.Write(make([]byte, 64<<10))
@@ -95,7 +94,7 @@ func TestDownloadEndsWithToken(t *testing.T) {
 					_, _ = io.WriteString(to, "secret")
 					return nil
 				}
-				resp, inTime := heldCall(t, httpapi.Options{Backup: backup}, "GET", fixedPath("/v1/backup"), nil)
+				resp, inTime := heldCall(t, over, httpapi.Options{Backup: backup}, "GET", fixedPath("/v1/backup"), nil)
 				if !begins {
 					wantRevoked(t, resp)
 				} else if text, err := io.ReadAll(resp.Body); err == nil || strings.Contains(string(text), "secret") {
@@ -110,14 +109,14 @@ func TestDownloadEndsWithToken(t *testing.T) {
 // TestSlowReaderEndsWithToken: a write that waits for the client does not outlast the token.
 func TestSlowReaderEndsWithToken(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
 		written := make(chan error, 1)
 		backup := func(_ context.Context, to io.Writer, _ bool) error {
 			_, err := to.Write(make([]byte, 1<<20))
 			written <- err
 			return err
 		}
-		_, inTime := heldCall(t, httpapi.Options{Backup: backup}, "GET", fixedPath("/v1/backup"), nil)
+		_, inTime := heldCall(t, over, httpapi.Options{Backup: backup}, "GET", fixedPath("/v1/backup"), nil)
 		if err := <-written; err == nil {
 			t.Error("the write succeeded")
 		}
@@ -128,14 +127,14 @@ func TestSlowReaderEndsWithToken(t *testing.T) {
 // TestAgentsEndWithToken: a call of MCP that waits is refused, although it was posted.
 func TestAgentsEndWithToken(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
+	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
 		agents := func(int64, func(*http.Request) httpapi.Caller) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				<-r.Context().Done()
 				_, _ = io.WriteString(w, "secret")
 			})
 		}
-		resp, inTime := heldCall(t, httpapi.Options{Agents: agents}, "POST", fixedPath("/mcp"), nil)
+		resp, inTime := heldCall(t, over, httpapi.Options{Agents: agents}, "POST", fixedPath("/mcp"), nil)
 		inTime()
 		wantRevoked(t, resp)
 	})

@@ -54,7 +54,8 @@ type Options struct {
 	// Audit records who did what; nil: refusals are only counted.
 	Audit *audit.Log
 	// MaxClients may stay connected: by WebSockets, event streams and long polls
-	// together. 0: [service.MaxConns]. Half as many connections may be idle.
+	// together. 0: [service.MaxConns]. Half as many connections may be idle, and twice
+	// as many requests of HTTP/2 may be under way beyond the [OwnStreams] of each connection.
 	MaxClients int
 	// Budget is the memory for the requests and answers of clients; nil: they are not counted.
 	Budget *limits.Budget
@@ -91,15 +92,18 @@ func NewServer(svc service.Service, o Options) *Server {
 	}
 	o.Log = log
 	a := newAPI(svc, o)
+	clients := cmp.Or(o.MaxClients, service.MaxConns)
 	return &Server{Clients: a.hub, api: a, HTTP: &http.Server{
-		Handler:           shared(o.AllowOrigins, a.guarded()),
+		Handler:           shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded())),
 		ReadHeaderTimeout: HeaderTimeout,
 		ReadTimeout:       BodyTimeout,
 		WriteTimeout:      AnswerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
-		ConnState:         newIdleConns(cmp.Or(o.MaxClients, service.MaxConns) / 2).note,
+		ConnState:         newIdleConns(clients / 2).note,
+		ConnContext:       countStreams,
+		HTTP2:             http2Config(),
 	}}
 }
 

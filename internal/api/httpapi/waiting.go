@@ -18,5 +18,6 @@ func Waiting(log *slog.Logger, why func() error) *http.Server {
 		writeProblem(w, r, log, problem("not_ready", "%v", why()))
 	})
 	return &http.Server{Handler: h, ReadHeaderTimeout: HeaderTimeout, ReadTimeout: BodyTimeout, WriteTimeout: AnswerTimeout,
-		IdleTimeout: idleTimeout, MaxHeaderBytes: MaxHeaderBytes, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug)}
+		IdleTimeout: idleTimeout, MaxHeaderBytes: MaxHeaderBytes, HTTP2: http2Config(),
+		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug)}
 }
