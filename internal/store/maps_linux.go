@@ -2,15 +2,20 @@ package store
 
 import (
 	"errors"
+	"fmt"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	_ "unsafe" // for go:linkname
 
+	"github.com/dgraph-io/ristretto/v2/z"
 	"golang.org/x/sys/unix"
 )
 
@@ -18,7 +23,10 @@ import (
 // them, and all of them pass here.
 //
 //go:linkname mapper golang.org/x/sys/unix.mapper
-var mapper *struct {
+var mapper *sysMapper
+
+// sysMapper is a copy of the first fields of a private type of x/sys.
+type sysMapper struct {
 	sync.Mutex
 	active map[*byte][]byte
 	mmap   func(addr, length uintptr, prot, flags, fd int, offset int64) (uintptr, error)
@@ -46,18 +54,26 @@ func (r *room) unwatch() {
 	rooms.list = slices.DeleteFunc(rooms.list, func(other *room) bool { return other == r })
 }
 
-var watchMaps = sync.OnceValue(func() error {
-	// HAZARD: the type above is a copy of the original. Another layout is noticed here; without
-	// the original the variable is nil.
-	changed := errors.New("golang.org/x/sys/unix has changed: files cannot be given their blocks ahead")
-	if mapper == nil {
-		return changed
+var watchMaps = sync.OnceValue(func() error { return hook(mapper) })
+
+// recognised reports whether m has the layout of sysMapper. If x/sys has no such variable, m is nil.
+func recognised(m *sysMapper) (ok bool) {
+	defer func() { ok = recover() == nil && ok }() // with another layout, the field may point anywhere
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	if m == nil {
+		return false
 	}
-	plain := mapper.mmap
-	if f := runtime.FuncForPC(reflect.ValueOf(plain).Pointer()); f == nil || f.Name() != "golang.org/x/sys/unix.mmap" {
-		return changed
+	f := runtime.FuncForPC(reflect.ValueOf(m.mmap).Pointer())
+	return f != nil && f.Name() == "golang.org/x/sys/unix.mmap"
+}
+
+// hook has every writable map of a file in a room pass through that room. Other maps of the process are left as they are.
+func hook(m *sysMapper) error {
+	if !recognised(m) {
+		return unsupported("with its version of golang.org/x/sys, "+unprotected, sysModule)
 	}
-	mapper.mmap = func(addr, length uintptr, prot, flags, fd int, offset int64) (at uintptr, err error) {
+	plain := m.mmap
+	m.mmap = func(addr, length uintptr, prot, flags, fd int, offset int64) (at uintptr, err error) {
 		var r *room
 		var path string
 		if prot&unix.PROT_WRITE != 0 && fd >= 0 {
@@ -65,6 +81,9 @@ var watchMaps = sync.OnceValue(func() error {
 		}
 		if r == nil {
 			return plain(addr, length, prot, flags, fd, offset)
+		}
+		if strings.HasPrefix(filepath.Base(path), trialPrefix) {
+			return 0, errTrial
 		}
 		var st unix.Stat_t
 		if err := unix.Fstat(fd, &st); err != nil {
@@ -78,13 +97,37 @@ var watchMaps = sync.OnceValue(func() error {
 		return at, err
 	}
 	return nil
-})
+}
+
+// unprotected is what follows if Badger's files do not pass through the hook.
+const unprotected = "new files of the store would not survive a power cut, and a full disk would end the process"
+
+// errTrial is the hook's answer to the file of tryMap.
+var errTrial = errors.New("the trial file has reached the hook")
+
+// tryMap maps an empty file with mmap, which is the function that Badger uses, and checks that the hook sees the file.
+func (r *room) tryMap(mmap func(file *os.File, writable bool, size int64) ([]byte, error)) (err error) {
+	file, err := os.CreateTemp(r.dir, trialPrefix)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.Close(), os.Remove(file.Name())) }()
+	data, err := mmap(file, true, 1)
+	switch {
+	case errors.Is(err, errTrial):
+		return nil
+	case err != nil:
+		return fmt.Errorf("map %s: %w", file.Name(), err)
+	}
+	problem := "with its versions of ristretto and golang.org/x/sys, " + unprotected
+	return errors.Join(unsupported(problem, ristrettoModule, sysModule), z.Munmap(data))
+}
 
 // roomOf gives the room and the path of an open file, or nil.
 func roomOf(fd int) (*room, string) {
 	path, err := os.Readlink("/proc/self/fd/" + strconv.Itoa(fd))
 	if err != nil {
-		return nil, ""
+		return searchRooms(fd)
 	}
 	dir, err := os.Stat(filepath.Dir(path))
 	if err != nil {
@@ -95,6 +138,30 @@ func roomOf(fd int) (*room, string) {
 	for _, r := range rooms.list {
 		if os.SameFile(r.info, dir) {
 			return r, path
+		}
+	}
+	return nil, ""
+}
+
+// searchRooms is roomOf for a system without /proc. It looks for the file's inode in the directory of each room.
+func searchRooms(fd int) (*room, string) {
+	var file, other unix.Stat_t
+	if unix.Fstat(fd, &file) != nil {
+		return nil, ""
+	}
+	rooms.Lock()
+	list := slices.Clone(rooms.list)
+	rooms.Unlock()
+	for _, r := range list {
+		names, err := listed(r.dir)
+		if err != nil {
+			r.log.Error("a new store file may be neither allocated nor synced", slog.Any("error", err))
+		}
+		for _, name := range names {
+			path := filepath.Join(r.dir, name)
+			if unix.Stat(path, &other) == nil && other.Dev == file.Dev && other.Ino == file.Ino {
+				return r, path
+			}
 		}
 	}
 	return nil, ""

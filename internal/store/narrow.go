@@ -4,6 +4,7 @@ import (
 	"math/bits"
 
 	badger "github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/ristretto/v2/z"
 )
 
 // narrow is true in a 32-bit process, such as that of armv7.
@@ -20,6 +21,19 @@ const narrow = bits.UintSize == 32
 // narrowTableBytes makes a first buffer of 8 MiB. A memtable of the edge's profile takes up to 7.3 MiB there: 4 MiB and
 // one transaction, in blocks that are at least two thirds full.
 const narrowTableBytes = 2<<20 + 1
+
+// firstBufferBytes is the size of that buffer.
+const firstBufferBytes = 8 << 20
+
+// checkFirstBuffer refuses a version of ristretto whose allocator begins with a smaller buffer.
+func checkFirstBuffer() error {
+	a := z.NewAllocator(2*narrowTableBytes, "check") // the size that Badger asks for
+	defer a.Release()
+	if a.Allocated() < firstBufferBytes {
+		return unsupported("with its version of ristretto, a 32-bit process could write damaged tables", ristrettoModule)
+	}
+	return nil
+}
 
 // narrowOptions changes the options of the edge's profile for a 32-bit process. The store starts the compactors itself.
 func narrowOptions(o badger.Options) badger.Options {

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	badger "github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/ristretto/v2/z"
 
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -118,6 +119,9 @@ func open(o Options) (*Store, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
+	if err := checkBuild(log); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make store directory: %w", err)
 	}
@@ -152,7 +156,7 @@ func (s *Store) open() error {
 		return fmt.Errorf("examine store files: %w", err)
 	}
 	if err := s.room.watch(); err != nil { // before any file is mapped: watch changes how
-		s.log.Warn("a full disk may end the process", slog.Any("error", err))
+		return err
 	}
 	suspect := filepath.Join(s.opt.Dir, suspectFile)
 	found, err := probe(dir, exists(suspect), s.log)
@@ -195,6 +199,9 @@ const filesToOpen = 6
 func (s *Store) openDB(dir string, unverified map[uint64]bool) (err error) {
 	if err := canMake(dir, filesToOpen); err != nil {
 		return err // Badger would wait for itself over it
+	}
+	if err := s.room.tryMap(z.Mmap); err != nil {
+		return err
 	}
 	o := badgerOptions(s, dir)
 	if narrow {

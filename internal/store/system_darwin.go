@@ -33,6 +33,8 @@ func (r *room) watch() error { return nil }
 
 func (r *room) unwatch() {}
 
+func (r *room) tryMap(func(*os.File, bool, int64) ([]byte, error)) error { return nil }
+
 // allocate does nothing.
 func allocate(int, int64) error { return nil }
 
