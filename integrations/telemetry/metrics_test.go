@@ -93,7 +93,7 @@ func cluster(t *testing.T) []string {
 	e2etest.Call(t, "POST", sessions, map[string]string{"id": "hello"}, 201, nil)
 	for until := time.Now().Add(e2etest.Timeout); ; <-time.After(50 * time.Millisecond) {
 		text := e2etest.Page(t, c.CoreURL+"/metrics")
-		if strings.Contains(text, `causeway_edge_degraded{node="edge-2",mode="store_moved"} 1`) &&
+		if strings.Contains(text, `causeway_edge_degraded{mode="store_moved",node="edge-2"} 1`) &&
 			strings.Contains(text, `causeway_edge_clock_offset_seconds{node="edge-1"}`) {
 			return c.URLs()
 		}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
@@ -101,33 +100,3 @@ func tellQuotas(h http.Header, standings []intake.Standing) {
 
 // wholeSeconds rounds up: who comes back then is not refused again.
 func wholeSeconds(d time.Duration) int { return int(math.Ceil(max(d, 0).Seconds())) }
-
-// writeIntakeMetrics writes what the gate and the breaker did.
-func writeIntakeMetrics(b *strings.Builder, s *service.Status) {
-	byName := func(name, help, label string, counts map[string]uint64) {
-		head(b, name, "counter", help)
-		for _, key := range []string{"live", "import", "backlog", "node", "space", "client", "edge"} {
-			if n, ok := counts[key]; ok {
-				fmt.Fprintf(b, "%s{%s=%q} %s\n", name, label, key, strconv.FormatUint(n, 10))
-			}
-		}
-	}
-	byName("causeway_intake_entered_total", "Writes let in, by class.", "class", s.Intake.Entered)
-	byName("causeway_intake_shed_total", "Writes turned away because too many were there, by class.", "class",
-		s.Intake.Shed)
-	byName("causeway_intake_limited_total", "Writes over a quota, by scope of the quota.", "scope", s.Intake.Limited)
-	head(b, "causeway_intake_reserved_total", "counter", "Writes turned away for lack of memory or disk.")
-	fmt.Fprintf(b, "causeway_intake_reserved_total %d\n", s.Intake.Reserved)
-	gauge(b, "causeway_intake_inside", "Writes that are carried out.", s.Intake.Inside)
-	gauge(b, "causeway_intake_waiting", "Writes that wait for their turn.", s.Intake.Waiting)
-	if s.Guard == nil {
-		return
-	}
-	head(b, "causeway_core_breaker_state", "gauge", "State of the circuit breaker of the core; 1 for the one in force.")
-	for _, state := range []string{"closed", "half-open", "open"} {
-		fmt.Fprintf(b, "causeway_core_breaker_state{state=%q} %d\n", state, oneIf(state == s.Guard.Breaker))
-	}
-	head(b, "causeway_core_level_total", "counter", "Writes at level core and claims, by what they got.")
-	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Core, s.Guard.Firm)
-	fmt.Fprintf(b, "causeway_core_level_total{got=%q} %d\n", service.Local, s.Guard.FellBack)
-}

@@ -287,8 +287,8 @@ func TestMetrics(t *testing.T) {
 	f.do(request("GET", "/nowhere", ""))
 	text := f.must(t, "GET", "/metrics", "").Body.String()
 	for _, want := range []string{
-		`causeway_http_requests_total{method="POST",route="/v1/spaces/{space}/sessions",class="2xx"} 4`,
-		`causeway_http_requests_total{method="",route="",class="4xx"} 1`,
+		`causeway_http_requests_total{class="2xx",method="POST",route="/v1/spaces/{space}/sessions"} 4`,
+		`causeway_http_requests_total{class="4xx",method="",route=""} 1`,
 		`causeway_space_sessions{space="default"} 4`,
 		`le="+Inf"`, "causeway_link_up 1", "causeway_live_clients 0", "causeway_live_too_slow_total 0",
 	} {

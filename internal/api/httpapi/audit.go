@@ -2,11 +2,7 @@ package httpapi
 
 import (
 	"context"
-	"fmt"
-	"maps"
 	"net/http"
-	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -81,14 +77,5 @@ func (a auditor) note(r *http.Request, call string, want scope, space, id string
 		a.log.Token(line)
 	case err == nil && want == toRead && space != "":
 		a.log.Read(line)
-	}
-}
-
-// write adds the counts of refusals to the metrics.
-func (a auditor) write(b *strings.Builder) {
-	refused := a.log.Refused()
-	head(b, "causeway_refused_total", "counter", "Calls that the client had no right to make, by code.")
-	for _, code := range slices.Sorted(maps.Keys(refused)) {
-		fmt.Fprintf(b, "causeway_refused_total{code=%q} %d\n", code, refused[code])
 	}
 }

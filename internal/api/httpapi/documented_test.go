@@ -17,6 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -68,26 +69,44 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	moment := time.Now()
 	st.Core, st.Retention, st.Guard = &service.CoreStatus{}, &service.RetentionStatus{}, &service.GuardStatus{}
 	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}
-	st.Gossip, st.Edges = &service.GossipStatus{}, []service.EdgeStatus{{Node: "edge-1"}}
+	st.Gossip = &service.GossipStatus{Members: []service.Member{{State: "alive"}}, Refused: map[string]uint64{"forged": 1}}
+	st.Edges = []service.EdgeStatus{{Node: "edge-1", Degraded: []service.EdgeMode{{Name: "link_down"}}}}
+	st.Degraded, st.Spaces = []service.Degradation{{Name: "link_down"}}, []service.SpaceStatus{{Space: "default"}}
+	st.Inventory, st.Disk = []service.Stock{{Kind: "ops"}}, map[string]uint64{"ops": 1}
+	live := map[string]uint64{"live": 1}
+	st.Intake = service.IntakeStatus{Entered: live, Shed: live, Limited: map[string]uint64{"node": 1}}
 	off := 1.0
-	st.Clock.OffsetMS, st.Clock.BoundMS, st.Clock.Edges = &off, &off, []service.EdgeClock{{Node: "edge-1"}}
+	st.Clock.OffsetMS, st.Clock.BoundMS, st.Clock.Edges = &off, &off, []service.EdgeClock{{Node: "edge-1", OffsetMS: &off}}
+	st.Clock.Sources = []service.ClockSource{{Name: "core-1", Verdict: "truechimer"}}
 	return st, err
 }
 
-// TestDocumentedMetrics keeps the table of docs/METRICS.md equal to what nodes answer. UPDATE=1 writes it.
+// TestDocumentedMetrics keeps the table of docs/METRICS.md equal to what nodes answer. UPDATE=1 writes it. The table
+// leaves out the metrics of the process and of Go, which depend on the system and on the version of Go.
 func TestDocumentedMetrics(t *testing.T) {
 	t.Parallel()
+	refusals := audit.New(audit.Options{})
+	refusals.Refusal(audit.Line{}, "token_needed")
+	server := httpapi.NewServer(busy{&httpapitest.Service{}}, httpapi.Options{Traces: new(telemetry.Tracer), Audit: refusals})
+	server.HTTP.Handler.ServeHTTP(httptest.NewRecorder(), request("GET", "/healthz", ""))
 	w := httptest.NewRecorder()
-	server := httpapi.NewServer(busy{&httpapitest.Service{}}, httpapi.Options{Traces: new(telemetry.Tracer)})
 	server.HTTP.Handler.ServeHTTP(w, request("GET", "/metrics", ""))
 	var b strings.Builder
-	b.WriteString("| metric | type | meaning |\n|---|---|---|\n")
+	b.WriteString("| metric | type | labels | meaning |\n|---|---|---|---|\n")
 	shown := map[string]bool{}
-	for _, m := range regexp.MustCompile(`(?m)^# HELP (\S+) (.*)\n# TYPE \S+ (\S+)$`).FindAllStringSubmatch(w.Body.String(), -1) {
-		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", m[1], m[3], m[2])
+	family := regexp.MustCompile(`(?m)^# HELP (causeway_\S+) (.*)\n# TYPE \S+ (\S+)\n(.*)$`) // with its first series
+	label := regexp.MustCompile(`(\w+)="`)
+	for _, m := range family.FindAllStringSubmatch(w.Body.String(), -1) {
+		var labels []string
+		for _, l := range label.FindAllStringSubmatch(m[4], -1) {
+			if l[1] != "le" {
+				labels = append(labels, "`"+l[1]+"`")
+			}
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m[1], m[3], strings.Join(labels, ", "), m[2])
 		shown[m[1]] = true
 	}
-	sources, err := filepath.Glob("*.go")
+	sources, err := filepath.Glob("metrics/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/lxzan/gws"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -42,7 +43,7 @@ type api struct {
 	rollouts   service.Rollouts
 	audit      auditor
 	identity   Identity
-	metrics    metrics
+	metrics    *metrics.Registry
 	traces     *telemetry.Tracer    // may be nil
 	describe   func() description   // made when first asked for
 	hub        *push.Hub            // of clients that stay connected

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -50,9 +51,9 @@ func (a *api) mount() {
 			panic("httpapi: want the scope of route " + rt.name + ", have none")
 		}
 		rt.visits = strings.HasPrefix(rt.path, spacePath) && !slices.Contains(stayAway, rt.name)
-		a.mux.HandleFunc(rt.method+" "+rt.path, a.serving(rt, a.metrics.route(rt.method, rt.path)))
+		a.mux.HandleFunc(rt.method+" "+rt.path, a.serving(rt, a.metrics.Route(rt.method, rt.path)))
 	}
-	count := a.metrics.route("", "")
+	count := a.metrics.Route("", "")
 	a.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		if wantsPage(r) {
 			w.Header().Set("Location", consolePath[1:]) // relative: the node may stand below a path of a proxy
@@ -62,12 +63,12 @@ func (a *api) mount() {
 		begun := time.Now()
 		p := asProblem(a.unrouted(r))
 		writeProblem(w, r, a.log, p)
-		count.done(p.Status, time.Since(begun))
+		count.Done(p.Status, time.Since(begun))
 	})
 }
 
 // serving wraps a route's handler: Accept, errors, counters.
-func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
+func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		begun, status := time.Now(), rt.status
 		if name := r.PathValue("rollout"); name != "" {
@@ -126,7 +127,7 @@ func (a *api) serving(rt route, count *routeMetrics) http.HandlerFunc {
 			status = asProblem(err).Status
 			writeProblem(w, r, a.log, err)
 		}
-		count.done(status, time.Since(begun))
+		count.Done(status, time.Since(begun))
 		call.End(rt.method, rt.path, name, status)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -121,7 +122,7 @@ func newAPI(svc service.Service, o Options) *api {
 	a := &api{
 		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
 		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
-		verifies: service.ForAdministrators(o.Verify), serves: o.Serving,
+		verifies: service.ForAdministrators(o.Verify), serves: o.Serving, metrics: metrics.NewRegistry(o.Log),
 		digesting: make(chan struct{}, 1),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})

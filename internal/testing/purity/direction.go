@@ -59,6 +59,7 @@ var homes = map[string][]string{
 	"github.com/go-jose":              {"internal/auth/token"},
 	"github.com/hashicorp/vault":      {"internal/auth/secret"},
 	"github.com/modelcontextprotocol": {"internal/api/mcpserver"},
+	"github.com/prometheus":           {"internal/api/httpapi/metrics"},
 	"github.com/twmb":                 {"internal/tool/feed"},
 	"github.com/standard-webhooks":    {"internal/tool/feed"},
 }

@@ -1,0 +1,69 @@
+package metrics
+
+import (
+	"bytes"
+	"log/slog"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+var quiet = slog.New(slog.DiscardHandler)
+
+// scrape returns a registry's answer, and fails the test if a line of the answer does not begin with each of want.
+func scrape(t *testing.T, m *Registry, s *Snapshot, want ...string) string {
+	t.Helper()
+	w := httptest.NewRecorder()
+	m.Serve(w, httptest.NewRequest("GET", "/metrics", nil), s)
+	if media := w.Header().Get("Content-Type"); w.Code != 200 || !strings.HasPrefix(media, "text/plain; version=0.0.4") {
+		t.Fatalf("the answer is %d %s: %s", w.Code, media, w.Body)
+	}
+	for _, line := range want {
+		if !strings.Contains(w.Body.String(), "\n"+line) {
+			t.Errorf("the metrics lack %s:\n%s", line, w.Body)
+		}
+	}
+	return w.Body.String()
+}
+
+// TestRegistriesAreApart: two servers in one process count their own requests, and both show the Go runtime.
+func TestRegistriesAreApart(t *testing.T) {
+	t.Parallel()
+	one, two := NewRegistry(quiet), NewRegistry(quiet)
+	one.Route("GET", "/used").Done(204, time.Millisecond)
+	two.Route("GET", "/used")
+	scrape(t, one, &Snapshot{},
+		`causeway_http_requests_total{class="2xx",method="GET",route="/used"} 1`,
+		`causeway_http_request_seconds_bucket{method="GET",route="/used",le="0.0005"} 0`,
+		`causeway_http_request_seconds_bucket{method="GET",route="/used",le="0.001"} 1`,
+		`causeway_http_request_seconds_sum{method="GET",route="/used"} 0.001`)
+	text := scrape(t, two, &Snapshot{}, "go_goroutines ", "go_memstats_heap_inuse_bytes ", "go_memstats_sys_bytes ", "process_cpu_seconds_total ")
+	if strings.Contains(text, "/used") {
+		t.Errorf("a route without requests has series:\n%s", text)
+	}
+}
+
+// TestBadSeries: an edge that reports a mode twice, or one that is not UTF-8, does not spoil the scrape of its core node.
+func TestBadSeries(t *testing.T) {
+	t.Parallel()
+	var log bytes.Buffer
+	edges := []service.EdgeStatus{{Node: "edge-1", Degraded: []service.EdgeMode{{Name: "\xff"}, {Name: "twice"}, {Name: "twice"}}}}
+	text := scrape(t, NewRegistry(slog.New(slog.NewTextHandler(&log, nil))), &Snapshot{Status: service.Status{Edges: edges}},
+		`causeway_edge_degraded{mode="twice",node="edge-1"} 1`, `causeway_edge_backlog_ops{node="edge-1"} 0`)
+	if n := strings.Count(text, "\ncauseway_edge_degraded{"); n != 1 {
+		t.Errorf("got %d series of causeway_edge_degraded, want 1", n)
+	}
+	if !strings.Contains(log.String(), "not valid UTF-8") {
+		t.Errorf("the log does not name the bad label: %s", &log)
+	}
+}
+
+func TestCountingDoesNotAllocate(t *testing.T) {
+	route := NewRegistry(quiet).Route("POST", "/messages")
+	if n := testing.AllocsPerRun(100, func() { route.Done(201, time.Millisecond) }); n > 0 {
+		t.Errorf("counting a request allocates %v times", n)
+	}
+}

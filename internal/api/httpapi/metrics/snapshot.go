@@ -1,0 +1,225 @@
+package metrics
+
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/run/telemetry"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+// Snapshot is the state of a node at one scrape. It is a [prometheus.Collector].
+type Snapshot struct {
+	Status  service.Status
+	Live    push.Stats
+	Refused map[string]uint64 // calls, by the code of the refusal
+	Traces  *telemetry.Tracer // may be nil
+}
+
+// Describe describes nothing, because the metrics of a node depend on its role and configuration.
+func (*Snapshot) Describe(chan<- *prometheus.Desc) {}
+
+// Collect sends the metrics that apply to the node.
+func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
+	out := sink(ch)
+	out.node(&s.Status)
+	out.spaces(s.Status.Spaces)
+	out.cluster(&s.Status)
+	out.edges(s.Status.Edges)
+	out.storage(&s.Status)
+	out.intake(&s.Status)
+	out.clock(&s.Status.Clock)
+	out.live(s.Live)
+	out.counter("causeway_refused_total", "Calls that the client had no right to make, by code.", "code").each(s.Refused)
+	if sent, dropped, on := s.Traces.Counts(); on {
+		out.counter("causeway_spans_sent_total", "Spans that the collector of traces took.")(float64(sent))
+		out.counter("causeway_spans_dropped_total", "Spans that the collector of traces refused or did not take in time.")(float64(dropped))
+	}
+}
+
+// sink takes the metrics of a snapshot.
+type sink chan<- prometheus.Metric
+
+// family sends one series of a metric. It takes a value for each label of the metric.
+type family func(value float64, labels ...string)
+
+func (out sink) gauge(name, help string, labels ...string) family {
+	return out.family(prometheus.NewDesc(name, help, labels, nil), prometheus.GaugeValue)
+}
+
+func (out sink) counter(name, help string, labels ...string) family {
+	return out.family(prometheus.NewDesc(name, help, labels, nil), prometheus.CounterValue)
+}
+
+func (out sink) family(desc *prometheus.Desc, kind prometheus.ValueType) family {
+	return func(value float64, labels ...string) {
+		m, err := prometheus.NewConstMetric(desc, kind, value, labels...)
+		if err != nil { // some labels come from other nodes, and may not be UTF-8
+			m = prometheus.NewInvalidMetric(desc, err)
+		}
+		out <- m
+	}
+}
+
+// each sends a series for each key, of a metric with one label.
+func (f family) each(values map[string]uint64) {
+	for label, value := range values {
+		f(float64(value), label)
+	}
+}
+
+// oneOf sends a series for each state: 1 for the current state, 0 for the others.
+func (f family) oneOf(current string, states ...string) {
+	for _, state := range states {
+		f(oneIf(state == current), state)
+	}
+}
+
+func oneIf(v bool) float64 {
+	if v {
+		return 1
+	}
+	return 0
+}
+
+func (out sink) node(s *service.Status) {
+	out.gauge("causeway_info", "What runs; always 1.", "node", "role", "version")(1, s.Node, s.Role, s.Version)
+	degraded := out.gauge("causeway_degraded", "Degraded modes in force.", "mode")
+	for _, d := range s.Degraded {
+		degraded(1, d.Name)
+	}
+	out.counter("causeway_conflicts_total", "Values from elsewhere that met others written at the same time; all are kept.")(float64(s.Conflicts))
+	if s.Trust != nil && s.Trust.WebCertificate != nil {
+		left := time.Until(s.Trust.WebCertificate.Until).Truncate(time.Second)
+		out.gauge("causeway_web_certificate_seconds", "Time until the certificate of the API ends.")(left.Seconds())
+	}
+}
+
+func (out sink) spaces(spaces []service.SpaceStatus) {
+	ops := out.gauge("causeway_space_ops", "Ops held.", "space")
+	sessions := out.gauge("causeway_space_sessions", "Sessions held.", "space")
+	backlog := out.gauge("causeway_space_backlog_ops", "Ops that too few core stores hold yet.", "space")
+	waiting := out.gauge("causeway_space_waiting_ops", "Ops held whose dependencies are missing.", "space")
+	for i := range spaces {
+		s := &spaces[i]
+		ops(float64(s.Ops), s.Space)
+		sessions(float64(s.Sessions), s.Space)
+		backlog(float64(s.Backlog), s.Space)
+		waiting(float64(s.Waiting), s.Space)
+	}
+}
+
+func (out sink) cluster(s *service.Status) {
+	out.gauge("causeway_messages_dropped", "Messages of peers that were damaged, malformed or refused.")(float64(s.Dropped))
+	if s.Link != nil {
+		out.gauge("causeway_link_up", "Whether the node is attached to a core node.")(oneIf(s.Link.State == "attached"))
+	}
+	if s.Core != nil {
+		out.gauge("causeway_core_attached", "Nodes attached to this core node.")(float64(len(s.Core.Attached)))
+	}
+	if s.Trust != nil {
+		out.counter("causeway_impostors_total", "Connections whose other end could not prove which node it is.")(float64(s.Trust.Impostors))
+	}
+	if s.Gossip != nil {
+		states := make(map[string]uint64)
+		for _, m := range s.Gossip.Members {
+			states[m.State]++
+		}
+		out.gauge("causeway_members", "Nodes that gossip tells of, this one among them.", "state").each(states)
+		out.counter("causeway_gossip_refused_total", "What gossip told and was not believed.", "reason").each(s.Gossip.Refused)
+	}
+}
+
+// edges sends what the edges have reported to a core node.
+func (out sink) edges(edges []service.EdgeStatus) {
+	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is.", "node")
+	backlog := out.gauge("causeway_edge_backlog_ops", "Ops written at an edge that too few core stores hold.", "node")
+	files := out.gauge("causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold.", "node")
+	lag := out.gauge("causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold.", "node")
+	degraded := out.gauge("causeway_edge_degraded", "Degraded modes in force at edges.", "node", "mode")
+	for i := range edges {
+		e := &edges[i]
+		heard(age(&e.Heard), e.Node)
+		backlog(float64(e.Backlog), e.Node)
+		files(float64(e.Files), e.Node)
+		lag(age(e.BacklogSince), e.Node)
+		for _, d := range e.Degraded {
+			degraded(1, e.Node, d.Name)
+		}
+	}
+}
+
+// age returns the seconds since a moment, or 0 if the moment is nil or in the future.
+func age(since *time.Time) float64 {
+	if since == nil {
+		return 0
+	}
+	return max(time.Since(*since).Seconds(), 0)
+}
+
+func (out sink) storage(s *service.Status) {
+	out.gauge("causeway_store_commits", "Commits of the store.")(float64(s.Store.Commits))
+	out.gauge("causeway_store_free_bytes", "Free space under the data directory.")(float64(s.Store.BytesFree))
+	out.gauge("causeway_store_repairs", "Damaged records repaired.")(float64(s.Store.Repairs))
+	out.gauge("causeway_files_waiting", "Files of sessions that too few core nodes are known to have.")(float64(s.Files.Waiting))
+	out.gauge("causeway_files_waiting_bytes", "Size of the files that too few core nodes are known to have.")(float64(s.Files.Bytes))
+	items := out.gauge("causeway_stored_items", "Ops, files and trust records that the node holds.", "kind")
+	for _, stock := range s.Inventory {
+		items(float64(stock.Items), stock.Kind)
+	}
+	out.gauge("causeway_stored_bytes", "Disk space that each kind of stored data takes.", "kind").each(s.Disk)
+	if s.Retention != nil {
+		out.gauge("causeway_sessions_forgotten", "Sessions that this node had forgotten.")(float64(s.Retention.Forgotten))
+		out.gauge("causeway_late_writes", "Writes that came to forgotten sessions, and are kept.")(float64(s.Retention.Late))
+	}
+}
+
+// intake sends what the gate and the circuit breaker did.
+func (out sink) intake(s *service.Status) {
+	out.counter("causeway_intake_entered_total", "Writes let in, by class.", "class").each(s.Intake.Entered)
+	out.counter("causeway_intake_shed_total", "Writes turned away because too many were there, by class.", "class").each(s.Intake.Shed)
+	out.counter("causeway_intake_limited_total", "Writes over a quota, by scope of the quota.", "scope").each(s.Intake.Limited)
+	out.counter("causeway_intake_reserved_total", "Writes turned away for lack of memory or disk.")(float64(s.Intake.Reserved))
+	out.gauge("causeway_intake_inside", "Writes that are carried out.")(float64(s.Intake.Inside))
+	out.gauge("causeway_intake_waiting", "Writes that wait for their turn.")(float64(s.Intake.Waiting))
+	if s.Guard == nil {
+		return
+	}
+	out.gauge("causeway_core_breaker_state", "State of the circuit breaker of the core; 1 for the one in force.", "state").
+		oneOf(s.Guard.Breaker, "closed", "half-open", "open")
+	got := out.counter("causeway_core_level_total", "Writes at level core and claims, by what they got.", "got")
+	got(float64(s.Guard.Firm), string(service.Core))
+	got(float64(s.Guard.FellBack), string(service.Local))
+}
+
+func (out sink) clock(c *service.ClockStatus) {
+	out.gauge("causeway_clock_state", "State of the clock; 1 for the one in force.", "state").
+		oneOf(c.State, "synced", "holdover", "unsynced", "stepped")
+	out.gauge("causeway_clock_alarm", "Whether the clock alarm is raised.")(oneIf(c.Alarm != ""))
+	out.gauge("causeway_clock_drift_ppm", "By how much the machine's clock is fast.")(c.DriftPPM)
+	if c.OffsetMS != nil {
+		out.gauge("causeway_clock_offset_seconds", "Corrected time minus the system clock.")(*c.OffsetMS / 1e3)
+	}
+	if c.BoundMS != nil {
+		out.gauge("causeway_clock_bound_seconds", "How far the corrected time may be off.")(*c.BoundMS / 1e3)
+	}
+	source := out.gauge("causeway_clock_source", "Time sources and the verdict on them; 1 for the one in force.", "source", "verdict")
+	for _, s := range c.Sources {
+		source(1, s.Name, s.Verdict)
+	}
+	offset := out.gauge("causeway_edge_clock_offset_seconds", "True time minus the system clock of nodes that asked this one.", "node")
+	for _, e := range c.Edges {
+		if e.OffsetMS != nil {
+			offset(*e.OffsetMS/1e3, e.Node)
+		}
+	}
+}
+
+func (out sink) live(s push.Stats) {
+	out.gauge("causeway_live_clients", "WebSockets of clients.")(float64(s.Conns))
+	out.gauge("causeway_live_topics", "Sessions and spaces that somebody follows here.")(float64(s.Topics))
+	out.counter("causeway_live_too_slow_total", "WebSockets ended because the client did not read.")(float64(s.TooSlow))
+	out.counter("causeway_signals_lost_total", "Signals that other nodes were not told, or that came and did not fit.")(float64(s.SignalsLost))
+}
