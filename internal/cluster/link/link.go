@@ -135,6 +135,7 @@ type Link struct {
 	trip       atomic.Int64           // the last round trip in nanoseconds; zero: not known
 	answers    atomic.Int64           // to pings
 	tries      atomic.Int64           // to connect again since the link was up
+	hurried    atomic.Bool            // the next try has no pause before it
 	last       atomic.Pointer[string] // URL at which the link was up last
 	answered   atomic.Pointer[string] // URL at which somebody answered last
 	tried      tried
@@ -317,6 +318,7 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 	up := func(nc *nats.Conn) {
 		l.last.Store(new(serverOf(nc.ConnectedUrl())))
 		l.tries.Store(0)
+		l.hurried.Store(false)
 		tell(linkEvent{up: true, server: nc.ConnectedServerName()})
 	}
 	url := strings.Join(poolURLs(l.Servers()), ",")

@@ -88,6 +88,28 @@ func TestPilotHurries(t *testing.T) {
 	await(t, l.up, "link up")
 }
 
+// TestHurryReachesTheBestServer: the link has chosen a dead address for its next try, and another one answers.
+func TestHurryReachesTheBestServer(t *testing.T) {
+	t.Parallel()
+	proxy := runProxy(t, startNATS(t).Addr().String())
+	proxy.Set(linkproxy.State{})
+	dead, best := "nats://"+porttest.Address(t), "nats://"+proxy.Addr()
+	l := newTestLink(t, func(c *Config) { c.Servers, c.RetryMin, c.RetryMax = []string{dead, best}, time.Hour, time.Hour })
+	l.run(t)
+	attached := func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return l.nc != nil
+	}
+	for l.tries.Load() == 0 || !attached() {
+		<-time.After(10 * time.Millisecond)
+	}
+	proxy.Set(linkproxy.State{Up: true})
+	l.SetServers([]string{best, dead})
+	l.Hurry()
+	await(t, l.up, "link up")
+}
+
 // TestGreet: who is no NATS server has no name, and who says nothing is not
 // waited for.
 func TestGreet(t *testing.T) {

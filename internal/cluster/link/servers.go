@@ -89,6 +89,9 @@ func (l *Link) next(pool []nats.Server, _ nats.ServerInfo) (*nats.Server, time.D
 	l.heardMu.Lock()
 	slices.SortStableFunc(pool, func(a, b nats.Server) int { return cmp.Compare(rank(a), rank(b)) })
 	l.heardMu.Unlock()
+	if l.hurried.Swap(false) {
+		return &pool[try%len(pool)], time.Millisecond
+	}
 	limit := l.cfg.RetryMin
 	for round := try / len(pool); round > 0 && limit < l.cfg.RetryMax; round-- {
 		limit *= 2
@@ -107,6 +110,8 @@ func (l *Link) Hurry() {
 	}
 	l.tries.Store(0)
 	l.last.Store(nil) // the best server may be the one that was lost
+	// The NATS client chooses a server before its pause. That server is tried first, and the best one right after it.
+	l.hurried.Store(true)
 	if hangUp := l.dialling.Load(); hangUp != nil {
 		(*hangUp)()
 	}
