@@ -59,7 +59,8 @@ func parentsIn(nodes object, parent, children string) map[string]string {
 }
 
 // tieResults makes the first tool message behind a call the result of that call; of several
-// branches, the one in the chosen branch. Other tool messages without content are dropped.
+// branches, the one in the chosen branch. A model is shown a result together with its call, so a call in the
+// chosen branch gets no result from a discarded one. Other tool messages without content are dropped.
 func tieResults(entries []*entry, current string, parents map[string]string) {
 	chosen := map[string]bool{}
 	for id := current; id != "" && !chosen[id]; id = parents[id] {
@@ -68,7 +69,7 @@ func tieResults(entries []*entry, current string, parents map[string]string) {
 	byID, results := map[string]*entry{}, map[string]*entry{}
 	for _, e := range entries {
 		byID[e.id] = e
-		if e.role == modelapi.Tool && (results[e.parent] == nil || chosen[e.id]) {
+		if e.role == modelapi.Tool && (chosen[e.id] || results[e.parent] == nil && !chosen[e.parent]) {
 			results[e.parent] = e
 		}
 	}
