@@ -43,7 +43,7 @@ test:
 	$(GO) test $(RACE) -shuffle=on -timeout 15m $$($(GO) list ./... | grep -v '/sim/scenario$$')
 	$(GO) test -shuffle=on -timeout 15m ./sim/scenario
 	$(GO) test -run ReviveInCluster ./internal/cluster/bus
-	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
+	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
 	cd integrations/telemetry && $(GO) test ./...
 
 python: client/python/.venv

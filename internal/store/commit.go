@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -58,7 +59,7 @@ func (s *Store) write(number uint64, b *kv.Batch) error {
 // prepare makes room for a commit. After an error nothing is written, and a later commit may
 // succeed.
 func (s *Store) prepare(next uint64, b *kv.Batch) error {
-	if err := s.room.ready(); err != nil {
+	if err := s.ready(); err != nil {
 		return err
 	}
 	if !s.takes(s.active, b.Size()) {
@@ -67,7 +68,7 @@ func (s *Store) prepare(next uint64, b *kv.Batch) error {
 		}
 	}
 	if err := s.journal.Prepare(next, b.All()); err != nil {
-		return short(err)
+		return disk.Short(err)
 	}
 	return nil
 }
@@ -88,7 +89,3 @@ func (s *Store) failure() error {
 	}
 	return nil
 }
-
-// badgerFailed is called by Badger's log; after a failed sync, before Badger answers the
-// commit.
-func (s *Store) badgerFailed(err error) { _ = s.fail(err) }

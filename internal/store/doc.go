@@ -1,5 +1,6 @@
 // Package store keeps a node's data on disk behind [session.Tx]. Badger does
-// the storing; this package decides what may be believed of it.
+// the storing; this package decides what may be believed of it. The workarounds
+// that Badger needs are in package badgerdb.
 //
 // Contract with the caller:
 //   - [Store.Update] returns nil only after the write is durable. Many callers
@@ -10,9 +11,9 @@
 //     beside Badger (the high-water file) remembers how far commits have come.
 //   - A directory that was copied or restored says so ([Store.Identity]).
 //   - Damage that Badger would skip, truncate or die of is looked for before
-//     Badger is started; see probe.go. [Open] then returns a [*DamageError]. The blocks of a
-//     large store's tables are verified later, but before they are relied on; see tablecheck.go.
-//   - A deleted record stays deleted, although Badger's collector can bring it back; see tombstones.go.
+//     Badger is started. [Open] then returns a [*DamageError]. The blocks of a
+//     large store's tables are verified later, but before they are relied on.
+//   - A deleted record stays deleted, although Badger's collector can bring it back.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //
 // HAZARD: tables are verified once after the store is opened, and by [Store.Scrub].

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 )
 
 // Collect gives space of the value log back now. Nobody else may write meanwhile.
@@ -11,18 +13,18 @@ func (s *Store) Collect(ctx context.Context) { s.CollectAround(ctx, func() {}, f
 
 // CollectAround is Collect with calls before and after Badger rewrites each file.
 func (s *Store) CollectAround(ctx context.Context, before, after func()) {
-	s.collectAll(ctx, func(file valueFile) error {
+	s.db.CollectAll(ctx, func(file badgerdb.ValueFile) error {
 		before()
 		s.awaitFlush()
 		defer after()
-		return s.rewrite(file)
+		return s.db.Rewrite(file)
 	})
 }
 
 // Rewrite has Badger collect, as if the value log file of that number had been prepared.
 func (s *Store) Rewrite(id int) error {
 	s.awaitFlush()
-	return s.rewrite(valueFile{id: id})
+	return s.db.Rewrite(badgerdb.ValueFile{ID: id})
 }
 
 // awaitFlush waits until Badger has the last full memtable, for the race detector: see rewrite.
@@ -43,7 +45,7 @@ func (s *Store) Queued() int { return len(s.queue) }
 // BreakNextCommit does what Badger does when the value log cannot be synced: it
 // logs the error.
 func (s *Store) BreakNextCommit() {
-	(&badgerLog{log: s.log, onError: s.badgerFailed}).Errorf(syncMessage+": %v\n", errors.New("injected"))
+	s.db.Opts().Logger.Errorf("Error while curlf sync: %v\n", errors.New("injected"))
 }
 
 // BreakHighwater closes the high-water file under the store.
@@ -58,22 +60,26 @@ func (s *Store) Compact() error {
 }
 
 // AwaitCheck waits until the background check of the tables has ended.
-func (s *Store) AwaitCheck(ctx context.Context) error { return s.check.await(ctx) }
-
-// CheckNow starts the background check of the tables again without pauses, and waits for its end.
-func (s *Store) CheckNow() error {
-	s.check.close()
-	s.opt.checkPause, s.check.ended = time.Nanosecond, make(chan struct{})
-	s.check.run(context.Background())
-	return s.check.await(context.Background())
-}
+func (s *Store) AwaitCheck(ctx context.Context) error { return s.db.Check().Await(ctx) }
 
 // AwaitFlush waits until Badger has the last full memtable.
 func (s *Store) AwaitFlush() { s.awaitFlush() }
 
 // WithCheckPause sets the pause of the background check of the tables. With an hour it does nothing unless it must hurry.
 func (o Options) WithCheckPause(pause time.Duration) Options {
-	o.checkPause = pause
+	return o.WithCheckPauseUntil(pause, nil)
+}
+
+// WithCheckPauseUntil is WithCheckPause, but the check goes on without pauses once hurry is closed.
+func (o Options) WithCheckPauseUntil(pause time.Duration, hurry <-chan struct{}) Options {
+	o.checkPause = func(ctx context.Context) error {
+		select {
+		case <-ctx.Done():
+		case <-hurry:
+		case <-time.After(pause):
+		}
+		return ctx.Err()
+	}
 	return o
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/dgraph-io/badger/v4/pb"
 	"github.com/dgraph-io/ristretto/v2/z"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -40,9 +41,8 @@ func (s *Store) Fill() (*Filler, error) {
 	if s.running.Load() || s.commit > 0 {
 		return nil, errUsed
 	}
-	s.retire()      // Badger begins anew
-	s.check.close() // Badger stops only its own compactors for this
-	s.check = nil
+	s.retire() // Badger begins anew
+	s.db.BeginFill()
 	f := &Filler{store: s, writer: s.db.NewStreamWriter(), part: z.NewBuffer(fillBytes, "fill")}
 	s.filling = f.writer
 	if err := f.writer.Prepare(); err != nil {
@@ -67,7 +67,7 @@ func (f *Filler) Put(e session.Entry) error {
 }
 
 func (f *Filler) write() error {
-	if err := f.store.room.prepare(f.outside); err != nil {
+	if err := f.store.db.MakeRoom(f.outside); err != nil {
 		return err
 	}
 	if err := f.await(func() error { return f.writer.Write(f.part) }); err != nil {
@@ -83,7 +83,7 @@ func (f *Filler) write() error {
 func (f *Filler) await(do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
-	look := time.NewTicker(roomRetry)
+	look := time.NewTicker(badgerdb.RoomRetry)
 	defer look.Stop()
 	for short := 0; ; {
 		select {
@@ -94,7 +94,7 @@ func (f *Filler) await(do func() error) error {
 			return err
 		case <-look.C:
 		}
-		err := f.store.room.ready()
+		err := f.store.db.Ready()
 		if err == nil {
 			short = 0
 		} else if short++; short == fillPatience {
@@ -115,9 +115,7 @@ func (f *Filler) End() error {
 		return fmt.Errorf("fill store: %w", err)
 	}
 	f.store.filling = nil
-	if narrow {
-		f.store.checkTables(nil) // starts the compactors again
-	}
+	f.store.db.EndFill()
 	f.store.show(func(*snapshot) *snapshot {
 		return &snapshot{base: &base{txn: f.store.db.NewTransaction(false)}, tables: []*memtable{f.store.active}}
 	})

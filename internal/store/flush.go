@@ -11,6 +11,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -70,13 +71,13 @@ func (s *Store) flushed() error {
 		if cause := s.stuck.Load(); cause != nil {
 			return *cause
 		}
-		if err := s.room.ready(); err != nil {
+		if err := s.db.Ready(); err != nil {
 			return err
 		}
 		select {
 		case <-s.flushing.ended:
 			s.flushing = nil
-		case <-time.After(roomRetry / 10):
+		case <-time.After(badgerdb.RoomRetry / 10):
 		}
 	}
 	return s.failure()
@@ -103,12 +104,12 @@ func (s *Store) flush(m *memtable, salt uint64) {
 
 // awaitRoom waits until the value log has room for so many bytes, or returns [ErrClosed].
 func (s *Store) awaitRoom(bytes int) error {
-	for err := s.room.prepare(bytes); err != nil; err = s.room.prepare(bytes) {
+	for err := s.db.MakeRoom(bytes); err != nil; err = s.db.MakeRoom(bytes) {
 		if s.stuck.Swap(&err) == nil {
 			s.log.Warn("store waits for room", slog.Any("error", err))
 		}
 		select {
-		case <-time.After(roomRetry):
+		case <-time.After(badgerdb.RoomRetry):
 		case <-s.closing:
 			return ErrClosed
 		}

@@ -38,7 +38,7 @@ func TestALargeCommitSurvivesAnEndBetweenItsTransactions(t *testing.T) {
 		if transactions++; transactions == 3 {
 			return crash
 		}
-		return s.room.prepare(bytes)
+		return s.db.MakeRoom(bytes)
 	})
 	if !errors.Is(s.fail(err), crash) { // a store that has failed writes nothing more when it is closed
 		t.Fatalf("store = %v, want it to end before its third transaction", err)

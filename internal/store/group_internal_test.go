@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -19,11 +20,12 @@ func TestRunsAgainWithoutWhatWasNotWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
+	refusal := make(chan error)
+	s.ready = func() error { return <-refusal } // the first commit waits here
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx) }()
 
-	s.room.mu.Lock() // the first commit waits for it
 	first, second := make(chan error, 1), make(chan error, 1)
 	ran, key := make(chan struct{}), []byte("a")
 	go func() {
@@ -38,18 +40,14 @@ func TestRunsAgainWithoutWhatWasNotWritten(t *testing.T) {
 	go func() {
 		second <- s.Update(ctx, Intake, func(tx session.Tx) error {
 			value, err := tx.Get(key)
-			if seen = append(seen, string(value)); len(seen) == 2 {
-				s.room.mu.Lock()
-				s.room.waiting = 0
-				s.room.mu.Unlock()
-			}
+			seen = append(seen, string(value))
 			again <- struct{}{}
 			return errors.Join(err, tx.Put([]byte("b"), []byte("2")))
 		})
 	}()
 	<-again
-	s.room.waiting, s.room.cause = 1, syscall.ENOSPC
-	s.room.mu.Unlock()
+	refusal <- disk.Short(syscall.ENOSPC)
+	close(refusal) // later commits have room
 	if err := <-first; !Passing(err) {
 		t.Errorf("the first write = %v, want a refusal for room", err)
 	}

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // highwater is a small file beside Badger that remembers how far commits have
@@ -70,7 +72,7 @@ func (h *highwater) load(dir string) error {
 		// New, or cut short: give it its size now, so that later writes need
 		// not change the file's metadata.
 		if _, err = h.file.WriteAt(buf[n:], int64(n)); err == nil {
-			err = errors.Join(h.file.Sync(), syncDir(dir))
+			err = errors.Join(h.file.Sync(), disk.SyncDir(dir))
 		}
 	}
 	if err != nil {

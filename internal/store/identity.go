@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // Identity says which incarnation of a store this is.
@@ -45,7 +47,7 @@ func openIdentity(dir string) (*identity, error) {
 	path := filepath.Join(dir, identityFile)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
-		i.now.Moved = exists(filepath.Join(dir, "db")) || exists(filepath.Join(dir, "highwater"))
+		i.now.Moved = disk.Exists(filepath.Join(dir, "db")) || disk.Exists(filepath.Join(dir, "highwater"))
 		i.now.Fresh = !i.now.Moved
 		if i.now.ID, err = i.record(); err != nil {
 			return nil, err
@@ -119,7 +121,7 @@ func (i *identity) replace(text func(path string) (string, error)) error {
 	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
 		err = os.Rename(temp, filepath.Join(i.dir, identityFile))
 	}
-	if err = errors.Join(err, syncDir(i.dir)); err != nil {
+	if err = errors.Join(err, disk.SyncDir(i.dir)); err != nil {
 		return fmt.Errorf("write identity: %w", err)
 	}
 	return nil
@@ -168,11 +170,6 @@ func parseIdentity(text string) (id string, m birthmark, ok bool) {
 	return id, m, true
 }
 
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
-
 // syncParents makes the name of a directory durable, and the names of the directories above it. It passes over those
 // that cannot be synced because this process may not write there: it has made nothing in them.
 func syncParents(dir string, sync func(dir string) error) error {
@@ -187,13 +184,4 @@ func syncParents(dir string, sync func(dir string) error) error {
 		}
 	}
 	return err
-}
-
-// syncDir makes names in dir durable.
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io"
 	"os"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // journalFile is a [journal.File]. It has its size and its blocks before it is written to, so that
@@ -41,7 +43,7 @@ func (f *journalFile) fill(size int64) error {
 	if f.size >= size {
 		return nil
 	}
-	if err := allocate(int(f.file.Fd()), size); err != nil {
+	if err := disk.Allocate(int(f.file.Fd()), size); err != nil {
 		return err
 	}
 	page := make([]byte, os.Getpagesize())
@@ -67,7 +69,7 @@ func (f *journalFile) Reserve(size int64) error {
 	if size <= f.size {
 		return nil
 	}
-	if err := allocate(int(f.file.Fd()), size); err != nil {
+	if err := disk.Allocate(int(f.file.Fd()), size); err != nil {
 		return err
 	}
 	f.size = size

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -47,7 +48,7 @@ type Options struct {
 	// Lost commits then go unnoticed.
 	NoHighWater bool
 
-	checkPause time.Duration // of the background check of tables, for tests; 0: the usual one
+	checkPause func(context.Context) error // for tests; see [badgerdb.Config.Pause]
 }
 
 // DefaultOptions returns the options for an edge node at dir.

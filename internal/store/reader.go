@@ -11,6 +11,7 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -147,7 +148,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if w, found := r.recent(key); found {
 		return owned(w), nil
 	}
-	err := r.store.check.cover(key, key)
+	err := r.store.db.Check().Cover(key, key)
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +158,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 			return value, nil
 		}
 	}
-	return nil, r.store.note(r.store.check.explain(err))
+	return nil, r.store.note(r.store.db.Check().Explain(err))
 }
 
 func (r reader) get(key []byte) (value []byte, err error) {
@@ -236,16 +237,16 @@ type cursor struct {
 	start   []byte
 	prefix  []byte
 	reverse bool
-	check   *tableCheck
+	check   *badgerdb.TableCheck
 	at      []byte // the key up to which check has covered the scan
 }
 
 func (r reader) cursor(prefix, from []byte, reverse bool) (*cursor, error) {
 	c, err := r.iterate(prefix, from, reverse)
 	if err != nil {
-		return nil, r.store.check.explain(err)
+		return nil, r.store.db.Check().Explain(err)
 	}
-	c.reverse, c.check, c.at = reverse, r.store.check, c.start
+	c.reverse, c.check, c.at = reverse, r.store.db.Check(), c.start
 	return c, nil
 }
 
@@ -270,17 +271,17 @@ func (r reader) iterate(prefix, from []byte, reverse bool) (c *cursor, err error
 
 // next gives the next entry; ok is false at the end.
 func (c *cursor) next() (e session.Entry, ok bool, err error) {
-	if !c.check.pending() {
+	if !c.check.Pending() {
 		return c.step()
 	}
-	if !c.started && c.start != nil { // Badger then finds these blocks in the cache; see verifyTableEnd
-		if err := c.check.cover(c.start, c.start); err != nil {
+	if !c.started && c.start != nil { // Badger then finds these blocks in the cache; see verifyTableEnd in badgerdb
+		if err := c.check.Cover(c.start, c.start); err != nil {
 			return session.Entry{}, false, err
 		}
 	}
 	e, ok, err = c.step()
 	if err != nil {
-		if other := c.check.explain(err); other != err {
+		if other := c.check.Explain(err); other != err {
 			return session.Entry{}, false, other
 		}
 		return e, false, err
@@ -295,7 +296,7 @@ func (c *cursor) next() (e session.Entry, ok bool, err error) {
 	case !ok:
 		high = after(c.prefix)
 	}
-	if err := c.check.cover(low, high); err != nil {
+	if err := c.check.Cover(low, high); err != nil {
 		return session.Entry{}, false, err
 	}
 	c.at = bytes.Clone(e.Key) // the caller owns the entry

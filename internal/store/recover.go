@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
@@ -21,7 +22,7 @@ const closedSalt = 0
 func (s *Store) openJournal() (last uint64, err error) {
 	before, ours, err := s.readSalt()
 	if err != nil {
-		return 0, damaged(filepath.Join(s.opt.Dir, "db"), err)
+		return 0, disk.Damaged(filepath.Join(s.opt.Dir, "db"), err)
 	}
 	needed := ours && before != closedSalt
 	size := tableBytes(s.opt.Profile)
@@ -32,7 +33,7 @@ func (s *Store) openJournal() (last uint64, err error) {
 			return 0, fmt.Errorf("open journal: %w", err)
 		}
 	}
-	if err := syncDir(s.opt.Dir); err != nil {
+	if err := disk.SyncDir(s.opt.Dir); err != nil {
 		return 0, fmt.Errorf("open journal: %w", err)
 	}
 	s.foreign = !ours && s.commit > 0
@@ -70,7 +71,7 @@ func (s *Store) replay(found []journal.Record, before uint64) error {
 	for _, r := range found {
 		b, err := s.batchOf(r)
 		if err != nil {
-			return damaged(s.opt.Dir, err)
+			return disk.Damaged(s.opt.Dir, err)
 		}
 		if !s.takes(m, b.Size()) {
 			if err := s.take(m, before); err != nil {
@@ -101,7 +102,7 @@ func (s *Store) batchOf(r journal.Record) (*kv.Batch, error) {
 
 // take is [Store.flush] while the store is opened.
 func (s *Store) take(m *memtable, salt uint64) error {
-	if err := errors.Join(s.store(m, salt, s.room.prepare), s.failure()); err != nil {
+	if err := errors.Join(s.store(m, salt, s.db.MakeRoom), s.failure()); err != nil {
 		return err
 	}
 	s.commit = m.last

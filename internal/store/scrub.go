@@ -3,8 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
-	"path/filepath"
 
 	"github.com/causeway-sync/causeway/session"
 )
@@ -27,26 +25,11 @@ func (s *Store) Scrub(ctx context.Context, prefix []byte, report func(*session.C
 	if s.closed {
 		return Scrubbed{}, ErrClosed
 	}
-	tables := s.verifyTables()
+	tables := s.db.VerifyTables()
 	snap := s.hold()
 	defer s.drop(snap)
 	done, err := scrubRange(ctx, reader{store: s, snap: snap}, prefix, report)
 	return done, errors.Join(tables, err)
-}
-
-// verifyTables goes over all blocks of all tables. Badger dereferences nil when
-// it finds a damaged one, hence the recover.
-func (s *Store) verifyTables() (err error) {
-	dir := filepath.Join(s.opt.Dir, "db")
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = damaged(dir, fmt.Errorf("a table is damaged: %v", cause))
-		}
-	}()
-	if err := s.db.VerifyChecksum(); err != nil {
-		return damaged(fileIn(err.Error(), dir), err)
-	}
-	return nil
 }
 
 func scrubRange(

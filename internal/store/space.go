@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -18,12 +19,20 @@ import (
 // gaugeEvery is how long a look at the free space counts.
 const gaugeEvery = time.Second
 
+// Badger maps all its files, so a 32-bit process runs out of addresses long before the disk is full. Go ends a process
+// whose heap cannot grow. So writes are refused while there are still addresses for the heap, for compactions and for
+// the next start.
+const (
+	addressesIntake = 384 << 20 // below this, clients' writes are refused
+	addressesSync   = 256 << 20 // and below this, those of other nodes
+)
+
 // gauge watches the space that is left on the disk. Badger writes through
 // mapped files, and a full disk would kill the process: so writing must stop
 // before it is full.
 type gauge struct {
 	free      func() (uint64, error)
-	addresses func() (uint64, error) // nil: they do not run out; see addressGauge
+	addresses func() (uint64, error) // nil: they do not run out; see [badgerdb.AddressGauge]
 	reserve   uint64
 
 	mu       sync.Mutex // guards what follows
@@ -35,7 +44,7 @@ type gauge struct {
 }
 
 func newGauge(o Options) *gauge {
-	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: addressGauge(2 * uint64(valueFileBytes(o.Profile)))}
+	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: badgerdb.AddressGauge(o.Profile == CoreProfile)}
 	if g.free == nil {
 		g.free = func() (uint64, error) { return FreeBytes(o.Dir) }
 	}
@@ -159,13 +168,4 @@ func lockDir(dir string) (*os.File, error) {
 // runs its own program.
 func unlockDir(file *os.File) error {
 	return errors.Join(unix.Flock(int(file.Fd()), unix.LOCK_UN), file.Close())
-}
-
-// allocated gives the bytes that a file takes on the disk.
-func allocated(path string) (uint64, error) {
-	var st unix.Stat_t
-	if err := unix.Lstat(path, &st); err != nil {
-		return 0, &os.PathError{Op: "lstat", Path: path, Err: err}
-	}
-	return uint64(st.Blocks) * 512, nil
 }

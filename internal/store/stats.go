@@ -4,15 +4,16 @@ import (
 	"io/fs"
 	"path/filepath"
 	"sync/atomic"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // counters are kept as the store works.
 type counters struct {
-	commits   atomic.Uint64
-	groups    atomic.Uint64
-	refused   atomic.Uint64
-	damage    atomic.Uint64
-	collected atomic.Uint64
+	commits atomic.Uint64
+	groups  atomic.Uint64
+	refused atomic.Uint64
+	damage  atomic.Uint64
 }
 
 // Stats is how the store is doing.
@@ -47,7 +48,7 @@ func (s *Store) Stats() Stats {
 	st := Stats{
 		Commits: s.counters.commits.Load(), Groups: s.counters.groups.Load(),
 		Refused: s.counters.refused.Load(), Damage: s.counters.damage.Load(),
-		Collected: s.counters.collected.Load(), Failed: s.failure(),
+		Collected: s.db.Collected(), Failed: s.failure(),
 		Unconfirmed: s.unconfirmed, Reserve: ReserveFree,
 	}
 	if left, err := s.space.bytes(); err == nil {
@@ -78,7 +79,7 @@ func (s *Store) bytesOnDisk() uint64 {
 		if err != nil || entry.IsDir() {
 			return nil
 		}
-		if n, err := allocated(path); err == nil {
+		if n, err := disk.Allocated(path); err == nil {
 			total += n
 		}
 		return nil

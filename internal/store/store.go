@@ -9,10 +9,12 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
-	"github.com/dgraph-io/ristretto/v2/z"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
@@ -40,16 +42,15 @@ const (
 type Store struct {
 	opt    Options
 	log    *slog.Logger
-	db     *badger.DB
+	db     *badgerdb.DB
 	lock   *os.File
 	high   *highwater
 	files  [2]*journalFile
 	salt   uint64 // of the journal
 	ident  *identity
-	room   *room
 	space  *gauge
 	limits limits
-	check  *tableCheck // nil if the tables are verified and Badger runs its own compactors
+	ready  func() error // [badgerdb.DB.Ready], unless a test holds up a commit with it
 
 	queue   chan *request // closed by nobody; readers are Run alone
 	running atomic.Bool
@@ -82,10 +83,6 @@ type Store struct {
 
 	counters    counters
 	unconfirmed bool
-	collects    bool // false if that is switched off, or a value log file was found damaged at open
-
-	hasSmallFiles bool // that are marked for the collector
-	preparedFile  int  // number of the value log file that Badger may rewrite; owned by the collector
 }
 
 // limits are the most that one transaction of Badger can hold.
@@ -96,20 +93,35 @@ type limits struct {
 	threshold  int // values of at least this size lie in the value log
 }
 
+// limitsOf leaves room for the commit record and for Badger's own end mark.
+func limitsOf(db *badgerdb.DB) limits {
+	const spareEntries, spareBytes = 16, 4096
+	// Badger counts 12 bytes more an entry than keys and values have.
+	const entryBytes = 12
+	entries := int(db.MaxBatchCount()) - spareEntries
+	return limits{
+		entries:    entries,
+		entryBytes: entryBytes,
+		inline:     int(db.MaxBatchSize()) - spareBytes,
+		threshold:  int(db.Opts().ValueThreshold),
+	}
+}
+
 // Open opens or makes the store at o.Dir. Badger's goroutines, and one that
 // verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*RefusedError] if the operating system is in the way, and
-// a [*DamageError] for a store that is damaged.
+// a [*DamageError] for a store that is damaged. It returns [badgerdb.ErrUnsupported] if the program
+// was built with modules under which data would not be safe.
 func Open(o Options) (*Store, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	if narrow {
+	if badgerdb.Narrow {
 		o.Profile = EdgeProfile
 	}
 	s, err := open(o)
 	if err != nil {
-		return nil, refused(o.Dir, err)
+		return nil, disk.Refused(o.Dir, err)
 	}
 	return s, nil
 }
@@ -119,14 +131,11 @@ func open(o Options) (*Store, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	if err := checkBuild(log); err != nil {
-		return nil, err
-	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make store directory: %w", err)
 	}
-	if !exists(filepath.Join(o.Dir, identityFile)) { // the directory is new, whoever made it
-		if err := syncParents(o.Dir, syncDir); err != nil {
+	if !disk.Exists(filepath.Join(o.Dir, identityFile)) { // the directory is new, whoever made it
+		if err := syncParents(o.Dir, disk.SyncDir); err != nil {
 			return nil, fmt.Errorf("make store directory: %w", err)
 		}
 	}
@@ -151,30 +160,14 @@ func (s *Store) open() error {
 	if s.ident, err = openIdentity(s.opt.Dir); err != nil {
 		return err
 	}
-	dir := filepath.Join(s.opt.Dir, "db")
-	if s.room, err = newRoom(dir, s.log); err != nil {
-		return fmt.Errorf("examine store files: %w", err)
-	}
-	if err := s.room.watch(); err != nil { // before any file is mapped: watch changes how
-		return err
-	}
-	suspect := filepath.Join(s.opt.Dir, suspectFile)
-	found, err := probe(dir, exists(suspect), s.log)
+	s.db, err = badgerdb.Open(badgerdb.Config{
+		Dir: s.opt.Dir, Large: s.opt.Profile == CoreProfile, Log: s.log, Collect: s.opt.CollectEvery > 0, Pause: s.opt.checkPause,
+		Fail: func(cause error) { _ = s.fail(cause) }, Failure: s.failure, DeleteAbsent: s.deleteAbsent,
+	})
 	if err != nil {
 		return err
 	}
-	if err := removeIfThere(suspect); err != nil {
-		return err
-	}
-	if s.collects = s.opt.CollectEvery > 0 && !found.damagedLog; s.collects {
-		if s.hasSmallFiles, err = markSmallFiles(dir); err != nil { // the next start tries again
-			s.log.Warn("small value log files are not merged", slog.Any("error", err))
-		}
-	}
-	if err := s.openDB(dir, found.unverified); err != nil {
-		return err
-	}
-	s.limits = limitsOf(s.db)
+	s.limits, s.ready = limitsOf(s.db), s.db.Ready
 	now := func(*snapshot) *snapshot { return &snapshot{base: &base{txn: s.db.NewTransaction(false)}} }
 	s.show(now)
 	if s.commit, err = s.readCommit(); err != nil {
@@ -193,44 +186,16 @@ func (s *Store) open() error {
 	return s.judge(last)
 }
 
-// filesToOpen are those that Badger makes when it is opened.
-const filesToOpen = 6
-
-func (s *Store) openDB(dir string, unverified map[uint64]bool) (err error) {
-	if err := canMake(dir, filesToOpen); err != nil {
-		return err // Badger would wait for itself over it
-	}
-	if err := s.room.tryMap(z.Mmap); err != nil {
-		return err
-	}
-	o := badgerOptions(s, dir)
-	if narrow {
-		o = narrowOptions(o)
-	}
-	if len(unverified) > 0 {
-		o.NumCompactors, o.CompactL0OnClose = 0, false // see tableCheck
-	}
-	s.room.size(o)
-	if s.db, err = openBadger(o); err != nil {
-		return err
-	}
-	s.room.opened()
-	if o.NumCompactors == 0 {
-		s.checkTables(unverified) // and then starts the compactors
-	}
-	return nil
-}
-
 // readCommit gives the number of the last commit that Badger has.
 func (s *Store) readCommit() (uint64, error) {
 	raw, err := reader{store: s, snap: s.snap}.Get(commitKey)
 	switch {
 	case err != nil:
-		return 0, damaged(filepath.Join(s.opt.Dir, "db"), err)
+		return 0, disk.Damaged(filepath.Join(s.opt.Dir, "db"), err)
 	case raw == nil:
 		return 0, nil
 	case len(raw) != 8:
-		return 0, damaged(filepath.Join(s.opt.Dir, "db"), fmt.Errorf("commit record has %d bytes, want 8", len(raw)))
+		return 0, disk.Damaged(filepath.Join(s.opt.Dir, "db"), fmt.Errorf("commit record has %d bytes, want 8", len(raw)))
 	}
 	return binary.BigEndian.Uint64(raw), nil
 }
@@ -361,8 +326,33 @@ func (s *Store) release() error {
 	if !closed {
 		return errors.Join(errs...) // the directory stays locked as long as Badger uses it
 	}
-	if s.room != nil {
-		errs = append(errs, s.room.close())
+	if s.db != nil {
+		errs = append(errs, s.db.Release())
 	}
 	return errors.Join(append(errs, unlockDir(s.lock))...)
+}
+
+// closeMax is how long Badger may take to close. What is acknowledged is in its logs
+// already; on a full disk it would wait for room.
+const closeMax = 4 * time.Second
+
+// closeDB closes Badger, or leaves it as a crash would: closed is false then.
+func (s *Store) closeDB() (closed bool, err error) {
+	if errors.Is(s.Sound(), ErrGone) {
+		return false, nil // there is nowhere to write to
+	}
+	done := make(chan error, 1)
+	go func() {
+		if s.filling != nil {
+			s.filling.Cancel() // or Badger would not close
+		}
+		done <- s.db.Close()
+	}()
+	select {
+	case err := <-done:
+		return true, err
+	case <-time.After(closeMax):
+		s.log.Warn("store was not closed in time; the next start reads its logs")
+		return false, nil
+	}
 }

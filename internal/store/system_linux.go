@@ -31,29 +31,6 @@ func markBy(statx func(dir int, path string, flags, mask int, st *unix.Statx_t) 
 	return m, nil
 }
 
-// FreeBytes gives what an unprivileged process can still write in dir. A file system that
-// is mounted read-only is an error.
-func FreeBytes(dir string) (uint64, error) {
-	var st unix.Statfs_t
-	err := unix.Statfs(dir, &st)
-	if err == nil && st.Flags&unix.ST_RDONLY != 0 {
-		err = unix.EROFS
-	}
-	if err != nil {
-		return 0, &os.PathError{Op: "statfs", Path: dir, Err: err}
-	}
-	return available(&st), nil
-}
-
-// available gives the free bytes. Counts are in units of the fragment size: statvfs(3).
-func available(st *unix.Statfs_t) uint64 {
-	unit := st.Frsize
-	if unit == 0 {
-		unit = st.Bsize // kernels before 2.6 and some file systems in user space
-	}
-	return st.Bavail * uint64(unit)
-}
-
 // syncData makes the content of a file durable.
 func syncData(file *os.File) error {
 	for {
@@ -70,9 +47,4 @@ func cacheByPage(file *os.File) {
 	for _, advice := range []int{unix.FADV_DONTNEED, unix.FADV_RANDOM} {
 		_ = unix.Fadvise(int(file.Fd()), 0, 0, advice) // only speed depends on it
 	}
-}
-
-// noReadAhead has reads of a file fetch only the pages that they ask for.
-func noReadAhead(file *os.File) {
-	_ = unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_RANDOM) // only speed depends on it
 }

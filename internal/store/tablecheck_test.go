@@ -109,7 +109,8 @@ func TestDamagedBlockOfLargeStore(t *testing.T) {
 	for _, finder := range []string{"get", "scan", "reverse scan", "commit", "background"} {
 		for kind, damage := range damages {
 			t.Run(finder+"/"+kind, func(t *testing.T) {
-				o := options(t).WithCheckPause(time.Hour)
+				hurry := make(chan struct{})
+				o := options(t).WithCheckPauseUntil(time.Hour, hurry)
 				bad, name := withDamagedRecord(t, im, record, damage)
 				bad.write(t, o.Dir)
 				file := filepath.Join(o.Dir, name)
@@ -125,7 +126,8 @@ func TestDamagedBlockOfLargeStore(t *testing.T) {
 				case "commit":
 					err = r.Update(func(tx session.Tx) error { return get(tx) })
 				case "background":
-					err = r.CheckNow()
+					close(hurry)
+					err = r.AwaitCheck(t.Context())
 				default:
 					err = r.View(func(v session.Reader) error { return scanRecords(t, v, finder != "scan") })
 				}

@@ -130,12 +130,12 @@ func (s *Store) Run(ctx context.Context) error {
 func (s *Store) work(ctx context.Context) {
 	defer close(s.stopped)
 	ended := ctx.Done()
-	if s.collects {
+	if s.db.Collects() {
 		collected := make(chan struct{})
 		ended = collected // the collector writes until it has ended
 		go func() {
 			defer close(collected)
-			s.collect(ctx)
+			s.db.Collect(ctx, s.opt.CollectEvery)
 		}()
 	}
 	for {

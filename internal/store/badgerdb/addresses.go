@@ -7,18 +7,10 @@ import (
 	"strings"
 )
 
-// Badger maps all its files, so a 32-bit process runs out of addresses long before the disk is full. Go ends a process
-// whose heap cannot grow. So writes are refused while there are still addresses for the heap, for compactions and for
-// the next start.
-const (
-	addressesIntake = 384 << 20 // below this, clients' writes are refused
-	addressesSync   = 256 << 20 // and below this, those of other nodes
-)
-
-// addressGauge returns a function that tells how many bytes the process can still map beside the next value log file,
-// which takes so many. It returns nil for a 64-bit process.
-func addressGauge(nextFile uint64) func() (uint64, error) {
-	if !narrow {
+// AddressGauge returns a function that tells how many bytes the process can still map beside the next value log file.
+// It returns nil for a 64-bit process. large is as in [Config].
+func AddressGauge(large bool) func() (uint64, error) {
+	if !Narrow {
 		return nil
 	}
 	return func() (uint64, error) {
@@ -26,7 +18,7 @@ func addressGauge(nextFile uint64) func() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		return addressesLeft(string(maps), nextFile)
+		return addressesLeft(string(maps), 2*uint64(valueFileBytes(large)))
 	}
 }
 

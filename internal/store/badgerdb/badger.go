@@ -8,25 +8,26 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
-	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
-// badgerOptions gives the settings of the store's profile. Common to both:
+// options gives the settings of Badger. Common to both sizes:
 // blocks are not compressed, so that they are read in place from the page cache
 // and need no block cache; payloads above the threshold lie in the value log,
 // because rewriting them in compactions would cost memory and time.
-func badgerOptions(s *Store, dir string) badger.Options {
-	o := badger.DefaultOptions(dir)
-	o.Logger = &badgerLog{log: s.log, onError: s.badgerFailed, onTable: s.room.awaitTable, onRewrite: s.checkRewrite}
+func (db *DB) options() badger.Options {
+	o := badger.DefaultOptions(db.cfg.path())
+	o.Logger = &badgerLog{log: db.cfg.Log, onError: db.cfg.Fail, onTable: db.room.awaitTable, onRewrite: db.checkRewrite}
 	o.SyncWrites = true
-	o.BypassLockGuard = true // lockDir guards the directory; see unlockDir for what is wrong with Badger's lock
+	o.BypassLockGuard = true // the store locks the directory; its unlockDir says what is wrong with Badger's lock
 	o.DetectConflicts = false
 	o.CompactL0OnClose = true
 	o.VerifyValueChecksum = true
-	// The tables as a whole are verified by probe or tableCheck.
+	// The tables as a whole are verified by probe or TableCheck.
 	o.ChecksumVerificationMode = options.OnBlockRead
 	o.Compression = options.None
 	o.BlockCacheSize = 0
@@ -35,8 +36,8 @@ func badgerOptions(s *Store, dir string) badger.Options {
 	o.NumVersionsToKeep = 1
 	o.NumCompactors = compactors
 	o.NumGoroutines = 1
-	o.ValueLogFileSize = valueFileBytes(s.opt.Profile)
-	if s.opt.Profile == CoreProfile {
+	o.ValueLogFileSize = valueFileBytes(db.cfg.Large)
+	if db.cfg.Large {
 		o.MemTableSize = 32 << 20
 		o.NumMemtables = 3
 		o.ValueThreshold = 1 << 10
@@ -53,8 +54,8 @@ func badgerOptions(s *Store, dir string) badger.Options {
 }
 
 // valueFileBytes is the size at which Badger begins the next file of the value log.
-func valueFileBytes(p Profile) int64 {
-	if p == CoreProfile {
+func valueFileBytes(large bool) int64 {
+	if large {
 		return 256 << 20
 	}
 	return 32 << 20
@@ -68,13 +69,13 @@ func openBadger(o badger.Options) (db *badger.DB, err error) {
 		case noRoom:
 			db, err = nil, cause.error
 		default:
-			db, err = nil, damaged(o.Dir, fmt.Errorf("badger panicked: %w", faultIn(o.Dir, cause)))
+			db, err = nil, disk.Damaged(o.Dir, fmt.Errorf("badger panicked: %w", disk.FaultIn(o.Dir, cause)))
 		}
 	}()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	db, err = badger.Open(o)
 	if err != nil {
-		return nil, damaged(fileIn(err.Error(), o.Dir), fmt.Errorf("open badger: %w", err))
+		return nil, disk.Damaged(disk.FileIn(err.Error(), o.Dir), fmt.Errorf("open badger: %w", err))
 	}
 	return db, nil
 }
@@ -90,67 +91,6 @@ func closeBadger(db *badger.DB) (err error) {
 		return fmt.Errorf("close badger: %w", err)
 	}
 	return nil
-}
-
-// closeMax is how long Badger may take to close. What is acknowledged is in its logs
-// already; on a full disk it would wait for room.
-const closeMax = 4 * time.Second
-
-// closeDB closes Badger, or leaves it as a crash would: closed is false then.
-func (s *Store) closeDB() (closed bool, err error) {
-	if errors.Is(s.Sound(), ErrGone) {
-		return false, nil // there is nowhere to write to
-	}
-	done := make(chan error, 1)
-	go func() {
-		if s.filling != nil {
-			s.filling.Cancel() // or Badger would not close
-		}
-		s.check.close()
-		done <- closeBadger(s.db)
-	}()
-	select {
-	case err := <-done:
-		return true, err
-	case <-time.After(closeMax):
-		s.log.Warn("store was not closed in time; the next start reads its logs")
-		return false, nil
-	}
-}
-
-// limitsOf leaves room for the commit record and for Badger's own end mark.
-func limitsOf(db *badger.DB) limits {
-	const spareEntries, spareBytes = 16, 4096
-	// Badger counts 12 bytes more an entry than keys and values have.
-	const entryBytes = 12
-	entries := int(db.MaxBatchCount()) - spareEntries
-	return limits{
-		entries:    entries,
-		entryBytes: entryBytes,
-		inline:     int(db.MaxBatchSize()) - spareBytes,
-		threshold:  int(db.Opts().ValueThreshold),
-	}
-}
-
-// damaged blames a file for err, unless err names a damaged file already.
-func damaged(file string, err error) *DamageError {
-	if known, ok := errors.AsType[*DamageError](err); ok {
-		return known
-	}
-	return &DamageError{File: file, Err: err, Hint: damageHint}
-}
-
-// fileIn finds the path below dir that Badger's message names, or gives dir.
-func fileIn(message, dir string) string {
-	at := strings.Index(message, dir)
-	if at < 0 {
-		return dir
-	}
-	path := message[at:]
-	if end := strings.IndexAny(path, "\"\n ,"); end > 0 {
-		path = path[:end]
-	}
-	return strings.TrimRight(path, ":.")
 }
 
 // badgerLog hands Badger's messages on, one level down: Badger's Info is our

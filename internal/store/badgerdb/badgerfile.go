@@ -16,6 +16,8 @@ import (
 	"github.com/dgraph-io/badger/v4/y"
 	"golang.org/x/sys/unix"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // The formats of Badger v4 files, as far as probe and the collector read them.
@@ -33,6 +35,8 @@ const (
 	registryText     = "Hello Badger" // behind an initial vector of 16 bytes
 	registryBytes    = 28
 )
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // searchBytes is how far behind a damaged entry a good one is looked for; it
 // is more than the biggest entry.
@@ -234,7 +238,7 @@ func readPart(path string, at int64, size int) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	noReadAhead(file)
+	disk.NoReadAhead(file)
 	part, err := io.ReadAll(io.NewSectionReader(file, at, int64(size)))
 	return part, errors.Join(err, file.Close())
 }
@@ -308,7 +312,7 @@ func mapped(path string, fn func(b []byte) error) (err error) {
 	defer func() { err = errors.Join(err, unix.Munmap(b)) }()
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = faultIn(path, cause)
+			err = disk.FaultIn(path, cause)
 		}
 	}()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"runtime/debug"
 	"time"
 
@@ -16,12 +15,18 @@ import (
 // rest is moved out of it.
 const collectRatio = 0.5
 
-// collect gives space of the value log back, now and then, until ctx ends.
-func (s *Store) collect(ctx context.Context) {
-	if s.hasSmallFiles {
-		s.collectAll(ctx, s.rewrite)
+// Collects reports whether [DB.Collect] may run. It may not if it is switched off, or if a value log file is damaged.
+func (db *DB) Collects() bool { return db.collects }
+
+// Collected returns how many value log files were rewritten.
+func (db *DB) Collected() uint64 { return db.collected.Load() }
+
+// Collect gives space of the value log back, at an interval, until ctx ends.
+func (db *DB) Collect(ctx context.Context, every time.Duration) {
+	if db.hasSmallFiles {
+		db.CollectAll(ctx, db.Rewrite)
 	}
-	timer := time.NewTicker(s.opt.CollectEvery)
+	timer := time.NewTicker(every)
 	defer timer.Stop()
 	for {
 		select {
@@ -29,61 +34,61 @@ func (s *Store) collect(ctx context.Context) {
 			return
 		case <-timer.C:
 		}
-		s.collectAll(ctx, s.rewrite)
+		db.CollectAll(ctx, db.Rewrite)
 	}
 }
 
-// collectAll has every file rewritten that is worth it.
-func (s *Store) collectAll(ctx context.Context, rewrite func(valueFile) error) {
-	if s.check.await(ctx) != nil { // the store ends, or has failed and said why
+// CollectAll has every file rewritten that is worth it. rewrite is [DB.Rewrite], or a test's wrapper of it.
+func (db *DB) CollectAll(ctx context.Context, rewrite func(ValueFile) error) {
+	if db.check.Await(ctx) != nil { // the store ends, or has failed and said why
 		return
 	}
-	before := s.counters.collected.Load()
+	before := db.collected.Load()
 	var err error
-	for misses := 0; err == nil && ctx.Err() == nil && s.failure() == nil; {
-		switch err = s.collectOnce(ctx, rewrite); {
+	for misses := 0; err == nil && ctx.Err() == nil && db.cfg.Failure() == nil; {
+		switch err = db.collectOnce(ctx, rewrite); {
 		case err == nil:
-			s.counters.collected.Add(1)
+			db.collected.Add(1)
 			misses = 0
 		case errors.Is(err, errOtherFile) && misses < missesMax:
 			misses, err = misses+1, nil
 		}
 	}
 	if err != nil && !errors.Is(err, badger.ErrNoRewrite) && !errors.Is(err, badger.ErrRejected) && ctx.Err() == nil {
-		s.log.Error("value log is not collected", slog.Any("error", err))
+		db.cfg.Log.Error("value log is not collected", slog.Any("error", err))
 	}
-	if s.counters.collected.Load() > before {
+	if db.collected.Load() > before {
 		debug.FreeOSMemory() // moving values takes memory that is not needed soon again
 	}
 }
 
 // collectOnce has one file rewritten. It returns [badger.ErrNoRewrite] if none is worth it.
-func (s *Store) collectOnce(ctx context.Context, rewrite func(valueFile) error) (err error) {
+func (db *DB) collectOnce(ctx context.Context, rewrite func(ValueFile) error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("badger panicked: %v", cause)
 		}
 	}()
-	file, err := nextToCollect(filepath.Join(s.opt.Dir, "db"))
+	file, err := nextToCollect(db.cfg.path())
 	if err != nil {
 		return err
 	}
-	return s.keepingDeleted(ctx, file, rewrite)
+	return db.keepingDeleted(ctx, file, rewrite)
 }
 
-// errOtherFile is the value with which [Store.checkRewrite] panics.
+// errOtherFile is the value with which [DB.checkRewrite] panics.
 var errOtherFile = fmt.Errorf("badger picked another file: %w", badger.ErrRejected)
 
 // missesMax is how often in a row the collector tries again after errOtherFile.
 const missesMax = 3
 
-// rewrite has Badger move the values of a file to the end of the value log, and delete the file.
+// Rewrite has Badger move the values of a file to the end of the value log, and delete the file.
 //
 // Badger looks up the latest version without a lock here. An old one does no harm, but the race detector objects if a
 // memtable is flushed at the same time.
-func (s *Store) rewrite(file valueFile) error {
-	moves := min(file.size-file.dead+s.room.step, file.size) // Badger counts what is dead, but not to the byte
-	return s.room.collect(moves, func() (err error) {
+func (db *DB) Rewrite(file ValueFile) error {
+	moves := min(file.size-file.dead+db.room.step, file.size) // Badger counts what is dead, but not to the byte
+	return db.room.collect(moves, func() (err error) {
 		defer func() {
 			if cause := recover(); cause == errOtherFile {
 				err = errOtherFile
@@ -91,15 +96,15 @@ func (s *Store) rewrite(file valueFile) error {
 				err = fmt.Errorf("badger panicked: %v", cause)
 			}
 		}()
-		s.preparedFile = file.id
-		return s.db.RunValueLogGC(collectRatio)
+		db.preparedFile = file.ID
+		return db.RunValueLogGC(collectRatio)
 	})
 }
 
-// checkRewrite is called by Badger's log, in the goroutine of [Store.rewrite], before Badger reads a file. A compaction
+// checkRewrite is called by Badger's log, in the goroutine of [DB.Rewrite], before Badger reads a file. A compaction
 // can have changed the statistics, so that Badger picks a file that was not prepared. Only a panic stops it.
-func (s *Store) checkRewrite(id int) {
-	if id != s.preparedFile {
+func (db *DB) checkRewrite(id int) {
+	if id != db.preparedFile {
 		panic(errOtherFile)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // discards are Badger's statistics of the value log: the dead bytes of each file, by its number. The collector
@@ -29,7 +31,7 @@ func readDiscards(dir string) (discards, error) {
 		if id == 0 {
 			break
 		}
-		if id <= math.MaxInt32 && exists(valuePath(dir, int(id))) {
+		if id <= math.MaxInt32 && disk.Exists(valuePath(dir, int(id))) {
 			d[int(id)] = binary.BigEndian.Uint64(b[8:])
 		}
 	}
@@ -53,16 +55,16 @@ func (d discards) write(dir string) error {
 	return nil
 }
 
-// valueFile is a file of the value log.
-type valueFile struct {
-	id   int
+// ValueFile is a file of the value log.
+type ValueFile struct {
+	ID   int
 	path string
 	size int64
 	dead int64 // bytes that the collector need not move, about
 }
 
 // nextToCollect gives the file that Badger's collector would pick, or [badger.ErrNoRewrite].
-func nextToCollect(dir string) (file valueFile, err error) {
+func nextToCollect(dir string) (file ValueFile, err error) {
 	stats, err := readDiscards(dir)
 	if err != nil {
 		return file, err
@@ -70,14 +72,14 @@ func nextToCollect(dir string) (file valueFile, err error) {
 	var dead uint64
 	for _, id := range slices.Sorted(maps.Keys(stats)) {
 		if stats[id] > dead {
-			file, dead = valueFile{id: id, path: valuePath(dir, id)}, stats[id]
+			file, dead = ValueFile{ID: id, path: valuePath(dir, id)}, stats[id]
 		}
 	}
 	ids, err := valueFiles(dir)
 	if err != nil {
 		return file, err
 	}
-	if dead == 0 || slices.Index(ids, file.id) == len(ids)-1 { // the last one is still written
+	if dead == 0 || slices.Index(ids, file.ID) == len(ids)-1 { // the last one is still written
 		return file, badger.ErrNoRewrite
 	}
 	info, err := os.Stat(file.path)

@@ -166,34 +166,3 @@ func searchRooms(fd int) (*room, string) {
 	}
 	return nil, ""
 }
-
-// allocate gives a file blocks up to size, and leaves its length. File systems that cannot
-// do this are left alone.
-func allocate(fd int, size int64) error {
-	if err := hasRoom(fd, size); err != nil {
-		return err
-	}
-	for {
-		switch err := unix.Fallocate(fd, unix.FALLOC_FL_KEEP_SIZE, 0, size); err {
-		case unix.EINTR:
-		case unix.EOPNOTSUPP, unix.ENOSYS:
-			return nil
-		default:
-			return err
-		}
-	}
-}
-
-// hasRoom refuses what cannot fit. Of a request that fails, ext4 and XFS keep the part that
-// did fit: all that was left on the disk.
-func hasRoom(fd int, size int64) error {
-	var file unix.Stat_t
-	var disk unix.Statfs_t
-	if err := errors.Join(unix.Fstat(fd, &file), unix.Fstatfs(fd, &disk)); err != nil {
-		return err
-	}
-	if missing := size - file.Blocks*512; disk.Blocks > 0 && missing > 0 && uint64(missing) > available(&disk) {
-		return unix.ENOSPC
-	}
-	return nil
-}

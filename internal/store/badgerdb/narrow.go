@@ -7,7 +7,7 @@ import (
 	"github.com/dgraph-io/ristretto/v2/z"
 )
 
-// narrow is true in a 32-bit process, such as that of armv7.
+// Narrow is true in a 32-bit process, such as that of armv7.
 //
 // There Badger v4.9.6 writes damaged tables unless it is set up as below. It builds a table in the allocator of ristretto,
 // which (up to v2.4.2 at least) loses the number of its second buffer in a 32-bit shift. The allocator then hands out
@@ -16,7 +16,7 @@ import (
 //     one size on all levels.
 //   - A memtable becomes one table whatever that size is. Core nodes therefore use the small memtables of an edge.
 //   - Compactor 0 alone merges tables within level 0, without any bound. It is not started.
-const narrow = bits.UintSize == 32
+const Narrow = bits.UintSize == 32
 
 // narrowTableBytes makes a first buffer of 8 MiB. A memtable of the edge's profile takes up to 7.3 MiB there: 4 MiB and
 // one transaction, in blocks that are at least two thirds full.
@@ -43,7 +43,7 @@ func narrowOptions(o badger.Options) badger.Options {
 
 // firstCompactor is the number of the first of the compactors that the store starts.
 func firstCompactor() int {
-	if narrow {
+	if Narrow {
 		return 1
 	}
 	return 0

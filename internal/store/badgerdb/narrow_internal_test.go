@@ -13,7 +13,7 @@ import (
 // the store work in such a process, run the tests of this package with GOARCH=386.
 func TestNarrowTablesFitTheFirstBuffer(t *testing.T) {
 	t.Parallel()
-	o := narrowOptions(badgerOptions(&Store{opt: DefaultOptions(t.TempDir())}, t.TempDir()))
+	o := narrowOptions(new(DB).options())
 	if o.TableSizeMultiplier != 1 || o.NumCompactors != 0 {
 		t.Errorf("tables grow by %d from level to level, and Badger starts %d compactors", o.TableSizeMultiplier, o.NumCompactors)
 	}

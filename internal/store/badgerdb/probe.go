@@ -12,12 +12,14 @@ import (
 	"strings"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // findings is what is known of the files before Badger is started.
 type findings struct {
 	damagedLog bool            // the newest value log file is damaged within
-	unverified map[uint64]bool // tables whose blocks are left to [tableCheck]
+	unverified map[uint64]bool // tables whose blocks are left to [TableCheck]
 }
 
 // probe looks for damage in Badger's directory that Badger itself would not
@@ -43,7 +45,7 @@ type findings struct {
 func probe(dir string, allTables bool, log *slog.Logger) (f findings, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = damaged(dir, fmt.Errorf("reading panicked: %v", cause))
+			err = disk.Damaged(dir, fmt.Errorf("reading panicked: %v", cause))
 		}
 	}()
 	names, err := listed(dir)
@@ -150,23 +152,23 @@ func probeTables(dir string, names []string, all bool, log *slog.Logger) (versio
 	if !slices.Contains(names, badger.ManifestFilename) {
 		for _, name := range names {
 			if ext := filepath.Ext(name); ext == ".sst" || ext == ".mem" || ext == ".vlog" {
-				return 0, nil, damaged(path, errors.New("the file is gone, others are there"))
+				return 0, nil, disk.Damaged(path, errors.New("the file is gone, others are there"))
 			}
 		}
 		return 0, nil, nil
 	}
 	manifest, err := readManifest(path, log)
 	if err != nil {
-		return 0, nil, damaged(path, err)
+		return 0, nil, disk.Damaged(path, err)
 	}
 	var size int64
 	for id, t := range manifest.Tables {
 		if t.KeyID != 0 || t.Compression != 0 {
-			return 0, nil, damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
+			return 0, nil, disk.Damaged(path, fmt.Errorf("table %d is encrypted or compressed", id))
 		}
 		info, err := os.Stat(tablePath(dir, id))
 		if err != nil {
-			return 0, nil, damaged(tablePath(dir, id), err)
+			return 0, nil, disk.Damaged(tablePath(dir, id), err)
 		}
 		size += info.Size()
 	}
@@ -180,7 +182,7 @@ func probeTables(dir string, names []string, all bool, log *slog.Logger) (versio
 			unverified[id] = true
 		}
 		if err != nil {
-			return 0, nil, damaged(tablePath(dir, id), err)
+			return 0, nil, disk.Damaged(tablePath(dir, id), err)
 		}
 		version = max(version, newest)
 	}
@@ -226,10 +228,10 @@ func probeMemtables(dir string, names []string, version uint64) (_ uint64, value
 		path := filepath.Join(dir, fmt.Sprintf("%05d.mem", id))
 		end, err := walkFile(path, logHeaderBytes)
 		if err != nil {
-			return 0, value, damaged(path, err)
+			return 0, value, disk.Damaged(path, err)
 		}
 		if end.first > version+1 {
-			return 0, value, damaged(last, fmt.Errorf("versions %d to %d are missing between it and %s",
+			return 0, value, disk.Damaged(last, fmt.Errorf("versions %d to %d are missing between it and %s",
 				version+1, end.first-1, path))
 		}
 		version, value = max(version, end.last), value.orLater(end.value)
@@ -250,7 +252,7 @@ func probeValues(dir string, names []string, durable uint64, known valueAt, log 
 	for _, id := range ids {
 		path := valuePath(dir, id)
 		if err := headerIsPlain(path); err != nil {
-			return false, damaged(path, err)
+			return false, disk.Damaged(path, err)
 		}
 	}
 	if len(ids) == 0 {
@@ -260,7 +262,7 @@ func probeValues(dir string, names []string, durable uint64, known valueAt, log 
 	path := valuePath(dir, newest)
 	closed, err := largeAndClosed(path)
 	if err != nil {
-		return false, damaged(path, err)
+		return false, disk.Damaged(path, err)
 	}
 	if closed {
 		return false, beginValueFile(dir, newest+1)
@@ -271,7 +273,7 @@ func probeValues(dir string, names []string, durable uint64, known valueAt, log 
 	end, err := walkFile(path, known.offset)
 	switch {
 	case err != nil:
-		return false, damaged(path, err)
+		return false, disk.Damaged(path, err)
 	case end.later != 0 && end.later <= durable: // else it is whole, or torn within what was never acknowledged
 		log.Error("value log file is damaged; records in it will be refused", slog.String("file", path),
 			slog.Int("offset", end.offset))
@@ -310,7 +312,7 @@ func beginValueFile(dir string, id int) error {
 	file, err := os.OpenFile(valuePath(dir, id), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err == nil {
 		_, err = file.Write(make([]byte, logHeaderBytes))
-		err = errors.Join(err, file.Sync(), file.Close(), syncDir(dir))
+		err = errors.Join(err, file.Sync(), file.Close(), disk.SyncDir(dir))
 	}
 	if err != nil {
 		return fmt.Errorf("begin value log file: %w", err)
@@ -376,7 +378,7 @@ func numbered(dir string, names []string, ext string) ([]int, error) {
 		}
 		id, err := strconv.Atoi(text)
 		if err != nil || id < 0 {
-			return nil, damaged(filepath.Join(dir, name), errors.New("the name is not a number"))
+			return nil, disk.Damaged(filepath.Join(dir, name), errors.New("the name is not a number"))
 		}
 		ids = append(ids, id)
 	}

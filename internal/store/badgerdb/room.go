@@ -11,6 +11,8 @@ import (
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // room gives Badger's files their blocks on the disk before Badger writes to them.
@@ -46,15 +48,17 @@ const (
 	stepMin       = 4 << 20  // of room.step
 	discardBytes  = 1 << 20  // size of discardFile
 	manifestBytes = 64 << 10 // kept behind the end of the manifest; a change takes some 20
-	roomRetry     = 250 * time.Millisecond
 )
+
+// RoomRetry is the pause between two attempts to get room on the disk.
+const RoomRetry = 250 * time.Millisecond
 
 func newRoom(dir string, log *slog.Logger) (*room, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
 	info, err := os.Stat(dir)
-	return &room{dir: dir, info: info, log: log, sync: syncDir, opening: true}, err
+	return &room{dir: dir, info: info, log: log, sync: disk.SyncDir, opening: true}, err
 }
 
 // size takes the sizes of Badger's files.
@@ -75,44 +79,44 @@ func (r *room) ready() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.waiting > 0 {
-		return short(r.cause)
+		return disk.Short(r.cause)
 	}
 	return nil
 }
 
 // prepare makes room for a transaction that puts so many bytes into the value log. An error
-// wraps [ErrReserve] or [ErrShort]: nothing was written, and a later commit may succeed.
+// wraps [disk.ErrReserve] or [disk.ErrShort]: nothing was written, and a later commit may succeed.
 func (r *room) prepare(bytes int) error {
-	free, err := FreeBytes(r.dir)
+	free, err := disk.FreeBytes(r.dir)
 	if err == nil {
 		err = canOpen(r.dir)
 	}
 	if err != nil {
-		return short(err)
+		return disk.Short(err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.waiting > 0 {
-		return short(r.cause)
+		return disk.Short(r.cause)
 	}
 	if r.current == "" {
 		return nil
 	}
 	if err := r.makeAhead(); err != nil {
-		return short(err)
+		return disk.Short(err)
 	}
 	end := r.end() + int64(bytes)
 	if end > r.blocks {
 		if err := r.grow(end + r.step); err != nil {
-			return short(err)
+			return disk.Short(err)
 		}
 	}
 	if end >= r.full { // Badger does not take the next value log file if it is made ahead
 		if free < uint64(r.step) {
-			return short(syscall.ENOSPC)
+			return disk.Short(syscall.ENOSPC)
 		}
 		if err := canMake(r.dir, 1); err != nil {
-			return short(err)
+			return disk.Short(err)
 		}
 	}
 	r.used += int64(bytes)
@@ -144,7 +148,7 @@ func (r *room) makeAhead() error {
 	}
 	path := r.walPath()
 	if err := allocateFile(path, os.O_RDWR|os.O_CREATE, r.wal); err != nil {
-		return errors.Join(err, removeIfThere(path))
+		return errors.Join(err, disk.RemoveIfThere(path))
 	}
 	r.made = true
 	return nil
@@ -161,13 +165,13 @@ func (r *room) close() error {
 		return nil
 	}
 	r.made = false
-	return removeIfThere(r.walPath())
+	return disk.RemoveIfThere(r.walPath())
 }
 
 // collect calls do, which moves so many bytes at most to the end of the value log.
 func (r *room) collect(most int64, do func() error) (err error) {
 	if err := r.expectMoves(most); err != nil {
-		return short(err)
+		return disk.Short(err)
 	}
 	defer func() {
 		r.mu.Lock()
@@ -195,7 +199,7 @@ func (r *room) expectMoves(most int64) (err error) {
 	}()
 	r.moves = most
 	size := max(r.end()+r.step, r.blocks)
-	free, err := FreeBytes(r.dir)
+	free, err := disk.FreeBytes(r.dir)
 	if err != nil {
 		return err
 	}
@@ -236,7 +240,7 @@ func (r *room) mapFile(f newFile, mapIt func() error) error {
 	opening := r.opening
 	r.mu.Unlock()
 	if opening && filepath.Ext(f.path) != ".sst" {
-		panic(noRoom{errors.Join(fmt.Errorf("make %s: %w", f.path, err), removeIfThere(f.path))})
+		panic(noRoom{errors.Join(fmt.Errorf("make %s: %w", f.path, err), disk.RemoveIfThere(f.path))})
 	}
 	r.await(f.path, err, try)
 	return nil
@@ -260,7 +264,7 @@ func (r *room) allocate(f newFile) error {
 	defer r.mu.Unlock()
 	switch name, ext := filepath.Base(f.path), filepath.Ext(f.path); {
 	case name == discardFile:
-		return allocate(f.fd, discardBytes)
+		return disk.Allocate(f.fd, discardBytes)
 	case ext == ".mem":
 		return r.allocateWAL(f)
 	case !f.fresh:
@@ -268,7 +272,7 @@ func (r *room) allocate(f newFile) error {
 	case ext == ".vlog":
 		left := r.left()
 		size := logHeaderBytes + left + r.step
-		if err := allocate(f.fd, size); err != nil {
+		if err := disk.Allocate(f.fd, size); err != nil {
 			return err
 		}
 		r.current, r.used, r.blocks, r.moves = f.path, logHeaderBytes, size, left
@@ -283,7 +287,7 @@ func (r *room) allocate(f newFile) error {
 	if err := allocateFile(manifest, os.O_RDWR, info.Size()+manifestBytes); err != nil {
 		return err
 	}
-	return allocate(f.fd, f.size)
+	return disk.Allocate(f.fd, f.size)
 }
 
 // allocateWAL is allocate for a write-ahead file. It needs mu.
@@ -295,7 +299,7 @@ func (r *room) allocateWAL(f newFile) error {
 	if !f.fresh && !(r.made && id == r.ahead) {
 		return nil // of an earlier run; Badger only reads it
 	}
-	if err := allocate(f.fd, r.wal); err != nil {
+	if err := disk.Allocate(f.fd, r.wal); err != nil {
 		return err
 	}
 	r.ahead, r.made = id+1, false
@@ -324,7 +328,7 @@ func (r *room) await(what string, err error, do func() error) {
 		r.mu.Lock()
 		r.cause = err
 		r.mu.Unlock()
-		time.Sleep(roomRetry)
+		time.Sleep(RoomRetry)
 		err = do()
 	}
 	r.mu.Lock()
@@ -339,7 +343,7 @@ func allocateFile(path string, flags int, size int64) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(allocate(int(file.Fd()), size), file.Close())
+	return errors.Join(disk.Allocate(int(file.Fd()), size), file.Close())
 }
 
 // canOpen tells whether this process can open another file.
@@ -364,11 +368,4 @@ func canMake(dir string, files int) error {
 		return err
 	}
 	return errors.Join(canMake(dir, files-1), file.Close(), os.Remove(file.Name()))
-}
-
-func removeIfThere(path string) error {
-	if err := os.Remove(path); !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return nil
 }

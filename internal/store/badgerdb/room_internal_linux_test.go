@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // testRoom is the room of a store that is open.
@@ -33,7 +35,7 @@ func mapNew(t *testing.T, r *room, name string) (size uint64) {
 	if err := r.mapFile(f, func() error { return nil }); err != nil {
 		t.Fatal(err)
 	}
-	size, err = allocated(file.Name())
+	size, err = disk.Allocated(file.Name())
 	if err := errors.Join(err, file.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -78,10 +80,10 @@ func TestPartOfTheBlocks(t *testing.T) {
 func TestRefusedBlocks(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "file")
-	if err := allocateFile(path, os.O_RDWR|os.O_CREATE, 1<<43); !errors.Is(short(err), ErrReserve) {
+	if err := allocateFile(path, os.O_RDWR|os.O_CREATE, 1<<43); !errors.Is(disk.Short(err), disk.ErrReserve) {
 		t.Errorf("allocate 8 TiB = %v, want a refusal for room", err)
 	}
-	if got, err := allocated(path); err != nil || got > 0 {
+	if got, err := disk.Allocated(path); err != nil || got > 0 {
 		t.Errorf("a refused file takes %d bytes, %v", got, err)
 	}
 }
@@ -99,7 +101,7 @@ func TestRoomForCollection(t *testing.T) {
 		t.Errorf("%d bytes count as written after a collection of nothing", r.used)
 	}
 	err := r.collect(r.full+r.step, func() error {
-		if got, err := allocated(r.current); err != nil || got < uint64(r.full+r.step) {
+		if got, err := disk.Allocated(r.current); err != nil || got < uint64(r.full+r.step) {
 			t.Errorf("the collector has %d bytes, %v, want a whole file", got, err)
 		}
 		if got := mapNew(t, r, "000002.vlog"); got > uint64(3*r.step) {
@@ -112,7 +114,7 @@ func TestRoomForCollection(t *testing.T) {
 	}
 	r.full = 1 << 50
 	err = r.collect(r.full+r.step, func() error { t.Error("collects without room"); return nil })
-	if !errors.Is(err, ErrReserve) || r.moves != 0 {
+	if !errors.Is(err, disk.ErrReserve) || r.moves != 0 {
 		t.Errorf("collect without room = %v", err)
 	}
 }

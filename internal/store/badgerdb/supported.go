@@ -58,7 +58,7 @@ func checkBuild(log *slog.Logger) error {
 	if err := checkBadgerVersion(info, log); err != nil {
 		return err
 	}
-	if narrow {
+	if Narrow {
 		return checkFirstBuffer()
 	}
 	return nil

@@ -2,7 +2,6 @@ package badgerdb
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,21 +14,23 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
-// tableCheck verifies the tables of a large store after the store was opened.
+// TableCheck verifies the tables of a large store after the store was opened.
 //
 // Badger takes the keys of a damaged block for absent, so nothing may rely on a block that is not verified:
-//   - A read has the blocks verified that its keys can lie in; see [tableCheck.cover].
+//   - A read has the blocks verified that its keys can lie in; see [TableCheck.Cover].
 //   - A goroutine verifies all tables, slowly. Compactions and the collector begin when it has ended: they would drop
 //     the records of a damaged block for good. Until then the tables of the start stay as they are.
 //
 // Damage fails the store and leaves a file, because of which the next start verifies all tables first, and refuses.
 //
-// A nil *tableCheck stands for a store whose tables were verified before it was opened.
-type tableCheck struct {
-	store *Store
-	runs  [][]*oldTable // each is sorted by key, and its tables do not overlap
+// A nil *TableCheck stands for a store whose tables were verified before it was opened.
+type TableCheck struct {
+	db   *DB
+	runs [][]*oldTable // each is sorted by key, and its tables do not overlap
 
 	passed atomic.Bool           // all tables are verified
 	damage atomic.Pointer[error] // what every read returns from then on
@@ -61,15 +62,15 @@ const (
 )
 
 // checkTables begins to verify the tables with the given numbers. Badger must have been opened without compactors.
-func (s *Store) checkTables(ids map[uint64]bool) {
+func (db *DB) checkTables(ids map[uint64]bool) {
 	ctx, stop := context.WithCancel(context.Background())
-	c := &tableCheck{store: s, stop: stop, ended: make(chan struct{})}
+	c := &TableCheck{db: db, stop: stop, ended: make(chan struct{})}
 	levels := map[int][]*oldTable{}
-	for _, info := range s.db.Tables() {
+	for _, info := range db.Tables() {
 		if !ids[info.ID] {
 			continue // written just now, from a write-ahead file
 		}
-		t := &oldTable{path: tablePath(s.room.dir, info.ID), first: unversioned(info.Left), last: unversioned(info.Right)}
+		t := &oldTable{path: tablePath(db.room.dir, info.ID), first: unversioned(info.Left), last: unversioned(info.Right)}
 		if info.Level == 0 { // these overlap
 			c.runs = append(c.runs, []*oldTable{t})
 		} else {
@@ -80,12 +81,12 @@ func (s *Store) checkTables(ids map[uint64]bool) {
 		slices.SortFunc(run, func(a, b *oldTable) int { return bytes.Compare(a.first, b.first) })
 		c.runs = append(c.runs, run)
 	}
-	s.check = c
+	db.check = c
 	go c.run(ctx)
 }
 
 // run verifies all tables and then starts the compactors.
-func (c *tableCheck) run(ctx context.Context) {
+func (c *TableCheck) run(ctx context.Context) {
 	defer close(c.ended)
 	pause := c.pacer(ctx)
 	for _, t := range slices.Concat(c.runs...) {
@@ -93,26 +94,26 @@ func (c *tableCheck) run(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
-			if err = c.judge(t, err); !Passing(err) {
+			if err = c.judge(t, err); !disk.Passing(err) {
 				return
 			}
-			c.store.log.Warn("table is verified later", slog.Any("error", err))
+			c.db.cfg.Log.Warn("table is verified later", slog.Any("error", err))
 			if sleep(ctx, checkRetry) != nil {
 				return
 			}
 		}
 	}
 	c.passed.Store(true)
-	c.stopCompactors = startCompactors(c.store.db)
-	c.store.log.Debug("tables are verified")
+	c.stopCompactors = startCompactors(c.db.DB)
+	c.db.cfg.Log.Debug("tables are verified")
 }
 
 const checkRetry = 5 * time.Second
 
 // pacer returns the function with which the check pauses. There are no pauses once Badger is halfway from wanting a
 // compaction to holding up writes for the lack of one.
-func (c *tableCheck) pacer(ctx context.Context) func(bytes int64) error {
-	db, read := c.store.db, int64(checkStepBytes) // it begins with a pause
+func (c *TableCheck) pacer(ctx context.Context) func(bytes int64) error {
+	db, read := c.db.DB, int64(checkStepBytes) // it begins with a pause
 	o := db.Opts()
 	crowded := (o.NumLevelZeroTables + o.NumLevelZeroTablesStall) / 2
 	return func(bytes int64) error {
@@ -123,7 +124,10 @@ func (c *tableCheck) pacer(ctx context.Context) func(bytes int64) error {
 		if db.Levels()[0].NumTables >= crowded {
 			return ctx.Err()
 		}
-		return sleep(ctx, cmp.Or(c.store.opt.checkPause, checkPause))
+		if pause := c.db.cfg.Pause; pause != nil {
+			return pause(ctx)
+		}
+		return sleep(ctx, checkPause)
 	}
 }
 
@@ -137,28 +141,28 @@ func sleep(ctx context.Context, d time.Duration) error {
 }
 
 // judge says what an error over a table means. Unless the process only lacked a descriptor or memory, the store fails.
-func (c *tableCheck) judge(t *oldTable, err error) error {
+func (c *TableCheck) judge(t *oldTable, err error) error {
 	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || errors.Is(err, syscall.ENOMEM) {
-		return short(err)
+		return disk.Short(err)
 	}
-	s := c.store
-	mark := errors.Join(os.WriteFile(filepath.Join(s.opt.Dir, suspectFile), nil, 0o600), syncDir(s.opt.Dir))
+	db := c.db
+	mark := errors.Join(os.WriteFile(filepath.Join(db.cfg.Dir, suspectFile), nil, 0o600), disk.SyncDir(db.cfg.Dir))
 	if mark != nil {
-		s.log.Warn("the next start will find the damaged table only after it has opened the store", slog.Any("error", mark))
+		db.cfg.Log.Warn("the next start will find the damaged table only after it has opened the store", slog.Any("error", mark))
 	}
-	cause := refused(s.opt.Dir, damaged(t.path, err))
-	_ = s.fail(cause) // returns an earlier failure, if there is one
-	err = fmt.Errorf("%w: %w", ErrFailed, cause)
+	cause := disk.Refused(db.cfg.Dir, disk.Damaged(t.path, err))
+	db.cfg.Fail(cause)
+	err = fmt.Errorf("%w: %w", disk.ErrFailed, cause)
 	c.damage.CompareAndSwap(nil, &err)
 	return err
 }
 
-// pending reports whether reads have to call cover.
-func (c *tableCheck) pending() bool { return c != nil && !c.passed.Load() }
+// Pending reports whether reads have to call Cover.
+func (c *TableCheck) Pending() bool { return c != nil && !c.passed.Load() }
 
-// cover verifies the blocks that Badger reads for the keys from low to high, both included. A nil high is no bound.
-func (c *tableCheck) cover(low, high []byte) error {
-	if !c.pending() {
+// Cover verifies the blocks that Badger reads for the keys from low to high, both included. A nil high is no bound.
+func (c *TableCheck) Cover(low, high []byte) error {
+	if !c.Pending() {
 		return nil
 	}
 	if err := c.damage.Load(); err != nil {
@@ -178,10 +182,10 @@ func (c *tableCheck) cover(low, high []byte) error {
 	return nil
 }
 
-// explain returns the error to report for a read that failed. Badger reads ahead, so it can fail over a damaged block
+// Explain returns the error to report for a read that failed. Badger reads ahead, so it can fail over a damaged block
 // of other keys. The record would then be taken for damaged, and be repaired or given up. So all tables are verified first.
-func (c *tableCheck) explain(err error) error {
-	if err == nil || !c.pending() || errors.Is(err, ErrFailed) || Passing(err) {
+func (c *TableCheck) Explain(err error) error {
+	if err == nil || !c.Pending() || errors.Is(err, disk.ErrFailed) || disk.Passing(err) {
 		return err
 	}
 	for _, t := range slices.Concat(c.runs...) {
@@ -192,8 +196,8 @@ func (c *tableCheck) explain(err error) error {
 	return err
 }
 
-// await returns nil when all tables are verified.
-func (c *tableCheck) await(ctx context.Context) error {
+// Await returns nil when all tables are verified.
+func (c *TableCheck) Await(ctx context.Context) error {
 	if c == nil {
 		return nil
 	}
@@ -205,14 +209,14 @@ func (c *tableCheck) await(ctx context.Context) error {
 	if err := c.damage.Load(); err != nil {
 		return *err
 	}
-	if c.pending() {
-		return ErrClosed
+	if c.Pending() {
+		return disk.ErrClosed
 	}
 	return nil
 }
 
 // close ends the check, or the compactors that it has started.
-func (c *tableCheck) close() {
+func (c *TableCheck) close() {
 	if c == nil {
 		return
 	}
@@ -242,7 +246,7 @@ func (t *oldTable) isWhole() bool {
 	return t.whole
 }
 
-// verifyRange is [tableCheck.cover] for one table. A seek of Badger's begins in the last block that starts before the
+// verifyRange is [TableCheck.Cover] for one table. A seek of Badger's begins in the last block that starts before the
 // key, and can step into the first block that starts behind it.
 func (t *oldTable) verifyRange(low, high []byte) error {
 	t.mu.Lock()
@@ -278,4 +282,19 @@ func (t *oldTable) verifyRange(low, high []byte) error {
 		}
 		return nil
 	})
+}
+
+// VerifyTables goes over all blocks of all tables. Badger dereferences nil when
+// it finds a damaged one, hence the recover.
+func (db *DB) VerifyTables() (err error) {
+	dir := db.cfg.path()
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = disk.Damaged(dir, fmt.Errorf("a table is damaged: %v", cause))
+		}
+	}()
+	if err := db.VerifyChecksum(); err != nil {
+		return disk.Damaged(disk.FileIn(err.Error(), dir), err)
+	}
+	return nil
 }

@@ -8,6 +8,8 @@ import (
 	"os"
 
 	"github.com/dgraph-io/badger/v4/fb"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // tableFile reads a table of Badger's with plain reads, which fetch from the disk only what is asked for.
@@ -141,7 +143,7 @@ func atOnce(int64) error { return nil }
 // version in the table. Badger then finds these pages in the cache; a fault in its map would read far around them.
 func verifyTableEnd(path string) (version uint64, err error) {
 	err = withTable(path, func(t *tableFile) (err error) {
-		noReadAhead(t.file)
+		disk.NoReadAhead(t.file)
 		var blocks []tableBlock
 		if blocks, version, err = t.index(); err != nil {
 			return err

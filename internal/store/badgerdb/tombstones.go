@@ -2,7 +2,6 @@ package badgerdb
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +10,6 @@ import (
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
-
-	"github.com/causeway-sync/causeway/session"
 )
 
 // keepingDeleted calls rewrite, and keeps it from bringing deleted records back.
@@ -26,24 +23,24 @@ import (
 // HAZARD: if the process ends after the rewrite has begun and before the second round is written, a record can still
 // come back. For that its tombstone must have gone to Badger during this call, and into an earlier memtable of
 // Badger's than the moved value.
-func (s *Store) keepingDeleted(ctx context.Context, file valueFile, rewrite func(valueFile) error) error {
-	pin := s.db.NewTransaction(false) // compactions keep the tombstones that are newer than this
+func (db *DB) keepingDeleted(ctx context.Context, file ValueFile, rewrite func(ValueFile) error) error {
+	pin := db.NewTransaction(false) // compactions keep the tombstones that are newer than this
 	defer pin.Discard()
 	keys, err := keysOf(file.path)
 	if err != nil {
 		return fmt.Errorf("read %s: %w", file.path, err)
 	}
-	if keys, err = s.deleteAgain(ctx, keys); err != nil {
+	if keys, err = db.deleteAgain(ctx, keys); err != nil {
 		return err
 	}
 	failed := rewrite(file) // it may have moved values even so
 	for {
-		_, err := s.deleteAgain(context.WithoutCancel(ctx), keys)
+		_, err := db.deleteAgain(context.WithoutCancel(ctx), keys)
 		if err == nil {
 			return failed
 		}
-		s.log.Warn("deleted records can come back until their tombstones are written", slog.Any("error", err))
-		if ctx.Err() != nil || s.failure() != nil {
+		db.cfg.Log.Warn("deleted records can come back until their tombstones are written", slog.Any("error", err))
+		if ctx.Err() != nil || db.cfg.Failure() != nil {
 			return errors.Join(failed, err)
 		}
 		select {
@@ -60,46 +57,24 @@ const (
 
 // deleteAgain writes a new tombstone for each key whose latest version in Badger is one. It returns the keys of which
 // Badger has any version.
-func (s *Store) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byte, err error) {
+func (db *DB) deleteAgain(ctx context.Context, keys [][]byte) (present [][]byte, err error) {
 	for part := range slices.Chunk(keys, tombstoneBatch) {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		live, deleted := s.latestVersions(part)
+		live, deleted := db.latestVersions(part)
 		present = append(append(present, live...), deleted...)
-		if err := s.deleteAbsent(ctx, deleted); err != nil {
+		if err := db.cfg.DeleteAbsent(ctx, deleted); err != nil {
 			return nil, fmt.Errorf("write tombstones: %w", err)
 		}
 	}
 	return present, nil
 }
 
-// RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release
-// collected the value log without [Store.keepingDeleted], so such a record could still come back. It needs [Store.Run].
-func (s *Store) RenewTombstones(ctx context.Context) error {
-	if err := s.check.await(ctx); err != nil {
-		return fmt.Errorf("renew tombstones: %w", err)
-	}
-	for from := []byte{}; from != nil; {
-		var keys [][]byte
-		err := s.View(func(session.Reader) (err error) { // keeps the store open
-			keys, from, err = s.shadowed(from)
-			return err
-		})
-		if err = cmp.Or(err, context.Cause(ctx)); err == nil {
-			err = s.deleteAbsent(ctx, keys)
-		}
-		if err != nil {
-			return fmt.Errorf("renew tombstones: %w", err)
-		}
-	}
-	return nil
-}
-
-// shadowed looks at some keys from one on, and lists those with older versions below a tombstone. next is nil at the end.
-func (s *Store) shadowed(from []byte) (keys [][]byte, next []byte, err error) {
-	defer func() { err = caught(recover(), from, err) }()
-	txn := s.db.NewTransaction(false)
+// Shadowed looks at some keys from one on, and lists those with older versions below a tombstone. next is nil at the end.
+// Badger panics over some damage, so the caller has to recover.
+func (db *DB) Shadowed(from []byte) (keys [][]byte, next []byte) {
+	txn := db.NewTransaction(false)
 	defer txn.Discard()
 	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
 	defer it.Close()
@@ -107,7 +82,7 @@ func (s *Store) shadowed(from []byte) (keys [][]byte, next []byte, err error) {
 	for count := 0; it.Valid(); count++ {
 		key, deleted, versions := it.Item().KeyCopy(nil), it.Item().IsDeletedOrExpired(), 0
 		if count == tombstoneBatch {
-			return keys, key, nil
+			return keys, key
 		}
 		for ; it.Valid() && bytes.Equal(it.Item().Key(), key); it.Next() {
 			versions++
@@ -116,12 +91,12 @@ func (s *Store) shadowed(from []byte) (keys [][]byte, next []byte, err error) {
 			keys = append(keys, key)
 		}
 	}
-	return keys, nil, nil
+	return keys, nil
 }
 
 // latestVersions divides keys into those that are live in Badger and those that have a tombstone. It leaves out the rest.
-func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
-	txn := s.db.NewTransaction(false)
+func (db *DB) latestVersions(keys [][]byte) (live, deleted [][]byte) {
+	txn := db.NewTransaction(false)
 	defer txn.Discard()
 	it := txn.NewIterator(badger.IteratorOptions{AllVersions: true})
 	defer it.Close()
@@ -135,27 +110,4 @@ func (s *Store) latestVersions(keys [][]byte) (live, deleted [][]byte) {
 		}
 	}
 	return live, deleted
-}
-
-// deleteAbsent writes a tombstone for each key that has no value. It may use the disk's reserve: collecting makes room.
-func (s *Store) deleteAbsent(ctx context.Context, keys [][]byte) error {
-	if len(keys) == 0 {
-		return nil
-	}
-	err := s.submit(ctx, func(tx session.Tx) error {
-		for _, key := range keys {
-			value, err := tx.Get(key)
-			if value == nil && err == nil {
-				err = tx.Delete(key)
-			}
-			if err != nil && !errors.Is(err, session.ErrCorrupt) { // a damaged record is not absent
-				return err
-			}
-		}
-		return nil
-	})
-	if half := len(keys) / 2; errors.Is(err, ErrTooBig) && half > 0 {
-		return errors.Join(s.deleteAbsent(ctx, keys[:half]), s.deleteAbsent(ctx, keys[half:]))
-	}
-	return err
 }

@@ -44,14 +44,14 @@ var refusals = []struct {
 	{syscall.EIO, "check the disk, the kernel's log names its errors; save the directory before you repair anything"},
 }
 
-// refused gives a [RefusedError] if the operating system's refusal is behind err, else err.
-func refused(dir string, err error) error {
+// Refused gives a [RefusedError] if the operating system's refusal is behind err, else err.
+func Refused(dir string, err error) error {
 	for _, r := range refusals {
 		// Badger passes some errors on as text only.
 		if !errors.Is(err, r.errno) && !strings.Contains(err.Error(), r.errno.Error()) {
 			continue
 		}
-		file := fileIn(err.Error(), dir)
+		file := FileIn(err.Error(), dir)
 		if damage, ok := errors.AsType[*DamageError](err); ok {
 			file, err = damage.File, damage.Err
 		}
@@ -60,21 +60,21 @@ func refused(dir string, err error) error {
 	return err
 }
 
-// short says that a commit was refused before anything was written.
-func short(err error) error {
+// Short says that a commit was refused before anything was written.
+func Short(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return fmt.Errorf("%w: %w", ErrReserve, err)
 	}
 	return fmt.Errorf("%w: %w", ErrShort, err)
 }
 
-// Passing reports whether err, of [Store.Update], says that nothing was written and that
+// Passing reports whether err says that nothing was written and that
 // the same may succeed later.
 func Passing(err error) bool { return errors.Is(err, ErrReserve) || errors.Is(err, ErrShort) }
 
-// faultIn turns a panic over a mapped file into an error. A fault means that the disk
+// FaultIn turns a panic over a mapped file into an error. A fault means that the disk
 // cannot be read, or that it is full: reading a hole takes a block in some file systems.
-func faultIn(path string, cause any) error {
+func FaultIn(path string, cause any) error {
 	if _, fault := cause.(interface{ Addr() uintptr }); !fault {
 		return fmt.Errorf("reading %s panicked: %v", path, cause)
 	}

@@ -1,0 +1,149 @@
+package badgerdb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"sync/atomic"
+
+	badger "github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/ristretto/v2/z"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
+)
+
+// Config says where the database is, and how it reaches the store that owns it.
+type Config struct {
+	// Dir is the store's directory. Badger's files are in its subdirectory db.
+	Dir string
+	// Large chooses the big write buffers of a core node. It must be false if [Narrow] is true.
+	Large bool
+	Log   *slog.Logger
+	// Collect says that the store means to call [DB.Collect].
+	Collect bool
+	// Pause replaces the pauses of the background check of tables, in tests. It may be nil.
+	Pause func(context.Context) error
+
+	// Fail must stop the store's writes for good. After a failed sync it is called before Badger answers the commit.
+	Fail func(cause error)
+	// Failure returns why the store has stopped writing, or nil.
+	Failure func() error
+	// DeleteAbsent writes, in order with the store's other commits, a tombstone for each of the keys that has no value.
+	DeleteAbsent func(ctx context.Context, keys [][]byte) error
+}
+
+// path returns the directory of Badger's files.
+func (c Config) path() string { return filepath.Join(c.Dir, "db") }
+
+// DB is an open Badger with the workarounds in place. Its user calls [DB.MakeRoom] before each transaction that writes,
+// and passes reads through [DB.Check].
+type DB struct {
+	*badger.DB
+	cfg   Config
+	room  *room
+	check *TableCheck // nil if the tables are verified and Badger runs its own compactors
+
+	collects      bool
+	collected     atomic.Uint64
+	hasSmallFiles bool // that are marked for the collector
+	preparedFile  int  // number of the value log file that Badger may rewrite; owned by the collector
+}
+
+// Open checks the build and the files, and then opens Badger. It returns [ErrUnsupported] if a workaround would not work
+// in this build, and a [*disk.DamageError] for a damaged file. The caller must have locked the directory.
+func Open(cfg Config) (_ *DB, err error) {
+	if err := checkBuild(cfg.Log); err != nil {
+		return nil, err
+	}
+	db := &DB{cfg: cfg}
+	if db.room, err = newRoom(cfg.path(), cfg.Log); err != nil {
+		return nil, fmt.Errorf("examine store files: %w", err)
+	}
+	if err := db.open(); err != nil {
+		return nil, errors.Join(err, db.Release())
+	}
+	return db, nil
+}
+
+func (db *DB) open() error {
+	if err := db.room.watch(); err != nil { // before any file is mapped: watch changes how
+		return err
+	}
+	suspect := filepath.Join(db.cfg.Dir, suspectFile)
+	found, err := probe(db.cfg.path(), disk.Exists(suspect), db.cfg.Log)
+	if err != nil {
+		return err
+	}
+	if err := disk.RemoveIfThere(suspect); err != nil {
+		return err
+	}
+	if db.collects = db.cfg.Collect && !found.damagedLog; db.collects {
+		if db.hasSmallFiles, err = markSmallFiles(db.cfg.path()); err != nil { // the next start tries again
+			db.cfg.Log.Warn("small value log files are not merged", slog.Any("error", err))
+		}
+	}
+	return db.start(found.unverified)
+}
+
+// filesToOpen are those that Badger makes when it is opened.
+const filesToOpen = 6
+
+// start opens Badger over files that were probed.
+func (db *DB) start(unverified map[uint64]bool) (err error) {
+	if err := canMake(db.cfg.path(), filesToOpen); err != nil {
+		return err // Badger would wait for itself over it
+	}
+	if err := db.room.tryMap(z.Mmap); err != nil {
+		return err
+	}
+	o := db.options()
+	if Narrow {
+		o = narrowOptions(o)
+	}
+	if len(unverified) > 0 {
+		o.NumCompactors, o.CompactL0OnClose = 0, false // see TableCheck
+	}
+	db.room.size(o)
+	if db.DB, err = openBadger(o); err != nil {
+		return err
+	}
+	db.room.opened()
+	if o.NumCompactors == 0 {
+		db.checkTables(unverified) // and then starts the compactors
+	}
+	return nil
+}
+
+// MakeRoom allocates the blocks for a transaction that puts so many bytes into the value log. An error wraps
+// [disk.ErrReserve] or [disk.ErrShort]: nothing was written, and a later call may succeed.
+func (db *DB) MakeRoom(bytes int) error { return db.room.prepare(bytes) }
+
+// Ready returns such an error while Badger waits for room on the disk.
+func (db *DB) Ready() error { return db.room.ready() }
+
+// Check returns the check of the tables. It may be nil, which its methods accept.
+func (db *DB) Check() *TableCheck { return db.check }
+
+// BeginFill must be called before Badger's stream writer is used. That writer stops only Badger's own compactors.
+func (db *DB) BeginFill() {
+	db.check.close()
+	db.check = nil
+}
+
+// EndFill starts the compactors again that [DB.BeginFill] has stopped.
+func (db *DB) EndFill() {
+	if Narrow {
+		db.checkTables(nil)
+	}
+}
+
+// Close closes Badger. On a full disk it can wait for room without end. [DB.Release] follows it.
+func (db *DB) Close() error {
+	db.check.close()
+	return closeBadger(db.DB)
+}
+
+// Release stops watching the directory, and removes the file that was made ahead for Badger.
+func (db *DB) Release() error { return db.room.close() }

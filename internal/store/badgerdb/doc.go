@@ -1,0 +1,65 @@
+// Package badgerdb opens Badger for package store, and holds the workarounds that Badger v4.9.6 needs.
+//
+// # Other versions of the modules
+//
+// A program that imports causeway can require newer modules than causeway does. [Open] then returns [ErrUnsupported],
+// unless the workarounds still hold. The error names the line for go.mod that brings the tested version back.
+//   - Badger must have exactly the tested version, which is read from the program's build information. A program without
+//     that information, such as one built without modules, gets a warning in its log. Test: TestOtherVersionsOfBadgerAreRefused.
+//   - x/sys and ristretto may have any version that passes a trial: Open maps a file the way Badger does, and checks that
+//     the hook of workaround 1 sees the file. Tests: TestAChangedMapperIsRefused, TestMapsThatPassByTheHookAreRefused.
+//   - A 32-bit process also checks ristretto's allocator, for workaround 6. Test: TestFirstBufferIsLargeEnough.
+//
+// To upgrade one of these modules in causeway itself, check each entry below against the new source, and then change the
+// version in supported.go. TestVersionsAreThoseOfGoMod fails until then.
+//
+// # The workarounds
+//
+// Each entry names what Badger does, what this package does about it, and the tests that fail if that stops working.
+// Tests with the prefix "store." are in the parent package, because they need a whole store.
+//
+//  1. Hook into mmap (maps_linux.go). Badger has no callback for the files that it makes. It maps all of them through
+//     ristretto and unix.Mmap, so a go:linkname replaces the function in the private variable mapper of x/sys. This
+//     affects the whole process, but maps of other files pass unchanged. On macOS there is no hook, so entry 2 does
+//     not apply there. Tests: TestMapsThatPassByTheHookAreRefused, TestFilesAreFoundWithoutProc.
+//
+//  2. Blocks and names of new files (room.go). Badger writes to sparse files through maps, so a full disk ends the
+//     process with SIGBUS. It does not sync the directory for each new file, so a power cut can take the file. It also
+//     drops the error of a compaction that cannot make a table. The hook allocates the blocks, syncs the directory, and
+//     waits while there is no room. While Badger is being opened the hook panics instead, because Badger would hang over
+//     an error. Tests: TestNamesOfNewFilesAreSynced, store.TestFullDisk, store.TestNoInodes, store.TestOpenOnFullDisk.
+//
+//  3. Errors that are only logged (badger.go). Badger logs a failed sync, flush or compaction and goes on. The logger
+//     recognises these messages and stops the store's writes. Tests: TestBadgerSourceHasWhatWeRelyOn, store.TestFailedCommit.
+//
+//  4. Deleted records that come back (tombstones.go). Badger's collector of the value log can move a deleted value above
+//     its tombstone. So the tombstones are written again before and after each file is collected.
+//     Test: store.TestCollectionKeepsRecordsDeleted.
+//
+//  5. Panic through the logger (collect.go, discard.go). Entries 2 and 4 have to know which file the collector will
+//     rewrite, but Badger picks the file itself. This package predicts the choice from Badger's statistics. If Badger
+//     logs that it begins with another file, the logger panics, and [DB.Rewrite] recovers.
+//     Tests: store.TestOnlyThePreparedFileIsRewritten, TestBadgerSourceHasWhatWeRelyOn.
+//
+//  6. 32-bit processes (narrow.go, addresses.go). There ristretto's allocator hands out its first buffer twice, which
+//     damages tables. Options keep each table within that buffer. Badger also maps all its files, so [AddressGauge] lets the
+//     store refuse writes before the addresses run out. Tests: TestNarrowTablesFitTheFirstBuffer, and all tests of the
+//     store with GOARCH=386.
+//
+//  7. Damage at the start (probe.go, badgerfile.go). Badger skips a damaged table, cuts a log off at a damaged entry, or
+//     exits the process. So this package reads Badger's files first, and refuses damaged ones. Tests: store.TestBitFlips,
+//     store.TestTruncation, store.TestEmptyFileIsNoDamage.
+//
+//  8. Damaged blocks (tablecheck.go, tablefile.go). Badger takes the keys of a damaged block for absent, and a compaction
+//     drops them for good. So blocks are verified before a read relies on them. Test: store.TestDamagedBlockOfLargeStore.
+//
+//  9. Late start of the compactors (compactors.go). Entries 6 and 8 need compactors that start after Badger has opened.
+//     Badger has no function for that, so a go:linkname calls its private one.
+//     Tests: store.TestCompactionsBeginAfterTheCheck, TestBadgerSourceHasWhatWeRelyOn.
+//
+//  10. Small files (smallfiles.go). Badger begins a value log file at each start and keeps all of them open. This package
+//     edits Badger's statistics so that the collector merges them. Test: store.TestRestartsLeaveFewFiles.
+//
+// Three precautions stay in package store, because they are part of its own reads and writes: it recovers from
+// Badger's panics, it reads values without Badger's prefetching, and it locks the directory itself.
+package badgerdb
