@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -165,7 +164,6 @@ func Open(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	n.started, n.born = n.Wall(), time.Now()
-	n.traces = telemetry.FromEnv(os.Getenv, cfg.Name, cfg.Version, n.Wall, cfg.Log)
 	if cfg.Limits == (admission.LimitsConfig{}) {
 		cfg.Limits = admission.DefaultLimitsConfig()
 	}
@@ -181,6 +179,7 @@ func Open(cfg Config) (*Node, error) {
 	if n.rollouts, err = rollouts.Open(cfg.Name, partHost{n}, n.files, cfg.Log); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	n.traces = telemetry.FromEnv(cfg.Name, cfg.Version, n.Wall, cfg.Log) // last, since only Close stops it
 	return n, nil
 }
 
@@ -232,8 +231,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "core breaker", Run: func(ctx context.Context) error { return n.breaker.Run(ctx, n.probeCore) }},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
-		lifecycle.Part{Name: "audit", Run: n.runAudit},
-		lifecycle.Part{Name: "traces", Run: n.traces.Run})...)
+		lifecycle.Part{Name: "audit", Run: n.runAudit})...)
 }
 
 // Around runs the node, and inside it the given parts: they are stopped first,
@@ -265,8 +263,8 @@ func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
 	return err
 }
 
-// Close closes the store. Run must have returned.
-func (n *Node) Close() error { return n.store.Close() }
+// Close closes the store and sends the last spans. Run must have returned.
+func (n *Node) Close() error { return errors.Join(n.store.Close(), n.traces.Close()) }
 
 // Near reports whether neighbours are synced with in this run.
 func (n *Node) Near() bool { return n.near }

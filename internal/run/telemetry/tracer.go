@@ -3,40 +3,53 @@
 //
 // The spans of an op are made at several nodes, which tell each other nothing of it. They are one trace all the same:
 // its id, that of its first span, and whether it is recorded follow from the op's own name.
+//
+// OpenTelemetry's SDK makes and sends the spans. Each node has its own provider, and none is set globally, because a
+// process may run several nodes beside a program with its own traces.
 package telemetry
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
-	"log/slog"
-	"net/http"
+	"context"
+	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
+
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/sdk/resource"
+	sdktrace "go.opentelemetry.io/otel/sdk/trace"
+	"go.opentelemetry.io/otel/trace"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Tracer makes spans. A nil Tracer makes none. No method waits for the collector.
+// Tracer makes spans. A nil Tracer makes none. No method but Close waits for the collector.
 type Tracer struct {
 	now      func() time.Time
-	log      *slog.Logger
-	url      string
-	header   map[string]string
-	client   http.Client
-	resource []byte      // who sends, encoded
-	below    uint64      // see records
-	follow   bool        // callers decide whether their calls are recorded
-	queue    chan []byte // encoded spans; closed by nobody
-	failing  bool        // the collector did not take the last ones; owned by Run
-
-	sent, dropped atomic.Uint64
+	sampler  sdktrace.Sampler
+	provider *sdktrace.TracerProvider
+	spans    trace.Tracer
+	counts   counts
 }
 
 // maxAge is how old an op may be to be traced: who fetches a whole space says nothing of its past.
 const maxAge = 24 * time.Hour
+
+// provide creates the tracer's provider, which gives the spans that end to a processor.
+func (t *Tracer) provide(about *resource.Resource, to sdktrace.SpanProcessor) {
+	t.provider = sdktrace.NewTracerProvider(sdktrace.WithResource(about), sdktrace.WithSampler(t.sampler),
+		sdktrace.WithIDGenerator(ids{}), sdktrace.WithSpanProcessor(to))
+	t.spans = t.provider.Tracer("github.com/causeway-sync/causeway")
+}
+
+// Close sends the spans that wait, for about a second at most.
+func (t *Tracer) Close() error {
+	if t == nil {
+		return nil
+	}
+	return t.provider.Shutdown(context.Background())
+}
 
 // Now is when a span begins, in nanoseconds since 1970; zero without a tracer.
 func (t *Tracer) Now() int64 {
@@ -51,21 +64,19 @@ func (t *Tracer) Counts() (sent, dropped uint64, on bool) {
 	if t == nil {
 		return 0, 0, false
 	}
-	return t.sent.Load(), t.dropped.Load(), true
+	return uint64(t.counts.sent.Load()), uint64(t.counts.dropped.Load()), true
 }
 
-// place is a span in a trace, by their ids.
-type place struct{ trace, span string }
+// records reports whether an op's trace is recorded. That depends only on its id, so nodes with one sampler agree.
+func (t *Tracer) records(root trace.SpanContext) bool {
+	asked := sdktrace.SamplingParameters{ParentContext: context.Background(), TraceID: root.TraceID()}
+	return t.sampler.ShouldSample(asked).Decision == sdktrace.RecordAndSample
+}
 
 // of gives the first span of an op's trace; false if that is not recorded.
-func (t *Tracer) of(space string, c *session.Change) (place, bool) {
-	at := placeOf(space, c.Dot)
-	return at, t.records(at.trace) && t.Now()-c.At.UnixNano() < int64(maxAge)
-}
-
-func placeOf(space, dot string) place {
-	sum := sha256.Sum256([]byte(space + "\x00" + dot))
-	return place{string(sum[:16]), string(sum[16:24])}
+func (t *Tracer) of(space string, c *session.Change) (trace.SpanContext, bool) {
+	root := rootOf(space, c.Dot)
+	return root, t.records(root) && t.Now()-c.At.UnixNano() < int64(maxAge)
 }
 
 // Wrote tells of ops that were written here, for a call if that is traced.
@@ -75,16 +86,16 @@ func (t *Tracer) Wrote(call *Call, from int64, ops []session.Op) {
 	}
 	for i := range ops {
 		c := session.ChangeOf(&ops[i])
-		at, ok := t.of(ops[i].Space, &c)
+		root, ok := t.of(ops[i].Space, &c)
 		if !ok {
 			continue
 		}
-		s := about(begin("write", internal, at, "", from), ops[i].Space, &c)
+		span := t.start(context.WithValue(context.Background(), rootKey{}, root), "write", ops[i].Space, &c, from)
 		if call != nil {
-			s = link(s, call.place)
-			call.wrote(at)
+			span.AddLink(trace.Link{SpanContext: call.span.SpanContext()})
+			call.span.AddLink(trace.Link{SpanContext: root})
 		}
-		t.end(s)
+		t.end(span)
 	}
 }
 
@@ -95,13 +106,13 @@ func (t *Tracer) Passed(what string, from int64, f *protocol.Frame, last int) {
 	}
 	for i := max(len(f.Entries)-last, 0); i < len(f.Entries); i++ {
 		dot := vclock.Dot{Origin: f.Origin, Seq: f.From + vclock.Seq(i)}
-		if !t.records(placeOf(f.Space, dot.String()).trace) {
+		if !t.records(rootOf(f.Space, dot.String())) {
 			continue // without a look into it
 		}
 		if op, err := session.DecodeOp(f.Entries[i].Bytes); err == nil {
 			c := session.ChangeOf(&op)
-			if s := t.under(what, op.Space, &c, from); s != nil {
-				t.end(s)
+			if span := t.under(what, op.Space, &c, from); span != nil {
+				t.end(span)
 			}
 		}
 	}
@@ -113,21 +124,11 @@ func (t *Tracer) Delivery(space string, c *session.Change) (delivered func()) {
 	if t == nil {
 		return nil
 	}
-	s := t.under("deliver", space, c, t.Now())
-	if s == nil {
+	span := t.under("deliver", space, c, t.Now())
+	if span == nil {
 		return nil
 	}
-	var once sync.Once
-	return func() { once.Do(func() { t.end(s) }) }
-}
-
-// under begins a span below the first one of an op's trace; nil if that is not recorded.
-func (t *Tracer) under(what, space string, c *session.Change, from int64) []byte {
-	at, ok := t.of(space, c)
-	if !ok {
-		return nil
-	}
-	return about(begin(what, internal, place{at.trace, newID()}, at.span, from), space, c)
+	return sync.OnceFunc(func() { t.end(span) })
 }
 
 // Mark has changes say to which trace they belong, so that who acts on them can go on with it.
@@ -136,8 +137,40 @@ func (t *Tracer) Mark(space string, changes []session.Change) {
 		return
 	}
 	for i := range changes {
-		if at, ok := t.of(space, &changes[i]); ok {
-			changes[i].Traceparent = "00-" + hex.EncodeToString([]byte(at.trace)) + "-" + hex.EncodeToString([]byte(at.span)) + "-01"
+		if root, ok := t.of(space, &changes[i]); ok {
+			changes[i].Traceparent = "00-" + root.TraceID().String() + "-" + root.SpanID().String() + "-01"
 		}
 	}
+}
+
+// under begins a span below the first one of an op's trace; nil if that is not recorded.
+func (t *Tracer) under(what, space string, c *session.Change, from int64) trace.Span {
+	root, ok := t.of(space, c)
+	if !ok {
+		return nil
+	}
+	return t.start(trace.ContextWithRemoteSpanContext(context.Background(), root), what, space, c, from)
+}
+
+// start begins a span that names an op, but never has what the op says.
+func (t *Tracer) start(ctx context.Context, what, space string, c *session.Change, from int64) trace.Span {
+	_, span := t.spans.Start(ctx, what, trace.WithTimestamp(time.Unix(0, from)))
+	span.SetAttributes(text("causeway.op", c.Dot), text("causeway.space", space), text("causeway.change", c.Type))
+	setConversation(span, c.Session)
+	return span
+}
+
+// end ends a span by the corrected clock.
+func (t *Tracer) end(span trace.Span) { span.End(trace.WithTimestamp(t.now())) }
+
+// setConversation names the session, if there is one, as the conventions for generative AI have it.
+func setConversation(span trace.Span, id string) {
+	if name, _ := session.NameOf(id); name != "" {
+		span.SetAttributes(text("gen_ai.conversation.id", name))
+	}
+}
+
+// text returns an attribute whose value comes from outside. Protobuf refuses a whole batch for one string that is not UTF-8.
+func text(key, value string) attribute.KeyValue {
+	return attribute.String(key, strings.ToValidUTF8(value, "\uFFFD"))
 }

@@ -18,7 +18,7 @@ type module struct{ path, version string }
 var (
 	badgerModule    = module{"github.com/dgraph-io/badger/v4", "v4.9.6"}
 	ristrettoModule = module{"github.com/dgraph-io/ristretto/v2", "v2.2.0"}
-	sysModule       = module{"golang.org/x/sys", "v0.49.0"}
+	sysModule       = module{"golang.org/x/sys", "v0.50.0"}
 )
 
 // unsupported returns an [ErrUnsupported] that names the problem, and says how to go back to the tested versions of the modules.

@@ -60,6 +60,7 @@ var homes = map[string][]string{
 	"github.com/hashicorp/vault":      {"internal/auth/secret"},
 	"github.com/modelcontextprotocol": {"internal/api/mcpserver"},
 	"github.com/prometheus":           {"internal/api/httpapi/metrics"},
+	"go.opentelemetry.io":             {"internal/run/telemetry"},
 	"github.com/twmb":                 {"internal/tool/feed"},
 	"github.com/standard-webhooks":    {"internal/tool/feed"},
 }
