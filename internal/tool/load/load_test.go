@@ -128,8 +128,16 @@ func TestPage(t *testing.T) {
 	t.Parallel()
 	r := &Report{Nodes: []string{"http://<b>"}, Clients: 1, Messages: 1, Steps: []Step{{Asked: 5, Done: 5, Turn: Times{1, 2, 3, 4}}}}
 	var b bytes.Buffer
-	if err := r.Page(&b); err != nil || strings.Contains(b.String(), "<b>:") || strings.Contains(b.String(), "NaN") || !strings.Contains(b.String(), "<polyline") {
+	if err := r.Page(&b); err != nil || strings.Contains(b.String(), "<b>") || strings.Contains(b.String(), "NaN") {
 		t.Errorf("Page = %v: %s", err, b.String())
+	}
+	for _, want := range []string{
+		"1 client at http://&lt;b&gt;.", `<polyline class="curve" points="752.0,340.0">`,
+		"<td>5/s</td><td>1.0 ms</td><td>2.0 ms</td><td>3.0 ms</td><td>4.0 ms</td><td>0</td><td>0</td></tr>",
+	} {
+		if !strings.Contains(b.String(), want) {
+			t.Errorf("the page lacks %s: %s", want, b.String())
+		}
 	}
 }
 

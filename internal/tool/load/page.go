@@ -2,10 +2,12 @@ package load
 
 import (
 	"fmt"
-	"html"
 	"io"
 	"math"
 	"strings"
+
+	g "maragu.dev/gomponents"
+	h "maragu.dev/gomponents/html"
 )
 
 const style = `body{font:16px/1.5 system-ui,sans-serif;max-width:60rem;margin:2rem auto;padding:0 1rem;color:#222;background:#fff}
@@ -23,26 +25,33 @@ const (
 
 // Page writes the report as a web page with the curve of waiting over load.
 func (r *Report) Page(w io.Writer) error {
-	p := &printer{to: w}
-	p.line("<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">")
-	p.line("<title>causeway load</title><style>%s</style>", style)
-	p.line("<h1>How long a turn takes</h1><p>%s at %s. A turn is %s.</p>", plural(r.Clients, "client"),
-		html.EscapeString(strings.Join(r.Nodes, ", ")), r.turn())
-	r.draw(p)
-	if r.Bend > 0 {
-		p.line("<p>Waiting grows above <b>%.0f turns a second</b>.</p>", r.Bend)
-	}
-	p.line("<table><tr><th>turns asked<th>done<th>p50<th>p90<th>p99<th>longest<th>refused<th>failed</tr>")
-	for _, s := range r.Steps {
-		p.line("<tr><td>%s<td>%.0f/s<td>%.1f ms<td>%.1f ms<td>%.1f ms<td>%.1f ms<td>%d<td>%d</tr>",
-			asked(s.Asked), s.Done, s.Turn.P50, s.Turn.P90, s.Turn.P99, s.Turn.Max, s.Refused, s.Failed)
-	}
-	p.line("</table><p>%s</p></html>", r.verdict())
-	return p.err
+	columns := []string{"turns asked", "done", "p50", "p90", "p99", "longest", "refused", "failed"}
+	return h.Doctype(h.HTML(h.Lang("en"),
+		h.Head(
+			h.Meta(h.Charset("utf-8")),
+			h.Meta(h.Name("viewport"), h.Content("width=device-width")),
+			h.TitleEl(g.Text("causeway load")),
+			h.StyleEl(g.Raw(style))),
+		h.Body(
+			h.H1(g.Text("How long a turn takes")),
+			h.P(g.Textf("%s at %s. A turn is %s.", plural(r.Clients, "client"), strings.Join(r.Nodes, ", "), r.turn())),
+			r.chart(),
+			g.If(r.Bend > 0, h.P(g.Text("Waiting grows above "), h.B(g.Textf("%.0f turns a second", r.Bend)), g.Text("."))),
+			h.Table(
+				h.Tr(g.Map(columns, func(name string) g.Node { return h.Th(g.Text(name)) })),
+				g.Map(r.Steps, stepRow)),
+			h.P(g.Text(r.verdict()))))).Render(w)
 }
 
-// draw makes the curve: turns a second to the right, milliseconds upwards, each line ten times the one below.
-func (r *Report) draw(p *printer) {
+func stepRow(s Step) g.Node {
+	return h.Tr(
+		h.Td(g.Text(asked(s.Asked))), h.Td(g.Textf("%.0f/s", s.Done)),
+		g.Map([]float64{s.Turn.P50, s.Turn.P90, s.Turn.P99, s.Turn.Max}, func(ms float64) g.Node { return h.Td(g.Textf("%.1f ms", ms)) }),
+		h.Td(g.Textf("%d", s.Refused)), h.Td(g.Textf("%d", s.Failed)))
+}
+
+// chart draws the curves: turns a second to the right, milliseconds upwards, each line ten times the one below.
+func (r *Report) chart() g.Node {
 	most, bottom, top := 1.0, math.Inf(1), 1.0
 	for _, s := range r.Steps {
 		most, bottom, top = max(most, s.Asked, s.Done), min(bottom, s.Turn.P50), max(top, s.Turn.P99)
@@ -53,37 +62,50 @@ func (r *Report) draw(p *printer) {
 	y := func(ms float64) float64 {
 		return high - low - (math.Log10(max(ms, 0.01))-from)/(to-from)*(high-low-20)
 	}
-	p.line(`<svg viewBox="0 0 %d %d" role="img" aria-label="time of a turn over turns a second">`, wide, high)
+	var parts g.Group
 	for e := from; e <= to; e++ {
-		at := y(math.Pow(10, e))
-		p.line(`<line class="grid" x1="%d" x2="%d" y1="%.1f" y2="%.1f"/><text x="%d" y="%.1f" text-anchor="end">%g ms</text>`,
-			left, wide-right, at, at, left-8, at+4, math.Pow(10, e))
+		ms := math.Pow(10, e)
+		parts = append(parts, svgLine("grid", left, y(ms), wide-right, y(ms)),
+			svgText(left-8, y(ms)+4, g.Attr("text-anchor", "end"), g.Textf("%g ms", ms)))
 	}
 	for i := range 5 {
 		rate := most * float64(i) / 4
-		p.line(`<text x="%.1f" y="%d" text-anchor="middle">%.0f/s</text>`, x(rate), high-low+20, rate)
+		parts = append(parts, svgText(x(rate), high-low+20, g.Attr("text-anchor", "middle"), g.Textf("%.0f/s", rate)))
 	}
 	if r.Bend > 0 {
-		p.line(`<line class="bend" x1="%.1f" x2="%.1f" y1="20" y2="%d"/>`, x(r.Bend), x(r.Bend), high-low)
+		parts = append(parts, svgLine("bend", x(r.Bend), 20, x(r.Bend), high-low))
 	}
 	for _, c := range []struct {
 		class string
 		of    func(Times) float64
 		shift float64 // of its label, which keeps the two apart
 	}{{"p50", func(t Times) float64 { return t.P50 }, 12}, {"p99", func(t Times) float64 { return t.P99 }, -3}} {
-		var points, dots strings.Builder
+		var points []string
+		var dots g.Group
 		last := 0.0
 		for _, s := range r.Steps {
 			if s.Asked == 0 && len(r.Steps) > 1 {
 				continue
 			}
-			at := y(c.of(s.Turn))
-			fmt.Fprintf(&points, "%.1f,%.1f ", x(max(s.Asked, s.Done)), at)
-			fmt.Fprintf(&dots, `<circle cx="%.1f" cy="%.1f" r="4"/>`, x(max(s.Asked, s.Done)), at)
-			last = at
+			cx, cy := x(max(s.Asked, s.Done)), y(c.of(s.Turn))
+			points = append(points, fmt.Sprintf("%.1f,%.1f", cx, cy))
+			dots = append(dots, g.El("circle", coordinate("cx", cx), coordinate("cy", cy), g.Attr("r", "4")))
+			last = cy
 		}
-		p.line(`<g class="%s"><polyline class="curve" points="%s"/>%s<text x="%d" y="%.1f" stroke="none">%s</text></g>`,
-			c.class, points.String(), dots.String(), wide-right+10, last+c.shift, c.class)
+		parts = append(parts, g.El("g", h.Class(c.class),
+			g.El("polyline", h.Class("curve"), g.Attr("points", strings.Join(points, " "))), dots,
+			svgText(wide-right+10, last+c.shift, g.Attr("stroke", "none"), g.Text(c.class))))
 	}
-	p.line("</svg>")
+	return h.SVG(g.Attr("viewBox", fmt.Sprintf("0 0 %d %d", wide, high)), h.Role("img"),
+		h.Aria("label", "time of a turn over turns a second"), parts)
 }
+
+func svgLine(class string, x1, y1, x2, y2 float64) g.Node {
+	return g.El("line", h.Class(class), coordinate("x1", x1), coordinate("y1", y1), coordinate("x2", x2), coordinate("y2", y2))
+}
+
+func svgText(x, y float64, content ...g.Node) g.Node {
+	return g.El("text", coordinate("x", x), coordinate("y", y), g.Group(content))
+}
+
+func coordinate(name string, at float64) g.Node { return g.Attr(name, fmt.Sprintf("%.1f", at)) }
