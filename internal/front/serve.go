@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"sync"
 	"syscall"
 	"time"
 
@@ -60,7 +61,8 @@ func ServeAPI(ctx context.Context, srv *httpapi.Server, l net.Listener) error {
 func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 	base, stop := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
 	defer stop()
-	srv.Handler = httpapi.Answering(nil, srv.Handler)
+	running := &http2Handlers{next: httpapi.Answering(nil, srv.Handler)}
+	srv.Handler = running
 	srv.BaseContext = func(net.Listener) context.Context { return base }
 	done := make(chan error, 1) // closed by nobody; takes the one result of Serve
 	go func() { done <- srv.Serve(l) }()
@@ -75,10 +77,58 @@ func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = srv.Close()
 	}
+	running.wait(drain)
 	if served := <-done; !errors.Is(served, http.ErrServerClosed) {
 		err = errors.Join(err, served)
 	}
 	return err
+}
+
+// http2Handlers keeps track of the handlers of HTTP/2 that are running. [http.Server.Shutdown] waits only for
+// connections, and such a handler goes on when its client has closed the connection.
+type http2Handlers struct {
+	next    http.Handler
+	running sync.WaitGroup
+
+	mu     sync.Mutex // guards closed, and additions to running
+	closed bool
+}
+
+// ServeHTTP implements [http.Handler].
+func (h *http2Handlers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.ProtoMajor == 2 {
+		if !h.enter() {
+			panic(http.ErrAbortHandler) // the connection is closed, so nobody would get an answer
+		}
+		defer h.running.Done()
+	}
+	h.next.ServeHTTP(w, r)
+}
+
+// enter counts a handler, and reports whether it may still run.
+func (h *http2Handlers) enter() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !h.closed {
+		h.running.Add(1)
+	}
+	return !h.closed
+}
+
+// wait returns when all handlers have returned, or ctx ends. Call it after the connections are closed.
+func (h *http2Handlers) wait(ctx context.Context) {
+	h.mu.Lock()
+	h.closed = true
+	h.mu.Unlock()
+	returned := make(chan struct{}) // closed when they have
+	go func() {
+		h.running.Wait()
+		close(returned)
+	}()
+	select {
+	case <-returned:
+	case <-ctx.Done():
+	}
 }
 
 // Limit has l hold at most so many connections at a time. Further ones wait in its queue.
