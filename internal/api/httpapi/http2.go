@@ -17,17 +17,19 @@ const (
 	// OwnStreams is how many of them are served whatever other connections do. A browser gets as many over HTTP/1.1.
 	OwnStreams = 6
 
-	// The windows bound the bytes of bodies that have arrived and that no handler has read yet. A request has a part of
-	// the connection's window, so an upload that waits for its turn does not hold up the other requests.
-	streamWindow     = 256 << 10
-	connectionWindow = 1 << 20
-	frameBytes       = 16 << 10 // a connection keeps a buffer as large as the largest frame that it has read
+	// StreamWindow bounds the bytes of a body that have arrived and that the handler has not read yet.
+	StreamWindow = 256 << 10
+	// ConnectionWindow bounds them for all requests of a connection. It is larger, so an upload that waits for its turn
+	// does not hold up the other requests.
+	ConnectionWindow = 1 << 20
+
+	frameBytes = 16 << 10 // a connection keeps a buffer as large as the largest frame that it has read
 )
 
 func http2Config() *http.HTTP2Config {
 	return &http.HTTP2Config{
 		MaxConcurrentStreams: MaxStreams, MaxReadFrameSize: frameBytes,
-		MaxReceiveBufferPerStream: streamWindow, MaxReceiveBufferPerConnection: connectionWindow,
+		MaxReceiveBufferPerStream: StreamWindow, MaxReceiveBufferPerConnection: ConnectionWindow,
 		// A write deadline ends a stream by sending a frame. That cannot reach a client that has stopped reading its socket.
 		WriteByteTimeout: AnswerTimeout,
 	}
@@ -65,6 +67,9 @@ func (s *http2Streams) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	out.setWriting(false)
 	defer out.setWriting(true) // the server writes the rest of the answer after the handler has returned
 	defer r.Body.Close()       // frees the unread part of the body, however long the client takes to read the answer
+	if r.Method == http.MethodGet || r.Method == http.MethodHead {
+		_ = r.Body.Close() // never fails; no handler reads this body, and an event stream would keep it in memory
+	}
 	if !s.enter(r.Context()) {
 		out.deadline = time.Now().Add(HeaderTimeout) // a refusal has no place, so it must not stay for long
 		writeProblem(out, r, s.log, problem("overloaded", "too many requests are under way over HTTP/2"))

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // overHTTP2 returns a server whose clients share one new connection of HTTP/2, on which the server may send 64 KiB of
@@ -159,12 +160,7 @@ func TestHTTP2FailuresStayApart(t *testing.T) {
 			t.Errorf("got %d %v, want 426 without headers of a connection", resp.StatusCode, resp.Header)
 		}
 
-		f.must(t, "POST", at("s-1", "messages"), hello)
-		for got := (event{}); got.name != "change"; {
-			if got, err = e.next(); err != nil {
-				t.Fatal(err)
-			}
-		}
+		wantChange(t, f, e)
 	})
 }
 
@@ -252,24 +248,32 @@ func TestHTTP2CountsFollowers(t *testing.T) {
 	})
 }
 
+// busyFiles is a store that reads no upload.
+type busyFiles struct{ service.FileStore }
+
+func (busyFiles) Largest() int64 { return 64 << 20 }
+
+func (busyFiles) PutFile(ctx context.Context, _, _ string, _ io.Reader, _ string) (service.File, error) {
+	<-ctx.Done()
+	return service.File{}, ctx.Err()
+}
+
 // TestHTTP2UnreadBody: a body that no handler reads yet does not hold up other bodies on its connection.
 func TestHTTP2UnreadBody(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		p := serveWith(t, newFixture(t).svc, httpapi.Options{Backup: func(ctx context.Context, _ io.Writer, _ bool) error {
-			<-ctx.Done()
-			return nil
-		}}).overHTTP2(t)
+		p := serveWith(t, newFixture(t).svc, httpapi.Options{Files: busyFiles{}}).overHTTP2(t)
 		ctx, stop := context.WithCancel(t.Context())
 		var waiting sync.WaitGroup
 		defer waiting.Wait()
 		defer stop()
-		r, err := http.NewRequestWithContext(ctx, "GET", "http://localhost/v1/backup", strings.NewReader(strings.Repeat("x", 4<<20)))
+		r, err := http.NewRequestWithContext(ctx, "POST", "http://localhost"+at("s-1", "files"), strings.NewReader(strings.Repeat("x", 4<<20)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		waiting.Go(func() {
 			if resp, err := p.client().Do(r); err == nil {
+				t.Errorf("the upload = %d, want it to wait", resp.StatusCode)
 				resp.Body.Close()
 			}
 		})

@@ -39,6 +39,16 @@ func requestLimits() []limit {
 	}
 }
 
+func http2Limits() []limit {
+	return []limit{
+		{"requests under way on one connection", count(httpapi.MaxStreams), "the client waits, or opens another connection"},
+		{"of these, beyond the first " + count(httpapi.OwnStreams) + " of each connection",
+			"for all connections together, twice the number of clients that may stay connected", "`overloaded`"},
+		{"unread bytes of a body; of all bodies of a connection", size(httpapi.StreamWindow) + "; " + size(httpapi.ConnectionWindow), "the client waits"},
+		{"a client that does not read its socket", span(httpapi.AnswerTimeout), "connection closed"},
+	}
+}
+
 func sessionLimits() []limit {
 	return []limit{
 		{"name of a space or message", size(session.MaxNameBytes), "`bad_name`"},

@@ -39,6 +39,7 @@ func table() []section {
 			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
 			{"a long poll", span(httpapi.MaxWait), "ends then"},
 		}, requestLimits()...)},
+		{"HTTP/2", http2Limits()},
 		{"Sessions", sessionLimits()},
 		{"Files", fileLimits()},
 		{"Live updates", liveLimits()},
