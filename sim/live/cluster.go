@@ -132,6 +132,9 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 		if r.plan.Retention > 0 {
 			args = append(args, "--retention", r.plan.Retention.String())
 		}
+		if r.plan.PackFrames {
+			args = append(args, "--pack-frames")
+		}
 		if len(r.cores) > 1 {
 			args = append(args, "--cluster", a.cluster, "--peers", strings.Join(ways, ","))
 		}

@@ -63,7 +63,25 @@ func fit(p *sim.Plan, opt Options) (*fitting, error) {
 	if p.Timing != (sim.Timing{}) {
 		f.note("not made live: timing; nodes have the times of the product")
 	}
+	f.noteSimulatorKeys(p)
 	return f, nil
+}
+
+// noteSimulatorKeys notes the keys of a scenario that a live run does not apply: settings that real nodes do not have,
+// and work that live clients do not do.
+func (f *fitting) noteSimulatorKeys(p *sim.Plan) {
+	for _, key := range []struct {
+		name string
+		set  bool
+	}{
+		{"window", p.Window != 0}, {"budget", p.Budget != 0}, {"commit_ops", p.CommitOps != 0}, {"spread_leaders", p.SpreadLeaders},
+		{"ahead_ops", p.AheadOps != 0}, {"whole_spaces", p.WholeSpaces}, {"wide", p.Wide != 0},
+		{"files", p.Files != 0}, {"clears", p.Clears != 0}, {"rollouts", p.Rollouts != 0},
+	} {
+		if key.set {
+			f.note("not made live: %s; only the simulator applies this key", key.name)
+		}
+	}
 }
 
 func tooLarge(p *sim.Plan, opt Options) []string {
@@ -114,6 +132,10 @@ func (f *fitting) leaveOut(p *sim.Plan, opt Options) []string {
 		}
 		return why != ""
 	})
+	if p.History != 0 {
+		out("history (the messages of live clients are too short for an edge to leave them out)")
+		p.History = 0
+	}
 	for i := range p.Nodes {
 		n := &p.Nodes[i]
 		if n.Offset != 0 {
