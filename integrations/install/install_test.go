@@ -116,6 +116,15 @@ func TestInstalls(t *testing.T) {
 		u.install(quickstart, "go get ")
 		u.example(quickstart, "go", "main.go", "go run .")
 	})
+	t.Run("program", func(t *testing.T) {
+		u := newUser(t)
+		u.env = append([]string{"GOBIN=" + u.dir, "CGO_ENABLED=0"}, u.env...) // as make build, whose compiled packages are in the cache
+		u.install("docs/INSTALL.md", "go install ")
+		latest := strings.TrimSpace(u.run("go list -m -f '{{.Version}}' github.com/causeway-sync/causeway@latest"))
+		if got := u.run("./causeway version"); !strings.HasPrefix(latest, "v") || !strings.HasPrefix(got, "causeway "+latest+" ") {
+			t.Errorf("the program says %q, want the version %q", got, latest)
+		}
+	})
 	t.Run("npm", func(t *testing.T) {
 		u := newUser(t)
 		u.run("npm init -y")
