@@ -52,6 +52,7 @@ func abandonRequest(t *testing.T) (finish func(), ended <-chan error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	synctest.Wait() // for the flush to return
 	resp.Body.Close()
 	near.Close()
 	synctest.Wait()
