@@ -5,7 +5,7 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/causeway-sync/causeway/internal/store/resurrected"
+	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"

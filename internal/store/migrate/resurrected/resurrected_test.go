@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/internal/store/resurrected"
+	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
