@@ -231,7 +231,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "core breaker", Run: func(ctx context.Context) error { return n.breaker.Run(ctx, n.probeCore) }},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
-		lifecycle.Part{Name: "audit", Run: n.runAudit})...)
+		lifecycle.Part{Name: "migrations", Run: n.runMigrations})...)
 }
 
 // Around runs the node, and inside it the given parts: they are stopped first,

@@ -7,10 +7,12 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"path/filepath"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // closedSalt is the salt with which the store is closed when Badger has all commits. No record of the journal has it, so
@@ -36,7 +38,9 @@ func (s *Store) openJournal() (last uint64, err error) {
 	if err := disk.SyncDir(s.opt.Dir); err != nil {
 		return 0, fmt.Errorf("open journal: %w", err)
 	}
-	s.foreign = !ours && s.commit > 0
+	if err := s.noteForeign(!ours && s.commit > 0); err != nil {
+		return 0, fmt.Errorf("note that an earlier version has written: %w", err)
+	}
 	var found []journal.Record
 	last = s.commit
 	if needed {
@@ -48,6 +52,24 @@ func (s *Store) openJournal() (last uint64, err error) {
 	}
 	s.journal = journal.New([2]journal.File{s.files[0], s.files[1]}, s.salt)
 	return last, errors.Join(s.files[0].shrink(size), s.files[1].shrink(size))
+}
+
+// noteForeign sets what [Store.Foreign] returns. If the evidence was found just now, it writes [kv.ForeignKey]: the new
+// salt is about to replace that evidence, and the process may end before the node has acted on it.
+func (s *Store) noteForeign(found bool) error {
+	if !found {
+		mark, err := reader{store: s, snap: s.snap}.Get([]byte(kv.ForeignKey))
+		if s.foreign = mark != nil || errors.Is(err, session.ErrCorrupt); s.foreign {
+			return nil
+		}
+		return err
+	}
+	s.foreign = true
+	if err := s.db.MakeRoom(0); err != nil {
+		return err
+	}
+	err := s.transact(slices.Values([]kv.Write{}), kv.Size{}, []kv.Write{{Key: kv.ForeignKey, Value: []byte{1}}})
+	return errors.Join(err, s.failure())
 }
 
 // readSalt gives the journal's salt; ours is false if the journal has nothing that follows what

@@ -228,7 +228,8 @@ func (s *Store) judge(last uint64) error {
 // acknowledged. It stays so, across restarts, until [Store.AdoptIdentity].
 func (s *Store) Lost() *Loss { return s.high.loss() }
 
-// Foreign reports whether a version without a journal has written since this store was open last.
+// Foreign reports whether a version without a journal had written to the store when it was opened. It stays so,
+// across restarts, until [kv.ForeignKey] is deleted.
 func (s *Store) Foreign() bool { return s.foreign }
 
 // Sound gives the reason if the store must be opened again before it takes more writes:

@@ -60,6 +60,8 @@ var remakes = []struct {
 	{"n/kinds", 1, dropIt},    // the sessions are looked through again
 	{"n/rules", 1, dropIt},    // likewise
 	{"n/labels", 1, dropIt},   // the labels are listed again
+	{"n/migrations", 1, dropIt},
+	{"n/foreign", 1, emptyAgain},
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},
 	{"n/cluster", 1, ownAgain},

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -221,7 +222,7 @@ func besideReleased(t *testing.T, node, old string, others ...string) {
 }
 
 // TestBackToTheReleaseAndOn: who goes back to the released version and upgrades again finds by label what was
-// opened meanwhile.
+// opened meanwhile, also if the first start after the upgrade ends early.
 func TestBackToTheReleaseAndOn(t *testing.T) {
 	t.Parallel()
 	cfg := edge.DefaultConfig()
@@ -245,6 +246,20 @@ func TestBackToTheReleaseAndOn(t *testing.T) {
 	old, end := startReleased(t, porttest.Address(t), "edge", "--node", "edge-1", "--core", "", "--data", cfg.Data)
 	open(old, "s2")
 	end()
+	reopen := func() (foreign bool) { // as a start that is killed before it has migrated anything
+		t.Helper()
+		s, err := store.Open(store.DefaultOptions(cfg.Data))
+		if err == nil {
+			foreign, err = s.Foreign(), s.Close()
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return foreign
+	}
+	if !reopen() {
+		t.Error("the store has not noticed the writes of the release")
+	}
 	present(func(url string) {
 		var found struct {
 			Sessions []struct{ ID string }
@@ -254,4 +269,7 @@ func TestBackToTheReleaseAndOn(t *testing.T) {
 			t.Errorf("found are %+v, want s2 and s1", found.Sessions)
 		}
 	})
+	if reopen() {
+		t.Error("the next start would run all migrations again")
+	}
 }

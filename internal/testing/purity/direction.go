@@ -41,7 +41,7 @@ var pure = []string{
 	"internal/format/redislist", "internal/format/wire",
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
-	"internal/store/kv", "internal/store/journal",
+	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",
 	"internal/run/config/value", "internal/sync/syncconfig",
 }
 

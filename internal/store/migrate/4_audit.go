@@ -1,0 +1,74 @@
+package migrate
+
+import (
+	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// audited reports whether no audit is due. The marker, n/audit, is set while one is.
+func audited(r session.Reader) (bool, error) {
+	due, err := drive.BeginAudit(markersOnly{r})
+	return due == nil, err
+}
+
+// audit reports what the faults of the first release have left in the store, see [drive.Audit], and removes erased
+// records that have come back. It stays due as long as it finds something that users have to correct.
+func audit(h Host) error {
+	var a *drive.Audit
+	err := h.View(func(r session.Reader) (err error) {
+		a, err = drive.BeginAudit(r)
+		return err
+	})
+	if a == nil || err != nil {
+		return err
+	}
+	for !a.Done() {
+		if err := h.View(a.Step); err != nil {
+			return err
+		}
+	}
+	for _, p := range a.Problems() {
+		h.Report(p)
+	}
+	if err := removeResurrected(h); err != nil {
+		return err
+	}
+	return h.Update(a.End)
+}
+
+// removeResurrected removes what has come back of erased sessions, in all spaces of the store, and keeps more from
+// coming back.
+func removeResurrected(h Host) error {
+	if err := h.RenewTombstones(); err != nil {
+		return err
+	}
+	var spaces []string
+	err := h.View(func(r session.Reader) (err error) {
+		spaces, err = replica.Spaces(r)
+		return err
+	})
+	for from := []byte(nil); len(spaces) > 0 && err == nil; {
+		if from, err = removeResurrectedFrom(h, spaces[0], from); from == nil {
+			spaces = spaces[1:]
+		}
+	}
+	return err
+}
+
+// removeResurrectedFrom looks at some op records, and returns the key of the next one.
+func removeResurrectedFrom(h Host, space string, from []byte) (next []byte, err error) {
+	var suspects, left []resurrected.Suspect
+	err = h.View(func(r session.Reader) (err error) {
+		suspects, next, err = resurrected.Find(r, space, from)
+		return err
+	})
+	for ; len(suspects) > 0 && err == nil; suspects = left {
+		err = h.Update(func(tx session.Tx) (err error) {
+			left, err = resurrected.Remove(tx, suspects)
+			return err
+		})
+	}
+	return next, err
+}

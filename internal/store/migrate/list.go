@@ -1,0 +1,38 @@
+// Package migrate brings data that earlier releases stored up to date. Each such repair is a numbered migration with a
+// file of its own. The record n/migrations holds the numbers of those that have finished, so each one runs once.
+//
+// A migration runs again in three cases:
+//   - It did not finish, because the process ended or a record was damaged. So it must be safe to repeat.
+//   - The node went back to a version that does not have it, and that version wrote.
+//   - Its marker is gone. Migrations 1 to 4 also keep markers, such as n/labels, because released versions read and
+//     delete those. Where marker and record differ, the marker is right.
+//
+// To add a migration, append it to the list below with the next number. It needs no marker. Never reuse a number.
+//
+// Package drive has the single steps of migrations 1 to 4, as part of its released API. This package does no IO, so
+// the simulator runs [AtStart] as a node does.
+package migrate
+
+import "github.com/causeway-sync/causeway/session"
+
+// all lists the migrations. Those of the start run in this order, and then those of the background.
+var all = list{
+	{number: 1, name: "merge sessions by the present rules", atStart: mergeAgain, marked: mergedAlike},
+	{number: 2, name: "index sessions by label", atStart: indexLabels, marked: session.HasLabels},
+	{number: 3, name: "index sessions by name", atStart: indexNames, marked: hasNames},
+	{number: 4, name: "audit the data of the first release", inBackground: audit, marked: audited},
+}
+
+type list []migration
+
+// migration is one repair of stored data. It has either atStart or inBackground.
+type migration struct {
+	number uint64
+	name   string
+	// atStart runs before the node writes anything else or serves clients.
+	atStart func(Update) error
+	// inBackground runs while the node serves clients.
+	inBackground func(Host) error
+	// marked reports whether the migration's marker says that it has finished. It is nil if there is no marker.
+	marked func(session.Reader) (bool, error)
+}

@@ -1,0 +1,94 @@
+package migrate
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Update runs a transaction, and returns when it is committed.
+type Update func(do func(session.Tx) error) error
+
+// Host is what a migration in the background needs of a running node. The functions return an error once the node stops.
+type Host struct {
+	View   func(do func(session.Reader) error) error
+	Update Update
+	// RenewTombstones keeps the records that an earlier release deleted from coming back.
+	RenewTombstones func() error
+	// Report shows a finding to the operator, as a degraded mode.
+	Report func(drive.Problem)
+}
+
+// AtStart runs the migrations that are due before a node serves clients. foreign says that the first release has written
+// since the last start, which makes all of them due; the caller then ends its start with [ForgetForeign].
+//
+// A migration that meets a damaged record does not stop the start. The running node repairs the record, and the next
+// start tries the migration again.
+func AtStart(update Update, foreign bool) error { return all.atStart(update, foreign) }
+
+// ForgetForeign notes that a start has done all that follows from the writes of the first release.
+func ForgetForeign(tx session.Tx) error { return tx.Delete([]byte(kv.ForeignKey)) }
+
+// InBackground runs the migrations that are due while a node serves clients. After an error the next start tries again.
+func InBackground(h Host) error { return all.inBackground(h) }
+
+func (l list) atStart(update Update, foreign bool) error {
+	var done []uint64
+	err := update(func(tx session.Tx) (err error) {
+		if err := forgetAfterDowngrade(tx, foreign); err != nil {
+			return err
+		}
+		done, err = l.record(tx)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("find the migrations that are due: %w", err)
+	}
+	for _, m := range l {
+		if m.atStart == nil || slices.Contains(done, m.number) {
+			continue
+		}
+		if err := l.finish(update, m, m.atStart(update)); err != nil && !errors.Is(err, session.ErrCorrupt) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l list) inBackground(h Host) error {
+	var done []uint64
+	err := h.View(func(r session.Reader) (err error) {
+		done, err = l.finished(r)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("find the migrations that are due: %w", err)
+	}
+	for _, m := range l {
+		if m.inBackground == nil || slices.Contains(done, m.number) {
+			continue
+		}
+		if err := l.finish(h.Update, m, m.inBackground(h)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// finish records a migration that has returned the given error, if that is nil.
+func (l list) finish(update Update, m migration, err error) error {
+	if err == nil {
+		err = update(func(tx session.Tx) error {
+			_, err := l.record(tx, m.number)
+			return err
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("migration %d (%s): %w", m.number, m.name, err)
+	}
+	return nil
+}
