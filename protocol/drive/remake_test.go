@@ -72,8 +72,10 @@ func everyKind(t *testing.T) *peer {
 		if err := (&rollout.Own{Version: "v"}).Keep(tx, space, rollout.Prefix+"prompt"); err != nil {
 			return err
 		}
-		if err := tx.Put([]byte("n/part"), []byte{1}); err != nil {
-			return err
+		for _, key := range []string{"n/part", "n/migrations", "n/foreign"} {
+			if err := tx.Put([]byte(key), []byte{1}); err != nil {
+				return err
+			}
 		}
 		if err := tx.Put(ticketKey, []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
 			return err
