@@ -28,9 +28,8 @@ var mapper *sysMapper
 // sysMapper is a copy of the first fields of a private type of x/sys.
 type sysMapper struct {
 	sync.Mutex
-	active map[*byte][]byte
-	mmap   func(addr, length uintptr, prot, flags, fd int, offset int64) (uintptr, error)
-	munmap func(addr, length uintptr) error
+	_    map[*byte][]byte // the active maps
+	mmap func(addr, length uintptr, prot, flags, fd int, offset int64) (uintptr, error)
 }
 
 // rooms are those of the stores that this process has opened.
