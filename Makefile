@@ -6,11 +6,12 @@ FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
 
-.PHONY: help build dev test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev quick test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
 	@echo "make dev     build, then run a core and two edges on loopback"
+	@echo "make quick   vet, the pure packages, transcripts, found plans and one real cluster; about a minute"
 	@echo "make test    all tests, with the race detector where more than one goroutine runs"
 	@echo "make python  ruff and mypy on the Python client and the judge; the tests of the client (needs Python 3.11)"
 	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
@@ -33,6 +34,16 @@ build:
 
 dev: build
 	./$(BIN) dev $(ARGS)
+
+QUICK := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/... ./internal/rollout/... \
+  ./internal/service ./internal/service/intake ./internal/service/refusal ./internal/auth/token ./internal/auth/trust \
+  ./internal/store/kv ./internal/store/journal ./internal/run/config/... ./sim/netem
+
+quick: export RAPID_SEED ?= 1
+quick:
+	$(GO) vet ./...
+	$(GO) test $(QUICK)
+	$(GO) test -run '^Test(Direction|FoundSeeds|FoundPlansHold|CutLinkConverges)$$' ./internal/testing/purity ./sim ./sim/scenario ./internal/testing/e2e
 
 # The simulated worlds of sim/scenario run in one goroutine each, and package sim has the race detector on them: there it
 # would cost five minutes more. Property tests draw the same cases each time; `make soak` draws new ones.
@@ -139,7 +150,7 @@ soak: build
 	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options || exit 1; done
 	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
-# Remakes sim/mistakes/testdata/caught.txt and caught.md beside it.
+# Remakes sim/mistakes/testdata/caught.txt and docs/reference/seeded-mistakes.md.
 mistakes:
 	$(GO) run ./sim/mistakes/hunt $(ARGS)
 

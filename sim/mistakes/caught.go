@@ -12,7 +12,7 @@ import (
 // mistake was caught; TableFile has the table for people.
 const (
 	CaughtFile = "sim/mistakes/testdata/caught.txt"
-	TableFile  = "sim/mistakes/testdata/caught.md"
+	TableFile  = "docs/reference/seeded-mistakes.md"
 
 	// Deprecated: use TableFile.
 	DocsFile = "docs/SIMULATION.md"

@@ -35,7 +35,7 @@ func TestDocumented(t *testing.T) {
 	if examples < 10 {
 		t.Errorf("%d examples found, want at least 10", examples)
 	}
-	const facts = "../scenarios/FACTS.md"
+	const facts = "../../docs/reference/scenario-facts.md"
 	written, err := os.ReadFile(facts)
 	if err != nil {
 		t.Fatal(err)
