@@ -35,24 +35,25 @@ build:
 dev: build
 	./$(BIN) dev $(ARGS)
 
-QUICK := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/... ./internal/rollout/... \
-  ./internal/service ./internal/service/intake ./internal/service/refusal ./internal/auth/token ./internal/auth/trust \
-  ./internal/store/kv ./internal/store/journal ./internal/run/config/... ./sim/netem
+# The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.
+# The tests of their callers run them under the race detector.
+PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/rollout/...
+# These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
+WORLDS := ./sim/scenario ./sim/check
 
-quick: export RAPID_SEED ?= 1
+# Property tests draw the same cases each time; `make soak` draws new ones.
+quick test: export RAPID_SEED ?= 1
+
 quick:
 	$(GO) vet ./...
-	$(GO) test $(QUICK)
+	$(GO) test $(PURE) ./internal/sync/ahead ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust ./internal/store/journal
 	$(GO) test -run '^Test(Direction|FoundSeeds|FoundPlansHold|CutLinkConverges)$$' ./internal/testing/purity ./sim ./sim/scenario ./internal/testing/e2e
 
-# The simulated worlds of sim/scenario run in one goroutine each, and package sim has the race detector on them: there it
-# would cost five minutes more. Property tests draw the same cases each time; `make soak` draws new ones.
-test: export RAPID_SEED ?= 1
 test:
 	@[ -n "$(RACE)" ] || echo "no C compiler here: testing WITHOUT the race detector"
 	$(GO) vet ./...
-	$(GO) test $(RACE) -shuffle=on -timeout 15m $$($(GO) list ./... | grep -v '/sim/scenario$$')
-	$(GO) test -shuffle=on -timeout 15m ./sim/scenario
+	$(GO) test -shuffle=on -timeout 20m $(WORLDS) $(PURE)
+	$(GO) test $(RACE) -shuffle=on -timeout 20m $$($(GO) list ./... | grep -vxF "$$($(GO) list $(WORLDS) $(PURE))")
 	$(GO) test -run ReviveInCluster ./internal/cluster/bus
 	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
 	cd integrations/telemetry && $(GO) test ./...

@@ -42,6 +42,24 @@ make() { command make "$@" ARGS="--base-port $BASE"; }
 go() { (cd "$SOURCE" && exec go "$@" --nodes "$AGENT_NODES"); }
 `
 
+// compile builds what an example is going to build, so that the example's time limit does not depend on the build cache.
+func compile(t *testing.T, source string, e *example) {
+	t.Helper()
+	var cmd *exec.Cmd
+	binary := filepath.Join(t.TempDir(), "binary")
+	if program, ok := strings.CutPrefix(strings.TrimSpace(e.text), "go run "); ok {
+		cmd = exec.CommandContext(t.Context(), "go", "build", "-o", binary, strings.Fields(program)[0])
+	} else if strings.Contains(e.text, "make dev") {
+		cmd = exec.CommandContext(t.Context(), "make", "build", "BIN="+binary)
+	} else {
+		return
+	}
+	cmd.Dir = source
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", e, err, out)
+	}
+}
+
 // runUntil runs an example that goes on until somebody stops it, and does so when it has said what the page expects.
 func runUntil(t *testing.T, bin string, e *example, nodes string) {
 	t.Helper()
@@ -49,6 +67,7 @@ func runUntil(t *testing.T, bin string, e *example, nodes string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	compile(t, source, e)
 	base := freeBase(t)
 	cmd := exec.CommandContext(t.Context(), "bash", "-c", "set -euo pipefail"+placed+moved(t, e.text, base)+"\nwait")
 	cmd.Dir = t.TempDir()

@@ -111,7 +111,7 @@ func TestReleasedAPI(t *testing.T) {
 	page := string(read("/docs"))
 	for line := range strings.Lines(string(codes)) {
 		status, code, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !strings.Contains(page, "<td>"+status+"<td><code>"+code+"</code>") {
+		if !strings.Contains(page, "<td>"+status+"</td><td><code>"+code+"</code>") {
 			t.Errorf("the released problem code %s with status %s is gone", code, status)
 		}
 	}
