@@ -143,12 +143,16 @@ func (a *applier) adjust(changes []Adjustment) error {
 		}
 	}
 	added := map[string]bool{}
-	for i := range changes {
+	for i := 0; i < len(changes); i++ {
 		c := &changes[i]
 		var err error
 		switch {
 		case c.Kind != CounterAdd:
-			err = a.adjustSet(c)
+			first := i
+			for i+1 < len(changes) && changes[i+1].Kind != CounterAdd && changes[i+1].Path == c.Path {
+				i++
+			}
+			err = a.adjustSet(c.Path, changes[first:i+1])
 		case !added[c.Path]: // one dot is one addition
 			added[c.Path] = true
 			err = a.add(c.Path, sums[c.Path])
@@ -172,18 +176,21 @@ func (a *applier) add(path string, by int64) error {
 	return a.store(recCounter, path, c)
 }
 
-func (a *applier) adjustSet(c *Adjustment) error {
+// adjustSet applies changes to the set at a path. A set is one record, so it is read and stored once for all of them.
+func (a *applier) adjustSet(path string, changes []Adjustment) error {
 	a.m.sets = true
-	s, _, err := readNamed(a.tx, namedKey(a.op.Space, a.op.Session, recSet, c.Path), conflict.DecodeSet)
+	s, _, err := readNamed(a.tx, namedKey(a.op.Space, a.op.Session, recSet, path), conflict.DecodeSet)
 	if err != nil {
 		return err
 	}
-	if c.Kind == SetInsert {
-		s = s.Insert(c.Value, a.op.Dot, a.op.Deps)
-	} else {
-		s = s.Remove(c.Value, a.op.Deps)
+	for _, c := range changes {
+		if c.Kind == SetInsert {
+			s = s.Insert(c.Value, a.op.Dot, a.op.Deps)
+		} else {
+			s = s.Remove(c.Value, a.op.Deps)
+		}
 	}
-	return a.store(recSet, c.Path, s)
+	return a.store(recSet, path, s)
 }
 
 // additionKey is the same for the same addition under the same idempotency key.
