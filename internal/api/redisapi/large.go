@@ -38,8 +38,8 @@ func (t *txn) blind() bool {
 	return t.call == "set" && !t.reveals || slices.Contains(blindCommands, t.call)
 }
 
-// contextOf returns the stored context of a session with its large values. For a blind command empty strings stand for
-// those, and h says so.
+// contextOf returns the member [root] of a session's context with its large values. For a blind command empty strings
+// stand for those, and h says so.
 func (t *txn) contextOf(h *held, stored []byte) ([]byte, error) {
 	if h.blank = t.blind() && large.Size(stored) > 0 && !mayHaveLargeNames(stored); h.blank {
 		return large.Blank(stored), nil

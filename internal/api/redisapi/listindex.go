@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/btree"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -147,7 +148,12 @@ func (x *listIndex) update(live *session.Live, m session.LiveMessage) error {
 	if m.Redacted {
 		return nil
 	}
-	n, noted := redislist.NoteOf(m.Metadata)
+	// The bytes of a large element lie in a file. The index does without them, so null stands for them.
+	metadata, err := large.Expand(m.Metadata, func(large.Ref) ([]byte, error) { return nil, nil })
+	if err != nil {
+		return err
+	}
+	n, noted := redislist.NoteOf(metadata)
 	one := &item{id: strings.Clone(m.ID), place: m.Place, order: m.Place, shape: n.Shape, head: n.Head}
 	if one.guest = !noted || x.reader.OfOtherKey(n.Position); one.guest {
 		one.head = x.guestsAt

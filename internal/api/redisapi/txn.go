@@ -155,9 +155,6 @@ func (t *txn) look(name, id, version string) (*held, error) {
 	case err != nil:
 		return nil, err
 	}
-	if doc.Context, err = t.contextOf(h, doc.Context); err != nil {
-		return nil, err
-	}
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)
 	if h.expires != nil {
 		if _, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
@@ -172,8 +169,12 @@ func (t *txn) look(name, id, version string) (*held, error) {
 	for member := range context {
 		h.others = h.others || member != root
 	}
-	if context[root] != nil {
-		h.parts = partsOf(name, context[root])
+	if stored := context[root]; stored != nil { // large values in the rest of the context are not needed
+		keys, err := t.contextOf(h, stored)
+		if err != nil {
+			return nil, err
+		}
+		h.parts, h.size = partsOf(name, keys), h.size+len(keys)-len(stored)
 	}
 	return h, nil
 }

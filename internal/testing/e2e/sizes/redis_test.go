@@ -116,11 +116,35 @@ func TestRedisKeepsLargeValues(t *testing.T) {
 	}
 }
 
+// The place of an element is in its metadata, and so are the bytes of an element that is no text.
+func TestRedisKeepsThePlaceOfLargeBinaryElements(t *testing.T) {
+	t.Parallel()
+	_, at := e2etest.NewRedis(t, 1)
+	binary := strings.Repeat("\xff", 300_000)
+	for key, c := range map[string]struct {
+		write []string
+		want  string
+	}{
+		"pushed":   {words("LPUSH", "pushed", binary), "BINARY|a|b"},
+		"set":      {words("LSET", "set", "0", binary), "BINARY|b"},
+		"inserted": {words("LINSERT", "inserted", "BEFORE", "b", binary), "a|BINARY|b"},
+	} {
+		got := redis(t, at[0], words("RPUSH", key, "a", "b"), c.write, words("LRANGE", key, "0", "-1"))
+		if got = strings.ReplaceAll(got, binary, "BINARY"); got != c.want {
+			t.Errorf("after %s the list is %.100q, want %q", c.write[0], got, c.want)
+		}
+	}
+	if got := redis(t, at[0], words("RPUSH", "pivot", binary), words("LINSERT", "pivot", "BEFORE", binary, "a")); got != "2" {
+		t.Errorf("LINSERT before a large element gives %.100q", got)
+	}
+}
+
 func TestRedisSaysWhenAFileIsAway(t *testing.T) {
 	t.Parallel()
 	c, at := e2etest.NewRedis(t, 2)
 	away := c.Sites[1]
 	redis(t, at[0], words("SET", "a", long("a")), words("SET", "b", long("b")))
+	e2etest.Call(t, "POST", c.Sites[0].URL+e2etest.Sessions, object{"id": "chat", "context": object{"manual": long("manual")}}, 201, nil)
 	e2etest.Await(t, "the ops to arrive", func() bool { return e2etest.VersionOf(t, c.Sites[0].URL) == e2etest.VersionOf(t, away.URL) })
 	away.Cut(false)
 	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
@@ -131,5 +155,8 @@ func TestRedisSaysWhenAFileIsAway(t *testing.T) {
 	}
 	if got := redis(t, at[1], words("SET", "a", "new"), words("DEL", "b"), words("MGET", "a", "b")); got != "new|-1" {
 		t.Errorf("after SET and DEL the keys are %.100q", got)
+	}
+	if got := redis(t, at[1], words("RPUSH", "chat", "hello"), words("LRANGE", "chat", "0", "-1")); got != "hello" {
+		t.Errorf("a chat whose context has a large value gives %.100q", got)
 	}
 }
