@@ -2,6 +2,7 @@ package e2etest
 
 import (
 	"fmt"
+	"net"
 	"testing"
 
 	"github.com/causeway-sync/causeway/edge"
@@ -24,6 +25,12 @@ func NewRedis(t testing.TB, edges int) (*Cluster, []string) {
 			for n := 1; n < redisDatabases; n++ {
 				cfg.Redis.Spaces = append(cfg.Redis.Spaces, fmt.Sprintf("db-%d", n))
 			}
+		})
+	}
+	for _, address := range addresses { // an edge opens this port after it has started
+		Await(t, "the Redis port to open", func() bool {
+			conn, err := net.Dial("tcp", address)
+			return err == nil && conn.Close() == nil
 		})
 	}
 	return c, addresses
