@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -155,6 +156,64 @@ func TestImportFailsAloud(t *testing.T) {
 		_, url := storedNode(t)
 		if code, _, said := cli(t, "", "import", "--node", url, exportFile(t, t.TempDir(), file)); code != 1 || !strings.Contains(said, want) {
 			t.Errorf("%s: exit code %d, %s; want 1 and %q", file, code, said, want)
+		}
+	}
+}
+
+// A model is told each call of an agent once, and none of the framework's own structures.
+func TestImportOfAgentsHistories(t *testing.T) {
+	t.Parallel()
+	_, node := storedNode(t)
+	const asked, answered = `{"role":"user","content":"Where?"}`, `{"role":"assistant","content":"There."}`
+	const items = asked + `,{"id":"ml_1","type":"mcp_list_tools","tools":[]},{"id":"rs_1","type":"reasoning","summary":[],"encrypted_content":"x"},` +
+		`{"id":"fc_1","type":"function_call","call_id":"c1","name":"find","arguments":"{}"},` +
+		`{"type":"function_call_output","call_id":"c1","output":"shelf 3"},` +
+		`{"id":"msg_1","type":"message","role":"assistant","phase":"final_answer","content":[{"type":"output_text","text":"There."}]}`
+	langChain := func(block string) string {
+		return asked + `,{"type":"ai","data":{"content":[` + block + `],"tool_calls":[{"id":"c1","name":"find","args":{}}]}},` +
+			`{"type":"tool","data":{"content":"shelf 3","tool_call_id":"c1"}},` + answered
+	}
+	for id, list := range map[string]string{
+		"responses": items,
+		"javascript": asked + `,{"type":"reasoning","id":"rs_1","content":[],"providerData":{"encrypted_content":"x"}},` +
+			`{"type":"function_call","callId":"c1","name":"find","arguments":"{}"},` +
+			`{"type":"function_call_result","callId":"c1","name":"find","output":{"type":"text","text":"shelf 3"}},` + answered,
+		"langchain-anthropic": langChain(`{"type":"tool_use","id":"c1","name":"find","input":{}}`),
+		"langchain-responses": langChain(`{"type":"reasoning","id":"rs_1"},{"type":"function_call","id":"fc_1","call_id":"c1","name":"find"}`),
+	} {
+		name := exportFile(t, t.TempDir(), `{"id":"`+id+`","items":[`+list+`]}`)
+		ok(t, "import", "--node", node, name)
+		if out := ok(t, "import", "--node", node, name); !strings.Contains(out, "new: 0 conversations, 0 messages") {
+			t.Errorf("%s again: %s", id, out)
+		}
+		want := []string{"user: Where?", "assistant: find{}", "tool: shelf 3", "assistant: There."}
+		if id == "responses" {
+			want[3] = "assistant: [map[text:There. type:text]]"
+		}
+		if got := modelIsTold(t, node, id); !slices.Equal(got, want) {
+			t.Errorf("%s: the model is told\n%q, want\n%q", id, got, want)
+		}
+	}
+	var got, want struct{ Messages []any }
+	e2etest.Call(t, "GET", node+e2etest.Sessions+"/responses/messages?view=model&for=responses", nil, 200, &got)
+	if err := json.Unmarshal([]byte(`{"messages":[`+items+`]}`), &want); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("Responses is given\n%v, want\n%v (%v)", got, want, err)
+	}
+}
+
+// In Claude's export a parent that is null means the beginning, unless no message names a parent.
+func TestImportOfAnEditedFirstQuestion(t *testing.T) {
+	t.Parallel()
+	_, node := storedNode(t)
+	for id, c := range map[string]struct{ parent, want string }{
+		"linked": {`"q1"`, "user: New?"}, "unlinked": {"null", "user: Old? assistant: Old. user: New?"},
+	} {
+		ok(t, "import", "--node", node, exportFile(t, t.TempDir(), `{"uuid":"`+id+`","chat_messages":[`+
+			`{"uuid":"q1","sender":"human","text":"Old?","parent_message_uuid":null,"created_at":"2026-01-01T00:00:00Z"},`+
+			`{"uuid":"a1","sender":"assistant","text":"Old.","parent_message_uuid":`+c.parent+`},`+
+			`{"uuid":"q2","sender":"human","text":"New?","parent_message_uuid":null,"created_at":"2026-01-02T00:00:00Z"}]}`))
+		if got := strings.Join(modelIsTold(t, node, id), " "); got != c.want {
+			t.Errorf("%s: the model is told %q, want %q", id, got, c.want)
 		}
 	}
 }

@@ -1,10 +1,13 @@
 package chatfile
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
 // isAgentsMessage tells a message of the Responses API, which OpenAI Agents keep in their
@@ -17,31 +20,72 @@ func isAgentsMessage(list []member) bool {
 	return ok
 }
 
-// agents reads an item: a message, a call, or its output. Calls that follow each other,
-// or what the model said before them, become one message. Other items, as reasoning, are
-// kept as a message of the assistant with the item as its content.
+// agents reads an item of the Responses API or of an Agents SDK. Plain messages, function calls and their outputs get
+// the form of chat completions: calls that follow each other, and what the model said before them, become one message.
+// Other items of the API stay as they are, so that they go back to it unchanged.
 func (c *Conversation) agents(list []member) error {
-	id := text(find(list, "id"))
-	switch kind := text(find(list, "type")); kind {
-	case "message", "":
+	id, callID := text(find(list, "id")), cmp.Or(text(find(list, "call_id")), text(find(list, "callId")))
+	switch kind := text(find(list, "type")); {
+	case kind == "" && find(list, "role") == nil:
+		return fmt.Errorf("neither role nor type: %w", ErrForm)
+	case c.staysItem(kind, list):
+		c.Turns = append(c.Turns, itemTurn(list))
+	case kind == "message" || kind == "":
 		if find(list, "role") == nil {
-			return fmt.Errorf("neither role nor type: %w", ErrForm)
+			return fmt.Errorf("a message without a role: %w", ErrForm)
 		}
 		said := find(list, "content")
 		if joined, ok := agentsText(said); ok {
 			said = content(str(joined))
 		}
 		c.Turns = append(c.Turns, turnOf(id, member{"role", find(list, "role")}, member{"content", content(said)}))
-	case "function_call":
-		return c.call(id, functionCall(text(find(list, "call_id")), text(find(list, "name")), text(find(list, "arguments"))))
-	case "function_call_output":
-		c.Turns = append(c.Turns, turnOf(id, member{"role", str("tool")},
-			member{"tool_call_id", str(text(find(list, "call_id")))}, member{"content", content(find(list, "output"))}))
-	default:
+	case kind == "function_call":
+		return c.call(id, functionCall(callID, text(find(list, "name")), text(find(list, "arguments"))))
+	case kind == "function_call_output" || kind == "function_call_result":
+		output := find(list, "output")
+		if kind == "function_call_result" && isObject(output) { // the SDK for JavaScript has one part without a list
+			output = json.RawMessage("[" + string(output) + "]")
+		}
+		c.Turns = append(c.Turns, turnOf(id, member{"role", str("tool")}, member{"tool_call_id", str(callID)}, member{"content", content(output)}))
+	default: // a model is shown no reasoning, and the JSON of anything else
 		c.Turns = append(c.Turns, turnOf(id, member{"role", str("assistant")},
 			member{"content", json.RawMessage("[" + string(objectFrom(list)) + "]")}))
 	}
 	return nil
+}
+
+// staysItem reports whether an item of the Responses API would lose something in the form of chat completions. The
+// API ties reasoning to the rest of its answer, so what the model says behind such an item stays an item too.
+func (c *Conversation) staysItem(kind string, list []member) bool {
+	given := func(names ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return string(content(find(list, name))) != "null" })
+	}
+	switch {
+	case kind == "" || kind == "function_call_output":
+		return false
+	case given("callId", "providerData") || kind == "hosted_tool_call": // the SDK for JavaScript has forms of its own
+		return false
+	case kind == "function_call" || kind == "message" && text(find(list, "role")) == modelapi.Assistant:
+		return given("phase", "namespace", "caller") || len(c.Turns) > 0 && c.Turns[len(c.Turns)-1].isModelsItem()
+	}
+	return kind != "message"
+}
+
+// isModelsItem reports whether a turn is an item that the model wrote.
+func (t *Turn) isModelsItem() bool {
+	list, err := membersOf(t.Message)
+	return err == nil && find(list, "type") != nil && text(find(list, "role")) == modelapi.Assistant
+}
+
+// itemTurn takes an item as it is, with the role that a node would give it.
+func itemTurn(list []member) Turn {
+	id := text(find(list, "id"))
+	list = slices.DeleteFunc(slices.Clone(list), func(m member) bool { return m.name == "id" })
+	if find(list, "role") == nil {
+		role := modelapi.RoleOf(modelapi.Stored{More: objectFrom(list)})
+		list = slices.Insert(list, 0, member{"role", str(role)})
+	}
+	return turnOf(id, list...)
 }
 
 // call adds a call to the message of the assistant before it, else makes one.
@@ -51,7 +95,7 @@ func (c *Conversation) call(id string, call json.RawMessage) error {
 		if err != nil {
 			return err
 		}
-		if text(find(list, "role")) == "assistant" {
+		if text(find(list, "role")) == "assistant" && !c.Turns[n-1].isModelsItem() {
 			var calls []json.RawMessage
 			at := slices.IndexFunc(list, func(m member) bool { return m.name == "tool_calls" })
 			if at >= 0 {

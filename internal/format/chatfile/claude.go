@@ -2,6 +2,7 @@ package chatfile
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -14,11 +15,16 @@ func (c *Conversation) readClaude(doc object) error {
 	x := export{
 		id: doc.text("uuid", "id"), title: doc.text("name", "title"), created: doc["created_at"], current: doc.text("current_leaf_message_uuid"),
 	}
+	linked := slices.ContainsFunc(doc.list("chat_messages"), func(m any) bool { return asObject(m).text("parent_message_uuid") != "" })
 	before := ""
 	for i, one := range doc.list("chat_messages") {
 		m := asObject(one)
 		id := cmp.Or(m.text("uuid", "id"), "message-"+strconv.Itoa(i+1))
-		e := c.newEntry(id, cmp.Or(m.text("parent_message_uuid"), before), m.text("sender", "role"), m["created_at"], one)
+		parent := m.text("parent_message_uuid")
+		if _, named := m["parent_message_uuid"]; !named || !linked {
+			parent = before
+		}
+		e := c.newEntry(id, parent, m.text("sender", "role"), m["created_at"], one)
 		e.model = doc.text("model")
 		claudeMessage(e, m)
 		x.entries, before = append(x.entries, e), id

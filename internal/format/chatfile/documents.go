@@ -153,7 +153,7 @@ func (d *documents) give(doc Document) error {
 // run reads lines, until the first of them turns out to be none.
 func (d *documents) run() error {
 	for begun := false; ; {
-		if c, err := d.in.Peek(1); !begun && err == nil && c[0] == '[' {
+		if !begun && d.atArray() {
 			return d.stream(d.in)
 		}
 		line, err := d.read()
@@ -187,6 +187,12 @@ func (d *documents) run() error {
 			return err
 		}
 	}
+}
+
+// atArray reports whether the next line begins with an array, which may be indented.
+func (d *documents) atArray() bool {
+	begin, _ := d.in.Peek(64) // the read that follows reports an error
+	return bytes.HasPrefix(bytes.TrimLeft(begin, " \t"), []byte("["))
 }
 
 // returns gives the documents of lines that end with a carriage return alone.
@@ -276,7 +282,7 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 	for dec.More() {
 		doc = nil
 		if err := dec.Decode(&doc); err != nil {
-			return err
+			return insideArray(err)
 		}
 		if len(items) > 0 || isItem(doc) {
 			if items = append(items, doc); len(items) == 1 {
@@ -290,7 +296,7 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 		lines.begin = dec.InputOffset()
 	}
 	if _, err := dec.Token(); err != nil {
-		return err
+		return insideArray(err)
 	}
 	if len(items) == 0 {
 		return nil
@@ -300,6 +306,14 @@ func (d *documents) value(dec *json.Decoder, lines *lineCounter) error {
 		return err
 	}
 	return d.give(Document{Line: first, JSON: all})
+}
+
+// insideArray makes an error of the end of the file: an array that is not closed was cut off.
+func insideArray(err error) error {
+	if errors.Is(err, io.EOF) {
+		return io.ErrUnexpectedEOF
+	}
+	return err
 }
 
 // firstByte looks at how the next value begins.

@@ -73,6 +73,10 @@ func TestDocumentsAsPeopleSaveThem(t *testing.T) {
 		"[{\"role\":\"user\"},\n{\"role\":\"tool\"}]":     "1 [{\"role\":\"user\"},{\"role\":\"tool\"}]",
 		"[{\"role\":\"user\"}]\n[{\"role\":\"tool\"}]\n":  "1 [{\"role\":\"user\"}]\n2 [{\"role\":\"tool\"}]",
 		"[\n{\"a\":1},\n{\"b\":]\n":                       "2 {\"a\":1}\n3 !",
+		"\n  [\n{\"a\":1},\n{\"b\":2}]":                   "3 {\"a\":1}\n4 {\"b\":2}",
+		"[{\"a\":1}":                                      "1 {\"a\":1}\n1 !",
+		"[{\"a\":1},":                                     "1 {\"a\":1}\n1 !",
+		"[{\"role\":\"user\"}":                            "1 !",
 		"":                                                "", "\n": "", "[]": "",
 	} {
 		if got := listed(t, []byte(in)); got != want {

@@ -1,8 +1,10 @@
 package chatfile
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -46,10 +48,38 @@ func (c *Conversation) langChain(list []member) error {
 	if err != nil {
 		return err
 	}
+	said, err := withoutCalls(find(data, "content"), calls)
+	if err != nil {
+		return err
+	}
 	c.Turns = append(c.Turns, turnOf(text(find(data, "id")), member{"role", str(role)},
 		member{"name", str(text(find(data, "name")))}, member{"tool_call_id", str(text(find(data, "tool_call_id")))},
-		member{"content", content(find(data, "content"))}, member{"tool_calls", calls}))
+		member{"content", content(said)}, member{"tool_calls", calls}))
 	return nil
+}
+
+// withoutCalls removes the blocks of a content that repeat one of the calls. LangChain keeps a call both
+// in tool_calls and as the block that the model wrote, and a session would take these for two calls.
+func withoutCalls(said, calls json.RawMessage) (json.RawMessage, error) {
+	var blocks []json.RawMessage
+	var named []struct{ ID string }
+	if json.Unmarshal(said, &blocks) != nil || json.Unmarshal(calls, &named) != nil {
+		return said, nil // a text, or no calls
+	}
+	all := len(blocks)
+	blocks = slices.DeleteFunc(blocks, func(one json.RawMessage) bool {
+		block, _ := membersOf(one) // a text among the blocks has no members
+		id := cmp.Or(text(find(block, "call_id")), text(find(block, "id")))
+		return id != "" && slices.Contains([]string{"tool_use", "tool_call", "function_call"}, text(find(block, "type"))) &&
+			slices.ContainsFunc(named, func(c struct{ ID string }) bool { return c.ID == id })
+	})
+	switch len(blocks) {
+	case all:
+		return said, nil
+	case 0:
+		return nil, nil
+	}
+	return encode(blocks)
 }
 
 // langChainCalls gives the calls as chat completions have them: those of the provider if
