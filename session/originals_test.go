@@ -125,7 +125,7 @@ func anthropicAnswer(id string, blocks ...string) string {
 // Types and members that no API has today go back to the API that gave them, and to no other one.
 func TestFutureAnswersGoBack(t *testing.T) {
 	t.Parallel()
-	blocks := []string{`{"type":"future_block","a":{"b":null}}`, serverUse, serverDone,
+	blocks := []string{`{"type":"future_block","a":{"b":null}}`, `{"type":"output_future"}`, `{"type":"future-block"}`, serverUse, serverDone,
 		`{"type":"tool_use","id":"toolu_` + strings.Repeat("1", 50) + `","name":"find","input":{},"caller":{"type":"future"}}`, textBlock}
 	result := blocksOf("user", `{"type":"tool_result","tool_use_id":"toolu_`+strings.Repeat("1", 50)+`","future":1,`+
 		`"content":[{"type":"text","text":"shelf 3"},{"type":"tool_reference","tool_name":"find"}]}`)
@@ -188,6 +188,18 @@ func TestOwnFormsAreTranslated(t *testing.T) {
 			if text := wireText(r.viewFor(api, Query{})); !strings.Contains(text, "There.") {
 				t.Errorf("of %s, %s is given %s", m, api, text)
 			}
+		}
+	}
+}
+
+// The AI SDK and LangChain keep reasoning and the marks of steps among the parts of an answer.
+func TestNotesOfFrameworksAreNoWords(t *testing.T) {
+	t.Parallel()
+	r := conversation(t, question, blocksOf("assistant", `{"type":"step-start"}`, `{"type":"reasoning","text":"Hm."}`, `{"type":"text","text":"There."}`))
+	validEverywhere(t, r, "s")
+	for _, api := range apis {
+		if text := wireText(r.viewFor(api, Query{})); !strings.Contains(text, "There.") || strings.Contains(text, "Hm.") || strings.Contains(text, "step") {
+			t.Errorf("%s is given %s", api, text)
 		}
 	}
 }

@@ -30,6 +30,8 @@ type Message struct {
 	item    json.RawMessage // the item of Responses that the message is, if it goes back
 	phase   json.RawMessage // of a message of Responses; it outlasts an edit
 	changed bool            // it was edited or shortened
+
+	wholeAnswer bool // it is an answer of Anthropic as the API sent it
 }
 
 // Kind says what a part of a message is.
@@ -83,6 +85,7 @@ func Read(s Stored) Message {
 	var from API
 	if m.Role == Assistant {
 		from, m.phase = answerOf(&s, more), more["phase"]
+		m.wholeAnswer = from == Anthropic && more["stop_reason"] != nil && !s.Edited
 	}
 	switch {
 	case s.Edited: // what an API attached belongs to the content that it gave

@@ -56,6 +56,9 @@ func modelsBlock(kind string) bool {
 	return endsIn(kind, "tool_use", "tool_result", "tool_listing", "thinking", "compaction", "fallback")
 }
 
+// frameworksNote reports whether the AI SDK or LangChain keep parts of a type in an answer that are not its words.
+func frameworksNote(kind string) bool { return kind == "reasoning" || kind == "step-start" }
+
 // usersBlock reports whether a user may send blocks of a type, beside texts and files. This is a closed list on
 // purpose: an unknown block could speak for the model or the system.
 func usersBlock(kind string) bool { return kind == "search_result" || kind == "container_upload" }
@@ -114,7 +117,9 @@ func (m *Message) part(raw json.RawMessage, p map[string]json.RawMessage, from A
 			one.Kind = Media
 		case m.Role == Assistant && (given.api != "" || from == Responses):
 			one.Kind = Other
-		case modelsBlock(kind):
+		case m.wholeAnswer && kind != "" && unambiguous(raw): // its type only looks like another API's
+			one = Part{Kind: Other, original: original{Anthropic, raw}}
+		case modelsBlock(kind) || m.Role == Assistant && frameworksNote(kind):
 			one = Part{Kind: Other}
 		case given.api != "" && (m.Role == Tool || m.Role == User && (usersBlock(kind) || kind == "document")):
 			one.Text = string(raw) // for the other APIs
