@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 )
@@ -59,7 +60,9 @@ func MediaType(c io.ReadSeeker) (string, error) {
 		return "", err
 	}
 	media := http.DetectContentType(begin[:n])
-	if strings.HasPrefix(media, "text/") {
+	// These types are told by a few letters, with which a text can begin too: BM, ID3 and OTTO. Their real headers have zeros.
+	lookalike := (media == "image/bmp" || media == "audio/mpeg" || media == "font/otf") && !slices.Contains(begin[:n], 0)
+	if lookalike || strings.HasPrefix(media, "text/") {
 		media = "text/plain; charset=utf-8"
 	}
 	return media, nil

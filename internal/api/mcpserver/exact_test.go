@@ -124,6 +124,16 @@ func files(a agent, _ string) {
 	if err != nil || r.IsError || !bytes.Equal(r.Content[0].(*mcp.EmbeddedResource).Resource.Blob, content) {
 		a.t.Errorf("the file did not come back: %v", err)
 	}
+	for text, isText := range map[string]bool{"BMI,age\n22,40": true, "ID3 tags": true, "OTTO GmbH": true, "BM:\x00\x00\x00": false} {
+		stored, _ = call[struct{ File string }](a.t, a.ClientSession, "store_file", map[string]any{"session": a.id, "name": "t", "text": text})
+		r, err := a.CallTool(a.t.Context(), &mcp.CallToolParams{Name: "read_file", Arguments: map[string]any{"session": a.id, "file": stored.File}})
+		if err != nil {
+			a.t.Fatal(err)
+		}
+		if got, ok := r.Content[0].(*mcp.TextContent); ok != isText || ok && got.Text != text {
+			a.t.Errorf("%q is read as %+v", text, r.Content[0])
+		}
+	}
 	both := map[string]any{"session": a.id, "name": "b", "text": "x", "data": "eA=="}
 	if _, refused := call[said](a.t, a.ClientSession, "store_file", both); !strings.Contains(refused, "not both") {
 		a.t.Errorf("text and data together: %q", refused)

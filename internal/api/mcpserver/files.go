@@ -15,6 +15,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // Outside is the API of nodes as a program elsewhere calls it.
@@ -118,7 +119,10 @@ func (n *node) readFile(ctx context.Context, _ *mcp.CallToolRequest, in fileIn) 
 	if err != nil {
 		return nil, nil, coded(err)
 	}
-	kind, _, _ := strings.Cut(http.DetectContentType(content), ";")
+	kind, err := service.MediaType(bytes.NewReader(content))
+	if err != nil {
+		return nil, nil, err
+	}
 	var shown mcp.Content
 	switch {
 	case len(content) > mostFile:
