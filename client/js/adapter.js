@@ -13,6 +13,10 @@ export const codeOf = (error) => error.problem?.code ?? error.code;
 /** 128 bits that stand for some text. */
 export const digest = (text) => createHash("sha256").update(text).digest("hex").slice(0, 32);
 
+/** The texts in the content of a message of any client. Reasoning is not among them. */
+export const textsIn = (content) => (Array.isArray(content) ? content : [{ text: content }])
+  .filter((part) => typeof part?.text === "string" && part.text && !/^reasoning/.test(part.type)).map(({ text }) => text);
+
 /** Messages in lots that one call takes. */
 export function* batches(messages) {
   let batch = [], size = 0;

@@ -4,7 +4,7 @@
 // pages that are open at once do not take each other's messages away. ai-sdk-branches.js decides what is shown after an
 // answer was asked for again.
 
-import { GONE, batches, codeOf, digest } from "./adapter.js";
+import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
 import { locate, textOfId } from "./names.js";
 
@@ -20,7 +20,7 @@ export function chatStore(client, { open = {} } = {}) {
     return id;
   }
 
-  const loadChat = async (chatId) => new Branches(await read(await sessionOf(chatId))).shown().map(uiMessageOf);
+  const loadChat = async (chatId) => new Branches(await read(await sessionOf(chatId))).shown().filter(readable).map(uiMessageOf);
 
   async function saveChat({ chatId, messages }) {
     for (;;) {
@@ -41,6 +41,9 @@ export function chatStore(client, { open = {} } = {}) {
 async function save(session, messages) {
   const all = await read(session), branches = new Branches(all);
   const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
+  // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
+  const [first] = wanted, last = branches.shown().at(-1);
+  if (first?.role === "assistant" && !stored.has(first.id) && last?.role === "user") first.parent = first.metadata.ui.after = last.id;
   const refusals = await appendAll(session, wanted.filter(({ id }) => !stored.has(id)), branches);
   for (const [i, { id, content, metadata: { ui } }] of wanted.entries()) {
     const old = stored.get(id);
@@ -130,11 +133,13 @@ function messagesOf(messages, stored) {
   return wanted;
 }
 
+/** Another client's message without text, such as a tool call, is left out: it would have no parts. */
+const readable = ({ content, metadata }) => metadata?.ui || textsIn(content).length;
+
 /** Text is all that is taken from other clients. */
 function uiMessageOf({ id, role, content, metadata }) {
   const ui = metadata?.ui;
   if (ui) return { id: ui.id === "" ? id : ui.id ?? id, role, parts: content, ...(ui.metadata !== undefined && { metadata: ui.metadata }) };
-  const said = (Array.isArray(content) ? content : [{ text: content }]).filter((part) => typeof part?.text === "string");
-  const parts = said.map(({ text }) => ({ type: "text", text }));
+  const parts = textsIn(content).map((text) => ({ type: "text", text }));
   return { id, role: ["assistant", "system"].includes(role) ? role : "user", parts };
 }

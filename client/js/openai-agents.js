@@ -4,11 +4,12 @@
 // read them. What only the SDK reads is in the metadata.
 
 import { MemorySession, UserError } from "@openai/agents-core";
-import { GONE, codeOf, digest } from "./adapter.js";
+import { GONE, codeOf, digest, textsIn } from "./adapter.js";
 import { locate, textOfId } from "./names.js";
 import { ofEarlierVersion, replaceMessages } from "./replace.js";
 
 const PAGE = { least: 20, most: 1_000 }; // messages
+const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
 export class CausewaySession {
@@ -234,10 +235,10 @@ function itemsOfOthers(message) {
   const { type, id, encrypted_content } = message.metadata?.item ?? message;
   if (type === "compaction") return [{ type, id, encrypted_content }]; // it has the same form in the SDK for Python
   const { role, name, content, tool_calls: calls, tool_call_id: callId } = asChatMessage(message);
-  const parts = Array.isArray(content) ? content : [{ text: content }];
-  const text = parts.map((part) => part?.text).filter((part) => typeof part === "string").join("\n");
-  if (role === "tool") {
-    const output = { type: "text", text };
+  const text = textsIn(content).join("\n");
+  if (role === "tool") { // a result that is data, not text or parts, is read as its JSON
+    const parts = Array.isArray(content) && content.length && content.every((part) => PART.test(part?.type));
+    const output = { type: "text", text: parts ? text : textOf(content ?? "") };
     return [{ type: "function_call_result", callId, name: name ?? "tool", status: "completed", output }];
   }
   const items = (Array.isArray(calls) ? calls : []).map((call) => {

@@ -1,7 +1,7 @@
 // Chats of the AI SDK with a model that is made up.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { convertToModelMessages, generateId, simulateReadableStream, streamText, toUIMessageStream } from "ai";
+import { convertToModelMessages, generateId, simulateReadableStream, streamText, toUIMessageStream, validateUIMessages } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { chatStore } from "@causeway-sync/client/ai-sdk";
 import { clientOf, edges, link, until } from "./cluster.mjs";
@@ -135,4 +135,19 @@ test("messages of any id are saved once", async () => {
   const messages = [...await store.loadChat(chatId), ...ids.map((id) => ({ ...question(`Of ${id}`), id }))];
   for (let i = 0; i < 2; i++) await store.saveChat({ chatId, messages });
   assert.deepEqual(await store.loadChat(chatId), messages);
+});
+
+test("a program that saves only the new message loses no answer", async () => {
+  const { save, load } = await chat();
+  for (const id of ["q1", "a1", "q2", "a2", "a2", "q3", "a3"]) await save(id);
+  assert.equal(await load(), "q1 a1 q2 a2 q3 a3");
+  assert.equal(await save("q1 a1 q2 a2 q3 aB"), "q1 a1 q2 a2 q3 aB");
+});
+
+test("messages of other clients that have no text are left out, so the SDK takes the chat as valid", async () => {
+  const client = clientOf(edges[0]), store = chatStore(client), chatId = await store.createChat();
+  await client.session(chatId).append([{ role: "user", content: [{ type: "image_url", image_url: { url: "https://example.com/a.png" } }] },
+    { role: "assistant", tool_calls: [{ id: "c", name: "find", arguments: {} }] }, { role: "tool", tool_call_id: "c", content: "3" },
+    { role: "assistant", content: [{ type: "reasoning", text: "Hm." }, { type: "text", text: "There." }] }]);
+  assert.deepEqual(textsOf(await validateUIMessages({ messages: await store.loadChat(chatId) })), ["There."]);
 });

@@ -51,6 +51,18 @@ test("other clients read the history, and write to it", async () => {
   assert.deepEqual(textsOf(input).slice(4), ["I look again.", "find", "shelf 4", "And Bob's?"]);
 });
 
+test("a result that another client wrote as data is read as JSON, and its reasoning is not read", async () => {
+  const client = clientOf(edges[0]), other = client.session("data", { open: {} });
+  const results = [{ shelf: 3 }, [{ type: "parcel", text: "Ann's", shelf: 3 }], 0];
+  for (const content of results) {
+    await other.append([{ role: "assistant", tool_calls: [{ id: "c", name: "find", arguments: {} }] }, { role: "tool", tool_call_id: "c", content }]);
+  }
+  await other.append({ role: "assistant", content: [{ type: "reasoning", text: "Hm." }, { type: "text", text: "There." }] });
+  const items = /** @type {any[]} */ (await new CausewaySession(client, "data").getItems());
+  assert.deepEqual(items.filter(({ output }) => output).map(({ output }) => JSON.parse(output.text)), results);
+  assert.deepEqual(items.at(-1).content, [{ type: "output_text", text: "There." }]);
+});
+
 test("transactions are applied once, as a whole, and to the history that they were made for", async () => {
   const client = clientOf(edges[0]), session = new CausewaySession(client, "rewritten");
   const apply = (operationId, transaction) => session.applyHistoryTransaction({ operationId, transaction });
