@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/netem"
 	"github.com/causeway-sync/causeway/sim/scenario"
@@ -100,6 +101,7 @@ func (d *draw) plan() *sim.Plan {
 			Acked: d.count("acked"), AtCore: d.count("at core"), Stored: d.count("stored"),
 		},
 	}
+	p.Config = d.keys()
 	p.Nodes = d.plannedNodes()
 	p.Time = d.timePlan()
 	for range d.times("counts", 2) {
@@ -127,6 +129,27 @@ func (d *draw) plan() *sim.Plan {
 	slices.SortStableFunc(p.Calls, func(a, b sim.Call) int { return int(min(max(a.At-b.At, -1), 1)) })
 	slices.SortStableFunc(p.Faults, func(a, b sim.Fault) int { return int(min(max(a.At-b.At, -1), 1)) })
 	return p
+}
+
+// keys draws each configuration key by its type, so that a new key needs no line here. A value that is not valid is left out.
+func (d *draw) keys() syncconfig.Keys {
+	var keys syncconfig.Keys
+	for field, v := range reflect.ValueOf(&keys).Elem().Fields() {
+		switch v.Kind() {
+		case reflect.Bool:
+			v.SetBool(d.flag(field.Name))
+		case reflect.String:
+			v.SetString(d.word(field.Name))
+		case reflect.Float64:
+			v.SetFloat(d.part(field.Name))
+		default:
+			v.SetInt(int64(d.count(field.Name)))
+		}
+		if keys.Validate() != nil {
+			v.SetZero()
+		}
+	}
+	return keys
 }
 
 func (d *draw) plannedNodes() []sim.NodePlan {
