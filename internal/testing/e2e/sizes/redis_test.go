@@ -104,7 +104,8 @@ func TestRedisKeepsLargeValues(t *testing.T) {
 			var got string
 			e2etest.Await(t, "the files", func() bool {
 				got = redis(t, address, read.command)
-				return !strings.Contains(got, "file_away")
+				// On a busy machine the script can pass its time limit. It only reads, so it is sent again.
+				return !strings.Contains(got, "file_away") && !strings.HasPrefix(got, "ERR script takes too long")
 			})
 			if got != read.want {
 				t.Errorf("%s gives %d bytes, want %d: %.100q", read.command[0], len(got), len(read.want), got)
