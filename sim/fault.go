@@ -53,6 +53,8 @@ type image struct {
 	identity string
 	taken    time.Duration
 	shown    uint64 // the latest time that the node's clock had shown: stamps go on from there
+	// process is the origin of the process that the copy includes. It is empty for a copy of the disk alone.
+	process vclock.Origin
 }
 
 // Faults that put an old copy back take it so long before, unless they say.
@@ -74,6 +76,9 @@ func (w *world) await(f *Fault) {
 					continue
 				}
 				images[n] = &image{mem: n.disk.mem.Clone(), identity: n.disk.identity, taken: w.now, shown: n.clock.most}
+				if f.Memory {
+					images[n].process = n.process()
+				}
 			}
 		})
 		w.after(f.At, func() { w.beginFault(run, images) })
@@ -290,11 +295,12 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 	}
 	w.excuse(n, copied.mem)
 	n.clock.most = max(n.clock.most, copied.shown)
+	n.thawed = copied.process
 	if f.Kind == LoseSynced {
 		n.disk.mem.LoseSynced(copied.mem)
 	} else {
 		n.disk.mem, n.disk.identity = copied.mem.Clone(), copied.identity
-		n.disk.moved = !f.Silent
+		n.disk.moved = f.noticed()
 	}
 	w.fellBack(n)
 }
@@ -310,7 +316,8 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.copyTrust(n)
 	c.clock, c.boots = n.clock, n.boots
 	c.clock.most = max(c.clock.most, copied.shown)
-	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, !f.Silent
+	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
+	c.thawed = copied.process
 	c.rotten = n.rotten
 	c.trouble("record_damaged", c.rotten)
 	w.add(c)

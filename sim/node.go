@@ -52,8 +52,9 @@ type node struct {
 	rng    *rand.Rand // of this run of the process
 
 	origin  vclock.Origin
-	near    bool         // it syncs with neighbours in this run
-	ticket  drive.Ticket // with which this run began
+	thawed  vclock.Origin // of the process in a memory snapshot that was put back and does not run yet
+	near    bool          // it syncs with neighbours in this run
+	ticket  drive.Ticket  // with which this run began
 	rep     *replica.Replica
 	half    uplink
 	core    *coreHalf // nil at an edge
@@ -222,7 +223,7 @@ func (n *node) open() error {
 		n.w.facts["storage_moved"]++
 	}
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Update,
+		Identity: n.startingIdentity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Update,
 		Mended: func(key []byte) {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
 			n.w.facts["record_repaired"]++
@@ -235,6 +236,7 @@ func (n *node) open() error {
 	if (found.Lost || found.Moved) && n.w.origins[n.origin] {
 		n.w.problem("who knows that its storage fell back takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
 	}
+	n.checkThawed()
 	n.checkClock()
 	n.w.origins[n.origin] = true
 	if problem, _ := found.Doubt(); problem != (drive.Problem{}) {
@@ -320,6 +322,7 @@ func (n *node) stop() {
 // another matter: see WipeStreams.
 func (n *node) wipe() {
 	n.disk.mem, n.disk.identity, n.disk.moved = memstore.New(), "", false
+	n.thawed = ""
 	n.w.loseFiles(n)
 	n.w.fellBack(n)
 }

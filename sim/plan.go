@@ -207,7 +207,8 @@ type Fault struct {
 	Count     int           // LoseSynced, StreamLoss
 	Class     string        // BitFlip: "op", "session", "feed", "stream", "any"
 	Suspend   bool          // Pause: the monotonic clock stops too
-	Silent    bool          // Restore, Clone: the storage cannot tell that it is a copy, as with a whole machine's snapshot
+	Silent    bool          // Restore, Clone: the storage cannot tell that it is a copy, as with a snapshot of the disk
+	Memory    bool          // Restore, Clone: the copy includes the running process, which goes on under its origin; implies Silent
 	Cut       bool          // StreamLoss: the copy is cut off instead of having holes
 	Permanent bool          // not healed at the end: these nodes are not in the chosen set
 	Line      int           // in the scenario file; zero: drawn

@@ -75,6 +75,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.rollouts(seed)
 	d.rng = split(seed, "plan", "trust")
 	d.trust()
+	d.rng = split(seed, "plan", "memory")
+	d.memory()
 	if p.Budget > 0 { // a few ops for each round trip: what is written must get through in the end
 		p.Window = 0
 		each := 4 * (p.Net.Delay + p.Net.Jitter + 50*time.Millisecond)

@@ -165,6 +165,8 @@ func (f *fitting) cannot(x *sim.Fault) string {
 		return why
 	}
 	switch {
+	case x.Memory:
+		return "a snapshot that includes the memory of a process"
 	case x.Kind == sim.Revoke && !f.plan.Identities:
 		return "a node that is revoked, without identities: true"
 	case x.Kind == sim.Pause && x.Suspend:

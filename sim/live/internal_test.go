@@ -283,3 +283,12 @@ func TestRemovalIsNotItsInsertion(t *testing.T) {
 		}
 	}
 }
+
+func TestMemorySnapshotIsRefused(t *testing.T) {
+	t.Parallel()
+	p := &sim.Plan{Length: time.Minute, Nodes: []sim.NodePlan{{Name: "core-1", Core: true}, {Name: "edge-1"}},
+		Faults: []sim.Fault{{Kind: sim.Restore, Memory: true, Nodes: []string{"edge-1"}}}}
+	if _, err := fit(p, Options{MaxLength: time.Hour}); err == nil || !strings.Contains(err.Error(), "the memory of a process") {
+		t.Errorf("fit = %v, want a refusal that names the memory snapshot", err)
+	}
+}

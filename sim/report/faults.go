@@ -152,8 +152,14 @@ func faultVerb(f sim.Fault) string {
 		}
 		return "frozen"
 	case sim.Restore:
+		if f.Memory {
+			return "goes back to a snapshot of its disk and memory of " + span(f.Ago) + " before, and goes on without a start"
+		}
 		return "killed, and comes back with its storage of " + span(f.Ago) + " before"
 	case sim.Clone:
+		if f.Memory {
+			return "gets a twin: a snapshot of its disk and memory runs beside it"
+		}
 		if f.Ago > 0 {
 			return "gets a twin: a copy of its storage of " + span(f.Ago) + " before runs beside it"
 		}

@@ -35,8 +35,8 @@ var rules = []rule{
 	sim.Pause:       {word: "pause", keys: []string{"suspend"}, down: true},
 	sim.Wipe:        {word: "wipe", down: true},
 	sim.WipeStreams: {word: "wipe_streams", only: coreNodes, down: true},
-	sim.Restore:     {word: "restore", keys: []string{"ago", "silent"}, down: true},
-	sim.Clone:       {word: "clone", keys: []string{"ago", "silent"}, only: edgeNodes, alone: true},
+	sim.Restore:     {word: "restore", keys: []string{"ago", "silent", "memory"}, down: true},
+	sim.Clone:       {word: "clone", keys: []string{"ago", "silent", "memory"}, only: edgeNodes, alone: true},
 	sim.BitFlip:     {word: "bit_flip", keys: []string{"class"}, instant: true},
 	sim.LoseSynced:  {word: "lose_synced", keys: []string{"ago"}, down: true},
 	sim.DiskFull:    {word: "disk_full", alone: true},
@@ -58,7 +58,7 @@ var rules = []rule{
 
 // bodyKeys are all keys of all faults: what a drawn plan may use anywhere.
 var bodyKeys = append([]string{
-	"nodes", "from", "to", "direction", "up", "down", "by", "ago", "ppm", "count", "class", "suspend", "silent", "cut",
+	"nodes", "from", "to", "direction", "up", "down", "by", "ago", "ppm", "count", "class", "suspend", "silent", "memory", "cut",
 }, qualityKeys...)
 
 var classes = []string{"op", "session", "feed", "stream", "any"}
@@ -211,6 +211,7 @@ func (b *builder) particulars(o object, f *sim.Fault) {
 	}
 	b.boolean(o.at("suspend"), &f.Suspend)
 	b.boolean(o.at("silent"), &f.Silent)
+	b.boolean(o.at("memory"), &f.Memory)
 	b.boolean(o.at("cut"), &f.Cut)
 }
 
@@ -223,6 +224,9 @@ func (b *builder) fits(v *value, o object, r rule, f *sim.Fault) {
 		n, _ := b.node(name)
 		if (r.only == coreNodes && !n.Core) || (r.only == edgeNodes && n.Core) {
 			b.fail(o.near("nodes"), r.word+" of "+name, "it only at "+r.only)
+		}
+		if f.Memory && n.Core && r.only == "" {
+			b.fail(o.near("memory"), "a memory snapshot of "+name, "it only at "+edgeNodes)
 		}
 		if n.Join > f.At && r.peers != "from" && r.peers != "to" {
 			b.fail(o.near("nodes"), r.word+" of "+name+" at "+show(f.At), "a time from "+show(n.Join)+" on, when it joins")

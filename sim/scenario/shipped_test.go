@@ -81,32 +81,81 @@ func TestScenariosAreNamed(t *testing.T) {
 // swarm draws in another way. The number in the name is the seed.
 func TestFoundPlansHold(t *testing.T) {
 	t.Parallel()
+	for _, found := range foundPlans(t) {
+		t.Run(found.file, found.mustHold)
+	}
+}
+
+// TestFoundPlansHoldWithMemory runs a sample of the found plans with memory snapshots; make soak runs all of them.
+func TestFoundPlansHoldWithMemory(t *testing.T) {
+	t.Parallel()
+	for i, found := range foundPlansWithMemory(t) {
+		if i%4 == 0 {
+			t.Run(found.file, found.mustHold)
+		}
+	}
+}
+
+// foundPlan is a plan in testdata/found.
+type foundPlan struct {
+	file string
+	seed uint64
+	plan *sim.Plan
+}
+
+func foundPlans(t *testing.T) []foundPlan {
+	t.Helper()
 	names, err := filepath.Glob(filepath.Join("..", "testdata", "found", "seed-*.yaml"))
 	if err != nil || len(names) == 0 {
 		t.Fatalf("no plans (%v)", err)
 	}
+	var list []foundPlan
 	for _, name := range names {
-		t.Run(filepath.Base(name), func(t *testing.T) {
-			t.Parallel()
-			var seed uint64
-			if _, err := fmt.Sscanf(filepath.Base(name), "seed-%d", &seed); err != nil {
-				t.Fatal(err)
+		found := foundPlan{file: filepath.Base(name)}
+		if _, err := fmt.Sscanf(found.file, "seed-%d", &found.seed); err != nil {
+			t.Fatal(err)
+		}
+		data, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found.plan, err = scenario.Load(name, data, found.seed, nil); err != nil {
+			t.Fatal(err)
+		}
+		list = append(list, found)
+	}
+	return list
+}
+
+// foundPlansWithMemory returns the found plans that have an unnoticed copy of a disk, with a memory snapshot in its
+// place. Most of them were found when such a copy forked a feed, which only a memory snapshot does.
+func foundPlansWithMemory(t *testing.T) []foundPlan {
+	t.Helper()
+	var list []foundPlan
+	for _, found := range foundPlans(t) {
+		changed := false
+		for i := range found.plan.Faults {
+			if f := &found.plan.Faults[i]; f.Silent && !f.Memory && (f.Kind == sim.Restore || f.Kind == sim.Clone) {
+				f.Memory, changed = true, true
 			}
-			data, err := os.ReadFile(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			p, err := scenario.Load(name, data, seed, nil)
-			if err != nil {
-				t.Fatal(err)
-			}
-			r, err := sim.Run(p, seed, sim.Options{})
-			if err != nil {
-				t.Fatal(err)
-			}
-			for _, v := range r.Problems {
-				t.Errorf("%v: %s: %s %s: %s", v.At, v.Check, v.Node, v.Session, v.Text)
-			}
-		})
+		}
+		if changed {
+			list = append(list, found)
+		}
+	}
+	if len(list) == 0 {
+		t.Fatal("no found plan has an unnoticed copy")
+	}
+	return list
+}
+
+func (f foundPlan) mustHold(t *testing.T) {
+	t.Parallel()
+	r, err := sim.Run(f.plan, f.seed, sim.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, v := range r.Problems {
+		t.Errorf("%v: %s: %s %s: %s", v.At, v.Check, v.Node, v.Session, v.Text)
 	}
 }
