@@ -18,12 +18,12 @@ type repairHost struct{ n *node }
 func (h repairHost) View(read func(session.Reader) error) error { return h.n.view(read) }
 
 func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
-	h.n.update(forSync, do, then)
+	h.n.update(bulk, do, then)
 }
 
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
-	h.n.update(forSync, func(tx session.Tx) (err error) {
+	h.n.update(bulk, func(tx session.Tx) (err error) {
 		space, err = drive.Remake(tx, h.n.rep, h.n.identity(), key, h.n.half.moved.Head)
 		return err
 	}, func(err error) { then(space, err) })
@@ -131,7 +131,7 @@ type sweepHost struct{ n *node }
 
 func (h sweepHost) View(read func(session.Reader) error) error { return h.n.view(read) }
 
-func (h sweepHost) Update(do func(session.Tx) error, then func(error)) { h.n.update(forSync, do, then) }
+func (h sweepHost) Update(do func(session.Tx) error, then func(error)) { h.n.update(bulk, do, then) }
 
 func (h sweepHost) Write(cmd session.Command, then func(error)) {
 	h.n.write(cmd, func(a drive.Answer, err error) {

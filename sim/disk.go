@@ -38,6 +38,15 @@ type write struct {
 	fn    func(session.Tx) error
 	done  func(error)
 	cause uint64 // for the trace
+	bulk  bool
+}
+
+// commitTo runs the transaction.
+func (w write) commitTo(m *memstore.Mem) error {
+	if w.bulk {
+		return m.Bulk(w.fn)
+	}
+	return m.Update(w.fn)
 }
 
 // class says what kind of writer a write comes from.
@@ -47,6 +56,7 @@ const (
 	forClient class = iota // refused below the reserve
 	intake                 // the node's own, such as an expiry; refused like that of a client
 	forSync
+	bulk // like forSync, and of any size
 )
 
 // update has fn run in the next commit; done is told when it is durable, or
@@ -56,11 +66,11 @@ func (d *disk) update(c class, fn func(session.Tx) error, done func(error)) {
 	case d.failed:
 		d.n.later(0, func() { done(memstore.ErrFailed) })
 		return
-	case c != forSync && d.reserve:
+	case c < forSync && d.reserve:
 		d.n.later(0, func() { done(refusal.ErrDiskReserve) })
 		return
 	}
-	d.waiting = append(d.waiting, write{fn, done, d.n.w.cause})
+	d.waiting = append(d.waiting, write{fn, done, d.n.w.cause, c == bulk})
 	if c == forClient {
 		d.clients++
 	}
@@ -106,7 +116,7 @@ func (d *disk) commit(group []write) {
 	errs := make([]error, len(group))
 	for i, g := range group {
 		before := d.mem.Commits()
-		errs[i] = d.mem.Update(g.fn)
+		errs[i] = g.commitTo(d.mem)
 		if errors.Is(errs[i], memstore.ErrFailed) {
 			d.failed = true
 		} else if errs[i] != nil && d.mem.Commits() != before {
@@ -132,7 +142,7 @@ func (d *disk) crash() {
 	rng := d.n.w.chance.disk
 	if d.busy && !d.failed {
 		for _, g := range d.waiting[:rng.IntN(len(d.waiting)+1)] {
-			if err := d.mem.Update(g.fn); err != nil {
+			if err := g.commitTo(d.mem); err != nil {
 				break
 			}
 		}

@@ -223,7 +223,7 @@ func (n *node) open() error {
 		n.w.facts["storage_moved"]++
 	}
 	run, err := loop.Start{
-		Identity: n.startingIdentity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Update,
+		Identity: n.startingIdentity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Bulk,
 		Mended: func(key []byte) {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
 			n.w.facts["record_repaired"]++

@@ -229,7 +229,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 	var done drive.Reissued
 	var old []session.Op
 	leaves := r.Kind == loop.Renew || r.Kind == loop.Reissue // the origin, or what was written under it
-	n.update(forSync, func(tx session.Tx) (err error) {
+	n.update(bulk, func(tx session.Tx) (err error) {
 		if r.Kind == loop.Reissue {
 			old = n.ownOps(filledIn{tx, n}, r.At.Space)
 		}

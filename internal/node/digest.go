@@ -192,7 +192,7 @@ func (n *Node) Repair(ctx context.Context, space, id string, other service.Diges
 		return service.Digest{}, fmt.Errorf("digest is not %d hex digits: %w", 2*len(theirs.Sum), session.ErrInvalid)
 	}
 	var changed bool
-	err = n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
+	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
 		changed, err = drive.Reconcile(tx, id, theirs)
 		return err
 	})

@@ -290,7 +290,7 @@ func (n *Node) setOrigin(origin vclock.Origin) {
 
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued, err error) {
-	err = n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
+	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
 		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity())
 		return err
 	})
@@ -430,9 +430,10 @@ func (n *Node) ViewAround(fn func(session.Reader) (damage, err error)) error {
 	return err
 }
 
-// Update runs fn in the next commit; it may run more than once.
+// Update runs fn in the next commit; it may run more than once. It is for the node's own work, such as rebuilding a
+// session, so its size has no limit.
 func (n *Node) Update(ctx context.Context, fn func(session.Tx) error) error {
-	return n.seen(n.store.Update(ctx, store.Sync, fn))
+	return n.seen(n.store.Update(ctx, store.Bulk, fn))
 }
 
 // Ingest takes frames of other nodes, see [loop.Ingest], with what extra writes beside them;

@@ -14,6 +14,11 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 	if b.Size().Entries == 0 {
 		return nil
 	}
+	large := s.large(b.Size())
+	if large {
+		s.lengthy.Add(1)
+		defer s.lengthy.Add(-1)
+	}
 	next := s.commit + 1
 	if err := s.prepare(next, b); err != nil {
 		s.counters.refused.Add(1)
@@ -37,6 +42,9 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 	})
 	s.counters.commits.Store(next)
 	s.counters.groups.Add(1)
+	if large {
+		s.handOver(kv.Size{}) // at once, to free its memory and its room in the journal
+	}
 	return nil
 }
 
@@ -47,12 +55,12 @@ const fewEntries = 256
 // For a large batch both run side by side.
 func (s *Store) write(number uint64, b *kv.Batch) error {
 	if b.Size().Entries <= fewEntries {
-		s.active.put(number, b)
+		s.active.put(number, b.All(), b.Size())
 		return s.journal.Write()
 	}
 	synced := make(chan error, 1)
 	go func() { synced <- s.journal.Write() }()
-	s.active.put(number, b)
+	s.active.put(number, b.All(), b.Size())
 	return <-synced
 }
 
@@ -62,8 +70,13 @@ func (s *Store) prepare(next uint64, b *kv.Batch) error {
 	if err := s.ready(); err != nil {
 		return err
 	}
-	if !s.takes(s.active, b.Size()) {
+	if !s.takes(s.active, b.Size()) { // which is so for every large commit
 		if err := s.turn(b.Size()); err != nil {
+			return err
+		}
+	}
+	if s.large(b.Size()) { // it is handed over as soon as it is written
+		if err := s.flushed(); err != nil {
 			return err
 		}
 	}

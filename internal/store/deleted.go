@@ -37,7 +37,7 @@ func (s *Store) deleteAbsent(ctx context.Context, keys [][]byte) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	err := s.submit(ctx, func(tx session.Tx) error {
+	err := s.submit(ctx, false, func(tx session.Tx) error {
 		for _, key := range keys {
 			value, err := tx.Get(key)
 			if value == nil && err == nil {

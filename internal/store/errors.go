@@ -23,7 +23,7 @@ var (
 	ErrFailed = disk.ErrFailed
 	// ErrGone says that the directory was removed or replaced under the store.
 	ErrGone = errors.New("store: the data directory is gone")
-	// ErrTooBig says that one Update wrote more than one commit can hold.
+	// ErrTooBig says that one Update wrote more than one commit can hold, unless its class is [Bulk].
 	ErrTooBig = errors.New("store: write is too big for one transaction")
 	// ErrClosed says that the store is closed or its Run has ended.
 	ErrClosed = disk.ErrClosed

@@ -12,15 +12,15 @@ import (
 	badger "github.com/dgraph-io/badger/v4"
 
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
+	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
+// The keys of the [journal.Marks].
 var (
-	// commitKey holds the number of the last commit that Badger has.
-	commitKey = []byte("n/commit")
-	// journalKey holds the same number and the salt of the journal. A release that knows no journal
-	// leaves it as it is: if the numbers differ, the journal belongs to another past.
+	commitKey  = []byte("n/commit")
 	journalKey = []byte("n/journal")
+	partialKey = []byte("n/partial")
 )
 
 // Bytes of a memtable, and of a file of the journal, which holds the same commits. Badger takes a memtable in one
@@ -39,7 +39,7 @@ func tableBytes(p Profile) int64 {
 
 // takes tells whether a memtable has room for a batch, and one transaction of Badger for both.
 func (s *Store) takes(m *memtable, size kv.Size) bool {
-	return needs(size) <= m.left && s.fits(m.with(size))
+	return size.Memory() <= m.left && !s.large(m.with(size))
 }
 
 // turn begins a new memtable and the other file of the journal, and has Badger take the full one.
@@ -48,8 +48,14 @@ func (s *Store) turn(size kv.Size) error {
 	if err := s.flushed(); err != nil {
 		return err
 	}
+	s.handOver(size)
+	return nil
+}
+
+// handOver is turn once Badger has the memtable before the full one.
+func (s *Store) handOver(size kv.Size) {
 	full := s.active
-	s.active = newMemtable(max(tableBytes(s.opt.Profile), needs(size)), len(full.latest))
+	s.active = newMemtable(tableBytes(s.opt.Profile), max(min(len(full.latest), s.limits.entries), size.Entries))
 	s.show(func(now *snapshot) *snapshot {
 		tables := []*memtable{s.active}
 		if full.last != 0 {
@@ -58,11 +64,8 @@ func (s *Store) turn(size kv.Size) error {
 		return &snapshot{base: now.base, tables: tables, number: now.number}
 	})
 	if full.last != 0 {
-		s.journal.Turn()
-		s.flushing = full
-		go s.flush(full, s.salt)
+		s.beginFlush(full, s.salt, s.files[s.journal.Turn()])
 	}
-	return nil
 }
 
 // flushed waits until Badger has the last full memtable. It gives a refusal if Badger lacks room.
@@ -83,23 +86,51 @@ func (s *Store) flushed() error {
 	return s.failure()
 }
 
+// beginFlush runs flush in the background. file is the file of the journal that has the commits, or nil.
+func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
+	large, ended := s.large(m.size), make(chan struct{})
+	if large {
+		s.lengthy.Add(1)
+	}
+	job := &flushJob{ended: ended}
+	s.flushing = job
+	go func() {
+		defer close(ended)
+		job.taken = s.flush(m, salt)
+		if !large {
+			return
+		}
+		defer s.lengthy.Add(-1)
+		if job.taken && file != nil {
+			if err := file.shrink(tableBytes(s.opt.Profile)); err != nil {
+				s.log.Warn("journal stays large until the next start", slog.Any("error", err))
+			}
+		}
+	}()
+}
+
+// flushJob is a memtable on its way to Badger. It does not refer to the memtable, whose memory is free once it has ended.
+type flushJob struct {
+	ended chan struct{} // guards what follows
+	taken bool          // Badger has it all
+}
+
 // flush has Badger take a memtable, as soon as there is room. When the store is closed, what has no
 // room stays in the journal.
-func (s *Store) flush(m *memtable, salt uint64) {
-	defer close(m.ended)
+func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
 	err := s.store(m, salt, s.awaitRoom)
 	if errors.Is(err, ErrClosed) {
-		return
+		return false
 	}
 	if err := errors.Join(err, s.failure()); err != nil {
 		_ = s.fail(err)
-		return
+		return false
 	}
-	m.taken = true
 	s.show(func(now *snapshot) *snapshot {
 		rest := slices.DeleteFunc(slices.Clone(now.tables), func(t *memtable) bool { return t == m })
 		return &snapshot{base: &base{txn: s.db.NewTransaction(false)}, tables: rest, number: now.number}
 	})
+	return true
 }
 
 // awaitRoom waits until the value log has room for so many bytes, or returns [ErrClosed].
@@ -121,10 +152,7 @@ func (s *Store) awaitRoom(bytes int) error {
 }
 
 // store writes the content of a memtable to Badger, with the salt that the journal has from then on. It calls
-// makeRoom before each transaction.
-//
-// A large commit takes several transactions, and only the last one has the commit's number. Until then readers see
-// Badger as it was before the first, and after a crash the journal has the whole commit written again.
+// makeRoom before each transaction; a large commit takes several.
 func (s *Store) store(m *memtable, salt uint64, makeRoom func(bytes int) error) error {
 	write := func(writes iter.Seq[kv.Write], size kv.Size, marks ...kv.Write) error {
 		if err := makeRoom(size.Outside); err != nil {
@@ -135,25 +163,14 @@ func (s *Store) store(m *memtable, salt uint64, makeRoom func(bytes int) error) 
 		}
 		return nil
 	}
-	number := binary.BigEndian.AppendUint64(nil, m.last)
 	marks := []kv.Write{
-		{Key: string(commitKey), Value: number}, {Key: string(journalKey), Value: binary.BigEndian.AppendUint64(slices.Clip(number), salt)},
+		{Key: string(commitKey), Value: binary.BigEndian.AppendUint64(nil, m.last)},
+		{Key: string(journalKey), Value: journal.Stamp(m.last, salt)},
 	}
-	if s.fits(m.size) {
-		return write(m.all(), m.size, marks...)
+	if s.large(m.size) {
+		return s.storeParts(m, marks, write)
 	}
-	var part []kv.Write
-	var size kv.Size
-	for w := range m.all() {
-		if !s.fits(size.With(w, s.limits.threshold)) {
-			if err := write(slices.Values(part), size); err != nil {
-				return err
-			}
-			part, size = part[:0], kv.Size{}
-		}
-		part, size = append(part, w), size.With(w, s.limits.threshold)
-	}
-	return write(slices.Values(part), size, marks...)
+	return write(m.all(), m.size, marks...)
 }
 
 // transact writes one transaction of Badger: writes that have so much in them, and the store's own marks.
@@ -193,22 +210,19 @@ func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Wri
 // from the journal. It is false if Badger does not end in time.
 func (s *Store) settle() bool {
 	close(s.closing)
-	timeout := time.After(closeMax)
 	for rest := s.commit > 0; s.flushing != nil || rest; {
 		if s.flushing == nil {
 			s.active.last = s.commit // also if it is empty, for the salt
-			s.flushing, s.active, rest = s.active, newMemtable(0, 0), false
-			go s.flush(s.flushing, closedSalt)
+			s.beginFlush(s.active, journal.ClosedSalt, nil)
+			s.active, rest = newMemtable(0, 0), false
 		}
-		select {
-		case <-s.flushing.ended:
-			if !s.flushing.taken {
-				return true // nor may Badger take what follows
-			}
-			s.flushing = nil
-		case <-timeout:
+		if !s.awaitEnd(s.flushing.ended) {
 			return false
 		}
+		if !s.flushing.taken {
+			return true // nor may Badger take what follows
+		}
+		s.flushing = nil
 	}
 	return true
 }

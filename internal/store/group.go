@@ -52,7 +52,7 @@ func (s *Store) begin() *group {
 		g.snap = s.share(s.flight.snap)
 		g.batch = kv.NewBatch(s.flight.batch, s.limits.threshold)
 	}
-	g.batch.Expect(s.pace.entries)
+	g.batch.Expect(min(s.pace.entries, s.limits.entries))
 	return g
 }
 
@@ -159,27 +159,28 @@ func (s *Store) run(g *group, r *request) {
 		r.done <- err
 		return
 	}
+	if r.bulk {
+		s.lengthy.Add(1)
+		defer s.lengthy.Add(-1)
+	}
 	mark, alone := g.batch.Mark(), g.batch.Size().Entries == 0
 	switch r.err = r.fn(g.batch); {
 	case r.err != nil:
 		g.batch.Rollback(mark)
-	case s.fits(g.batch.Size()):
-	case !alone:
+	case !s.large(g.batch.Size()):
+	case !alone && !r.bulk: // a bulk transaction may take too long to run twice
 		g.batch.Rollback(mark)
 		s.waiting = append([]*request{r}, s.waiting...) // it runs again in the next group
 		g.full = true
 		return
-	default: // a long session that is built again writes most of its records as they were
-		if changed := g.batch.Changed(); needs(changed.Size()) <= maxCommitBytes {
-			g.batch = changed
-		} else {
+	default:
+		if r.err = s.admitLarge(g, r); r.err != nil {
 			g.batch.Rollback(mark)
-			r.err = ErrTooBig
 		}
 	}
 	g.batch.Keep()
 	g.ran = append(g.ran, r)
-	g.full = g.batch.Size().Payload >= s.opt.MaxGroupBytes || !s.fits(g.batch.Size())
+	g.full = g.batch.Size().Payload >= s.opt.MaxGroupBytes || s.large(g.batch.Size())
 }
 
 // begin takes the request unless its caller has given up.
@@ -187,9 +188,6 @@ func (r *request) begin() bool {
 	r.ours = r.ours || r.taken.CompareAndSwap(false, true)
 	return r.ours
 }
-
-// maxCommitBytes bounds the memory of a commit that Badger has to take in several transactions; see [Store.store].
-const maxCommitBytes = 64 << 20
 
 // fits reports whether one transaction of Badger holds so much.
 func (s *Store) fits(size kv.Size) bool {

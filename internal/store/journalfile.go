@@ -23,11 +23,10 @@ func openJournalFile(path string, size int64, read bool) (f *journalFile, conten
 	}
 	f = &journalFile{file: file}
 	cacheByPage(file)
-	if read {
-		content, err = io.ReadAll(file)
-	}
-	if err == nil {
-		f.size, err = file.Seek(0, io.SeekEnd)
+	f.size, err = file.Seek(0, io.SeekEnd)
+	if err == nil && read {
+		content = make([]byte, f.size) // at once: after a large commit, a buffer that grows would take twice the memory
+		_, err = file.ReadAt(content, 0)
 	}
 	if err == nil {
 		err = f.fill(size)

@@ -2,6 +2,8 @@ package store
 
 import (
 	"iter"
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -21,9 +23,6 @@ type memtable struct {
 	latest    map[string]*version
 	keys      kv.Keys
 	unordered []string // of latest, and not yet in keys
-
-	ended chan struct{} // closed by flush; guards what follows
-	taken bool          // Badger has it all
 }
 
 // version is what one commit wrote at a key. It does not change.
@@ -33,16 +32,10 @@ type version struct {
 	before *version
 }
 
-// entryBytes is about what an entry takes in memory beside its key and value, and more than it takes in the journal.
-const entryBytes = 128
-
 // newMemtable makes one with room for so many bytes, which expects about so many keys.
 func newMemtable(room int64, keys int) *memtable {
-	return &memtable{left: room, latest: make(map[string]*version, keys), ended: make(chan struct{})}
+	return &memtable{left: room, latest: make(map[string]*version, keys)}
 }
-
-// needs gives the room that a batch takes.
-func needs(size kv.Size) int64 { return int64(size.Payload) + int64(size.Entries)*entryBytes }
 
 // with gives the size of the table with one more batch.
 func (m *memtable) with(size kv.Size) kv.Size {
@@ -52,11 +45,19 @@ func (m *memtable) with(size kv.Size) kv.Size {
 	}
 }
 
-// put adds a commit, which needs room. It shares the keys and values of the batch.
-func (m *memtable) put(number uint64, b *kv.Batch) {
-	versions := make([]version, 0, b.Size().Entries)
+// putAtOnce is how many writes go into a memtable before readers have their turn.
+const putAtOnce = 4096
+
+// put adds a commit. Only the first one may be larger than the room that is left.
+// It shares the keys and values of the writes.
+func (m *memtable) put(number uint64, writes iter.Seq[kv.Write], size kv.Size) {
+	versions := make([]version, 0, size.Entries)
 	m.mu.Lock()
-	for w := range b.All() {
+	for w := range writes {
+		if len(versions)%putAtOnce == putAtOnce-1 { // readers need not wait for all of a large commit
+			m.mu.Unlock()
+			m.mu.Lock()
+		}
 		before := m.latest[w.Key]
 		if before == nil {
 			m.unordered = append(m.unordered, w.Key)
@@ -65,8 +66,8 @@ func (m *memtable) put(number uint64, b *kv.Batch) {
 		m.latest[w.Key] = &versions[len(versions)-1]
 	}
 	m.mu.Unlock()
-	m.left -= needs(b.Size())
-	m.size = m.with(b.Size())
+	m.left -= size.Memory()
+	m.size = m.with(size)
 	if m.first == 0 {
 		m.first = number
 	}
@@ -97,6 +98,19 @@ func (m *memtable) all() iter.Seq[kv.Write] {
 	return func(yield func(kv.Write) bool) {
 		for key, v := range m.latest {
 			if !yield(kv.Write{Key: key, Value: v.value, Deleted: v.value == nil}) {
+				return
+			}
+		}
+	}
+}
+
+// sorted is all in the order of the keys, which saves Badger compactions.
+func (m *memtable) sorted() iter.Seq[kv.Write] {
+	return func(yield func(kv.Write) bool) {
+		keys := slices.AppendSeq(make([]string, 0, len(m.latest)), maps.Keys(m.latest))
+		slices.Sort(keys)
+		for _, key := range keys {
+			if v := m.latest[key]; !yield(kv.Write{Key: key, Value: v.value, Deleted: v.value == nil}) {
 				return
 			}
 		}

@@ -33,7 +33,7 @@ func TestMemtableScan(t *testing.T) {
 				}
 			}
 			after = append(after, maps.Clone(now))
-			m.put(uint64(len(after)), b)
+			m.put(uint64(len(after)), b.All(), b.Size())
 		}
 		for range rapid.IntRange(1, 12).Draw(rt, "commits") {
 			commit()

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,10 @@ type Options struct {
 	NoHighWater bool
 
 	checkPause func(context.Context) error // for tests; see [badgerdb.Config.Pause]
+	closeMax   time.Duration               // for tests; 0 stands for the constant
 }
+
+func (o Options) closeWait() time.Duration { return cmp.Or(o.closeMax, closeMax) }
 
 // DefaultOptions returns the options for an edge node at dir.
 func DefaultOptions(dir string) Options {

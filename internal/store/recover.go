@@ -1,7 +1,6 @@
 package store
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -15,18 +14,15 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// closedSalt is the salt with which the store is closed when Badger has all commits. No record of the journal has it, so
-// the next start need not read the journal.
-const closedSalt = 0
-
 // openJournal opens the journal and has Badger take the commits that only the journal has. last is
 // the highest number that was written to it: if [Store.commit] is lower, it is damaged.
 func (s *Store) openJournal() (last uint64, err error) {
-	before, ours, err := s.readSalt()
+	marks, err := s.readMarks()
 	if err != nil {
 		return 0, disk.Damaged(filepath.Join(s.opt.Dir, "db"), err)
 	}
-	needed := ours && before != closedSalt
+	s.salt = marks.Salt()
+	needed := s.salt != journal.ClosedSalt
 	size := tableBytes(s.opt.Profile)
 	var contents [2][]byte
 	for i := range s.files {
@@ -38,16 +34,14 @@ func (s *Store) openJournal() (last uint64, err error) {
 	if err := disk.SyncDir(s.opt.Dir); err != nil {
 		return 0, fmt.Errorf("open journal: %w", err)
 	}
-	if err := s.noteForeign(!ours && s.commit > 0); err != nil {
+	found, last, err := marks.Recover(contents)
+	if err != nil {
+		return 0, disk.Damaged(s.opt.Dir, err)
+	}
+	if err := s.noteForeign(marks.Foreign()); err != nil {
 		return 0, fmt.Errorf("note that an earlier version has written: %w", err)
 	}
-	var found []journal.Record
-	last = s.commit
-	if needed {
-		found, last = journal.Read(contents, before, s.commit)
-	}
-	s.salt = rand.Uint64() | 1 // never closedSalt
-	if err := s.replay(found, before); err != nil {
+	if err := s.replay(found); err != nil {
 		return 0, err
 	}
 	s.journal = journal.New([2]journal.File{s.files[0], s.files[1]}, s.salt)
@@ -72,54 +66,43 @@ func (s *Store) noteForeign(found bool) error {
 	return errors.Join(err, s.failure())
 }
 
-// readSalt gives the journal's salt; ours is false if the journal has nothing that follows what
-// Badger has.
-func (s *Store) readSalt() (salt uint64, ours bool, err error) {
-	raw, err := reader{store: s, snap: s.snap}.Get(journalKey)
-	if err != nil || len(raw) != 16 || binary.BigEndian.Uint64(raw) != s.commit {
-		return 0, false, err
+// readMarks reads what Badger keeps about the journal.
+func (s *Store) readMarks() (m journal.Marks, err error) {
+	r := reader{store: s, snap: s.snap}
+	m.Commit = s.commit
+	if m.Journal, err = r.Get(journalKey); err == nil {
+		m.Partial, err = r.Get(partialKey)
 	}
-	return binary.BigEndian.Uint64(raw[8:]), true, nil
+	return m, err
 }
 
-// replay has Badger take commits, and with the last of them the new salt. What is in the journal
+// replay has Badger take commits, and with the last of them a new salt. What is in the journal
 // counts until then.
-func (s *Store) replay(found []journal.Record, before uint64) error {
+func (s *Store) replay(found []journal.Record) error {
 	if len(found) > 0 {
 		s.log.Info("store reads its journal", slog.Int("commits", len(found)))
 	}
 	m := newMemtable(tableBytes(s.opt.Profile), 0)
 	m.last = s.commit
 	for _, r := range found {
-		b, err := s.batchOf(r)
-		if err != nil {
-			return disk.Damaged(s.opt.Dir, err)
+		var size kv.Size
+		for w := range r.Writes() {
+			size = size.With(w, s.limits.threshold)
 		}
-		if !s.takes(m, b.Size()) {
-			if err := s.take(m, before); err != nil {
+		if !s.takes(m, size) {
+			if err := s.take(m, s.salt); err != nil {
 				return err
 			}
-			m = newMemtable(max(tableBytes(s.opt.Profile), needs(b.Size())), 0)
+			m = newMemtable(tableBytes(s.opt.Profile), size.Entries)
 		}
-		m.put(r.Number, b)
+		m.put(r.Number, r.Writes(), size)
 	}
-	return s.take(m, s.salt)
-}
-
-func (s *Store) batchOf(r journal.Record) (*kv.Batch, error) {
-	b := kv.NewBatch(nil, s.limits.threshold)
-	for w := range r.Writes() {
-		var err error
-		if w.Deleted {
-			err = b.Delete([]byte(w.Key))
-		} else {
-			err = b.Put([]byte(w.Key), w.Value)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("commit %d of the journal: %w", r.Number, err)
-		}
+	salt := journal.NewSalt(rand.Uint64())
+	if err := s.take(m, salt); err != nil {
+		return err
 	}
-	return b, nil
+	s.salt = salt
+	return nil
 }
 
 // take is [Store.flush] while the store is opened.

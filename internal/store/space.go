@@ -122,13 +122,13 @@ func (g *gauge) erasing(fn func(session.Tx) error) func(session.Tx) error {
 			return err
 		}
 		batch := tx.(*kv.Batch)
-		before := needs(batch.Size())
+		before := batch.Size().Memory()
 		if err := fn(tx); err != nil {
 			return err
 		}
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		g.erased += uint64(max(needs(batch.Size())-before, 0))
+		g.erased += uint64(max(batch.Size().Memory()-before, 0))
 		return nil
 	}
 }

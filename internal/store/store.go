@@ -33,6 +33,10 @@ const (
 	// Erase is an erasure, which makes room. Below half the reserve erasures go on, however
 	// little is free, until together they have written a quarter of the reserve.
 	Erase
+	// Bulk is [Sync] without a limit on the size of the transaction, which memory and disk alone
+	// bound. It is for work that must be atomic, such as rebuilding a session or healing a fork. It is
+	// refused if it would leave less than half the reserve. Other writes wait while it runs.
+	Bulk
 )
 
 // Store is a durable key-value store. All methods may be called concurrently.
@@ -70,9 +74,11 @@ type Store struct {
 	journal  *journal.Journal      // owned by the commit under way, as what follows
 	commit   uint64                // number of the last commit
 	active   *memtable             // takes the next commit
-	flushing *memtable             // is on its way to Badger, or nil
+	flushing *flushJob             // of the memtable before it, or nil
 	stuck    atomic.Pointer[error] // why it has to wait
 	closing  chan struct{}         // closed by settle
+
+	lengthy atomic.Int32 // bulk transactions and large commits under way; see awaitEnd
 
 	filling *badger.StreamWriter // of a [Filler] that has not ended, or nil
 

@@ -59,6 +59,10 @@ func (r *running) Update(fn func(tx session.Tx) error) error {
 	return r.Store.Update(context.Background(), store.Intake, fn)
 }
 
+func (r *running) Bulk(fn func(tx session.Tx) error) error {
+	return r.Store.Update(context.Background(), store.Bulk, fn)
+}
+
 func (r *running) Reopen(t testing.TB) {
 	t.Helper()
 	r.end(t)

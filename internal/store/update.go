@@ -12,6 +12,7 @@ import (
 // request is one Update on its way through the committer.
 type request struct {
 	fn    func(tx session.Tx) error
+	bulk  bool        // its size has no limit
 	taken atomic.Bool // by the committer, or by the caller who gave up
 	ours  bool        // taken by the committer; owned by it
 	err   error       // what fn returned
@@ -38,18 +39,22 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 		s.counters.refused.Add(1)
 		return err
 	}
-	if class == Erase {
+	switch class {
+	case Erase:
 		fn = s.space.erasing(fn)
+	case Bulk:
+		fn = s.space.withinAddresses(fn)
+	case Intake, Sync:
 	}
-	return s.submit(ctx, fn)
+	return s.submit(ctx, class == Bulk, fn)
 }
 
 // submit is Update without regard to the disk's reserve.
-func (s *Store) submit(ctx context.Context, fn func(tx session.Tx) error) error {
+func (s *Store) submit(ctx context.Context, bulk bool, fn func(tx session.Tx) error) error {
 	if ctx.Err() != nil { // else the committer could take the request before the select below sees that
 		return context.Cause(ctx)
 	}
-	r := &request{fn: fn, done: make(chan error, 1)}
+	r := &request{fn: fn, bulk: bulk, done: make(chan error, 1)}
 	if err := s.enqueue(ctx, r); err != nil {
 		return err
 	}
@@ -118,9 +123,7 @@ func (s *Store) Run(ctx context.Context) error {
 	defer close(s.ended)
 	go s.work(ctx)
 	<-ctx.Done()
-	select {
-	case <-s.stopped:
-	case <-time.After(closeMax):
+	if !s.awaitEnd(s.stopped) {
 		s.log.Warn("a commit does not end; the next start reads the logs")
 	}
 	return nil

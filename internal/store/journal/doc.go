@@ -11,10 +11,13 @@
 //
 //	4 bytes  CRC-32C of the salt and the next 16 bytes
 //	4 bytes  CRC-32C of the writes
-//	4 bytes  length of the writes
+//	4 bytes  length of the writes, or all ones if that is 4 GiB - 1 or more
 //	8 bytes  number of the commit
+//	8 bytes  length of the writes, only if it did not fit above
 //	writes   for each: length of the key << 1 | deleted, key, and unless it is deleted length of the
 //	         value, value; the lengths as unsigned varints
+//
+// A long record is written in pieces, each of them synced, and its head last.
 //
 // The salt is secret and new each time the store is opened. So what a user wrote cannot pass for a
 // record, nor can a record of an earlier opening.

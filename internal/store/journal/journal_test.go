@@ -76,6 +76,10 @@ func newMachine(seed uint64) *machine {
 func (m *machine) open() {
 	m.salt, m.full = m.random.Uint64(), m.stored
 	m.journal = journal.New([2]journal.File{m.files[0], m.files[1]}, m.salt)
+	if m.random.IntN(2) == 0 { // some records are written in pieces, and some have the long head
+		m.journal.Piece = 1 + m.random.IntN(600)
+		m.journal.LongFrom(m.random.Int64N(1500))
+	}
 }
 
 func (m *machine) draw() []kv.Write {

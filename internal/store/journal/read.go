@@ -67,7 +67,11 @@ func decode(b []byte, salt uint64) (r Record, size int) {
 	if len(b) < headBytes || sumHead(salt, b) != binary.LittleEndian.Uint32(b) {
 		return r, 0
 	}
-	body, length := b[headBytes:], uint64(binary.LittleEndian.Uint32(b[8:]))
+	head, length := headBytes, uint64(binary.LittleEndian.Uint32(b[8:]))
+	if length == longLength && len(b) >= longHeadBytes {
+		head, length = longHeadBytes, binary.LittleEndian.Uint64(b[headBytes:])
+	}
+	body := b[head:]
 	if length > uint64(len(body)) {
 		return r, 0
 	}
@@ -75,11 +79,11 @@ func decode(b []byte, salt uint64) (r Record, size int) {
 	if crc32.Checksum(body, castagnoli) != binary.LittleEndian.Uint32(b[4:]) {
 		return r, 0
 	}
-	size = (headBytes + len(body) + alignment - 1) &^ (alignment - 1)
+	size = int(aligned(int64(head + len(body))))
 	return Record{Number: binary.LittleEndian.Uint64(b[12:]), body: body}, size
 }
 
-// Writes gives what the commit wrote, in the order of the keys. It shares the memory of the file's
+// Writes gives what the commit wrote, one write for each key. It shares the memory of the file's
 // content.
 func (r Record) Writes() iter.Seq[kv.Write] {
 	return func(yield func(kv.Write) bool) {

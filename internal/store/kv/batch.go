@@ -32,11 +32,16 @@ type Batch struct {
 	inline  int
 	pending []Write        // in the order in which the keys were first written
 	index   map[string]int // of pending
-	undo    []undo
+	marked  int            // so many writes were pending at the last mark
+	undo    []undo         // of later changes to these writes
 	size    Size
 	writes  uint64 // counts up with every change
-	keys    Keys   // of the first pending writes, in order
 	buffer  []byte
+
+	ordered int   // so many pending writes were put in order
+	keys    Keys  // of those of them that are no deletions
+	hidden  spans // what scans have found out about the base
+	shared  bool  // several goroutines may read, so scans must not change the batch
 }
 
 // Size is what a batch amounts to in the store.
@@ -50,7 +55,6 @@ type Size struct {
 type undo struct {
 	at     int // in pending
 	before Write
-	fresh  bool // the key was not pending before
 }
 
 // pointerBytes is what a value that lies elsewhere costs in the tree.
@@ -113,77 +117,35 @@ func (b *Batch) Delete(key []byte) error {
 	return nil
 }
 
-// Scan is described at [session.Reader].
-func (b *Batch) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
-	return func(yield func(session.Entry, error) bool) {
-		before := b.writes
-		guarded := func(e session.Entry, err error) bool {
-			if err == nil && b.writes != before {
-				err = ErrScanDisturbed
-			}
-			return yield(e, err) && err == nil
-		}
-		b.merge(prefix, from, reverse, guarded)
-	}
-}
-
-// merge walks the base and the pending keys side by side; pending ones win.
-func (b *Batch) merge(prefix, from []byte, reverse bool, yield func(session.Entry, error) bool) {
-	b.Order()
-	keys := slices.Collect(b.keys.Scan(string(prefix), string(from), from != nil, reverse))
-	over := NewOverlay(func() (w Write, ok bool) {
-		if len(keys) == 0 {
-			return w, false
-		}
-		w, keys = b.pending[b.index[keys[0]]], keys[1:]
-		return w, true
-	}, reverse, yield)
-	for e, err := range b.base.Scan(prefix, from, reverse) {
-		if err != nil {
-			yield(session.Entry{}, err)
-			return
-		}
-		covered, more := over.Before(e.Key)
-		if !more || !covered && !yield(e, nil) {
-			return
-		}
-	}
-	over.Rest()
-}
-
-// Order puts the keys in order, which a scan would do otherwise. Until the next write, any number of goroutines may
-// read the batch then.
-func (b *Batch) Order() {
-	for _, w := range b.pending[b.keys.Len():] {
-		b.keys.Insert(w.Key)
-	}
-}
+// Mark names a state of a [Batch].
+type Mark struct{ pending, undo int }
 
 // Mark names the present state for [Batch.Rollback].
-func (b *Batch) Mark() int { return len(b.undo) }
+func (b *Batch) Mark() Mark {
+	b.marked = len(b.pending)
+	return Mark{len(b.pending), len(b.undo)}
+}
 
 // Rollback takes back every write since mark.
-func (b *Batch) Rollback(mark int) {
-	for _, u := range slices.Backward(b.undo[mark:]) {
-		w := b.pending[u.at]
-		b.count(w, -1)
-		if u.fresh { // then it is the last one
-			delete(b.index, w.Key)
-			b.keys.Remove(w.Key)
-			b.pending = slices.Delete(b.pending, u.at, u.at+1)
-			continue
-		}
-		b.pending[u.at] = u.before
-		b.count(u.before, 1)
+func (b *Batch) Rollback(mark Mark) {
+	for _, u := range slices.Backward(b.undo[mark.undo:]) {
+		b.replace(u.at, u.before)
 	}
-	b.undo = b.undo[:mark]
+	for _, w := range b.pending[mark.pending:] {
+		b.count(w, -1)
+		delete(b.index, w.Key)
+		b.keys.Remove(w.Key)
+	}
+	clear(b.pending[mark.pending:])
+	b.pending, b.undo = b.pending[:mark.pending], b.undo[:mark.undo]
+	b.marked, b.ordered, b.hidden = mark.pending, min(b.ordered, mark.pending), nil
 	b.writes++
 }
 
 // Keep gives up all marks, and the old values that a rollback would need.
 func (b *Batch) Keep() {
 	clear(b.undo)
-	b.undo = b.undo[:0]
+	b.undo, b.marked = b.undo[:0], 0
 }
 
 // Size gives what is pending.
@@ -194,12 +156,10 @@ func (b *Batch) Size() Size { return b.size }
 func (b *Batch) Changed() *Batch {
 	changed := NewBatch(b.base, b.inline)
 	for _, w := range b.pending {
-		key := []byte(w.Key)
-		if was, err := b.base.Get(key); err != nil || (was == nil) != w.Deleted || !bytes.Equal(was, w.Value) {
-			changed.set(key, w)
+		if was, err := b.base.Get([]byte(w.Key)); err != nil || (was == nil) != w.Deleted || !bytes.Equal(was, w.Value) {
+			changed.add(w)
 		}
 	}
-	changed.Keep()
 	return changed
 }
 
@@ -215,19 +175,41 @@ func (b *Batch) All() iter.Seq[Write] { return slices.Values(b.pending) }
 
 // set makes w, which has no key yet, the pending write at key.
 func (b *Batch) set(key []byte, w Write) {
-	at, had := b.index[string(key)]
-	if had {
-		b.count(b.pending[at], -1)
-	} else {
-		at = len(b.pending)
-		b.pending = append(b.pending, Write{Key: string(key)})
-		b.index[b.pending[at].Key] = at
-	}
-	b.undo = append(b.undo, undo{at: at, before: b.pending[at], fresh: !had})
-	w.Key = b.pending[at].Key
-	b.pending[at] = w
-	b.count(w, 1)
 	b.writes++
+	b.shared = false
+	at, had := b.index[string(key)]
+	if !had {
+		w.Key = string(key)
+		b.add(w)
+		return
+	}
+	if at < b.marked {
+		b.undo = append(b.undo, undo{at: at, before: b.pending[at]})
+	}
+	w.Key = b.pending[at].Key
+	b.replace(at, w)
+}
+
+// add makes w pending. Its key is not pending yet.
+func (b *Batch) add(w Write) {
+	b.index[w.Key] = len(b.pending)
+	b.pending = append(b.pending, w)
+	b.count(w, 1)
+}
+
+// replace puts w in the place of the pending write with the same key.
+func (b *Batch) replace(at int, w Write) {
+	before := b.pending[at]
+	b.pending[at] = w
+	b.count(before, -1)
+	b.count(w, 1)
+	switch {
+	case at >= b.ordered || w.Deleted == before.Deleted:
+	case w.Deleted:
+		b.keys.Remove(w.Key)
+	default:
+		b.keys.Insert(w.Key)
+	}
 }
 
 // count adds an entry to the size, or takes it off with sign -1.

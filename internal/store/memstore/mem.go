@@ -16,6 +16,8 @@ import (
 var (
 	// ErrFull says that the simulated disk is full; nothing was written.
 	ErrFull = errors.New("memstore: disk is full")
+	// ErrTooBig says that a transaction of [Mem.Update] is over [kv.MaxCommitBytes]; nothing was written.
+	ErrTooBig = fmt.Errorf("memstore: write is too big for one transaction: %w", session.ErrTooBig)
 	// ErrFailed says that an fsync failed: the outcome is unknown, and the
 	// store takes no more writes until it is opened again by a crash.
 	ErrFailed = errors.New("memstore: fsync failed, no more writes are taken")
@@ -108,13 +110,23 @@ func (m *Mem) ManualSync() { m.manual = true }
 
 // Update runs fn in a transaction. An error of fn is returned and leaves
 // nothing behind. Without ManualSync, nil means that the writes are durable.
-func (m *Mem) Update(fn func(tx session.Tx) error) error {
+func (m *Mem) Update(fn func(tx session.Tx) error) error { return m.update(fn, false) }
+
+// Bulk is [Mem.Update] without a limit on the size of the transaction.
+func (m *Mem) Bulk(fn func(tx session.Tx) error) error { return m.update(fn, true) }
+
+func (m *Mem) update(fn func(tx session.Tx) error, bulk bool) error {
 	if m.failed {
 		return ErrFailed
 	}
 	b := kv.NewBatch(reader{m}, 1<<30)
 	if err := fn(b); err != nil {
 		return err
+	}
+	if !bulk && b.Size().Memory() > kv.MaxCommitBytes {
+		if b = b.Changed(); b.Size().Memory() > kv.MaxCommitBytes {
+			return ErrTooBig
+		}
 	}
 	if b.Size().Entries == 0 {
 		return nil

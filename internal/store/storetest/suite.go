@@ -18,6 +18,8 @@ import (
 type Store interface {
 	// Update runs fn in a transaction; nil means that its writes are durable.
 	Update(fn func(tx session.Tx) error) error
+	// Bulk is Update without a limit on the size of the transaction.
+	Bulk(fn func(tx session.Tx) error) error
 	View(fn func(r session.Reader) error) error
 	// Reopen ends the store cleanly and opens it again.
 	Reopen(t testing.TB)
@@ -59,6 +61,7 @@ var cases = []struct {
 	{"aliasing", "slices given to the store belong to the caller, and behind those taken from it is no room", aliasing},
 	{"empty value", "an empty value is a value, not absence", emptyValue},
 	{"large values", "a value of 256 KiB comes back as it was", largeValues},
+	{"bulk", "only a bulk transaction may be over the limit, and it is committed whole or not at all", bulk},
 	{"empty key", "a key without bytes is refused", emptyKey},
 	{"snapshot", "a view does not change while others write", snapshot},
 	{"reopen", "what Update confirmed is there after the store was opened again", reopen},
