@@ -188,12 +188,16 @@ func (b *bus) askOp(n *node, subject string, ask protocol.OpAsk, then func(answe
 	if subject == protocol.CoreOpAskSubject {
 		whom = b.w.cores
 	}
-	b.request(n, subject, ask, "op", whom, (*node).answerOp, then)
+	b.request(n, subject, ask, "op", without(whom, n), (*node).answerOp, then)
 }
 
 // askTime has a node ask the core nodes what time it is; then gets each answer.
 func (b *bus) askTime(n *node, ask protocol.ClockAsk, then func(answer []byte)) {
-	b.request(n, protocol.ClockSubject(n.name), ask, "time", b.w.cores, (*node).answerTime, then)
+	b.request(n, protocol.ClockSubject(n.name), ask, "time", without(b.w.cores, n), (*node).answerTime, then)
+}
+
+func without(list []*node, n *node) []*node {
+	return slices.DeleteFunc(slices.Clone(list), func(o *node) bool { return o == n })
 }
 
 // request has a node ask others something; then gets each answer.
@@ -215,8 +219,8 @@ func (b *bus) request(n *node, subject string, ask protocol.Message, what string
 			return
 		}
 		data = m.Data
-		for _, other := range slices.Clone(whom) {
-			if other == n || !other.link.up {
+		for _, other := range whom {
+			if !other.link.up {
 				continue
 			}
 			ask := func(data []byte) {

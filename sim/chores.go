@@ -243,16 +243,4 @@ func (h writeHost) Written(a *drive.Answer) {
 func (h writeHost) Stored()    {}
 func (h writeHost) Goes() bool { return h.up }
 
-func (h writeHost) AwaitCore(space string, d vclock.Dot, then func(fallback string)) {
-	h.awaitCore(space, d, func(core bool) {
-		if core {
-			then("")
-		} else {
-			then("core_timeout")
-		}
-	})
-}
-
-func (h writeHost) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold, string)) {
-	then(nil, "no_core")
-}
+func (h writeHost) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) { then(nil) }

@@ -20,9 +20,6 @@ import (
 
 const clusterName = "sim"
 
-// coreTimeout is how long a write at level core waits for the quorum.
-const coreTimeout = 5 * time.Second
-
 // node is a simulated process with its machine, disk and clocks. What belongs
 // to the process is made anew by start.
 type node struct {
@@ -59,7 +56,7 @@ type node struct {
 	half    uplink
 	core    *coreHalf // nil at an edge
 	acks    drive.Acks
-	waiters []*waiter // writes that wait for the core's quorum
+	waiting waiting
 	let     map[protocol.Feed]vclock.Seq
 	mover   drive.Mover
 	repairs loop.Repairs
@@ -81,13 +78,6 @@ type node struct {
 
 	wroteAhead map[topic]vclock.Vector // see checkOwnShown
 	waitsSince map[string]uint64       // see noteWaits
-}
-
-// waiter is a write at level core whose answer waits for the quorum.
-type waiter struct {
-	space string
-	dot   vclock.Dot
-	done  func(core bool)
 }
 
 func newNode(w *world, p NodePlan, lane string) *node {
@@ -147,7 +137,8 @@ func (n *node) start() {
 		n.sweep.Wide = n.w.plan.Wide
 	}
 	n.idle = drive.Idle{}
-	n.waiters, n.let, n.heard = nil, map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
+	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}
+	n.let, n.heard = map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
 	n.disk.fill(n.disk.full)
 	n.w.say(Event{Kind: EvStart, Node: n.lane})
 	if err := n.time.start(n); err != nil {
@@ -404,40 +395,6 @@ func (n *node) note(heads ...protocol.FeedHead) {
 		}
 	}
 	n.tellFollowers(heads)
-}
-
-// acked notes what the quorum has and answers those who waited for it.
-func (n *node) acked(a protocol.FeedSeq) {
-	if !n.acks.Note(a.Feed, a.Seq) {
-		return
-	}
-	var met []*waiter
-	n.waiters = slices.DeleteFunc(n.waiters, func(w *waiter) bool {
-		if !n.acks.Holds(n.name, w.space, w.dot) {
-			return false
-		}
-		met = append(met, w)
-		return true
-	})
-	for _, w := range met {
-		w.done(true)
-	}
-}
-
-// awaitCore calls done when the quorum has the op, or when it has taken too long.
-func (n *node) awaitCore(space string, dot vclock.Dot, done func(core bool)) {
-	if n.acks.Holds(n.name, space, dot) {
-		done(true)
-		return
-	}
-	w := &waiter{space, dot, done}
-	n.waiters = append(n.waiters, w)
-	n.later(coreTimeout, func() {
-		if i := slices.Index(n.waiters, w); i >= 0 {
-			n.waiters = slices.Delete(n.waiters, i, i+1)
-			done(false)
-		}
-	})
 }
 
 // carries reports whether the node carries a space, perhaps for a guest.

@@ -165,6 +165,7 @@ func (h *uplink) Noticed(f protocol.Fact) {
 	n.w.fact(n, f)
 	if _, ok := f.(protocol.AttachGranted); ok {
 		h.granted = true
+		n.attached()
 	}
 	if r, ok := f.(protocol.Regressed); ok && r.Origin == n.origin {
 		h.behind = &protocol.FeedSeq{Feed: r.Feed, Seq: r.Ours}

@@ -2,12 +2,9 @@ package node
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -30,36 +27,22 @@ func (n *Node) Tool(ctx context.Context, space, id string, do session.ClaimTool)
 	return t, err
 }
 
-// askClaim asks the core nodes; nil, with the reason, if none answers in time.
-func (n *Node) askClaim(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold, why string) {
+// askClaim asks the core nodes. It returns nil if none answers in time.
+func (n *Node) askClaim(ctx context.Context, ask protocol.ClaimAsk) *protocol.ClaimTold {
 	ask.Node, ask.At = n.cfg.Name, n.clock.Now().Wall
-	why = n.breaker.Do(ctx, func(ctx context.Context, request Requester) (err error) {
-		told, err = n.requestClaim(ctx, request, ask)
-		return err
-	})
-	return told, why
-}
-
-func (n *Node) requestClaim(ctx context.Context, request Requester, ask protocol.ClaimAsk) (
-	*protocol.ClaimTold, error,
-) {
-	data, err := protocol.AppendMessage(nil, ask)
-	if err != nil {
-		return nil, fmt.Errorf("ask for a claim: %w", err)
-	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.CoreTimeout)
 	defer cancel()
-	answer, err := request(ctx, protocol.ClaimSubject(n.cfg.Name), data)
+	answer, err := n.askCore(ctx, protocol.ClaimSubject(n.cfg.Name), ask)
 	if err != nil {
 		n.cfg.Log.Debug("claim not decided by the core", slog.Any("error", err))
-		return nil, err
+		return nil
 	}
 	m, err := protocol.DecodeMessage(answer)
 	told, ok := m.(protocol.ClaimTold)
 	if err != nil || !ok {
 		n.MessageDropped()
 		n.cfg.Log.Warn("answer to a claim dropped", slog.Any("error", err))
-		return nil, errors.Join(refusal.ErrUnavailable, err)
+		return nil
 	}
-	return &told, nil
+	return &told
 }

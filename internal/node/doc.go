@@ -7,7 +7,7 @@
 // their link, core nodes their bus.
 //
 // Each other job has a package below this one, which does not import it and gets only what it needs of the node (see
-// parts.go): filekeeper and largevalue for files, admission and breaker for the guards, clock, rollouts, notify, recent
+// parts.go): filekeeper and largevalue for files, admission for load and free disk, clock, rollouts, notify, recent
 // and degraded. Tokens are in internal/auth/authn.
 //
 // One goroutine owns each thing that changes: the committer the store and the replica, [Sync.Run] the loop's Uplink,

@@ -2,20 +2,17 @@ package node
 
 import (
 	"context"
-	"errors"
+	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-// probeWait is how long the core may take to answer the probe of the breaker.
-const probeWait = 2 * time.Second
 
 // level is how firmly a write is acknowledged: as it asks, else by the policy.
 func (n *Node) level(cmd *session.Command, asked service.Durability) service.Durability {
@@ -56,56 +53,61 @@ func rolesOf(cmd *session.Command) []string {
 	return nil
 }
 
-// firmly waits until the core's quorum holds d, if it can be had in time.
-func (n *Node) firmly(ctx context.Context, space string, d vclock.Dot) (fallback string) {
-	if n.atCore(space, d) {
-		n.breaker.Firm()
-		return ""
-	}
-	return n.breaker.Do(ctx, func(ctx context.Context, _ Requester) error {
-		if n.awaitCore(ctx, space, d) {
-			return nil
-		}
-		return refusal.ErrUnavailable
-	})
-}
-
 // CoreAnswers notes that the core did something for this node: it attached the node, or took ops.
-func (n *Node) CoreAnswers() { n.breaker.Note(true) }
+func (n *Node) CoreAnswers() { n.breaker.Heard() }
 
-// probeCore looks whether the core answers while there are no ops for it to take: when it takes some, Acked
-// says so.
-func (n *Node) probeCore(ctx context.Context) error {
-	behind, err := n.behindCore()
-	if err != nil {
-		return err
-	}
-	request := n.requester()
-	if behind || request == nil {
-		return refusal.ErrUnavailable
-	}
-	ask, err := protocol.AppendMessage(nil, protocol.ClockAsk{Node: n.cfg.Name})
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, probeWait)
-	defer cancel()
-	_, err = request(ctx, protocol.ClockSubject(n.cfg.Name), ask)
-	return err
+// breakerHost implements [loop.BreakerHost].
+type breakerHost struct {
+	sync.Mutex
+	*Node
+	ctx context.Context // of probeCore, which alone causes pings
 }
 
-// behindCore reports whether the node has ops that the core's quorum is not
-// known to hold.
-func (n *Node) behindCore() (bool, error) {
-	behind, origin := false, n.Origin()
-	err := n.View(func(r session.Reader) error {
-		spaces, err := replica.Spaces(r)
-		for _, space := range spaces {
-			head, headErr := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
-			err = errors.Join(err, headErr)
-			behind = behind || head.Seq > 0 && !n.atCore(space, vclock.Dot{Origin: origin, Seq: head.Seq})
+func (h *breakerHost) HasCore() bool { return h.requester() != nil }
+
+func (h *breakerHost) Holds(space string, d vclock.Dot) bool { return h.atCore(space, d) }
+
+func (h *breakerHost) Ping(then func(answered bool)) {
+	ctx, cancel := context.WithTimeout(h.ctx, loop.ProbeTimeout)
+	defer cancel()
+	_, err := h.askCore(ctx, protocol.ClockSubject(h.cfg.Name), protocol.ClockAsk{Node: h.cfg.Name})
+	then(err == nil)
+}
+
+func (h *breakerHost) Tripped(open bool) {
+	h.modes.Note(loop.CoreUnreachable, open,
+		"the core did not take writes in time; those at level core are answered as local until it does again")
+}
+
+// askCore sends a request to the core nodes and returns the first answer.
+func (n *Node) askCore(ctx context.Context, subject string, ask protocol.Message) ([]byte, error) {
+	request := n.requester()
+	if request == nil {
+		return nil, refusal.ErrUnavailable
+	}
+	data, err := protocol.AppendMessage(nil, ask)
+	if err != nil {
+		return nil, err
+	}
+	return request(ctx, subject, data)
+}
+
+// probeCore has the breaker try the core again and again, until ctx ends.
+func (n *Node) probeCore(ctx context.Context) error {
+	n.breakerHost.ctx = ctx
+	tick := time.NewTicker(loop.ProbeEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+			n.breaker.Probe(func() {}) // the host answers before Probe returns
 		}
-		return err
-	})
-	return behind, err
+	}
+}
+
+func (n *Node) breakerStatus() *service.GuardStatus {
+	state, firm, fellBack := n.breaker.Status()
+	return &service.GuardStatus{Breaker: state, Firm: firm, FellBack: fellBack}
 }

@@ -8,9 +8,26 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
-	"github.com/causeway-sync/causeway/internal/node/breaker"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/vclock"
 )
+
+// ackHost is a write whose wait for the core ends at once, as held says.
+type ackHost struct {
+	writeHost
+	held func() bool
+}
+
+func (h ackHost) AwaitAck(_ string, _ vclock.Dot, then func(bool)) { then(h.held()) }
+
+// awaitWith has a write at level core wait for an op that the core is not known to hold, and returns the fallback.
+func awaitWith(ctx context.Context, n *Node, held func() bool) (fallback string) {
+	host := ackHost{n.writing(ctx, store.Erase, "default", ""), held}
+	loop.AwaitCore(host, "default", vclock.Dot{Origin: n.Origin(), Seq: 100}, func(why string) { fallback = why })
+	return fallback
+}
 
 // Who needs a core that does not answer waits for it three times; then nobody
 // does, not even while it is tried again, until the probe has found it.
@@ -18,11 +35,9 @@ func TestBreakerOfTheCore(t *testing.T) {
 	t.Parallel()
 	n := openForIntake(t, admission.DefaultLimitsConfig())
 	asked := 0
-	ask := func(fail error) string {
-		return n.breaker.Do(t.Context(), func(context.Context, Requester) error { asked++; return fail })
-	}
-	if got := ask(nil); got != breaker.NoCore || asked != 0 {
-		t.Errorf("without a core: %q after %d questions, want %q and none", got, asked, breaker.NoCore)
+	ask := func(fail error) string { return awaitWith(t.Context(), n, func() bool { asked++; return fail == nil }) }
+	if got := ask(nil); got != loop.NoCore || asked != 0 {
+		t.Errorf("without a core: %q after %d questions, want %q and none", got, asked, loop.NoCore)
 	}
 	var answers atomic.Bool
 	probed := make(chan struct{}, 100) // closed by nobody
@@ -35,37 +50,37 @@ func TestBreakerOfTheCore(t *testing.T) {
 	})
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
-	for range 2 * breaker.Trips { // that says nothing of the core
-		n.breaker.Do(gone, func(ctx context.Context, _ Requester) error { return ctx.Err() })
+	for range 2 * loop.BreakerTrips { // that says nothing of the core
+		awaitWith(gone, n, func() bool { return false })
 	}
-	for i := range 2 * breaker.Trips {
-		want := breaker.Timeout
-		if i >= breaker.Trips {
-			want = breaker.Unreachable
+	for i := range 2 * loop.BreakerTrips {
+		want := loop.CoreTimeout
+		if i >= loop.BreakerTrips {
+			want = loop.CoreUnreachable
 		}
 		if got := ask(errors.New("too late")); got != want {
 			t.Errorf("question %d: %q, want %q", i, got, want)
 		}
 	}
-	if d := n.modes.All(); asked != breaker.Trips || len(d) != 1 || d[0].Name != breaker.Unreachable {
-		t.Errorf("asked %d times, degraded %+v, want %d and %s", asked, d, breaker.Trips, breaker.Unreachable)
+	if d := n.modes.All(); asked != loop.BreakerTrips || len(d) != 1 || d[0].Name != loop.CoreUnreachable {
+		t.Errorf("asked %d times, degraded %+v, want %d and %s", asked, d, loop.BreakerTrips, loop.CoreUnreachable)
 	}
 
 	ctx, stop := context.WithCancel(t.Context())
 	watched := make(chan error, 1)
-	go func() { watched <- n.breaker.Run(ctx, n.probeCore) }()
+	go func() { watched <- n.probeCore(ctx) }()
 	<-probed
-	if got := ask(nil); got != breaker.Unreachable || asked != breaker.Trips {
-		t.Errorf("while the core is tried: %q, asked %d times, want %q and nobody asking", got, asked, breaker.Unreachable)
+	if got := ask(nil); got != loop.CoreUnreachable || asked != loop.BreakerTrips {
+		t.Errorf("while the core is tried: %q, asked %d times, want %q and nobody asking", got, asked, loop.CoreUnreachable)
 	}
 	answers.Store(true)
-	for n.breaker.Status().Breaker != "closed" {
+	for n.breakerStatus().Breaker != "closed" {
 		<-time.After(time.Millisecond) // until the next probe
 	}
 	if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
 		t.Errorf("when it is back: %q, degraded %+v", got, n.modes.All())
 	}
-	if s := n.breaker.Status(); s.Breaker != "closed" || s.Firm != 1 || s.FellBack != 1+4*breaker.Trips+1 {
+	if s := n.breakerStatus(); s.Breaker != "closed" || s.Firm != 1 || s.FellBack != 1+4*loop.BreakerTrips+1 {
 		t.Errorf("status %+v", s)
 	}
 	stop()
@@ -80,19 +95,17 @@ func TestCoreIsHeardOfAgain(t *testing.T) {
 	t.Parallel()
 	n := openForIntake(t, admission.DefaultLimitsConfig())
 	n.AskThrough(func(context.Context, string, []byte) ([]byte, error) { return nil, errors.New("silent") })
-	ask := func(fail error) string {
-		return n.breaker.Do(t.Context(), func(context.Context, Requester) error { return fail })
-	}
+	ask := func(fail error) string { return awaitWith(t.Context(), n, func() bool { return fail == nil }) }
 	feed := protocol.Feed{Space: "default", Origin: n.Origin()}
 	for name, heard := range map[string]func(){
 		"attached": n.CoreAnswers,
 		"acked":    func() { n.Acked(feed, 7) },
 	} {
-		for range breaker.Trips {
+		for range loop.BreakerTrips {
 			ask(errors.New("too late"))
 		}
-		if got := ask(nil); got != breaker.Unreachable {
-			t.Fatalf("%s: %q before, want %q", name, got, breaker.Unreachable)
+		if got := ask(nil); got != loop.CoreUnreachable {
+			t.Fatalf("%s: %q before, want %q", name, got, loop.CoreUnreachable)
 		}
 		heard()
 		if got := ask(nil); got != "" || len(n.modes.All()) != 0 {
@@ -101,10 +114,10 @@ func TestCoreIsHeardOfAgain(t *testing.T) {
 	}
 	ask(errors.New("too late"))
 	n.Acked(feed, 7)
-	for range breaker.Trips - 1 {
+	for range loop.BreakerTrips - 1 {
 		ask(errors.New("too late"))
 	}
-	if ask(nil) != breaker.Unreachable {
+	if ask(nil) != loop.CoreUnreachable {
 		t.Error("what was told before counts as news")
 	}
 }

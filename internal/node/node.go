@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node/admission"
-	"github.com/causeway-sync/causeway/internal/node/breaker"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
@@ -97,9 +96,10 @@ type Node struct {
 	revoked    atomic.Bool  // see SetRevoked
 	hasDefault bool         // the space default is carried from the start
 
-	admission *admission.Controller
-	breaker   *breaker.Breaker
-	slots     readSlots
+	admission   *admission.Controller
+	breaker     loop.Breaker
+	breakerHost breakerHost
+	slots       readSlots
 
 	caughtUp  func(context.Context) bool // see ForgetWhen; nil: nothing is forgotten
 	forgotten atomic.Uint64              // sessions, by this node since the start
@@ -168,7 +168,7 @@ func Open(cfg Config) (*Node, error) {
 		cfg.Limits = admission.DefaultLimitsConfig()
 	}
 	n.admission = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes)
-	n.breaker = breaker.New(n.requester, n.modes)
+	n.breakerHost.Node, n.breaker.Host = n, &n.breakerHost
 	n.live.Store(configured(&cfg))
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
@@ -228,7 +228,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
-		lifecycle.Part{Name: "core breaker", Run: func(ctx context.Context) error { return n.breaker.Run(ctx, n.probeCore) }},
+		lifecycle.Part{Name: "core breaker", Run: n.probeCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
 		lifecycle.Part{Name: "migrations", Run: n.runMigrations})...)

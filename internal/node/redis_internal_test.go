@@ -42,11 +42,11 @@ func TestRedisGoesByTheRules(t *testing.T) {
 			return err
 		})
 	}
-	if err := write("a", session.OpenSession{}); err != nil || n.breaker.Status().FellBack != 0 {
-		t.Errorf("open: %v, waited for the core %d times, want 0", err, n.breaker.Status().FellBack)
+	if err := write("a", session.OpenSession{}); err != nil || n.breakerStatus().FellBack != 0 {
+		t.Errorf("open: %v, waited for the core %d times, want 0", err, n.breakerStatus().FellBack)
 	}
-	if err := write("b", session.PatchContext{Patch: []byte(`{"a":1}`)}); err != nil || n.breaker.Status().FellBack != 1 {
-		t.Errorf("patch: %v, waited for the core %d times, want 1", err, n.breaker.Status().FellBack)
+	if err := write("b", session.PatchContext{Patch: []byte(`{"a":1}`)}); err != nil || n.breakerStatus().FellBack != 1 {
+		t.Errorf("patch: %v, waited for the core %d times, want 1", err, n.breakerStatus().FellBack)
 	}
 	var refused *service.RateError
 	for began := time.Now(); !errors.As(err, &refused); {

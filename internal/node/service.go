@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
-	"github.com/causeway-sync/causeway/internal/node/breaker"
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -187,15 +186,17 @@ func (h writeHost) Stored() { service.Committed(h.ctx) }
 
 func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
 
-func (h writeHost) AwaitCore(space string, d vclock.Dot, then func(fallback string)) {
-	fallback := h.firmly(h.ctx, space, d)
-	if fallback == "" && !h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout) {
-		fallback = breaker.Timeout
-	}
-	then(fallback)
+func (h writeHost) Breaker() *loop.Breaker { return &h.breaker }
+
+func (h writeHost) AwaitAck(space string, d vclock.Dot, then func(held bool)) {
+	then(h.awaitCore(h.ctx, space, d))
 }
 
-func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold, fallback string)) {
+func (h writeHost) AwaitFiles(then func(stored bool)) {
+	then(h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout))
+}
+
+func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold)) {
 	then(h.askClaim(h.ctx, ask))
 }
 
@@ -390,7 +391,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		n.modes.Set("store_failed", fmt.Sprintf(
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
-	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breaker.Status(), n.retention()
+	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breakerStatus(), n.retention()
 	st.Disk = n.diskBytes()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err

@@ -89,6 +89,7 @@ var facts = [...]struct{ names, noticed string }{
 		"what was done about it"},
 	{"origin_resumed origin_not_resumed origin_not_suspended",
 		"an edge with neighbours goes on under the origin of its last run; its disk failed at that, or at the stop before"},
+	{"breaker_opened", "a node stopped waiting for a core that does not answer"},
 	{"frames_packed", "a core node put several frames into one message"},
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
 	{"attach_shortened checkpoint_lacking", "a core node read an attach that names a checkpoint; it lacked that one"},

@@ -49,7 +49,7 @@ func (t Together) Do(do func(Writing) error, then func(Outcome, error)) {
 			then(out, nil)
 			return
 		}
-		t.Host.AwaitCore(out.Grown.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
+		AwaitCore(t.Host, out.Grown.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
 			out.Core, out.Fallback = fallback == "", fallback
 			then(out, nil)
 		})

@@ -27,10 +27,14 @@ type WriteHost interface {
 	Stored()
 	// Goes reports whether somebody still waits for the answer.
 	Goes() bool
-	// AwaitCore tells when the core's quorum has an op, or why it has not, though time is up.
-	AwaitCore(space string, d vclock.Dot, then func(fallback string))
-	// AskClaim asks the core nodes; nil, with the reason, if none answers in time.
-	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold, fallback string))
+	// Breaker returns the node's breaker, which decides whether the core is asked.
+	Breaker() *Breaker
+	// AwaitAck tells when the core's quorum has an op, or that the time is up.
+	AwaitAck(space string, d vclock.Dot, then func(held bool))
+	// AwaitFiles tells when the core has the files of the write's large values, or that the time is up.
+	AwaitFiles(then func(stored bool))
+	// AskClaim asks the core nodes; told is nil if none answers in time.
+	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 }
 
 // Write carries out a client's command.
@@ -105,7 +109,14 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 	if do.Over != nil {
 		ask.Over = do.Over.String()
 	}
-	w.Host.AskClaim(ask, func(told *protocol.ClaimTold, why string) {
+	var told *protocol.ClaimTold
+	request := func(done func(bool)) {
+		w.Host.AskClaim(ask, func(answer *protocol.ClaimTold) {
+			told = answer
+			done(told != nil)
+		})
+	}
+	w.Host.Breaker().ask(w.Host, request, func(why string) {
 		v := drive.JudgeTold(do, key, told, do.CoreOnly)
 		if !v.Write {
 			if errors.Is(v.Err, drive.ErrNoArbiter) {
@@ -164,7 +175,7 @@ func (w Write) write(then func(Outcome, error)) {
 			then(out, nil)
 			return
 		}
-		w.Host.AwaitCore(w.Cmd.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
+		AwaitCore(w.Host, w.Cmd.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
 			out.Core, out.Fallback = fallback == "", fallback
 			then(out, nil)
 		})

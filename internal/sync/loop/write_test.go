@@ -19,6 +19,7 @@ type writer struct {
 	told   *protocol.ClaimTold
 	behind int // texts that have to be merged before the write
 	asked  []string
+	farCore
 }
 
 func (w *writer) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
@@ -36,20 +37,23 @@ func (w *writer) Mend(_ *session.CorruptError, then func()) { then() }
 func (w *writer) Tried(session.Reader, replica.Now, *drive.Answer, error) {}
 func (w *writer) Written(*drive.Answer)                                   { w.asked = append(w.asked, "written") }
 func (w *writer) Stored()                                                 { w.asked = append(w.asked, "stored") }
-func (w *writer) Goes() bool                                              { return true }
+func (w *writer) Goes() bool                                              { return !w.left }
 
-func (w *writer) AwaitCore(_ string, _ vclock.Dot, then func(string)) {
-	w.asked = append(w.asked, "core")
-	then("late")
+func (w *writer) Breaker() *Breaker {
+	w.breaker.Host = w
+	return &w.breaker
 }
 
-func (w *writer) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold, string)) {
+func (w *writer) AwaitAck(_ string, _ vclock.Dot, then func(bool)) {
+	w.asked = append(w.asked, "core")
+	then(w.acks)
+}
+
+func (w *writer) AwaitFiles(then func(bool)) { then(!w.slowFiles) }
+
+func (w *writer) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	w.asked = append(w.asked, "claim")
-	if w.told == nil {
-		then(nil, "cut")
-		return
-	}
-	then(w.told, "")
+	then(w.told)
 }
 
 // try carries out an action, and gives what the host was asked for.
@@ -67,7 +71,7 @@ func TestWrite(t *testing.T) {
 	w := &writer{stub: newStub(t, "edge-1"), behind: 2}
 	out, asked, err := w.try(session.OpenSession{}, true)
 	want := []string{"update", "update", "update", "stored", "written", "core"}
-	if err != nil || !slices.Equal(asked, want) || out.Core || out.Fallback != "late" || out.Document == nil {
+	if err != nil || !slices.Equal(asked, want) || out.Core || out.Fallback != CoreTimeout || out.Document == nil {
 		t.Errorf("got %+v, %v after %v, want %v", out, err, asked, want)
 	}
 	if _, asked, err = w.try(session.OpenSession{}, true); !errors.Is(err, session.ErrSessionExists) || slices.Contains(asked, "written") {
@@ -92,7 +96,7 @@ func TestClaim(t *testing.T) {
 		{name: "granted", do: strict, told: &protocol.ClaimTold{Outcome: protocol.ClaimWon}, written: true},
 		{name: "held", do: plain, told: &protocol.ClaimTold{Outcome: protocol.ClaimHeld, By: "other"}, err: session.ErrToolClaimed},
 		{name: "done", do: plain, told: &protocol.ClaimTold{Outcome: protocol.ClaimDone, By: "other"}},
-		{name: "cut off", do: plain, fallback: "cut", written: true},
+		{name: "cut off", do: plain, fallback: CoreTimeout, written: true},
 		{name: "cut off, core only", do: strict, err: refusal.ErrNoArbiter},
 	} {
 		w := &writer{stub: newStub(t, "edge-1"), told: c.told}

@@ -1,0 +1,188 @@
+package loop
+
+import (
+	"errors"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// The fallbacks of an [Outcome]: why the core did not do what a client asked for.
+const (
+	NoCore          = "no_core"          // the node is configured without a core
+	CoreTimeout     = "core_timeout"     // the core did not answer in time
+	CoreUnreachable = "core_unreachable" // the breaker is open, so the core was not asked
+)
+
+const (
+	// BreakerTrips is how many failures in a row open the breaker.
+	BreakerTrips = 3
+	// ProbeEvery is the pause between two calls of [Breaker.Probe].
+	ProbeEvery = time.Second
+	// ProbeTimeout is how long the core may take to answer [BreakerHost.Ping].
+	ProbeTimeout = 2 * time.Second
+)
+
+// BreakerHost does the work of a [Breaker].
+type BreakerHost interface {
+	// Lock and Unlock guard the breaker, which the goroutines of all writes share.
+	Lock()
+	Unlock()
+	View(read func(session.Reader) error) error
+	// Origin is the origin under which the node writes.
+	Origin() vclock.Origin
+	// HasCore reports whether the node is configured with a core.
+	HasCore() bool
+	// Holds reports whether the core's quorum is known to hold an op.
+	Holds(space string, d vclock.Dot) bool
+	// Ping asks the core nodes for the time, and tells whether one answered within [ProbeTimeout].
+	Ping(then func(answered bool))
+	// Tripped is called under the lock when the breaker opens or closes.
+	Tripped(open bool)
+}
+
+// Breaker is the circuit breaker between a node and its core. While the core does not answer, a write at level core
+// and a claim of a tool call fall back at once, and do not each wait for a timeout.
+//
+// The breaker opens after [BreakerTrips] failures in a row. It closes as soon as the node hears from the core again,
+// by [Breaker.Heard] or by [Breaker.Probe]. No client waits for a probe.
+type Breaker struct {
+	Host BreakerHost
+
+	failures       int // in a row
+	probing        bool
+	firm, fellBack uint64
+}
+
+// Status returns the state of the breaker ("closed", "open", or "half-open" during a probe), how often the core did
+// what a client asked for, and how often the node fell back.
+func (b *Breaker) Status() (state string, firm, fellBack uint64) {
+	b.Host.Lock()
+	defer b.Host.Unlock()
+	switch {
+	case b.failures < BreakerTrips:
+		state = "closed"
+	case b.probing:
+		state = "half-open"
+	default:
+		state = "open"
+	}
+	return state, b.firm, b.fellBack
+}
+
+// Open reports whether requests fall back without asking the core.
+func (b *Breaker) Open() bool {
+	state, _, _ := b.Status()
+	return state != "closed"
+}
+
+// Heard closes the breaker, because the core has attached the node or has taken more of its ops.
+func (b *Breaker) Heard() { b.note(true) }
+
+// note counts whether the core did what it was asked for.
+func (b *Breaker) note(ok bool) {
+	b.Host.Lock()
+	defer b.Host.Unlock()
+	wasOpen := b.failures >= BreakerTrips
+	b.failures++
+	if ok {
+		b.failures = 0
+	}
+	if open := b.failures >= BreakerTrips; open != wasOpen {
+		b.Host.Tripped(open)
+	}
+}
+
+func (b *Breaker) locked(do func()) {
+	b.Host.Lock()
+	defer b.Host.Unlock()
+	do()
+}
+
+// ask runs a client's request to the core, unless the breaker is open. The fallback is empty if the request succeeded.
+func (b *Breaker) ask(client WriteHost, request func(done func(ok bool)), then func(fallback string)) {
+	fallBack := func(why string) {
+		b.locked(func() { b.fellBack++ })
+		then(why)
+	}
+	switch {
+	case !b.Host.HasCore():
+		fallBack(NoCore)
+	case b.Open():
+		fallBack(CoreUnreachable)
+	default:
+		request(func(ok bool) {
+			if ok || client.Goes() { // a client that went away says nothing about the core
+				b.note(ok)
+			}
+			if !ok {
+				fallBack(CoreTimeout)
+				return
+			}
+			b.locked(func() { b.firm++ })
+			then("")
+		})
+	}
+}
+
+// AwaitCore waits for a write at level core: until the core's quorum holds op d, the last op of the write, and then
+// until the core has the files of the write's large values. The fallback is empty if both happened in time.
+func AwaitCore(h WriteHost, space string, d vclock.Dot, then func(fallback string)) {
+	files := func(fallback string) {
+		if fallback != "" {
+			then(fallback)
+			return
+		}
+		h.AwaitFiles(func(stored bool) {
+			if !stored { // a slow upload does not count against the core
+				fallback = CoreTimeout
+			}
+			then(fallback)
+		})
+	}
+	b := h.Breaker()
+	if b.Host.Holds(space, d) {
+		b.locked(func() { b.firm++ })
+		files("")
+		return
+	}
+	b.ask(h, func(done func(bool)) { h.AwaitAck(space, d, done) }, files)
+}
+
+// Probe tries the core if the breaker is open. While the node has ops that the core lacks, an answer to a ping proves
+// too little: a core node without a quorum answers too. Then the breaker stays open until the core takes ops.
+func (b *Breaker) Probe(done func()) {
+	if !b.Open() {
+		done()
+		return
+	}
+	b.locked(func() { b.probing = true })
+	end := func(answered bool) {
+		b.note(answered)
+		b.locked(func() { b.probing = false })
+		done()
+	}
+	if behind, err := b.behind(); behind || err != nil { // the next probe reads the store again
+		end(false)
+		return
+	}
+	b.Host.Ping(end)
+}
+
+// behind reports whether the node has written ops that the core's quorum is not known to hold.
+func (b *Breaker) behind() (behind bool, err error) {
+	origin := b.Host.Origin()
+	err = b.Host.View(func(r session.Reader) error {
+		spaces, err := replica.Spaces(r)
+		for _, space := range spaces {
+			head, headErr := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
+			err = errors.Join(err, headErr)
+			behind = behind || head.Seq > 0 && !b.Host.Holds(space, vclock.Dot{Origin: origin, Seq: head.Seq})
+		}
+		return err
+	})
+	return behind, err
+}

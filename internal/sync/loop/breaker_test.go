@@ -1,0 +1,75 @@
+package loop
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// farCore is the part of a [writer] that hosts its breaker.
+type farCore struct {
+	breaker   Breaker
+	acks      bool // a wait for the core succeeds
+	holds     bool // the core is known to hold every op
+	slowFiles bool
+	left      bool // the client went away
+	pings     int
+	trips     []bool
+}
+
+func (*writer) Lock()                            {}
+func (*writer) Unlock()                          {}
+func (*farCore) HasCore() bool                   { return true }
+func (c *farCore) Holds(string, vclock.Dot) bool { return c.holds }
+func (c *farCore) Tripped(open bool)             { c.trips = append(c.trips, open) }
+
+func (c *farCore) Ping(then func(bool)) {
+	c.pings++
+	then(true)
+}
+
+func (w *writer) awaitCore() (fallback string) {
+	AwaitCore(w, shop, vclock.Dot{}, func(why string) { fallback = why })
+	return fallback
+}
+
+// A core node without a quorum answers pings. So a ping closes the breaker only when the core holds all that the node wrote.
+func TestProbeWaitsForTheOutbox(t *testing.T) {
+	t.Parallel()
+	w := &writer{stub: newStub(t, "edge-1")}
+	if _, _, err := w.try(session.OpenSession{}, false); err != nil {
+		t.Fatal(err)
+	}
+	for range BreakerTrips {
+		w.awaitCore()
+	}
+	w.breaker.Probe(func() {})
+	if got := w.awaitCore(); got != CoreUnreachable || w.pings != 0 {
+		t.Errorf("with an op in the outbox: fallback %q after %d pings, want %q and none", got, w.pings, CoreUnreachable)
+	}
+	w.holds = true
+	if got := w.awaitCore(); got != "" {
+		t.Errorf("an op that the core holds already: fallback %q, want none although the breaker is open", got)
+	}
+	for range 2 {
+		w.breaker.Probe(func() {})
+	}
+	if w.pings != 1 || !slices.Equal(w.trips, []bool{true, false}) {
+		t.Errorf("with an empty outbox: %d pings, opened %v, want one ping that closes the breaker", w.pings, w.trips)
+	}
+}
+
+// Slow files and clients that went away get a fallback, but do not open the breaker.
+func TestWhatDoesNotOpenTheBreaker(t *testing.T) {
+	t.Parallel()
+	for name, core := range map[string]farCore{"slow files": {acks: true, slowFiles: true}, "client left": {left: true}} {
+		w := &writer{stub: newStub(t, "edge-1"), farCore: core}
+		for i := range 2 * BreakerTrips {
+			if got := w.awaitCore(); got != CoreTimeout {
+				t.Errorf("%s, write %d: fallback %q, want %q", name, i, got, CoreTimeout)
+			}
+		}
+	}
+}

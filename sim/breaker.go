@@ -1,0 +1,155 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// coreTimeout is how long a write at level core, or a claim, waits for the core.
+const coreTimeout = 5 * time.Second
+
+// waiting is what a process knows about its clients' waits for the core.
+type waiting struct {
+	breaker loop.Breaker
+	writes  []*waiter
+	probing bool // a probe is planned or under way
+	inVain  int  // for the oracle: waits that timed out since the core last did anything for the node
+}
+
+// waiter is a write at level core whose answer waits for the quorum.
+type waiter struct {
+	space string
+	dot   vclock.Dot
+	done  func(held bool)
+}
+
+// awaitCore calls done when the quorum has the op, or when the node gives up waiting.
+func (n *node) awaitCore(space string, dot vclock.Dot, done func(core bool)) {
+	loop.AwaitCore(writeHost{node: n}, space, dot, func(fallback string) {
+		n.checkFallback(fallback)
+		done(fallback == "")
+	})
+}
+
+func (h writeHost) Breaker() *loop.Breaker { return &h.waiting.breaker }
+
+func (h writeHost) AwaitAck(space string, dot vclock.Dot, then func(held bool)) {
+	w := &waiter{space, dot, h.beginWait(then)}
+	h.waiting.writes = append(h.waiting.writes, w)
+	h.later(coreTimeout, func() {
+		if i := slices.Index(h.waiting.writes, w); i >= 0 {
+			h.waiting.writes = slices.Delete(h.waiting.writes, i, i+1)
+			w.done(false)
+		}
+	})
+}
+
+// AwaitFiles has nothing to wait for: simulated clients write no large values.
+func (h writeHost) AwaitFiles(then func(stored bool)) { then(true) }
+
+// beginWait is an oracle: after three waits in vain, no client waits until the core has been heard again. The result is
+// to be called at the end of the wait, in place of then.
+func (n *node) beginWait(then func(ok bool)) func(ok bool) {
+	if n.waiting.inVain >= 3 {
+		n.w.problem("clients stop waiting for a silent core", n.lane, "a client waits although three have waited in vain")
+	}
+	return func(ok bool) {
+		if n.waiting.inVain++; ok {
+			n.waiting.inVain = 0
+		}
+		then(ok)
+	}
+}
+
+// checkFallback is an oracle: the core is asked again as soon as it has done something for the node.
+func (n *node) checkFallback(fallback string) {
+	if fallback == loop.CoreUnreachable && n.waiting.inVain == 0 {
+		n.w.problem("a core that answers is asked", n.lane, "the core is taken for unreachable, and no wait failed since it was heard")
+	}
+}
+
+// acked notes what the quorum has and answers those who waited for it.
+func (n *node) acked(a protocol.FeedSeq) {
+	if !n.acks.Note(a.Feed, a.Seq) {
+		return
+	}
+	n.heardCore()
+	var met []*waiter
+	n.waiting.writes = slices.DeleteFunc(n.waiting.writes, func(w *waiter) bool {
+		if !n.acks.Holds(n.name, w.space, w.dot) {
+			return false
+		}
+		met = append(met, w)
+		return true
+	})
+	for _, w := range met {
+		w.done(true)
+	}
+}
+
+// attached notes that an attach was granted. A core node attaches only to visit a peer, which says nothing of the quorum.
+func (n *node) attached() {
+	if n.core == nil {
+		n.heardCore()
+	}
+}
+
+func (n *node) heardCore() {
+	n.waiting.inVain = 0
+	n.waiting.breaker.Heard()
+}
+
+// breakerHost implements [loop.BreakerHost].
+type breakerHost struct{ n *node }
+
+func (breakerHost) Lock()         {}
+func (breakerHost) Unlock()       {}
+func (breakerHost) HasCore() bool { return true }
+
+func (h breakerHost) View(read func(session.Reader) error) error { return h.n.view(read) }
+
+func (h breakerHost) Origin() vclock.Origin { return h.n.origin }
+
+func (h breakerHost) Holds(space string, d vclock.Dot) bool {
+	return h.n.acks.Holds(h.n.name, space, d)
+}
+
+func (h breakerHost) Ping(then func(answered bool)) {
+	n := h.n
+	n.firstAnswer(loop.ProbeTimeout, func(answered func([]byte)) {
+		n.w.bus.request(n, protocol.ClockSubject(n.name), protocol.ClockAsk{Node: n.name}, "time", n.w.cores, (*node).answerTime, answered)
+	}, func(_ []byte, err error) {
+		if err == nil {
+			n.waiting.inVain = 0
+		}
+		then(err == nil)
+	})
+}
+
+func (h breakerHost) Tripped(open bool) {
+	if !open {
+		return
+	}
+	h.n.w.facts["breaker_opened"]++
+	if !h.n.waiting.probing {
+		h.probe()
+	}
+}
+
+// probe has the core tried until the breaker is closed. A real node also calls Probe while it is closed, to no effect.
+func (h breakerHost) probe() {
+	w := &h.n.waiting
+	w.probing = true
+	h.n.later(h.n.w.plan.Timing.scale(loop.ProbeEvery), func() {
+		w.breaker.Probe(func() {
+			if w.probing = false; w.breaker.Open() {
+				h.probe()
+			}
+		})
+	})
+}
