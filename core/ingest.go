@@ -159,8 +159,7 @@ func (g *ingest) position() (p Position, err error) {
 func (g *ingest) take(ctx context.Context, b Batch) error {
 	msgs := make([]loop.Message, len(b.Msgs))
 	for i := range b.Msgs {
-		m := &b.Msgs[i]
-		msgs[i] = loop.Message{Seq: m.Seq, Missing: m.Missing, Subject: m.Subject, Data: m.Data, Stored: m.Stored}
+		msgs[i] = loop.Message(b.Msgs[i])
 	}
 	stream, done := loop.Stream{Host: g, Partition: g.partition, Partitions: g.bus.Partitions()}, false
 	for stream.Take(b.Stream, msgs, func() { done = true }); !done && g.failed == nil; {

@@ -62,10 +62,9 @@ func (c *coreHalf) end() {
 func (c *coreHalf) startReaders() {
 	c.readers = nil
 	for p, s := range c.n.w.bus.streams {
-		r := &reader{s: s, n: c.n, boot: c.n.boots}
-		err := c.n.view(func(v session.Reader) error {
-			var err error
-			r.pos, err = drive.PositionAt(v, p)
+		var pos drive.Position
+		err := c.n.view(func(v session.Reader) (err error) {
+			pos, err = drive.PositionAt(v, p)
 			return err
 		})
 		if err != nil && !errors.Is(err, session.ErrCorrupt) {
@@ -73,9 +72,10 @@ func (c *coreHalf) startReaders() {
 			return
 		}
 		if err != nil {
-			r.pos = drive.Position{}
+			pos = drive.Position{}
 		}
-		c.n.checkPosition(r.pos)
+		c.n.checkPosition(pos)
+		r := newReader(s, c.n, pos)
 		c.readers = append(c.readers, r)
 		s.readers = append(slices.DeleteFunc(s.readers, func(o *reader) bool { return o.n == c.n }), r)
 		r.kick()
@@ -246,19 +246,12 @@ func (n *node) committed(what string, grown []protocol.FeedHead) {
 }
 
 // ingestStream applies messages off a stream.
-func (n *node) ingestStream(r *reader, msgs []message, missing uint64) {
-	id, last := r.pos.Stream, msgs[len(msgs)-1].seq
+func (n *node) ingestStream(r *reader, msgs []loop.Message) {
+	id, last := r.loop.Pos.Stream, msgs[len(msgs)-1].Seq
 	n.w.say(Event{Kind: EvConsume, Node: n.lane, What: "frames", Detail: fmt.Sprint(last)})
 	n.consumed[id] = max(n.consumed[id], last)
-	list := make([]loop.Message, len(msgs))
-	for i, m := range msgs {
-		if list[i].Seq = m.seq; m.stored != nil {
-			list[i].Subject, list[i].Data, list[i].Stored = m.subject, m.data, int64(m.at)
-		}
-	}
-	list[0].Missing = missing
 	s := loop.Stream{Host: r, Partition: r.s.partition, Partitions: partitions}
-	s.Take(id, list, r.idle)
+	s.Take(id, msgs, r.idle)
 }
 
 // View implements [loop.StreamHost], as do the methods that follow.

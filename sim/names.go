@@ -1,13 +1,11 @@
 package sim
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"unicode"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -40,8 +38,6 @@ func (nameTable) of(name string) string {
 
 // own reports whether an origin is one of the node's.
 func own(node string, o vclock.Origin) bool { return o.Node() == node }
-
-func isRecreated(err error) bool { return errors.Is(err, drive.ErrStreamRecreated) }
 
 // String names the kind of fault as scenario files do.
 func (k FaultKind) String() string {

@@ -1,34 +1,86 @@
 package sim
 
 import (
+	"errors"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
-// reader is a core node's ordered consumer of one stream.
+// reader is the host of a core node's [loop.StreamReader] and [loop.Stream] for one stream. The leader and the followers
+// answer its questions at once, if the network lets the node reach them.
 type reader struct {
-	s       *stream
-	n       *node
-	boot    int
-	pos     drive.Position
-	source  *node // whose copy it reads
-	cuts    int   // of that copy when reading it began
-	goal    drive.Goal
-	begun   bool // goal is known
-	applied uint64
-	busy    bool
-	kicked  bool
-	retry   bool
-	short   time.Duration // since when the stream ends before the position; zero: it does not
-	silent  time.Duration // since when nothing comes although the stream goes on behind the position; zero: it does not
+	s        *stream
+	n        *node
+	boot     int
+	loop     loop.StreamReader
+	consumer *consumer      // nil: one has to be created
+	batch    []loop.Message // passed on, and not applied yet
+	failed   error          // why the last consumer was dropped
+	pos      drive.Position // that is applied
+	goal     drive.Goal
+	begun    bool          // goal is known
+	quiet    time.Duration // since when the consumer has brought nothing
+	busy     bool          // a batch is being applied, or the reader pauses
+	kicked   bool
+	timed    bool // the end of a silence is planned
 }
 
-func (r *reader) caughtUp() bool { return r.begun && r.applied >= r.goal.Seq }
+// consumer is an ordered consumer at one server. It steps over what that server's copy has lost.
+type consumer struct {
+	s    *stream
+	at   *node
+	boot int
+	copy *replicaLog
+	cuts int
+	seq  uint64 // the next number to look at
+}
+
+func (s *stream) consume(at *node, from uint64) *consumer {
+	return &consumer{s: s, at: at, boot: at.boots, copy: s.copies[at], cuts: s.copies[at].cuts, seq: from}
+}
+
+// serves reports whether the consumer is still there, and n reaches it.
+func (c *consumer) serves(n *node) bool {
+	return c.at.listens() && c.at.boots == c.boot && c.s.w.net.open(n, c.at) && c.s.copies[c.at] == c.copy && c.copy.cuts == c.cuts
+}
+
+// next is a [loop.Cursor].
+func (c *consumer) next() (*loop.Message, error) {
+	for ; c.seq <= min(c.s.committed, uint64(len(c.copy.log))); c.seq++ {
+		if m := c.s.message(c.at, c.seq); m != nil {
+			c.seq++
+			return m, nil
+		}
+	}
+	return nil, nil
+}
+
+// message returns a committed message as a server shows it, or nil.
+func (s *stream) message(at *node, seq uint64) *loop.Message {
+	m := s.at(at, seq)
+	if m == nil {
+		return nil
+	}
+	return &loop.Message{Seq: seq, Subject: m.subject, Data: m.data, Stored: int64(m.at)}
+}
+
+func newReader(s *stream, n *node, pos drive.Position) *reader {
+	r := &reader{s: s, n: n, boot: n.boots}
+	r.from(pos)
+	return r
+}
+
+func (r *reader) from(pos drive.Position) {
+	r.loop, r.pos, r.begun = loop.StreamReader{Host: r, Pos: pos, Patience: drive.RewindPatience}, pos, false
+}
+
+func (r *reader) caughtUp() bool { return r.begun && r.pos.Seq >= r.goal.Seq }
 
 func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.runs() }
 
-// kick has the reader look for messages soon.
+// kick has the reader look for messages soon. Every change of the stream or of the network kicks.
 func (r *reader) kick() {
 	if r.kicked || r.busy || !r.alive() {
 		return
@@ -37,20 +89,9 @@ func (r *reader) kick() {
 	cause := r.s.w.cause
 	r.s.w.after(300*time.Microsecond, func() {
 		r.kicked, r.s.w.cause = false, cause
-		if r.alive() && !r.busy {
+		if r.alive() {
 			r.n.run(r.pull)
 		}
-	})
-}
-
-func (r *reader) again() {
-	if r.retry {
-		return
-	}
-	r.retry = true
-	r.s.w.after(r.s.w.plan.Timing.scale(retryRead), func() {
-		r.retry = false
-		r.kick()
 	})
 }
 
@@ -58,155 +99,107 @@ func (r *reader) pull() {
 	if !r.alive() || r.busy {
 		return
 	}
-	s := r.s
-	if s.leader == nil || !s.leader.listens() || !s.w.net.open(r.n, s.leader) {
-		return // watch kicks
+	if r.failed == nil {
+		if r.failed = r.read(); r.failed != nil {
+			r.consumer = nil
+		}
 	}
-	if !r.place() {
+	if batch := r.batch; len(batch) > 0 {
+		r.busy, r.batch, r.quiet = true, nil, r.s.w.now
+		r.n.ingestStream(r, batch)
 		return
 	}
-	r.n.meetPeers()
-	msgs, missing := r.collect(r.silent != 0 && s.w.now-r.silent >= 2*drive.EndQuiet)
-	if len(msgs) == 0 {
-		r.wait()
-		return
-	}
-	r.busy, r.silent = true, 0
-	r.n.ingestStream(r, msgs, missing)
-}
-
-// wait comes back to a stream that goes on, of which nothing comes.
-func (r *reader) wait() {
+	failed := r.failed
+	r.failed = nil
 	switch {
-	case r.pos.Seq >= r.s.committed:
-		r.silent = 0
-		if r.caughtUp() {
-			return
-		}
-		if r.goal.Shown(r.s.w.now, r.s.committed); r.caughtUp() {
-			r.n.meetPeers()
-		} else {
-			r.again()
-		}
-	case r.silent == 0:
-		r.silent = r.s.w.now
-		r.s.w.after(2*drive.EndQuiet, r.kick)
+	case failed == nil:
+		r.wait()
+	case errors.Is(failed, loop.ErrLeaderSilent): // until the next kick
+		r.loop.Changed()
+	case errors.Is(failed, drive.ErrStreamRecreated):
+		r.s.w.facts["stream_replaced"]++
+		r.from(drive.Position{})
+		r.n.half.loop.Doubt()
+		r.kick()
+	default:
+		r.busy = true
+		r.n.later(r.loop.Pause(), r.idle)
 	}
 }
 
-// place sees to it that the position belongs to the stream and that there is a
-// copy to read from.
-func (r *reader) place() bool {
-	s := r.s
-	if !r.begun || r.pos.Stream != s.id || r.pos.Seq > s.committed {
-		var short time.Duration
-		if r.short != 0 {
-			short = s.w.now - r.short
-		}
-		err := r.pos.Against(s.id, s.committed, short, drive.RewindPatience)
-		switch {
-		case err == nil:
-			r.short = 0
-			r.pos.Stream = s.id
-			r.n.checkPosition(r.pos)
-		case isRecreated(err):
-			r.anew()
-		default:
-			if r.short == 0 {
-				r.short = s.w.now
-			}
-			r.again()
-			return false
-		}
-		if !r.begun {
-			r.begun, r.goal = true, drive.Goal{Seq: s.committed}
-			r.applied = r.pos.Seq
+// read gives the loop what the consumer has, or tells it of a silence. An error ends the consumer.
+func (r *reader) read() error {
+	if r.consumer == nil || !r.consumer.serves(r.n) {
+		if err := r.create(); err != nil {
+			return err
 		}
 	}
-	if r.source == nil || !r.source.listens() || !s.w.net.open(r.n, r.source) {
-		near := s.reached(r.n)
-		r.source, r.cuts = near[s.w.chance.stream.IntN(len(near))], -1
-	}
-	if c := s.copies[r.source]; r.cuts != c.cuts { // another consumer begins
-		r.cuts = c.cuts
-		if err := r.pos.Holds(s.storedAt(r.pos.Seq)); err != nil {
-			r.anew()
-			r.again()
-			return false
-		}
-	}
-	return true
-}
-
-// anew has a stream read that is not the one that the position is from.
-func (r *reader) anew() {
-	r.s.w.facts["stream_replaced"]++
-	r.pos, r.short, r.begun, r.applied = drive.Position{Stream: r.s.id}, 0, false, 0
-	r.n.half.loop.Doubt()
-}
-
-// storedAt gives when a message was stored that the leader shows, 0 if it shows none.
-func (s *stream) storedAt(seq uint64) int64 {
-	if log := s.copies[s.leader].log; seq > 0 && seq <= uint64(len(log)) && log[seq-1] != nil {
-		return int64(log[seq-1].at)
-	}
-	return 0
-}
-
-// collect reads what is behind the position. What the copy hides is asked of
-// the leader, then of the followers that can be reached; what none shows is missing. A consumer does not
-// notice what is missing at the end, until it was silent for long.
-func (r *reader) collect(toTheEnd bool) (msgs []message, missing uint64) {
-	copied, leader := r.s.copies[r.source].log, r.s.copies[r.s.leader].log
-	last := min(r.s.committed, uint64(len(copied)))
-	for last > r.pos.Seq && copied[last-1] == nil {
-		last--
-	}
-	if toTheEnd {
-		last = r.s.committed
-	}
-	for seq := r.pos.Seq + 1; seq <= last && len(msgs) < consumerPull; seq++ {
-		var m *stored
-		if seq <= uint64(len(copied)) {
-			m = copied[seq-1]
-		}
-		if m == nil && seq <= uint64(len(leader)) {
-			m = leader[seq-1]
-		}
+	for len(r.batch) < consumerPull {
+		m, err := r.consumer.next()
 		if m == nil {
-			m = r.fromFollowers(seq)
+			return err
 		}
-		if m == nil {
-			missing++
-			if seq < last {
-				continue
-			}
-		}
-		msgs = append(msgs, message{seq, m})
-	}
-	return msgs, missing
-}
-
-// fromFollowers gives a message that a copy within reach has, nil if none has it.
-func (r *reader) fromFollowers(seq uint64) *stored {
-	for _, c := range r.s.reached(r.n) {
-		if log := r.s.copies[c].log; seq <= uint64(len(log)) && log[seq-1] != nil {
-			return log[seq-1]
+		if err := r.loop.Accept(m); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// message is a stored message with its number; without one it stands for those
-// that are missing at the end.
-type message struct {
-	seq uint64
-	*stored
+// create makes a consumer at any server that the node reaches.
+func (r *reader) create() error {
+	info, err := r.loop.Check()
+	if err != nil {
+		return err
+	}
+	r.pos.Stream = info.ID
+	r.n.checkPosition(r.pos)
+	near := r.s.reached(r.n)
+	r.consumer, r.quiet = r.s.consume(near[r.s.w.chance.stream.IntN(len(near))], r.loop.Pos.Seq+1), r.s.w.now
+	if !r.begun {
+		r.begun, r.goal = true, drive.Goal{Seq: info.Last}
+	}
+	r.n.meetPeers()
+	return nil
+}
+
+// wait plans the end of a silence. A real reader asks an idle stream again and again. Here that is left out while the
+// stream was read to its end and nothing changes, because the answer would be the same.
+func (r *reader) wait() {
+	if r.timed {
+		return
+	}
+	r.timed = true
+	r.n.later(r.quiet+drive.EndQuiet-r.s.w.now, func() {
+		r.timed = false
+		switch {
+		case r.busy || r.consumer == nil: // it comes back here
+		case r.s.w.now < r.quiet+drive.EndQuiet:
+			r.wait()
+		default:
+			r.silence()
+		}
+	})
+}
+
+func (r *reader) silence() {
+	r.quiet = r.s.w.now
+	if r.failed = r.loop.Quiet(); r.failed != nil {
+		r.consumer = nil
+	}
+	info, err := r.Info()
+	if err == nil && !r.caughtUp() {
+		r.goal.Shown(r.s.w.now, info.Last)
+		r.n.meetPeers()
+	}
+	if r.failed != nil || len(r.batch) > 0 || err == nil && !r.caughtUp() {
+		r.pull()
+	}
 }
 
 // taken says that messages up to a position are applied.
 func (r *reader) taken(through drive.Position) {
-	r.pos, r.applied = through, through.Seq
+	r.pos = through
 	r.n.meetPeers()
 }
 
@@ -215,3 +208,55 @@ func (r *reader) idle() {
 	r.busy = false
 	r.kick()
 }
+
+// Now implements [loop.ReaderHost], as do the methods that follow.
+func (r *reader) Now() time.Duration { return max(r.s.w.now, 1) }
+
+func (r *reader) Info() (loop.StreamInfo, error) {
+	s := r.s
+	if s.leader == nil || !s.leader.listens() || !s.w.net.open(r.n, s.leader) {
+		return loop.StreamInfo{}, loop.ErrLeaderSilent
+	}
+	info := loop.StreamInfo{ID: s.id, First: 1, Last: s.committed}
+	for info.First <= info.Last && s.at(s.leader, info.First) == nil {
+		info.First++
+	}
+	if info.Last > 0 {
+		if m := s.at(s.leader, info.Last); m != nil {
+			info.LastStored = int64(m.at)
+		}
+	}
+	return info, nil
+}
+
+func (r *reader) FromLeader(seq uint64) (*loop.Message, error) {
+	return r.s.message(r.s.leader, seq), nil
+}
+
+func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err error) {
+	for _, c := range without(r.s.reached(r.n), r.s.leader) {
+		cursors = append(cursors, r.s.consume(c, from).next)
+	}
+	return cursors, func() {}, nil
+}
+
+// Put is also an oracle: a reader steps only over messages that no server within its reach has, and says how many these are.
+func (r *reader) Put(_ drive.StreamID, m *loop.Message, _ bool) error {
+	const promise = "a stream is read whole"
+	var skipped uint64
+	for seq := r.loop.Pos.Seq + 1; seq < m.Seq || seq == m.Seq && m.Subject == ""; seq++ {
+		skipped++
+		for _, c := range r.s.reached(r.n) {
+			if r.s.at(c, seq) != nil {
+				r.s.w.problem(promise, r.n.lane, "message %d of %s is passed over, and %s has it", seq, r.s.id, c.lane)
+			}
+		}
+	}
+	if skipped != m.Missing {
+		r.s.w.problem(promise, r.n.lane, "%d messages of %s are missing before %d, and it tells of %d", skipped, r.s.id, m.Seq, m.Missing)
+	}
+	r.batch = append(r.batch, *m)
+	return nil
+}
+
+func (r *reader) LeftOut(_, _, _ uint64) {}

@@ -18,7 +18,6 @@ const (
 	electionMin  = 4 * time.Second
 	electionMax  = 9 * time.Second
 	consumerPull = 128 // messages at a time
-	retryRead    = time.Second
 )
 
 // stream models one JetStream stream with a copy at every core node: a leader,
@@ -302,6 +301,7 @@ func (c *replicaLog) follow(leader *replicaLog, through uint64) (dropped []*stor
 			c.log = append(c.log, m)
 		case m != nil && c.log[i] != nil && m != c.log[i]:
 			dropped, c.log[i] = append(dropped, c.log[i]), m
+			c.cuts++
 		}
 	}
 	return dropped
@@ -430,6 +430,9 @@ func (s *stream) lastProposed(log *replicaLog, subject string) uint64 {
 func (s *stream) lose(c *node, count int, cut bool) {
 	for _, o := range s.w.cores { // who follows a leader that was cut loses as much
 		o.lost = s.w.now
+	}
+	for _, r := range s.readers {
+		r.kick()
 	}
 	log := s.copies[c].log
 	from := max(len(log)-count, 0)

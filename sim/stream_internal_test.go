@@ -268,19 +268,27 @@ func TestAcknowledgementLost(t *testing.T) {
 	}
 }
 
-// readBy gives what a consumer at n reads behind a number, off the copy of source.
-func (s *stream) readBy(n, source *node, after uint64) (ids []string, missing uint64) {
-	r := &reader{s: s, n: n, boot: n.boots, pos: drive.Position{Stream: s.id, Seq: after}, source: source}
-	return r.ids(r.collect(false))
-}
-
-func (r *reader) ids(msgs []message, missing uint64) (ids []string, _ uint64) {
-	for _, m := range msgs {
-		if m.stored == nil {
-			ids = append(ids, fmt.Sprintf("%d:-", m.seq))
-			continue
+// readBy gives what a consumer at n reads behind a number, off the copy of source. With toTheEnd, two silences follow.
+func (s *stream) readBy(t *testing.T, n, source *node, after uint64, toTheEnd bool) (ids []string, missing uint64) {
+	t.Helper()
+	r := newReader(s, n, drive.Position{Stream: s.id, Seq: after})
+	r.consumer = s.consume(source, after+1)
+	if err := r.read(); err != nil {
+		t.Fatal(err)
+	}
+	if toTheEnd {
+		if first, second := r.loop.Quiet(), r.loop.Quiet(); first == nil || second != nil {
+			t.Fatalf("two silences: %v and %v, want an error after the first only", first, second)
 		}
-		ids = append(ids, fmt.Sprintf("%d:%s", m.seq, m.id))
+	}
+	for _, m := range r.batch {
+		id := "-"
+		for _, c := range s.w.cores {
+			if held := s.at(c, m.Seq); held != nil && m.Subject != "" {
+				id = held.id
+			}
+		}
+		ids, missing = append(ids, fmt.Sprintf("%d:%s", m.Seq, id)), missing+m.Missing
 	}
 	return ids, missing
 }
@@ -301,7 +309,7 @@ func TestSilentLoss(t *testing.T) {
 	if got := s.idsAt(follower); !slices.Equal(got, []string{"1", "2", "-", "-", "5"}) {
 		t.Errorf("the follower holds %v", got)
 	}
-	got, missing := s.readBy(follower, follower, 1)
+	got, missing := s.readBy(t, follower, follower, 1, false)
 	if !slices.Equal(got, []string{"2:2", "3:3", "4:4", "5:5"}) || missing != 0 {
 		t.Errorf("read off a follower with holes: %v, %d missing", got, missing)
 	}
@@ -309,30 +317,29 @@ func TestSilentLoss(t *testing.T) {
 	if got := s.idsAt(leader); !slices.Equal(got, []string{"1", "2", "3", "4", "-"}) {
 		t.Errorf("the leader holds %v", got)
 	}
-	if got, missing := s.readBy(follower, leader, 3); !slices.Equal(got, []string{"4:4"}) || missing != 0 {
+	if got, missing := s.readBy(t, follower, leader, 3, false); !slices.Equal(got, []string{"4:4"}) || missing != 0 {
 		t.Errorf("with a loss at the end: %v, %d missing, want nothing noticed", got, missing)
 	}
-	r := &reader{s: s, n: follower, boot: follower.boots, pos: drive.Position{Stream: s.id, Seq: 3}, source: leader}
-	if got, missing := r.ids(r.collect(true)); !slices.Equal(got, []string{"4:4", "5:5"}) || missing != 0 {
+	if got, missing := s.readBy(t, follower, leader, 3, true); !slices.Equal(got, []string{"4:4", "5:5"}) || missing != 0 {
 		t.Errorf("with a loss at the end, after a silence: %v, %d missing, want a follower's message", got, missing)
 	}
 	if last := s.lastOf(s.copies[leader], "a"); last != 4 {
 		t.Errorf("the leader takes %d for the last number, want 4", last)
 	}
 	s.mustStore(t, "a", "6", 4)
-	if got, missing := s.readBy(follower, leader, 3); !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
+	if got, missing := s.readBy(t, follower, leader, 3, false); !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
 		t.Errorf("read off a leader with holes: %v, %d missing", got, missing)
 	}
-	got, missing = s.readBy(follower, w.others(leader)[1], 3)
+	got, missing = s.readBy(t, follower, w.others(leader)[1], 3, false)
 	if !slices.Equal(got, []string{"4:4", "5:5", "6:6"}) || missing != 0 {
 		t.Errorf("read off a whole copy: %v, %d missing", got, missing)
 	}
 	w.strike(Fault{Kind: StreamLoss, Nodes: []string{leader.lane, follower.lane, w.others(leader)[1].lane}, Count: 1})
-	if got, missing := r.ids(r.collect(true)); !slices.Equal(got, []string{"4:4", "5:5", "6:-"}) || missing != 1 {
+	if got, missing := s.readBy(t, follower, leader, 3, true); !slices.Equal(got, []string{"4:4", "5:5", "6:-"}) || missing != 1 {
 		t.Errorf("with a loss at the end of all copies: %v, %d missing, want one", got, missing)
 	}
 	s.mustStore(t, "b", "7", 0)
-	if got, missing := s.readBy(follower, leader, 4); !slices.Equal(got, []string{"5:5", "7:7"}) || missing != 1 {
+	if got, missing := s.readBy(t, follower, leader, 4, false); !slices.Equal(got, []string{"5:5", "7:7"}) || missing != 1 {
 		t.Errorf("with a hole in all copies: %v, %d missing, want one", got, missing)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
@@ -18,10 +19,7 @@ const (
 	pullBytes     = 4 << 20     // the same, in bytes
 	pullHeartbeat = time.Second // two missed: the consumer is gone
 	pullExpiry    = 30 * time.Second
-	consumeQuiet  = drive.EndQuiet // silence after which the stream is asked whether there is more
 	consumerIdle  = 30 * time.Second
-	minRetryWait  = 50 * time.Millisecond
-	maxRetryWait  = time.Second
 )
 
 // ErrStreamRecreated says that a position means nothing in the present stream:
@@ -34,18 +32,7 @@ type Position = drive.Position
 
 // Msg is a stored message, or, without a subject, only tells of those that are
 // missing at the end of the stream, up to Seq.
-type Msg struct {
-	Seq     uint64 // in the stream, counted from 1
-	Subject string
-	Header  map[string][]string // nil if there is none
-	Data    []byte
-	Stored  int64 // when, in nanoseconds since 1970; 0 if it is not known
-	// Pending is how many more were stored when this one was read.
-	Pending uint64
-	// Missing is how many numbers before Seq the stream could not show at
-	// any replica that answers: expired by age, or damage.
-	Missing uint64
-}
+type Msg loop.Message
 
 // Batch is a run of messages in stream order, 1 to MaxBatch of them.
 type Batch struct {
@@ -74,17 +61,11 @@ func (b *Bus) Consume(ctx context.Context, partition int, from Position, handle 
 	if partition < 0 || partition >= b.cfg.Partitions {
 		return fmt.Errorf("consume partition %d: want 0 to %d", partition, b.cfg.Partitions-1)
 	}
-	r := &reader{
-		bus:       b,
-		partition: partition,
-		name:      StreamName(partition),
-		pos:       from,
-		queue:     newQueue(),
-	}
 	ctx, cancel := context.WithCancel(ctx)
+	r := b.newReader(ctx, partition, from)
 	done := make(chan error, 1) // gets one value
 	go func() {
-		err := r.run(ctx)
+		err := r.run()
 		r.queue.close()
 		done <- err
 	}()
@@ -104,43 +85,43 @@ func (b *Bus) Consume(ctx context.Context, partition int, from Position, handle 
 	return fmt.Errorf("consume partition %d: %w", partition, <-done)
 }
 
-// reader keeps a consumer at work, and makes a new one behind the last message
-// whenever anything is odd.
+// reader is the host of a [loop.StreamReader]. It keeps a consumer at work, and makes a new one behind the last message
+// after any error.
 type reader struct {
-	bus        *Bus
-	partition  int
-	name       string
-	pos        Position // last message put into the queue
-	first      uint64   // the stream's first message when last asked
-	shortSince time.Time
-	silent     bool   // a consumer brought nothing after silentAt, although there is more
-	silentAt   uint64 // a position
-	queue      *queue
+	loop      loop.StreamReader
+	ctx       context.Context // ends the reading
+	bus       *Bus
+	partition int
+	name      string
+	made      time.Time
+	stream    jetstream.Stream // as of the last call of Info
+	queue     *queue
 }
 
-func (r *reader) run(ctx context.Context) error {
-	wait := minRetryWait
+func (b *Bus) newReader(ctx context.Context, partition int, from Position) *reader {
+	r := &reader{ctx: ctx, bus: b, partition: partition, name: StreamName(partition), made: time.Now(), queue: newQueue()}
+	r.loop = loop.StreamReader{Host: r, Pos: from, Patience: b.rewindPatience}
+	return r
+}
+
+func (r *reader) run() error {
 	for {
-		before := r.pos
 		changed := r.bus.changes.ofStream(r.partition)
-		err := r.read(ctx)
+		err := fmt.Errorf("stream %s: %w", r.name, r.read(r.ctx))
 		switch {
-		case ctx.Err() != nil:
-			return context.Cause(ctx)
+		case r.ctx.Err() != nil:
+			return context.Cause(r.ctx)
 		case errors.Is(err, ErrStreamRecreated):
 			return err
-		case r.pos != before:
-			wait = minRetryWait
 		}
-		r.bus.log.LogAttrs(ctx, slog.LevelDebug, "consumer starts again", slog.Int("partition", r.partition),
-			slog.Uint64("after", r.pos.Seq), slog.Any("error", err))
+		r.bus.log.LogAttrs(r.ctx, slog.LevelDebug, "consumer starts again", slog.Int("partition", r.partition),
+			slog.Uint64("after", r.loop.Pos.Seq), slog.Any("error", err))
 		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
+		case <-r.ctx.Done():
+			return context.Cause(r.ctx)
 		case <-changed.Done():
-			wait = minRetryWait
-		case <-time.After(wait):
-			wait = min(2*wait, maxRetryWait)
+			r.loop.Changed()
+		case <-time.After(r.loop.Pause()):
 		}
 	}
 }
@@ -148,11 +129,10 @@ func (r *reader) run(ctx context.Context) error {
 // read runs one consumer until it fails. It is an ordered consumer: in memory,
 // unacknowledged, its deliveries counted without a gap.
 func (r *reader) read(ctx context.Context) error {
-	stream, err := r.check(ctx)
-	if err != nil {
+	if _, err := r.loop.Check(); err != nil {
 		return err
 	}
-	cons, err := r.create(ctx, stream, r.pos.Seq+1)
+	cons, err := r.create(ctx, r.loop.Pos.Seq+1)
 	if err != nil {
 		return err
 	}
@@ -174,9 +154,9 @@ func (r *reader) read(ctx context.Context) error {
 	defer context.AfterFunc(ctx, it.Stop)()
 	defer context.AfterFunc(hostGone, it.Stop)()
 	for delivery := uint64(1); ; {
-		m, err := it.Next(jetstream.NextMaxWait(consumeQuiet))
+		m, err := it.Next(jetstream.NextMaxWait(drive.EndQuiet))
 		if errors.Is(err, nats.ErrTimeout) {
-			if err := r.checkQuiet(ctx); err != nil {
+			if err := r.loop.Quiet(); err != nil {
 				return err
 			}
 			continue
@@ -192,7 +172,7 @@ func (r *reader) read(ctx context.Context) error {
 			return fmt.Errorf("delivery %d came, want %d", meta.Sequence.Consumer, delivery)
 		}
 		delivery++
-		if err := r.accept(ctx, m, meta); err != nil {
+		if err := r.loop.Accept(msgOf(m, meta)); err != nil {
 			return err
 		}
 	}
@@ -217,10 +197,10 @@ func (r *reader) request(ctx context.Context) (context.Context, context.CancelFu
 	}
 }
 
-func (r *reader) create(ctx context.Context, stream jetstream.Stream, from uint64) (jetstream.Consumer, error) {
+func (r *reader) create(ctx context.Context, from uint64) (jetstream.Consumer, error) {
 	ctx, cancel := r.request(ctx)
 	defer cancel()
-	cons, err := stream.CreateConsumer(ctx, jetstream.ConsumerConfig{
+	cons, err := r.stream.CreateConsumer(ctx, jetstream.ConsumerConfig{
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
 		OptStartSeq:       from,
 		AckPolicy:         jetstream.AckNonePolicy,
@@ -231,7 +211,7 @@ func (r *reader) create(ctx context.Context, stream jetstream.Stream, from uint6
 		Metadata:          map[string]string{"causeway.node": r.bus.cfg.Name},
 	})
 	if err != nil {
-		return nil, fmt.Errorf("create consumer on %s: %w", r.name, err)
+		return nil, fmt.Errorf("create consumer: %w", err)
 	}
 	return cons, nil
 }
@@ -247,178 +227,54 @@ func (r *reader) remove(ctx context.Context, consumer string) {
 	}
 }
 
-// errLeaderSilent says that the leader of a stream did not answer in time, as during an election.
-var errLeaderSilent = errors.New("its leader does not answer")
-
-// check asks the stream's leader whether our position belongs to the stream.
-func (r *reader) check(ctx context.Context) (jetstream.Stream, error) {
-	ctx, cancel := r.request(ctx)
-	defer cancel()
-	stream, err := r.bus.js.Stream(ctx, r.name)
-	if err != nil && ctx.Err() != nil {
-		return nil, fmt.Errorf("stream %s: %w: %w", r.name, errLeaderSilent, err)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("stream %s: %w", r.name, err)
-	}
-	info := stream.CachedInfo()
-	id := streamID(info.Created)
-	now := time.Now()
-	short := time.Duration(0)
-	if !r.shortSince.IsZero() {
-		short = now.Sub(r.shortSince)
-	}
-	if err := r.pos.Against(id, info.State.LastSeq, short, r.bus.rewindPatience); err != nil {
-		if r.shortSince.IsZero() && errors.Is(err, drive.ErrStreamShort) {
-			r.shortSince = now
-		}
-		return nil, fmt.Errorf("stream %s: %w", r.name, err)
-	}
-	stored, err := r.stored(ctx, stream)
-	if err == nil {
-		err = r.pos.Holds(stored)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("stream %s: %w", r.name, err)
-	}
-	r.shortSince = time.Time{}
-	r.pos.Stream = id
-	r.first = info.State.FirstSeq
-	return stream, nil
-}
-
-// stored asks when the message at our position was stored, 0 if the stream does not show it.
-func (r *reader) stored(ctx context.Context, stream jetstream.Stream) (int64, error) {
-	switch state := stream.CachedInfo().State; {
-	case r.pos.Stored == 0 || r.pos.Seq < state.FirstSeq:
-		return 0, nil
-	case r.pos.Seq == state.LastSeq:
-		return state.LastTime.UnixNano(), nil
-	}
-	raw, err := stream.GetMsg(ctx, r.pos.Seq)
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, fmt.Errorf("read message %d: %w", r.pos.Seq, err)
-	}
-	return raw.Time.UnixNano(), nil
-}
-
-// checkQuiet is called when heartbeats came but no message did. If the stream
-// has more, another consumer is tried; what that does not bring either is read
-// from the leader.
-func (r *reader) checkQuiet(ctx context.Context) error {
-	stream, err := r.check(ctx)
-	if errors.Is(err, errLeaderSilent) { // the consumer lives, and a new one could not be made now
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	last := stream.CachedInfo().State.LastSeq
-	if last <= r.pos.Seq {
-		return nil
-	}
-	if !r.silent || r.silentAt != r.pos.Seq {
-		r.silent, r.silentAt = true, r.pos.Seq
-		return fmt.Errorf("consumer is silent at %d, stream %s ends at %d", r.pos.Seq, r.name, last)
-	}
-	missing, err := r.hidden(ctx, stream, last+1, 0)
-	if err != nil || missing == 0 {
-		return err
-	}
-	if stream, err = r.check(ctx); err != nil { // it may be another leader by now
-		return err
-	}
-	if end := stream.CachedInfo().State.LastSeq; end < last {
-		return fmt.Errorf("stream %s ends at %d, and ended at %d before", r.name, end, last)
-	}
-	return r.put(ctx, Msg{Seq: last, Missing: missing})
-}
-
-// accept puts a message into the queue, and before it those that the consumer
-// left out: a damaged replica hides messages without a word.
-func (r *reader) accept(ctx context.Context, m jetstream.Msg, meta *jetstream.MsgMetadata) error {
-	seq := meta.Sequence.Stream
-	if seq <= r.pos.Seq {
-		return nil
-	}
-	var missing uint64
-	if seq > r.pos.Seq+1 {
-		stream, err := r.check(ctx) // learns the first that is left, and who leads
-		if err != nil {
-			return err
-		}
-		if missing, err = r.hidden(ctx, stream, seq, meta.NumPending+1); err != nil {
-			return err
-		}
-	}
-	msg := msgOf(m, meta)
-	msg.Missing = missing
-	return r.put(ctx, msg)
-}
-
-func msgOf(m jetstream.Msg, meta *jetstream.MsgMetadata) Msg {
-	return Msg{
+func msgOf(m jetstream.Msg, meta *jetstream.MsgMetadata) *loop.Message {
+	return &loop.Message{
 		Seq: meta.Sequence.Stream, Subject: m.Subject(), Header: m.Headers(), Data: m.Data(),
 		Stored: meta.Timestamp.UnixNano(), Pending: meta.NumPending,
 	}
 }
 
-// hidden reads from the leader, or else from a follower, what a consumer left out before message seq, from
-// which on there are so many. It returns how many no replica shows, of those behind the last one that is shown.
-func (r *reader) hidden(ctx context.Context, stream jetstream.Stream, seq, rest uint64) (missing uint64, err error) {
-	next := r.pos.Seq + 1
-	_, ask := drive.MissingBefore(next, r.first, seq) // the leader has nothing before it
-	var others followers
-	defer r.closeFollowers(ctx, &others)
-	for s := next; s < seq; {
-		m, found := Msg{}, false
-		if s >= ask {
-			m, found, err = r.fromLeader(ctx, stream, s)
-		}
-		if err == nil && !found {
-			m, found, err = r.fromFollowers(ctx, stream, &others, s)
-		}
-		if err != nil {
-			return 0, err
-		}
-		leaders := max(ask, s+1) // the next one that the leader may have
-		if !found || m.Seq >= leaders {
-			s = leaders
-			continue
-		}
-		r.bus.hidden.Add(1)
-		m.Pending, m.Missing, s = rest+seq-1-m.Seq, m.Seq-r.pos.Seq-1, m.Seq+1
-		if err := r.put(ctx, m); err != nil {
-			return 0, err
-		}
-	}
-	missing = seq - r.pos.Seq - 1
-	r.bus.log.LogAttrs(ctx, slog.LevelWarn, "consumer left out messages", slog.Int("partition", r.partition),
-		slog.Uint64("from", next), slog.Uint64("to", seq), slog.Uint64("missing", missing))
-	return missing, nil
-}
+// Now implements [loop.ReaderHost], as do the methods that follow.
+func (r *reader) Now() time.Duration { return max(time.Since(r.made), 1) }
 
-// fromLeader gives a message that the stream's leader has.
-func (r *reader) fromLeader(ctx context.Context, stream jetstream.Stream, seq uint64) (m Msg, found bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, APITimeout)
+func (r *reader) Info() (loop.StreamInfo, error) {
+	ctx, cancel := r.request(r.ctx)
 	defer cancel()
-	raw, err := stream.GetMsg(ctx, seq)
-	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return m, false, nil
+	stream, err := r.bus.js.Stream(ctx, r.name)
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("%w: %w", loop.ErrLeaderSilent, err)
 	}
 	if err != nil {
-		return m, false, fmt.Errorf("read message %d of %s: %w", seq, r.name, err)
+		return loop.StreamInfo{}, err
 	}
-	return Msg{Seq: seq, Subject: raw.Subject, Header: raw.Header, Data: raw.Data, Stored: raw.Time.UnixNano()}, true, nil
+	r.stream = stream
+	info := stream.CachedInfo()
+	return loop.StreamInfo{
+		ID: streamID(info.Created), First: info.State.FirstSeq, Last: info.State.LastSeq, LastStored: info.State.LastTime.UnixNano(),
+	}, nil
 }
 
-func (r *reader) put(ctx context.Context, m Msg) error {
-	if err := r.queue.put(ctx, r.pos.Stream, m); err != nil {
-		return err
+func (r *reader) FromLeader(seq uint64) (*loop.Message, error) {
+	ctx, cancel := r.request(r.ctx)
+	defer cancel()
+	raw, err := r.stream.GetMsg(ctx, seq)
+	if errors.Is(err, jetstream.ErrMsgNotFound) {
+		return nil, nil
 	}
-	r.pos.Seq, r.pos.Stored = m.Seq, m.Stored
-	return nil
+	if err != nil {
+		return nil, fmt.Errorf("read message %d: %w", seq, err)
+	}
+	return &loop.Message{Seq: seq, Subject: raw.Subject, Header: raw.Header, Data: raw.Data, Stored: raw.Time.UnixNano()}, nil
+}
+
+func (r *reader) Put(stream StreamID, m *loop.Message, recovered bool) error {
+	if recovered {
+		r.bus.hidden.Add(1)
+	}
+	return r.queue.put(r.ctx, stream, Msg(*m))
+}
+
+func (r *reader) LeftOut(from, to, missing uint64) {
+	r.bus.log.LogAttrs(r.ctx, slog.LevelWarn, "consumer left out messages", slog.Int("partition", r.partition),
+		slog.Uint64("from", from), slog.Uint64("to", to), slog.Uint64("missing", missing))
 }

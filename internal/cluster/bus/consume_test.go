@@ -20,12 +20,11 @@ func TestHiddenMessagesAreReadFromTheLeader(t *testing.T) {
 		mustPublish(t, b, "cw.op.0.s.edge-1", fmt.Sprintf("m%d", i))
 	}
 	id, _ := b.StreamID(0)
-	r := &reader{bus: b, name: StreamName(0), pos: Position{Stream: id, Seq: 1}, queue: newQueue()}
-	stream, err := r.check(t.Context())
-	if err != nil {
+	r := b.newReader(t.Context(), 0, Position{Stream: id, Seq: 1})
+	if _, err := r.loop.Check(); err != nil {
 		t.Fatal(err)
 	}
-	cons, err := stream.CreateConsumer(t.Context(), jetstream.ConsumerConfig{
+	cons, err := r.stream.CreateConsumer(t.Context(), jetstream.ConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: 4, AckPolicy: jetstream.AckNonePolicy})
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +37,7 @@ func TestHiddenMessagesAreReadFromTheLeader(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := r.accept(t.Context(), m, meta); err != nil {
+	if err := r.loop.Accept(msgOf(m, meta)); err != nil {
 		t.Fatal(err)
 	}
 	batch, _ := r.queue.take(t.Context())
@@ -70,11 +69,12 @@ func TestSilentEndIsReadFromTheLeader(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	r := &reader{bus: b, name: "silent", queue: newQueue(), pos: Position{Seq: 1}}
-	if err := r.checkQuiet(t.Context()); err == nil {
+	r := b.newReader(t.Context(), 0, Position{Seq: 1})
+	r.name = "silent"
+	if err := r.loop.Quiet(); err == nil {
 		t.Fatal("the first consumer was silent before the end: no error, want one")
 	}
-	if err := r.checkQuiet(t.Context()); err != nil {
+	if err := r.loop.Quiet(); err != nil {
 		t.Fatal(err)
 	}
 	batch, _ := r.queue.take(t.Context())
@@ -90,7 +90,7 @@ func TestSilentEndIsReadFromTheLeader(t *testing.T) {
 	if got := batch.Msgs[2].Subject; got != "" {
 		t.Errorf("what is missing has the subject %q, want none", got)
 	}
-	if err := r.checkQuiet(t.Context()); err != nil {
+	if err := r.loop.Quiet(); err != nil {
 		t.Errorf("at the end: %v", err)
 	}
 }

@@ -7,7 +7,7 @@
 //	bus.go, config.go, serverlog.go       starting and stopping the server; plain messages
 //	clients.go                            who is connected
 //	stream.go, claims.go, trust.go        the settings of the streams, and writing to them
-//	consume.go, followers.go, queue.go    reading an op stream in order, also when a replica has holes
+//	consume.go, followers.go, queue.go    the consumers and requests with which loop.StreamReader reads an op stream
 //	resize.go, grow.go, revive.go         another stream_bytes; from one core node to three; after a full disk
 //	routes.go, members.go, watch.go       finding, removing and watching the other core nodes
 //	handover.go                           passing the lead on before a stop

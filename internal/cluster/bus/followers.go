@@ -6,6 +6,8 @@ import (
 	"log/slog"
 
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 )
 
 // JetStream places a consumer at a replica of its own choice. So many tries miss one of five replicas once in a
@@ -15,41 +17,29 @@ const (
 	replicaSearch = 3 * APITimeout
 )
 
-// followers reads what the leader of a stream has lost from the other replicas. The zero value is not open yet.
-type followers struct {
-	open    bool
-	cursors []*replicaCursor
-}
-
-// replicaCursor is a consumer at one replica.
-type replicaCursor struct {
-	consumer jetstream.Consumer
-	last     Msg  // that it has given
-	ended    bool // it has no more, or does not answer
-}
-
-// fromFollowers gives the first message from seq on that a follower has. Each call asks for a later one than the call before.
-func (r *reader) fromFollowers(ctx context.Context, stream jetstream.Stream, all *followers, seq uint64) (m Msg, found bool, err error) {
-	if !all.open {
-		all.open, all.cursors = true, r.openFollowers(ctx, stream, seq)
-	}
-	for _, f := range all.cursors {
-		for !f.ended && f.last.Seq < seq {
-			if err := f.advance(); err != nil {
-				r.bus.log.LogAttrs(ctx, slog.LevelWarn, "replica not read", slog.String("stream", r.name), slog.Any("error", err))
+// Followers implements [loop.ReaderHost]. A follower that fails counts as one that has no more messages.
+func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err error) {
+	consumers := r.openFollowers(r.ctx, from)
+	for _, consumer := range consumers {
+		cursors = append(cursors, func() (*loop.Message, error) {
+			m, err := nextOf(consumer)
+			if err != nil {
+				r.bus.log.LogAttrs(r.ctx, slog.LevelWarn, "replica not read", slog.String("stream", r.name), slog.Any("error", err))
 			}
-		}
-		if f.last.Seq >= seq && (!found || f.last.Seq < m.Seq) {
-			m, found = f.last, true
-		}
+			return m, context.Cause(r.ctx)
+		})
 	}
-	return m, found, context.Cause(ctx)
+	return cursors, func() {
+		for _, consumer := range consumers {
+			r.remove(r.ctx, consumer.CachedInfo().Name)
+		}
+	}, context.Cause(r.ctx)
 }
 
 // openFollowers makes a consumer from a message on at each follower that is online.
-func (r *reader) openFollowers(ctx context.Context, stream jetstream.Stream, from uint64) (cursors []*replicaCursor) {
+func (r *reader) openFollowers(ctx context.Context, from uint64) (consumers []jetstream.Consumer) {
 	wanted := map[string]bool{}
-	if cluster := stream.CachedInfo().Cluster; cluster != nil {
+	if cluster := r.stream.CachedInfo().Cluster; cluster != nil {
 		for _, peer := range cluster.Replicas {
 			if !peer.Offline {
 				wanted[peer.Name] = true
@@ -60,14 +50,14 @@ func (r *reader) openFollowers(ctx context.Context, stream jetstream.Stream, fro
 	defer cancel()
 	var failed error
 	for try := 0; try < replicaTries && len(wanted) > 0 && ctx.Err() == nil; try++ {
-		consumer, err := r.create(ctx, stream, from)
+		consumer, err := r.create(ctx, from)
 		if err != nil {
 			failed = err
 			continue
 		}
 		if info := consumer.CachedInfo(); info.Cluster != nil && wanted[info.Cluster.Leader] {
 			delete(wanted, info.Cluster.Leader)
-			cursors = append(cursors, &replicaCursor{consumer: consumer})
+			consumers = append(consumers, consumer)
 		} else {
 			r.remove(ctx, info.Name)
 		}
@@ -76,28 +66,21 @@ func (r *reader) openFollowers(ctx context.Context, stream jetstream.Stream, fro
 		r.bus.log.LogAttrs(ctx, slog.LevelWarn, "replica not reached", slog.String("stream", r.name), slog.String("replica", name),
 			slog.Any("error", failed))
 	}
-	return cursors
+	return consumers
 }
 
-func (r *reader) closeFollowers(ctx context.Context, all *followers) {
-	for _, f := range all.cursors {
-		r.remove(ctx, f.consumer.CachedInfo().Name)
-	}
-}
-
-// advance takes the replica's next message.
-func (f *replicaCursor) advance() error {
-	f.ended = true
-	batch, err := f.consumer.FetchNoWait(1)
+// nextOf takes the next message of a consumer, or returns nil if there is none.
+func nextOf(consumer jetstream.Consumer) (next *loop.Message, err error) {
+	batch, err := consumer.FetchNoWait(1)
 	if err != nil {
-		return fmt.Errorf("ask for a message: %w", err)
+		return nil, fmt.Errorf("ask for a message: %w", err)
 	}
 	for m := range batch.Messages() {
 		meta, err := m.Metadata()
 		if err != nil {
-			return fmt.Errorf("message metadata: %w", err)
+			return nil, fmt.Errorf("message metadata: %w", err)
 		}
-		f.last, f.ended = msgOf(m, meta), false
+		next = msgOf(m, meta)
 	}
-	return batch.Error()
+	return next, batch.Error()
 }

@@ -46,13 +46,16 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 		waitReady(t, b)
 	}
 	b := buses[0]
-	r := &reader{bus: b, name: StreamName(0), queue: newQueue()}
+	r := b.newReader(t.Context(), 0, Position{})
 	stream := ledBy(t, r, "core-1")
 	if _, err := stream.GetMsg(t.Context(), 4); !errors.Is(err, jetstream.ErrMsgNotFound) {
 		t.Fatalf("the leader answers %v for a damaged message, want that it has none", err)
 	}
-	if missing, err := r.hidden(t.Context(), stream, 10, 0); err != nil || missing != 0 {
-		t.Fatalf("hidden = %d, %v, want nothing missing at the end", missing, err)
+	if err := r.loop.Quiet(); err == nil {
+		t.Fatal("the first consumer was silent before the end: no error, want one")
+	}
+	if err := r.loop.Quiet(); err != nil {
+		t.Fatal(err)
 	}
 	batch, _ := r.queue.take(t.Context())
 	var got []string
@@ -62,7 +65,7 @@ func TestHolesOfTheLeaderAreReadFromFollowers(t *testing.T) {
 	if want := "1:m1-0 2:m2-0 3:m3-0 4:m4-0 5:m5-0 6:m6-0 8:m8-1 9:m9-0"; strings.Join(got, " ") != want {
 		t.Errorf("number:data-missing: %s, want %s", got, want)
 	}
-	if _, err := r.check(t.Context()); err != nil {
+	if _, err := r.loop.Check(); err != nil {
 		t.Errorf("the position after a follower's message: %v", err)
 	}
 }
@@ -72,16 +75,15 @@ func ledBy(t *testing.T, r *reader, leader string) jetstream.Stream {
 	t.Helper()
 	var err error
 	for deadline := time.Now().Add(2 * patience); time.Now().Before(deadline); time.Sleep(300 * time.Millisecond) {
-		var stream jetstream.Stream
-		if stream, err = r.check(t.Context()); err != nil {
+		if _, err = r.loop.Check(); err != nil {
 			continue
 		}
-		c := stream.CachedInfo().Cluster
+		c := r.stream.CachedInfo().Cluster
 		if len(c.Replicas) != 2 || slices.ContainsFunc(c.Replicas, func(p *jetstream.PeerInfo) bool { return !p.Current || p.Offline }) {
 			continue
 		}
 		if c.Leader == leader {
-			return stream
+			return r.stream
 		}
 		_, err = r.bus.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+r.name, fmt.Appendf(nil, `{"placement":{"preferred":%q}}`, leader), APITimeout)
 	}

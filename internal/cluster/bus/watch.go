@@ -91,7 +91,7 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 // hearSystem puts the events that a [watch] needs into a channel, with the answers to inbox.
 func (b *Bus) hearSystem(events chan *nats.Msg) (nc *nats.Conn, inbox string, err error) {
 	// The server closes the connection whenever it loads its options again.
-	nc, err = b.ConnectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(minRetryWait),
+	nc, err = b.ConnectSystem("watches", nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond),
 		nats.ReconnectJitter(0, 0), nats.IgnoreAuthErrorAbort(), nats.IgnoreDiscoveredServers(),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) {
 			b.log.Debug("watch over the core nodes", slog.Any("error", err))

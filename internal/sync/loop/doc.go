@@ -9,8 +9,8 @@
 //
 //   - [Uplink] sends what is written here and takes what others wrote. New origins, forks, guest spaces, visits to
 //     other core nodes and neighbours are its work too. [Uplink.Visit] holds a request until its space or session is here.
-//   - [Delivery], at core nodes, gives those who are attached what they lack; [Stream] takes one stream into the store,
-//     and [Packer] puts frames of many edges on it together.
+//   - [Delivery], at core nodes, gives those who are attached what they lack. [StreamReader] puts the messages of one
+//     stream in order, [Stream] takes them into the store, and [Packer] puts frames of many edges on a stream together.
 //   - [Repairs] mends damaged records; [Sweep] expires, purges and forgets sessions.
 //   - [Files] brings files to a core node; [Fetch] gets one from there.
 //   - [Start] begins a run over what the store holds; [Write] carries out a client's command.

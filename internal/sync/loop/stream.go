@@ -11,14 +11,19 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// Message is a message off a stream. Without a subject it only tells how far the stream
-// was read.
+// Message is a stored message of a stream. Without a subject it only says that the messages up to Seq are missing at
+// the end of the stream.
 type Message struct {
-	Seq     uint64
-	Missing uint64 // messages before it that are gone from the stream
+	Seq     uint64 // in the stream, counted from 1
 	Subject string
+	Header  map[string][]string // nil if there is none
 	Data    []byte
-	Stored  int64 // see [drive.Position]
+	Stored  int64 // when, in nanoseconds since 1970; 0 if it is not known
+	// Pending is how many more were stored when this one was read.
+	Pending uint64
+	// Missing is how many numbers before Seq the stream could not show at
+	// any replica that answers: expired by age, or damage.
+	Missing uint64
 }
 
 // StreamHost does the work of a [Stream]. Its methods may call then at once.
