@@ -12,7 +12,7 @@
 cluster_name: causeway
 
 # Directory of the store. One process at a time uses it. A copy or an older
-# state that is put back is noticed: the edge then writes under a new origin.
+# state may be put back: the edge then fetches what it lacks.
 data: data/edge-1
 
 # Where the HTTP API listens. Anything but loopback is refused until the cluster

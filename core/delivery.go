@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
@@ -26,9 +25,7 @@ type delivery struct {
 	loop     *loop.Delivery
 	progress *notify.Progress
 	inputs   chan protocol.CoreInput // closed by nobody
-	outcomes chan func()             // of commits that the loop asked for; closed by nobody
-	commit   func(do func(session.Tx) error, then func(error))
-	ready    func(node string) bool // a node's attach may be granted
+	ready    func(node string) bool  // a node's attach may be granted
 	onFact   func(protocol.Fact)
 	onWant   func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt  func()                               // the streams hid frames, or were made again
@@ -47,7 +44,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, loop.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
-		timer: time.NewTimer(time.Hour), outcomes: make(chan func(), 1),
+		timer: time.NewTimer(time.Hour),
 	}
 	var err error
 	d.loop, err = loop.NewDelivery(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -142,25 +139,12 @@ func (d *delivery) Run(ctx context.Context) error {
 	defer stop()
 	defer d.timer.Stop()
 	d.ending = func() bool { return ctx.Err() != nil }
-	var commits sync.WaitGroup
-	defer commits.Wait()
-	d.commit = func(do func(session.Tx) error, then func(error)) { // one at a time
-		commits.Go(func() {
-			err := d.node.Update(ctx, do)
-			if err != nil && ctx.Err() == nil {
-				d.log.Warn("votes for the origins of edges not stored", slog.Any("error", err))
-			}
-			d.outcomes <- func() { then(err) }
-		})
-	}
 	for d.loop.Wake(); d.failed == nil; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case in := <-d.inputs:
 			d.loop.Input(d.waiting(in)...)
-		case then := <-d.outcomes:
-			then()
 		case <-d.timer.C:
 			d.loop.Wake()
 		case <-d.doubt:
@@ -197,8 +181,6 @@ func (h deliveryHost) View(read func(session.Reader) error) error { return h.d.n
 func (h deliveryHost) ViewAround(read func(session.Reader) (damage, err error)) error {
 	return h.d.node.ViewAround(read)
 }
-
-func (h deliveryHost) Update(do func(session.Tx) error, then func(error)) { h.d.commit(do, then) }
 
 func (h deliveryHost) Moved() []protocol.CoreInput { return h.d.progress.TakeCore() }
 

@@ -22,7 +22,7 @@ def watch(world: World, node: Node) -> None:
             "origin": status["origin"],
             "modes": [mode["name"] for mode in status["degraded"] or []],
         }
-        world.history.append(Event("status", node=node.name, start=start, info=info))
+        world.history.append(Event("status", node=node.name, start=start, old=node.old, info=info))
 
 
 def unlinked(caller: Caller) -> str:

@@ -41,7 +41,7 @@
 //     something waits, the edge asks for heads, and sends again behind a store's head that does not move.
 //  6. Another chain than ours is a fork. The feed is halted and chains are compared until the first op that differs
 //     is found; deliveries wait if the feed is our own. If it is, or if a core knows more of it than we do, our
-//     storage is an older copy or has a double: the node makes the ops anew under a new origin. What lies within a
+//     process is an older copy or has a double: the node makes the ops anew under a new origin. What lies within a
 //     fold counts as different unless the core is known to have it from us.
 //  7. Core stores may differ too. Then what as many hold as release an outbox stands. A node that holds other content
 //     of another node's feed keeps it as evidence and takes the core's; the author makes it again. While stores that
@@ -76,11 +76,12 @@
 //
 // # Origins
 //
-// An origin is a node's name and an epoch of eight random characters, so that two nodes of one name, a restored or
-// a cloned directory never share one. A node takes a new epoch when its directory is empty or was copied, when the
-// store lost acknowledged commits, or when a core store knows more of its feed or other content in it.
-// An edge with neighbours takes one at each start, too, unless the core stores grant its [ResumeAsk]. Feeds that have
-// ended are left out of attaches: see [Checkpoint].
+// An origin is a node's name and an epoch of eight random characters. Only the process that made an origin writes
+// under it: each start takes a new epoch. So a restored or cloned directory holds a prefix of each feed, and cannot
+// fork it. Feeds that have ended are left out of attaches: see [Checkpoint].
+//
+// A process that is resumed from a snapshot of its memory has not started, and may fork its feeds. So may a node of an
+// earlier release. Such a node takes a new epoch when a core store knows more of its feed, or other content in it.
 //
 // A fork is found feed by feed: a node that took a new origin because of a fork in one space may have another
 // fork in the next space, not found yet. What it writes there meanwhile depends on ops that will move. So a feed

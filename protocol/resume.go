@@ -4,7 +4,8 @@ import "github.com/causeway-sync/causeway/vclock"
 
 // ResumeAsk asks every core store to let a process of a node write under an origin. The processes that write
 // under one origin are its runs. The first run does not wait for the answer; it only makes the origin known.
-// It passes by both machines, like [ResumeTold], its answer.
+// It passes by both machines, like [ResumeTold], its answer. Only edges of an earlier release send it, and core nodes
+// refuse it: each start takes a new origin.
 type ResumeAsk struct {
 	Origin   vclock.Origin
 	Run      uint64 // from 1

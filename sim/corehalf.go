@@ -102,8 +102,6 @@ func (c *coreHalf) ViewAround(read func(session.Reader) (damage, err error)) err
 	return c.n.viewAround(read)
 }
 
-func (c *coreHalf) Update(do func(session.Tx) error, then func(error)) { c.n.update(forSync, do, then) }
-
 func (c *coreHalf) Moved() []protocol.CoreInput { return c.moved.TakeCore() }
 
 func (c *coreHalf) Seed(heads []protocol.FeedHead) { c.moved.Seed(heads) }

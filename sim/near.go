@@ -29,7 +29,7 @@ func (n *node) startNear(cfg *loop.Config) {
 	n.acks.Near = true
 	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
 	who.Wait = n.w.plan.Timing.scale(who.Wait)
-	cfg.Near, cfg.Neighbours, cfg.Ticket = nearHalf{n}, who, n.ticket
+	cfg.Near, cfg.Neighbours = nearHalf{n}, who
 }
 
 func (h nearHalf) Neighbours() (names []string) {

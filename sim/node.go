@@ -51,7 +51,6 @@ type node struct {
 	origin  vclock.Origin
 	thawed  vclock.Origin // of the process in a memory snapshot that was put back and does not run yet
 	near    bool          // it syncs with neighbours in this run
-	ticket  drive.Ticket  // with which this run began
 	rep     *replica.Replica
 	half    uplink
 	core    *coreHalf // nil at an edge
@@ -223,9 +222,9 @@ func (n *node) open() error {
 	if err != nil {
 		return err
 	}
-	n.rep, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
-	if (found.Lost || found.Moved) && n.w.origins[n.origin] {
-		n.w.problem("who knows that its storage fell back takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
+	n.rep, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
+	if n.w.origins[n.origin] && n.thawed == "" {
+		n.w.problem("each start takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
 	}
 	n.checkThawed()
 	n.checkClock()
@@ -305,7 +304,6 @@ func (n *node) stop() {
 	group := n.disk.waiting
 	n.disk.waiting, n.disk.clients = nil, 0
 	n.disk.commit(group)
-	n.suspend()
 	n.crash()
 }
 

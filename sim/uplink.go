@@ -222,7 +222,6 @@ func (h *uplink) Ingest(frames []*protocol.Frame, then func(done []replica.Inges
 var rewritten = [...]struct{ done, failed string }{
 	loop.Renew: {"origin_renewed", "origin_not_renewed"}, loop.Reissue: {"ops_reissued", "ops_not_reissued"},
 	loop.GiveWay: {"gave_way", "not_given_way"}, loop.GiveUp: {"", "op_not_given_up"},
-	loop.Resume: {"", "origin_not_resumed"},
 }
 
 func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
@@ -261,10 +260,6 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 // changed takes in what a change of feeds came to.
 func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 	n := h.n
-	if kind == loop.Resume {
-		n.resumed(done.Origin)
-		return
-	}
 	if done.Origin != "" {
 		n.origin = done.Origin
 		n.adoptIdentity()

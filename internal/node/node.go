@@ -90,11 +90,10 @@ type Node struct {
 	clashes atomic.Uint64            // see [service.Status.Conflicts]
 	damage  chan func(*loop.Repairs) // calls for the loop that repairs
 
-	near       bool         // see Near
-	ticket     drive.Ticket // of the run before; see [loop.Started]
-	retired    atomic.Bool  // see Retire
-	revoked    atomic.Bool  // see SetRevoked
-	hasDefault bool         // the space default is carried from the start
+	near       bool        // see Near
+	retired    atomic.Bool // see Retire
+	revoked    atomic.Bool // see SetRevoked
+	hasDefault bool        // the space default is carried from the start
 
 	admission   *admission.Controller
 	breaker     loop.Breaker
@@ -183,7 +182,7 @@ func Open(cfg Config) (*Node, error) {
 	return n, nil
 }
 
-// settle adopts an origin before anything else is written.
+// settle takes the origin of this run before anything else is written.
 func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
@@ -193,7 +192,7 @@ func (n *Node) settle() error {
 	if err != nil {
 		return err
 	}
-	n.replica, n.origin, n.near, n.ticket = run.Replica, run.Replica.Origin(), run.Near, run.Ticket
+	n.replica, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
 	if run.Near != n.cfg.Sync.Neighbours {
 		n.Degrade(run.Crowded.Name, run.Crowded.Detail)
 	}
@@ -249,9 +248,6 @@ func (n *Node) Around(ctx context.Context, parts ...lifecycle.Part) error {
 		done <- err
 	}()
 	err := lifecycle.Run(inner, parts...)
-	if n.uplink != nil && ctx.Err() != nil {
-		n.uplink.suspend(outer)
-	}
 	if n.cfg.Alone && ctx.Err() != nil {
 		n.lastCheckpoints(outer)
 	}
@@ -282,12 +278,6 @@ func (n *Node) Origin() vclock.Origin {
 	return n.origin
 }
 
-func (n *Node) setOrigin(origin vclock.Origin) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.origin = origin
-}
-
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued, err error) {
 	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
@@ -297,15 +287,8 @@ func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued
 	if err != nil {
 		return done, n.seen(err)
 	}
-	switch {
-	case done.Origin == "" || done.Origin == n.Origin():
-	case r.Kind.Routine():
-		n.setOrigin(done.Origin)
-	default:
+	if done.Origin != "" && done.Origin != n.Origin() {
 		n.renewed(done.Origin, r.Why)
-	}
-	if r.Kind == loop.Resume && done.Origin != "" {
-		n.cfg.Log.Info("origin of the last run resumed", slog.String("origin", string(done.Origin)))
 	}
 	if len(done.Cut) == 0 {
 		return done, nil
@@ -523,10 +506,12 @@ func (n *Node) atCore(space string, d vclock.Dot) bool {
 
 // renewed notes that the store has a new origin.
 func (n *Node) renewed(origin vclock.Origin, why string) {
-	n.setOrigin(origin)
+	n.mu.Lock()
+	n.origin = origin
+	n.mu.Unlock()
 	n.modes.Set("origin_renewed", why)
 	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(origin)))
-	if err := n.store.AdoptIdentity(); err != nil { // the next start then renews the origin again
+	if err := n.store.AdoptIdentity(); err != nil {
 		n.cfg.Log.Error("new identity not recorded", slog.Any("error", err))
 	}
 }

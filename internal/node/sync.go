@@ -84,7 +84,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 		lc.Refill = drive.NewRefill(rng())
 	}
 	if cfg.Near != nil {
-		lc.Near, lc.Neighbours, lc.Ticket = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng()), n.ticket
+		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s
@@ -230,24 +230,6 @@ func (s *Sync) tick(u *loop.Uplink) {
 	}
 	u.Tick()
 }
-
-// suspend lets the next start resume the origin. It is called after Run, when no client writes any more.
-func (s *Sync) suspend(ctx context.Context) {
-	var last loop.Rewrite
-	var ok bool
-	s.call(func(u *loop.Uplink) { last, ok = u.Suspension() })
-	if !ok {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, suspendTimeout)
-	defer cancel()
-	if _, err := s.node.Rewrite(ctx, last); err != nil {
-		s.node.cfg.Log.Warn(notDone[last.Kind], slog.Any("error", err))
-	}
-}
-
-// suspendTimeout bounds how long a stuck disk delays a stop.
-const suspendTimeout = 2 * time.Second
 
 func (s *Sync) busy() (yes bool) {
 	s.call(func(u *loop.Uplink) { yes = u.Busy() })

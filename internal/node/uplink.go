@@ -151,7 +151,6 @@ func (h uplinkHost) refused(why error) {
 var notDone = [...]string{
 	loop.Renew: "no new origin", loop.Reissue: "ops not made again under the new origin",
 	loop.GiveWay: "other content of a feed is not taken over", loop.GiveUp: "op not given up",
-	loop.Resume: "origin not resumed", loop.Suspend: "the next start takes a new origin",
 }
 
 func (h uplinkHost) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {

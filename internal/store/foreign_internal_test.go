@@ -48,6 +48,6 @@ func TestForeignOutlastsARestart(t *testing.T) {
 	}
 
 	use(true, nothing)
-	use(true, migrate.ForgetForeign)
+	use(true, migrate.Started)
 	use(false, nothing)
 }

@@ -63,7 +63,7 @@ def check_request(facts: Facts, verdict: Verdict, event: Event) -> None:
         check_denial(facts, verdict, event)
     elif event.kind == "own" and event.status == 404 and not event.behind:
         text = f"{event.value} is not found {where}, and the node does not say that it is behind"
-        verdict.fail_unless(facts.near_snapshot(event.value), Excuse.SNAPSHOT_VERSION, "read-your-writes", text)
+        verdict.fail_unless(facts.near_snapshot(event.value), Excuse.OLD_SNAPSHOT, "read-your-writes", text)
     if event.kind == "read":
         for word in event.info.get("words", []):
             if not facts.possible(word):
@@ -80,7 +80,7 @@ def check_denial(facts: Facts, verdict: Verdict, event: Event) -> None:
         verdict.excuse(Excuse.OLD_DENIAL)
     elif event.info.get("versioned"):
         text += "; the client sent its version"
-        verdict.fail_unless(facts.near_snapshot(session), Excuse.SNAPSHOT_VERSION, "denied", text)
+        verdict.fail_unless(facts.near_snapshot(session), Excuse.OLD_SNAPSHOT, "denied", text)
     elif refilled:
         verdict.fail("denied", f"{text}; the node was wiped after that")
     elif event.start < at_core + MOMENT:

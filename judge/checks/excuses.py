@@ -6,8 +6,6 @@ from enum import Enum, unique
 from pathlib import Path
 
 ONLY_COPY = "Until the core has a write, the edge has the only copy. If its disk dies before, the write is lost."
-COMES_AGAIN = "After a node's disk was restored or copied, some changes may come again as new ones."
-AT_RESTORED = "A follower at that node may also miss a change that the node wrote, or get it before its cause."
 
 
 @dataclass(frozen=True)
@@ -34,12 +32,6 @@ class Excuse(Enum):
         "Until it has fetched what the others have, such a node may take a second write on one version, "
         "grant a tool call again, or show an erased session.",
     )
-    SNAPSHOT_VERSION = Ground(
-        "a version named a write that a snapshot took away",
-        "GUARANTEES.md",
-        "An edge that was put back from a snapshot of its whole machine uses numbers twice until it reaches the core, "
-        "so the version of a lost write can look covered.",
-    )
     EARLIER_PLACE = Ground(
         "a message that was sent to two sites, or a reply to it, took the earlier place",
         "GUARANTEES.md",
@@ -48,7 +40,7 @@ class Excuse(Enum):
     EDIT_ELSEWHERE = Ground(
         "an edit of a text landed at another place after a directory was lost",
         "GUARANTEES.md",
-        "After lost disks or copied directories an edit may land at another place, the same at all nodes.",
+        "If an earlier edit was lost with a disk, a retried edit may land at another place, the same at all nodes.",
     )
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
@@ -81,9 +73,12 @@ class Excuse(Enum):
         "API.md",
         "Other nodes fetch it when somebody reads it: 503 file_away if they cannot.",
     )
-    TOLD_AGAIN = Ground("a change of a restored node came to a follower again", "LIVE.md", COMES_AGAIN)
-    NOT_TOLD = Ground("a follower at a restored node missed a change of that node", "LIVE.md", AT_RESTORED)
-    TOLD_EARLY = Ground("a follower at a restored node got an effect before its cause", "LIVE.md", AT_RESTORED)
+    RETRY_OF_LOST = Ground(
+        "a follower got a write from a node that then lost it, and got the client's retry too",
+        "LIVE.md",
+        "If a node loses a change with its disk after you got it, and the client retries the request, "
+        "you get the retry as a new change.",
+    )
     MOVED_TO_NODE_BEHIND = Ground(
         "a follower moved to a node that was behind, and got a retry with the key of the first try",
         "LIVE.md",
@@ -118,6 +113,12 @@ class Excuse(Enum):
         "an old node told a follower of a space an effect before its cause",
         "UPGRADE.md",
         "Followers of a space can get an answer before its question.",
+    )
+    OLD_SNAPSHOT = Ground(
+        "an old edge used numbers twice after a snapshot of its disk",
+        "UPGRADE.md",
+        "An edge that was put back from a disk snapshot uses numbers twice until it reaches the core. The version of a "
+        "lost write can look covered, and followers can miss a change, get it twice, or get it before its cause.",
     )
     OLD_DENIAL = Ground(
         "an old node denied a session",

@@ -4,7 +4,7 @@ from itertools import pairwise
 
 from judge.history import READS, WRITES, Event, History, group
 
-# Seconds in which an edge may not know that it was put back from a snapshot, if no new origin shows when it knew.
+# Seconds in which an old edge may not know that it was put back from a snapshot, if no new origin shows when it knew.
 UNAWARE = 30
 # Seconds after a fault in which nodes may still be apart.
 AFTERMATH = 20
@@ -23,8 +23,12 @@ class Facts:
         self.batches = {word: event.value for event in self.of["append"] for word in event.info["words"]}
         self.holders = self.find_holders()
         self.unaware = [
-            (loss.node, loss.start, self.aware_again(loss)) for loss in self.of["loss"] if loss.value == "snapshot"
+            (node, loss.start, self.aware_again(loss)) for node in list(self.losses) for loss in self.old_snapshots(node)
         ]
+
+    def old_snapshots(self, node: str) -> list[Event]:
+        """The snapshots from which a node started with the binary of --old, which then keeps its origin."""
+        return [loss for loss in self.losses[node] if loss.value == "snapshot" and loss.old]
 
     def find_holders(self) -> dict[str, list[Event]]:
         """For each write, the answers which show that a node had it."""
@@ -37,13 +41,13 @@ class Facts:
         return holders
 
     def aware_again(self, loss: Event) -> float:
-        """When an edge knew of its snapshot. It learns that for each space, and takes a new origin each time."""
+        """When an old edge knew of its snapshot. It learns that for each space, and takes a new origin each time."""
         later = [other.end for other in self.losses[loss.node] if other.end > loss.end]
         following = min(later, default=float("inf"))
         renamed = [
             after.end
             for before, after in pairwise(self.statuses[loss.node])
-            if loss.end < after.end < following and before.info["origin"] != after.info["origin"]
+            if before.old and loss.end < after.end < following and before.info["origin"] != after.info["origin"]
         ]
         known = max(renamed, default=loss.end + UNAWARE)
         if following >= loss.end + UNAWARE:
@@ -102,7 +106,7 @@ class Facts:
         return any(fault.start - 1 < end and start < fault.end + AFTERMATH for fault in self.of["fault"])
 
     def near_snapshot(self, word: str) -> bool:
-        """An edge took the write after a snapshot of its machine, and before it learned that it was put back."""
+        """An old edge took the write after a snapshot of its disk, and before it learned that it was put back."""
         return any(
             event.node == node and since < event.end and event.start < until
             for event in self.tries(word)

@@ -36,15 +36,15 @@ class Followed:
         self.got = got
         self.by_word = dict(group((event for event in got if event.value), lambda event: event.value))
         self.by_session = group(got, lambda event: event.session)
-        # The restored nodes at which the follower was, after their copy was made.
-        self.restored = {stay.node for stay in stays for loss in facts.losses[stay.node] if stay.end > loss.start}
+        # The old edges at which the follower was, after a snapshot of them was made.
+        self.restored = {stay.node for stay in stays for loss in facts.old_snapshots(stay.node) if stay.end > loss.start}
 
     def check_once(self) -> None:
         facts, verdict = self.facts, self.verdict
         for op, times in Counter(event.info["op"] for event in self.got).items():
             if times > 1:
                 text = f"{self.name} got change {op} {times} times"
-                verdict.fail_unless(op.partition("~")[0] in self.restored, Excuse.TOLD_AGAIN, "follower-twice", text)
+                verdict.fail_unless(op.partition("~")[0] in self.restored, Excuse.OLD_SNAPSHOT, "follower-twice", text)
         for word, deliveries in self.by_word.items():
             verdict.checked["changes at followers"] += 1
             if not facts.possible(word):
@@ -56,9 +56,10 @@ class Followed:
     def told_again(self, earlier: Event, later: Event) -> None:
         facts, verdict, word = self.facts, self.verdict, later.value
         text = f"{self.name} got {word} as {[(e.info['op'], e.node, e.end) for e in (earlier, later)]}"
-        # The write was stored anew, or the follower got it from a node that then lost it.
-        if facts.near_snapshot(word) or (earlier.node in facts.restored_at(word) and facts.undone(earlier)):
-            verdict.excuse(Excuse.TOLD_AGAIN)
+        if facts.near_snapshot(word):
+            verdict.excuse(Excuse.OLD_SNAPSHOT)
+        elif facts.sites(word) > 1 and earlier.node in facts.restored_at(word) and facts.undone(earlier):
+            verdict.excuse(Excuse.RETRY_OF_LOST)
         elif facts.sites(word) < 2:
             verdict.fail("follower-twice", text)
         elif later.old:
@@ -81,7 +82,7 @@ class Followed:
             if word not in self.by_word:
                 text = f"{self.name} never got {word}: {facts.story(word)}"
                 excused = self.restored & facts.restored_at(word)
-                self.verdict.fail_unless(excused, Excuse.NOT_TOLD, "follower-missed", text)
+                self.verdict.fail_unless(excused, Excuse.OLD_SNAPSHOT, "follower-missed", text)
 
     def check_order(self, session: str) -> None:
         got = self.by_session[session]
@@ -109,7 +110,7 @@ class Followed:
         text = f"{self.name} got {effect.value} at {effect.node}, {effect.end}, before its cause {cause.value}"
         made_there = any(event.node == effect.node for event in facts.tries(effect.value))
         if effect.node in self.restored and facts.near_snapshot(effect.value):
-            verdict.excuse(Excuse.TOLD_EARLY)
+            verdict.excuse(Excuse.OLD_SNAPSHOT)
         elif "/" in self.topic:
             verdict.fail("follower-order", text)
         elif effect.info.get("early") and made_there and effect.node.startswith("edge"):

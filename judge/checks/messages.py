@@ -42,7 +42,7 @@ def check_order(facts: Facts, verdict: Verdict, final: Event) -> None:
                     text = f"{word} stands before {before} in {where}"
                     verdict.fail_unless(word in movable, Excuse.EARLIER_PLACE, "order", text)
             elif facts.near_snapshot(before):
-                verdict.excuse(Excuse.SNAPSHOT_VERSION)
+                verdict.excuse(Excuse.OLD_SNAPSHOT)
             else:
                 retried = facts.sites(value) > 1 and facts.undone(first)
                 verdict.fail_unless(retried, Excuse.RETRY_OUTLIVED_CAUSE, "order", f"{word} lacks {before} in {where}")

@@ -80,7 +80,7 @@ class Verdict:
         if not facts.safe(later):
             self.require(later, False, text)
         elif facts.near_snapshot(word):
-            self.excuse(Excuse.SNAPSHOT_VERSION)
+            self.excuse(Excuse.OLD_SNAPSHOT)
         elif facts.sites(word) > 1:
             self.second_effect(word, retry_check, f"{text}, in spite of {later} ({facts.story(later)})")
         else:

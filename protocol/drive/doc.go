@@ -36,10 +36,8 @@
 // brought them. It publishes them all the same.
 //
 // Neighbours do not push, they are asked. A question shows what the asker holds, so lost answers and restarts
-// need no state at either side. Neighbours write on top of what they got, so feeds must not fork there: a
-// process has a new origin, or one of which the core granted it the next run. If neighbours detected forks instead,
-// those that were away when the edge wrote on would learn of it too late. No grant can help after a crash: only
-// neighbours could tell the store from a copy that was made while it ran.
+// need no state at either side. Neighbours write on top of what they got, so feeds must not fork there, and do not:
+// each process has a new origin.
 //
 // Repair: an op is put back only when what is behind it proves its chain; one that only follows on the op before
 // could say anything. What a start reads is repaired before it, since a process that ends at damage would end at it

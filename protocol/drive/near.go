@@ -20,11 +20,6 @@ var ErrStranger = errors.New("not from a neighbour")
 // the core. A question is an Attach with what the asker holds, the answer a Deliver
 // with frames that it lacks. Nothing is promised, and nothing is repaired: what
 // was not taken is lacking in the next question.
-//
-// An edge whose ops go to neighbours starts under a new origin, see [Adopt], and goes back
-// to the last one only with a [Ticket]. The core would tell an edge that was restored from an
-// older copy that more of its feed exists; without the core nobody may know, and numbers that
-// neighbours have already, and others have written on, would be used again.
 type Near struct {
 	Node, Instance, Cluster string
 	Everything              bool
@@ -40,7 +35,7 @@ type Near struct {
 const knownNeighbours = 256
 
 // MaxNearOrigins is how many origins the spaces of a store may have together beyond their checkpoints, for
-// neighbours to be synced with: a start that cannot [Resume] takes one in each space that is written, and
+// neighbours to be synced with: each start takes one in each space that is written, and
 // the rest of what fits into an attach is for the others.
 const MaxNearOrigins = protocol.MaxFeedsPerAttach * 3 / 4
 
@@ -70,27 +65,6 @@ func Crowded(r session.Reader, most int) (Problem, error) {
 	return Problem{"neighbours_off", fmt.Sprintf(
 		"the spaces here have %d origins together beyond their checkpoints, of %d that an edge can sync; neighbours are not synced with, since that takes "+
 			"one at each crash", count, protocol.MaxFeedsPerAttach)}, nil
-}
-
-var sharesKey = []byte("n/near")
-
-// Shares reports whether a new origin is due because of neighbours: they are synced with
-// now, or were in the run before. It keeps that in mind for the next start.
-func Shares(tx session.Tx, near bool) (bool, error) {
-	b, err := tx.Get(sharesKey)
-	damage, err := apart(err)
-	before := b != nil || damage != nil
-	switch {
-	case err != nil:
-	case near:
-		err = tx.Put(sharesKey, []byte{1})
-	case before:
-		err = tx.Delete(sharesKey)
-	}
-	if err != nil {
-		return false, fmt.Errorf("remember neighbours: %w", err)
-	}
-	return near || before, nil
 }
 
 // Leave excludes a feed from what is taken from neighbours in this run: other

@@ -69,18 +69,6 @@ func Adopt(tx session.Tx, id Identity, renew bool) (vclock.Origin, error) {
 	return o, tx.Put(replica.OriginKey, []byte(o))
 }
 
-// Overtakes reports whether a new origin is due because something that was written under the one
-// of the store waits: see [replica.ErrOvertakes].
-func Overtakes(r session.Reader) (bool, error) {
-	own, damaged, err := readOwn(r, replica.OriginKey)
-	if own == nil || damaged || err != nil {
-		return false, err // Adopt takes a new one
-	}
-	yes, err := replica.Overtakes(r, vclock.Origin(own))
-	_, err = apart(err) // what is damaged is repaired later
-	return yes, err
-}
-
 // readOwn reads one of the node's own records; nil if it is damaged.
 func readOwn(r session.Reader, key []byte) (value []byte, damaged bool, err error) {
 	value, err = r.Get(key)

@@ -88,7 +88,7 @@ var facts = [...]struct{ names, noticed string }{
 	{"origin_renewed origin_not_renewed ops_reissued ops_not_reissued gave_way not_given_way",
 		"what was done about it"},
 	{"origin_resumed origin_not_resumed origin_not_suspended",
-		"an edge with neighbours goes on under the origin of its last run; its disk failed at that, or at the stop before"},
+		"never noticed, because each start takes a new origin; accepted so that older scenario files load"},
 	{"breaker_opened", "a node stopped waiting for a core that does not answer"},
 	{"frames_packed", "a core node put several frames into one message"},
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},

@@ -24,14 +24,27 @@ type Host struct {
 }
 
 // AtStart runs the migrations that are due before a node serves clients. foreign says that the first release has written
-// since the last start, which makes all of them due; the caller then ends its start with [ForgetForeign].
+// since the last start, which makes all of them due. The caller ends its start with [Started].
 //
 // A migration that meets a damaged record does not stop the start. The running node repairs the record, and the next
 // start tries the migration again.
 func AtStart(update Update, foreign bool) error { return all.atStart(update, foreign) }
 
-// ForgetForeign notes that a start has done all that follows from the writes of the first release.
-func ForgetForeign(tx session.Tx) error { return tx.Delete([]byte(kv.ForeignKey)) }
+// Started removes the records by which earlier releases speak of their last run: the mark that the first release has
+// written, and the ticket with which the second release goes back to an earlier origin. The ticket would be wrong after
+// a downgrade, because this run may change that origin's feeds.
+func Started(tx session.Tx) error {
+	for _, key := range []string{kv.ForeignKey, "n/ticket"} {
+		value, err := tx.Get([]byte(key))
+		if value != nil || errors.Is(err, session.ErrCorrupt) {
+			err = tx.Delete([]byte(key))
+		}
+		if err != nil {
+			return fmt.Errorf("remove %s: %w", key, err)
+		}
+	}
+	return nil
+}
 
 // InBackground runs the migrations that are due while a node serves clients. After an error the next start tries again.
 func InBackground(h Host) error { return all.inBackground(h) }

@@ -15,8 +15,6 @@ import (
 type DeliveryHost interface {
 	View(read func(session.Reader) error) error
 	ViewAround(read func(session.Reader) (damage, err error)) error
-	// Update commits what do writes, and calls then later.
-	Update(do func(session.Tx) error, then func(error))
 	// Moved gives the inputs that tell of feeds that have moved since the last call.
 	Moved() []protocol.CoreInput
 	// Seed says which heads the machine was told at the start.
@@ -62,8 +60,6 @@ type Delivery struct {
 	wake     protocol.Instant
 	attached drive.Attached
 	reads    drive.Reads
-	resumes  []protocol.ResumeAsk // that wait for a vote
-	voting   bool
 }
 
 // NewDelivery makes a loop. Nothing is done before [Delivery.Start]. At most so many ops
@@ -166,7 +162,7 @@ func (d *Delivery) run() {
 func (d *Delivery) step(in protocol.CoreInput) {
 	d.host.Told(in)
 	if ask, ok := received[protocol.ResumeAsk](in); ok {
-		d.hearResume(ask)
+		d.refuseResume(ask)
 		return
 	}
 	if ask, ok := received[protocol.Attach](in); ok {
@@ -189,6 +185,13 @@ func (d *Delivery) step(in protocol.CoreInput) {
 	}
 	d.reads.Forget()
 	d.carryOut(&out)
+}
+
+// refuseResume answers an edge of an earlier release that asks whether it may write under the origin of its last run.
+// Only the process that made an origin writes under it, so the answer is no, and the edge stays with its new origin.
+func (d *Delivery) refuseResume(ask protocol.ResumeAsk) {
+	told := protocol.ResumeTold{Ask: ask, Store: d.store.Node, Stores: d.store.Stores, StoresRequired: d.store.StoresRequired}
+	d.host.Send(protocol.Send{Place: protocol.ToNode, Name: ask.Origin.Node(), Message: told})
 }
 
 // asked adds to an attach what this store holds.

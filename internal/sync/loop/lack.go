@@ -120,9 +120,6 @@ func (u *Uplink) MayHide(space string) bool { return u.fetcher != nil && u.fetch
 // Complete reports that nothing is on its way. Until the next call of the loop, [Uplink.Behind] and [Uplink.MayHide] are
 // false, and [Uplink.Visit] has nothing to do, for the spaces that the node always carries.
 func (u *Uplink) Complete() bool {
-	if u.resumeWait() != 0 {
-		return false
-	}
 	if u.fetcher == nil {
 		return true
 	}

@@ -56,7 +56,6 @@ func leftOut(spaces []string) drive.Problem {
 // begin stops the machine for a [Rewrite], until goOn.
 func (u *Uplink) begin(kind RewriteKind) {
 	u.writing = true
-	u.stay() // the feeds of the earlier origin may change
 	if kind != Renew && u.fetcher != nil {
 		u.fetcher.dropAll()
 	}

@@ -26,12 +26,7 @@ const (
 	Reissue
 	GiveWay
 	GiveUp
-	Resume
-	Suspend
 )
-
-// Routine reports whether a change is a part of every start or stop, and no sign of a fault.
-func (k RewriteKind) Routine() bool { return k == Resume || k == Suspend }
 
 // Rewriter is the store of a node that changes feeds.
 type Rewriter interface {

@@ -25,20 +25,20 @@ type Started struct {
 	Replica *replica.Replica // writes under the origin of this run
 	Near    bool             // neighbours are synced with
 	Crowded drive.Problem    // why they are not, if they were to be
-	Ticket  drive.Ticket     // with which the run may go back to the origin of the one before
 }
 
-// Do repairs what a start reads and runs the migrations that are due. Then it settles under which origin the node
-// writes, before anything else is written.
+// Do repairs what a start reads and runs the migrations that are due. Then it takes a new origin, before anything else
+// is written.
+//
+// Only the process that made an origin writes under it. A restored or copied disk must be started before it writes, so
+// every copy holds a prefix of each feed, and prefixes cannot fork. A node could not tell such a disk from its own.
 func (s Start) Do() (run Started, err error) {
-	mended, err := s.mend()
-	if err != nil {
+	if err := s.mend(); err != nil {
 		return run, fmt.Errorf("mend what a start reads: %w", err)
 	}
 	if err := migrate.AtStart(s.Update, s.Found.Foreign); err != nil {
 		return run, err
 	}
-	doubt, _ := s.Found.Doubt()
 	err = s.Update(func(tx session.Tx) (err error) {
 		if s.Settings.Neighbours {
 			if run.Crowded, err = drive.Crowded(tx, drive.MaxNearOrigins); err != nil {
@@ -46,47 +46,31 @@ func (s Start) Do() (run Started, err error) {
 			}
 		}
 		run.Near = s.Settings.Neighbours && run.Crowded == drive.Problem{}
-		shares, err := drive.Shares(tx, run.Near)
+		origin, err := drive.Adopt(tx, s.Identity, true)
 		if err != nil {
 			return err
 		}
-		overtakes, err := drive.Overtakes(tx)
-		if err != nil {
+		if err := migrate.Started(tx); err != nil {
 			return err
-		}
-		if run.Ticket, err = drive.TakeTicket(tx); err != nil {
-			return err
-		}
-		origin, err := drive.Adopt(tx, s.Identity, doubt != drive.Problem{} || shares || overtakes)
-		if err != nil {
-			return err
-		}
-		if s.Found.Foreign { // only now, with the ticket: that is void for the same reason
-			if err := migrate.ForgetForeign(tx); err != nil {
-				return err
-			}
 		}
 		run.Replica, err = replica.Open(tx, origin)
 		return err
 	})
 	if err != nil {
-		return run, fmt.Errorf("adopt origin: %w", err)
-	}
-	if mended || s.Found.Foreign || doubt != (drive.Problem{}) { // the store may not be as the last run left it
-		run.Ticket = drive.Ticket{}
+		return run, fmt.Errorf("take a new origin: %w", err)
 	}
 	return run, nil
 }
 
-func (s Start) mend() (mended bool, err error) {
-	for ; ; mended = true {
+func (s Start) mend() error {
+	for {
 		var key []byte
 		err := s.Update(func(tx session.Tx) (err error) {
 			key, err = drive.MendStart(tx)
 			return err
 		})
 		if err != nil || key == nil {
-			return mended, err
+			return err
 		}
 		s.Mended(key)
 	}

@@ -23,8 +23,6 @@ type Config struct {
 	// whom to ask.
 	Near       NearHost
 	Neighbours *peers.Neighbours
-	// Ticket is that of [Started]. It counts only with Near.
-	Ticket drive.Ticket
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
 	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
@@ -70,7 +68,6 @@ type Uplink struct {
 	refill     *drive.Refill // nil: no other core nodes
 	guests     *drive.Guests // nil: none are taken
 	near       *near         // nil: no neighbours
-	resumer    *resumer      // likewise, or the origin is kept
 
 	fetcher  *fetcher // nil: no session comes ahead of its space
 	lack     lack
@@ -88,7 +85,6 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
-		u.resumer = newResumer(host.Now(), &cfg.Machine, cfg.Ticket)
 	}
 	if cfg.Ahead != nil {
 		u.fetcher = newFetcher(u, cfg.Ahead)
@@ -237,10 +233,6 @@ func (u *Uplink) around(doing string, read func(session.Reader) (damage, err err
 }
 
 func (u *Uplink) step(in protocol.EdgeInput) {
-	if told, ok := received[protocol.ResumeTold](in); ok {
-		u.voted(told)
-		return
-	}
 	in, ok := u.expanded(in)
 	if !ok {
 		return
@@ -268,7 +260,6 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
 	u.tellFetcher(in, out.Facts)
-	u.tellResumer(in, out.Facts)
 	u.near.told(u.host.Now(), in, out.Facts)
 	u.carryOut(&out)
 }
@@ -374,7 +365,6 @@ func (u *Uplink) Tick() {
 	if u.near != nil {
 		u.near.look = true // others may have come
 	}
-	u.askResume()
 	u.askStores()
 	u.host.Touch(u.unread)
 	u.unread = nil

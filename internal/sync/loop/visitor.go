@@ -87,9 +87,6 @@ func (u *Uplink) look(v *visitor) {
 // wait gives until when a request waits as things stand.
 func (u *Uplink) wait(v *visitor) protocol.Instant {
 	at, t := u.host.Now(), topic{v.Space, v.Session}
-	if until := u.resumeWait(); until != 0 {
-		return until
-	}
 	var s drive.Standing
 	if v.Guest {
 		s = u.Standing(v.Space)

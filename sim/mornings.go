@@ -3,52 +3,7 @@ package sim
 import (
 	"slices"
 	"time"
-
-	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
-	"github.com/causeway-sync/causeway/vclock"
 )
-
-// suspend commits the last change of a node that stops in order.
-func (n *node) suspend() {
-	if n.half.loop == nil || !n.up {
-		return
-	}
-	n.half.loop.End()
-	last, ok := n.half.loop.Suspension()
-	if !ok {
-		return
-	}
-	err := n.disk.mem.Update(func(tx session.Tx) error {
-		_, err := last.Do(tx, n.rep, n.now(), n.identity())
-		return err
-	})
-	if err != nil {
-		n.w.facts["origin_not_suspended"]++
-	}
-}
-
-// resumed has the node write under an earlier origin; empty: it does not. It is an oracle too: nobody else
-// writes under that origin, and nobody has ops of it that the node lacks.
-func (n *node) resumed(origin vclock.Origin) {
-	const promise = "an origin is resumed only where it ended (I15)"
-	if origin == "" {
-		return
-	}
-	n.origin = origin
-	n.w.facts["origin_resumed"]++
-	for _, other := range n.w.nodes {
-		if other != n && other.up && other.origin == origin {
-			n.w.problem(promise, n.lane, "%s writes under %s too", other.lane, origin)
-		}
-		for _, space := range n.w.spaces() {
-			f := protocol.Feed{Space: space, Origin: origin}
-			if ours, theirs := n.w.headSeq(n, f), n.w.headSeq(other, f); theirs > ours && !n.rotten && !other.rotten {
-				n.w.problem(promise, n.lane, "%s of %s ends at %d here, and at %d at %s", origin, space, ours, theirs, other.lane)
-			}
-		}
-	}
-}
 
 // mornings has an edge of a site stop and start several times. Some of the copies that are restored or cloned
 // were made while it was stopped, and do not know that they are copies.

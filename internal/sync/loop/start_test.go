@@ -11,8 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// The writes of the first release make the stored ticket void. So the mark of those writes has to stay until the
-// transaction that takes the ticket, which is the last one of a start.
+// The mark that the first release has written stays until the last transaction of a start.
 func TestForeignMarkStaysUntilAStartCompletes(t *testing.T) {
 	t.Parallel()
 	mem, key := memstore.New(), []byte(kv.ForeignKey)
@@ -31,6 +30,33 @@ func TestForeignMarkStaysUntilAStartCompletes(t *testing.T) {
 		})
 		if err != nil || (mark != nil) != (failure != nil) {
 			t.Errorf("after a start that returned %v the mark is %v, error %v", failure, mark, err)
+		}
+	}
+}
+
+// Each start takes a new origin, and removes the ticket with which an earlier release would go back to an older one.
+func TestEachStartTakesANewOrigin(t *testing.T) {
+	t.Parallel()
+	mem, ticket := memstore.New(), []byte("n/ticket")
+	for _, epoch := range []string{"aaaaaaaa", "bbbbbbbb"} {
+		if err := mem.Update(func(tx session.Tx) error { return tx.Put(ticket, []byte("12345678edge-1~cccccccc")) }); err != nil {
+			t.Fatal(err)
+		}
+		id := drive.Identity{Node: "edge-1", Cluster: "c", Epoch: func() (string, error) { return epoch, nil }}
+		run, err := loop.Start{Identity: id, Update: mem.Update}.Do()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := string(run.Replica.Origin()), "edge-1~"+epoch; got != want {
+			t.Errorf("the run writes under %s, want %s", got, want)
+		}
+		var left []byte
+		err = mem.View(func(r session.Reader) (err error) {
+			left, err = r.Get(ticket)
+			return err
+		})
+		if err != nil || left != nil {
+			t.Errorf("after the start the ticket is %q, error %v; want none", left, err)
 		}
 	}
 }

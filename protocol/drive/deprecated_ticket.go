@@ -11,11 +11,16 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// Nodes do not call what is in this file: each start takes a new origin. It is kept for programs that were written for
+// an earlier release.
+
 // Ticket says that a store has all that was written under an origin up to the end of a run. It lets an edge with
 // neighbours ask the core for the next run, in place of taking a new origin. The zero Ticket is none.
 //
 // Only an orderly stop stores a ticket. After a crash the store looks like a copy that was made while the run went
 // on, and neighbours may have later ops.
+//
+// Deprecated: take a new origin at each start, with [Adopt].
 type Ticket struct {
 	Origin vclock.Origin
 	Run    uint64
@@ -25,6 +30,8 @@ var ticketKey = []byte("n/ticket")
 
 // Suspend stores a ticket when the node stops, if it still writes under the origin present. The node takes a new
 // origin in the same transaction, so that a write which comes later does not make the ticket wrong.
+//
+// Deprecated: take a new origin at each start, with [Adopt].
 func Suspend(tx session.Tx, rep *replica.Replica, id Identity, present vclock.Origin, t Ticket) (vclock.Origin, error) {
 	if err := rep.Settle(tx); err != nil || rep.Origin() != present {
 		return "", err
@@ -42,6 +49,8 @@ func Suspend(tx session.Tx, rep *replica.Replica, id Identity, present vclock.Or
 
 // TakeTicket removes the ticket from the store and returns it. Each start calls it before [Adopt]. There is
 // none if the node wrote after it was stored.
+//
+// Deprecated: take a new origin at each start, with [Adopt].
 func TakeTicket(tx session.Tx) (Ticket, error) {
 	b, damaged, err := readOwn(tx, ticketKey)
 	if err == nil && (b != nil || damaged) {
@@ -63,6 +72,8 @@ func TakeTicket(tx session.Tx) (Ticket, error) {
 // Resume has the node write under an earlier origin, of which the core has granted it a run. It returns that
 // origin. It changes nothing and returns none if the node has left the origin present or has written under it, or
 // if an op of the earlier one waits: see [replica.ErrOvertakes].
+//
+// Deprecated: take a new origin at each start, with [Adopt].
 func Resume(tx session.Tx, rep *replica.Replica, present, earlier vclock.Origin) (vclock.Origin, error) {
 	if err := rep.Settle(tx); err != nil || rep.Origin() != present {
 		return "", err
@@ -120,6 +131,8 @@ func parseVote(b []byte) vote {
 // Vote answers a ResumeAsk for a core store; the answer is sent after the commit. The store grants a run to the
 // first process that asks for it. It must know an earlier run, from its present incarnation: a store that was
 // wiped or restored may have forgotten a vote.
+//
+// Deprecated: take a new origin at each start, with [Adopt].
 func Vote(tx session.Tx, store protocol.CoreConfig, ask protocol.ResumeAsk) (protocol.ResumeTold, error) {
 	told := protocol.ResumeTold{Ask: ask, Store: store.Node, Stores: store.Stores, StoresRequired: store.StoresRequired}
 	key := voteKey(ask.Origin)
@@ -134,4 +147,41 @@ func Vote(tx session.Tx, store protocol.CoreConfig, ask protocol.ResumeAsk) (pro
 	}
 	told.Granted = last.incarnation == store.Incarnation
 	return told, tx.Put(key, vote{ask.Run, told.Granted, ask.Instance, store.Incarnation}.encode())
+}
+
+var sharesKey = []byte("n/near")
+
+// Shares reports whether a new origin is due because of neighbours: they are synced with
+// now, or were in the run before. It keeps that in mind for the next start.
+//
+// Deprecated: take a new origin at each start, with [Adopt].
+func Shares(tx session.Tx, near bool) (bool, error) {
+	b, err := tx.Get(sharesKey)
+	damage, err := apart(err)
+	before := b != nil || damage != nil
+	switch {
+	case err != nil:
+	case near:
+		err = tx.Put(sharesKey, []byte{1})
+	case before:
+		err = tx.Delete(sharesKey)
+	}
+	if err != nil {
+		return false, fmt.Errorf("remember neighbours: %w", err)
+	}
+	return near || before, nil
+}
+
+// Overtakes reports whether a new origin is due because something that was written under the one
+// of the store waits: see [replica.ErrOvertakes].
+//
+// Deprecated: take a new origin at each start, with [Adopt].
+func Overtakes(r session.Reader) (bool, error) {
+	own, damaged, err := readOwn(r, replica.OriginKey)
+	if own == nil || damaged || err != nil {
+		return false, err // Adopt takes a new one
+	}
+	yes, err := replica.Overtakes(r, vclock.Origin(own))
+	_, err = apart(err) // what is damaged is repaired later
+	return yes, err
 }
