@@ -250,7 +250,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 		} else {
 			n.w.facts[rewritten[r.Kind].failed]++
 			if r.Kind == loop.Reissue && !h.Passing(err) && !errors.Is(err, session.ErrCorrupt) {
-				h.mayStay(r.At.Feed, len(old), err)
+				h.mayStay(r.At.Feed, err)
 			}
 		}
 		then(done, err)
@@ -290,10 +290,9 @@ func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 	}
 }
 
-// mayStay is an oracle: what forked stays as it is only if there is too much of it, or the
-// disk has failed.
-func (h *uplink) mayStay(f protocol.Feed, ops int, err error) {
-	if ops <= replica.MaxReissue && !errors.Is(err, memstore.ErrFailed) {
+// mayStay is an oracle: what forked stays as it is only if the disk has failed.
+func (h *uplink) mayStay(f protocol.Feed, err error) {
+	if !errors.Is(err, memstore.ErrFailed) {
 		h.n.w.problem("what forked is made again as it was", h.n.lane, "%s of %s is not: %v", f.Origin, f.Space, err)
 	}
 	h.kept[f] = true

@@ -8,9 +8,7 @@ import (
 
 // GiveWay takes the ops behind number after out of a feed of another node, since
 // the core holds other content there, and rebuilds the sessions that they
-// touched. It returns where the feed ends now: of a long feed that is behind
-// after, at most MaxReissue ops before its former end, and the rest is for
-// another call. Whoever wrote the ops makes them again ([Replica.Reissue]).
+// touched. It returns where the feed ends now. Whoever wrote the ops makes them again ([Replica.Reissue]).
 //
 // HAZARD: what others wrote on those ops names them by numbers that get other
 // content, or none.
@@ -18,9 +16,6 @@ func GiveWay(tx session.Tx, f protocol.Feed, after vclock.Seq) (protocol.FeedHea
 	head, err := HeadOf(tx, f)
 	if err != nil || head.Seq <= after {
 		return protocol.FeedHead{Feed: f, Head: head}, err
-	}
-	if head.Seq > MaxReissue {
-		after = max(after, head.Seq-MaxReissue)
 	}
 	c := newCutting(tx, f.Space)
 	if err := c.cut(f.Origin, after); err != nil {

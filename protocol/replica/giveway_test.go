@@ -45,12 +45,12 @@ func TestGiveWay(t *testing.T) {
 	}
 }
 
-// TestGiveWayInParts: of a long feed each call takes out a part, the end first.
-func TestGiveWayInParts(t *testing.T) {
+// TestGiveWayInALongFeed: one call takes out all that is behind the place.
+func TestGiveWayInALongFeed(t *testing.T) {
 	t.Parallel()
 	e, core := newPeer(t, "e~1"), newPeer(t, "core-1~1")
 	e.must("s", session.OpenSession{}, "")
-	for range replica.MaxReissue/session.MaxBatchMessages + 1 {
+	for range 2000/session.MaxBatchMessages + 1 {
 		drafts := make([]session.Draft, session.MaxBatchMessages)
 		for i := range drafts {
 			drafts[i] = session.Draft{Role: "user", Content: []byte(`""`)}
@@ -58,11 +58,8 @@ func TestGiveWayInParts(t *testing.T) {
 		e.must("s", session.Append{Messages: drafts}, "")
 	}
 	core.pull(e, 10_000)
-	end := core.head(feed("e~1")).Seq
-	for _, want := range []vclock.Seq{end - replica.MaxReissue, 1, 1} {
-		if got := core.giveWay(feed("e~1"), 1); got.Seq != want {
-			t.Fatalf("the feed ends at %d, want %d", got.Seq, want)
-		}
+	if got := core.giveWay(feed("e~1"), 1); got.Seq != 1 {
+		t.Fatalf("the feed ends at %d, want 1", got.Seq)
 	}
 	core.pull(e, 10_000)
 	want, _ := e.digest()

@@ -13,7 +13,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// MaxReissue bounds how many ops are made again in one transaction.
+// MaxReissue is the number of ops at which earlier releases refused to heal a fork.
+//
+// Deprecated: [Replica.Reissue] and [GiveWay] have no limit.
 const MaxReissue = 2000
 
 // Reissue takes the ops behind number after out of a feed of our own that
@@ -29,7 +31,7 @@ const MaxReissue = 2000
 // dependencies would come with other content, or never. Known gives how far other
 // nodes, or the stream, may hold a feed. Reissue returns the
 // heads of all feeds that were cut, f first; none if there was nothing to do.
-// More than MaxReissue ops are refused, with nothing changed.
+// There is no limit on the number of ops, so the transaction must be able to take them all.
 //
 // Such a feed is not cut if a neighbour may hold its first dependent op ([Replica.Given]):
 // what was taken out would come back beside what was made of it. It stays whole, and
@@ -105,9 +107,7 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 	}
 	var list []session.Op
 	err = eachOp(c.tx, f, after+1, head.Seq, func(op session.Op) error {
-		if list = append(list, op); c.count+len(list)-len(c.ops[o]) > MaxReissue {
-			return fmt.Errorf("reissue ops of %s and what depends on them: at most %d", o, MaxReissue)
-		}
+		list = append(list, op)
 		return session.Widen(c.tx, &list[len(list)-1]) // its base may get another number
 	})
 	if err != nil {
