@@ -74,14 +74,17 @@ func (r *run) watch(ctx context.Context, m *member) {
 
 // compare tells what changed since the look before.
 func (r *run) compare(m *member, seen *watched, s *status, at time.Duration) {
-	if seen.origin != "" && s.Origin != seen.origin {
-		r.rec.reset(m.lane, seen.at) // under a new origin ops may have been made again
+	renamed, since := seen.origin != "" && s.Origin != seen.origin, seen.at
+	if renamed {
 		r.rec.fact(m.lane, "new_origin", seen.origin+" -> "+s.Origin)
 	}
 	seen.origin, seen.at = s.Origin, at
 	now := map[string]bool{}
 	for _, d := range s.Degraded {
 		now[d.Name] = true
+		if renamed && d.Name == "origin_renewed" { // not just a start: ops may have been made again
+			r.rec.reset(m.lane, since)
+		}
 		if !seen.degraded[d.Name] {
 			r.rec.fact(m.lane, d.Name, d.Detail)
 		}
