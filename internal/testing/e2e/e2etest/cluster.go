@@ -30,7 +30,10 @@ type Running struct {
 func Start(run func(context.Context) error) *Running {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &Running{stop: cancel, done: make(chan error, 1)}
-	go func() { r.done <- run(ctx) }()
+	go func() {
+		defer close(r.done) // so that End may be called again
+		r.done <- run(ctx)
+	}()
 	return r
 }
 
