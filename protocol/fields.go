@@ -273,7 +273,7 @@ func (m *FileListed) fields(c *wire.Codec) {
 func (m *SessionAsk) fields(c *wire.Codec) {
 	nameField(c, 1, &m.Space)
 	nameField(c, 2, &m.Session)
-	c.Vector(3, &m.Held)
+	c.WideVector(3, &m.Held)
 	wire.Uint(c, 4, &m.Bytes, FrameBytesBudget)
 }
 
@@ -399,7 +399,7 @@ func (m *Digest) fields(c *wire.Codec) {
 
 func (s *SessionSum) fields(c *wire.Codec) {
 	nameField(c, 1, &s.Session)
-	c.Vector(2, &s.Vector)
+	c.WideVector(2, &s.Vector)
 	c.Hash(3, s.Sum[:])
 }
 

@@ -115,9 +115,7 @@ func Apply(tx Tx, op Op) (Applied, error) {
 			return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, cmp.Or(err, ErrNotReady))
 		}
 		if _, erase := op.Body.(Erase); erase {
-			for o, seq := range op.Deps.All() { // what it erases counts as applied
-				m.cover(vclock.Dot{Origin: o, Seq: seq})
-			}
+			m.coverAll(op.Deps) // what it erases counts as applied
 		}
 	}
 	if err := m.findTop(tx, op.Space, op.Session); err != nil {
@@ -194,6 +192,9 @@ func (a *applier) saveHead() error {
 		return err
 	}
 	if err := putRuns(a.tx, a.op.Space, a.op.Session, a.m); err != nil {
+		return err
+	}
+	if err := a.m.settle(a.tx, a.op); err != nil {
 		return err
 	}
 	return putMeta(a.tx, a.op.Space, a.op.Session, a.m)
@@ -279,10 +280,11 @@ func (a *applier) erase(x Erase) error {
 	if err := unlistLabels(a.tx, a.op.Space, a.op.Session, m.opens); err != nil {
 		return err
 	}
+	m.coverAll(vclock.Vector{}) // Purge leaves only the head record
 	bare := meta{vector: m.vector, firsts: m.firsts, slots: m.slots, latest: m.latest, erased: true}
 	bare.bucket, bare.look, bare.over = m.bucket, m.look, m.over // reindex and listOver take them away
 	if bare.forgotten = x.Forget; x.Forget {
-		bare.known, bare.cleared = a.op.Deps, x.Cleared
+		bare.known, bare.cleared, bare.erasing = a.op.Deps, x.Cleared, x.More
 	}
 	*m = bare
 	return nil
@@ -296,6 +298,7 @@ func (a *applier) erase(x Erase) error {
 // In a session that was cleared, an erasure without Cleared covers the writes of its
 // own node only: other nodes carry theirs to the next session, see [CarryLate].
 func (m *meta) eraseAgain(x Erase, op *Op) {
+	m.erasing = x.Forget && x.More
 	if m.forgotten = x.Forget; x.Forget {
 		deps := op.Deps
 		if m.cleared && !x.Cleared {

@@ -93,7 +93,7 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if err := env.Contexts.admit(tx, cmd.Space, cmd.Session, m, ops); err != nil {
 		return Written{}, err
 	}
-	if written, err = emit(tx, env, ops, m.vector); err != nil {
+	if written, err = w.emit(env, ops); err != nil {
 		return written, err
 	}
 	written.Others = w.others
@@ -223,11 +223,14 @@ func replayed(r Reader, space string, c command) (Written, error) {
 		if err == nil {
 			err = Widen(r, &op)
 		}
+		if err == nil && i == c.count-1 {
+			w.Version, err = seenBy(r, &op)
+			w.Version = w.Version.With(op.Dot)
+		}
 		if err != nil {
 			return Written{}, err
 		}
 		w.Ops = append(w.Ops, op)
-		w.Version = op.Deps.With(op.Dot)
 	}
 	return w, nil
 }
@@ -293,6 +296,8 @@ type author struct {
 	present clocksync.Stamp // for SetExpiry: the node's time
 	parsed  map[string]any  // for PatchContext: the patch
 
+	listing listing // which dependencies the ops list
+
 	texts  *Texts
 	origin vclock.Origin
 	edited *openedText // with the edits, until they are emitted
@@ -327,7 +332,7 @@ func (w *author) bodies() ([]Body, error) {
 	case SetExpiry:
 		return one(do.body(w.present)), nil
 	case EraseSession:
-		return one(Erase(do)), nil
+		return one(Erase{Forget: do.Forget, Cleared: do.Cleared}), nil
 	case ClearLate:
 		if !w.m.forgotten {
 			return nil, nil
@@ -410,11 +415,10 @@ func (w *author) ops(env Env, bodies []Body) ([]Op, error) {
 	if err := w.m.findTop(w.tx, w.cmd.Space, w.cmd.Session); err != nil {
 		return nil, err
 	}
-	dot, last, top := env.Next(), w.m.latest, w.m.top
-	deps, err := w.deps(dot)
-	if err != nil {
+	if err := w.planListing(env, bodies[0]); err != nil {
 		return nil, err
 	}
+	dot, deps, last, top := w.listing.next, w.listing.seen, w.listing.last, w.listing.top
 	who := w.m.owner
 	ops := make([]Op, len(bodies))
 	for i, body := range bodies {
@@ -444,6 +448,9 @@ func (w *author) ops(env Env, bodies []Body) ([]Op, error) {
 		if w.cmd.Said != nil {
 			op.asSaid(w.cmd.Said, w.cmd)
 		}
+		if err := w.narrow(&op); err != nil {
+			return nil, err
+		}
 		if err := op.fits(); err != nil {
 			return nil, err
 		}
@@ -451,30 +458,6 @@ func (w *author) ops(env Env, bodies []Body) ([]Op, error) {
 		ops[i], last, top, deps = op, stamp, higher(top, op.Stamp), deps.With(op.Dot)
 	}
 	return ops, nil
-}
-
-// deps gives what the ops of a command depend on: all ops of the session. A vector names at
-// most [vclock.MaxWidth] origins, so one origin more cannot write. Only an erasure may leave
-// some out.
-func (w *author) deps(next vclock.Dot) (vclock.Vector, error) {
-	seen := w.m.vector
-	most := vclock.MaxWidth
-	if seen.At(next.Origin) == 0 {
-		most--
-	}
-	if seen.Len() <= most {
-		return seen, nil
-	}
-	if do, erases := w.cmd.Do.(EraseSession); !erases || do.Forget {
-		return seen, &LimitError{Err: ErrTooBig, What: "origins that write in the session", Got: seen.Len() + 1, Max: vclock.MaxWidth}
-	}
-	some := []vclock.Dot{{Origin: next.Origin, Seq: seen.At(next.Origin)}}
-	for o, seq := range seen.All() {
-		if o != next.Origin && len(some) < vclock.MaxWidth {
-			some = append(some, vclock.Dot{Origin: o, Seq: seq})
-		}
-	}
-	return vclock.Of(some...), nil
 }
 
 // stampAfter takes a stamp from env and insists on what env promises.
@@ -501,11 +484,23 @@ func (op *Op) fits() error {
 	return err
 }
 
-func emit(r Reader, env Env, ops []Op, version vclock.Vector) (Written, error) {
+// emit hands the ops of the command to env, behind those that only list dependencies.
+func (w *author) emit(env Env, ops []Op) (Written, error) {
+	version := w.m.vector
+	for i := 0; i < len(w.listing.ahead) && len(ops) > 0; i++ {
+		op := w.listing.ahead[i]
+		if err := env.Emit(op); err != nil {
+			return Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
+		}
+	}
 	for i := range ops {
-		op, err := shortened(r, ops[i])
+		op, err := shortened(w.tx, ops[i])
 		if err == nil {
 			err = env.Emit(op)
+		}
+		if err == nil && op.Checkpoint != (CheckpointID{}) { // the answer has the version that later reads show
+			ops[i] = op
+			err = Widen(w.tx, &ops[i])
 		}
 		if err != nil {
 			return Written{}, fmt.Errorf("write op %v: %w", ops[i].Dot, err)

@@ -40,6 +40,7 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 	next, list = since, []Change{}
 	bytes, repeats := 0, NewRepeats(r, nil)
 	repeats.heads[session] = m
+	versions := cursor{known: CheckpointsOf(r, space), session: session}
 	for dot, err := range uncovered(r, space, session, m, since) {
 		if err != nil {
 			return nil, since, false, err
@@ -60,7 +61,9 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 		}
 		bytes += len(rec.Bytes)
 		next = next.With(op.Dot)
-		c.Version = next.String()
+		if c.Version, err = versions.token(next, op.Dot); err != nil {
+			return nil, since, false, err
+		}
 		list = append(list, c)
 	}
 	return list, next, false, nil
@@ -106,11 +109,8 @@ func uncovered(r Reader, space, session string, m *meta, since vclock.Vector) it
 func firstMissing(r Reader, space, session string, m *meta, since vclock.Vector) (uint64, error) {
 	first := m.slots + 1
 	var unmet []vclock.Dot
-	for o, seq := range m.vector.All() {
+	for o := range m.vector.Beyond(since).All() {
 		held := vclock.Dot{Origin: o, Seq: since.At(o)}
-		if held.Seq >= seq {
-			continue
-		}
 		if held.Seq == 0 {
 			first = min(first, m.first(o))
 			continue
@@ -162,7 +162,7 @@ func slotOf(r Reader, space, session string, dot vclock.Dot) (uint64, bool, erro
 // version that the op made at its author.
 func ChangeOf(op *Op) Change {
 	c := Change{
-		Session: op.Session, Dot: op.Dot.String(), Version: op.Deps.With(op.Dot).String(), At: op.Made().Time(),
+		Session: op.Session, Dot: op.Dot.String(), Version: versionOf(op), At: op.Made().Time(),
 		Actor: op.Actor, Subject: op.Subject, Origin: string(op.Dot.Origin), Key: op.ClientKey(),
 	}
 	if op.Body != nil {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/vclock"
@@ -144,8 +143,14 @@ func (c *Checkpoints) at(id CheckpointID) (found checkpoint, err error) {
 	if found.parts, err = c.Parts(id); err != nil {
 		return found, err
 	}
-	for i := range found.parts {
-		found.held = found.held.Merge(found.parts[i].Held)
+	name := checkpointName{c.space, id}
+	if held, ok := decodedWholes.get(name); ok {
+		found.held = held
+	} else {
+		for i := range found.parts {
+			found.held = found.held.Merge(found.parts[i].Held)
+		}
+		decodedWholes.put(name, found.held, found.held.Len())
 	}
 	found.id = id
 	c.whole[id] = found
@@ -167,6 +172,10 @@ func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 	if err := p.end(key); err != nil {
 		return Checkpoint{}, err
 	}
+	name := partName{checkpointName{space, id}, dot}
+	if x, ok := decodedParts.get(name); ok {
+		return x, nil
+	}
 	op, _, err := opAt(r, space, dot)
 	if err != nil {
 		return Checkpoint{}, err
@@ -176,6 +185,7 @@ func partAt(r Reader, space string, id CheckpointID) (Checkpoint, error) {
 		return Checkpoint{}, &CorruptError{Key: key, Err: errPacked, Hint: repairHint}
 	}
 	x.At = cmp.Or(x.At, op.Made().Wall)
+	decodedParts.put(name, x, x.Held.Len())
 	return x, nil
 }
 
@@ -245,15 +255,13 @@ func (c *Checkpoints) within(of uint64, v vclock.Vector, until uint64, tries int
 		var parts []Checkpoint
 		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
 			err = nil
-		} else if err == nil && parts[0].At <= until && includesAll(v, parts) {
-			return c.at(ids[i])
+		} else if err == nil && parts[0].At <= until && v.Includes(parts[0].Held) {
+			if found, err := c.at(ids[i]); err != nil || v.Includes(found.held) {
+				return found, err
+			}
 		}
 	}
 	return checkpoint{}, err
-}
-
-func includesAll(v vclock.Vector, parts []Checkpoint) bool {
-	return !slices.ContainsFunc(parts, func(x Checkpoint) bool { return !v.Includes(x.Held) })
 }
 
 // last is within for all checkpoints. If the greatest ones have an op that this node lacks, it must still find those

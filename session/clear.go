@@ -58,13 +58,13 @@ func clearSession(tx Tx, env Env, cmd Command, m *meta) (Written, error) {
 
 // ofNode gives what a vector covers of one node.
 func ofNode(v vclock.Vector, node string) vclock.Vector {
-	var own vclock.Vector
+	var own []vclock.Dot
 	for o, seq := range v.All() {
 		if o.Node() == node {
-			own = own.With(vclock.Dot{Origin: o, Seq: seq})
+			own = append(own, vclock.Dot{Origin: o, Seq: seq})
 		}
 	}
-	return own
+	return vclock.Of(own...)
 }
 
 // LateCleared lists up to limit sessions that were cleared and to which writes of a node

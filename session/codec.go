@@ -48,7 +48,8 @@ const (
 	fieldLast       = fieldCheckpoint // the last that is known
 	fieldBodyMax    = 127
 
-	fieldBase = 128
+	fieldBase           = 128
+	fieldSeenCheckpoint = 129
 )
 
 // LastKind is the last kind of op that this version applies; see [HasUnknown].
@@ -79,7 +80,10 @@ func (op *Op) fields(c *wire.Codec) {
 }
 
 // lastFields are those that follow the body.
-func (op *Op) lastFields(c *wire.Codec) { wire.Uint(c, fieldBase, &op.Base, math.MaxUint64) }
+func (op *Op) lastFields(c *wire.Codec) {
+	wire.Uint(c, fieldBase, &op.Base, math.MaxUint64)
+	c.Hash(fieldSeenCheckpoint, op.Checkpoint[:])
+}
 
 // Append appends the encoded op to b and returns the longer slice. Equal ops
 // give equal bytes. It returns ErrInvalid for an op that [DecodeOp] would

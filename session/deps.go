@@ -35,16 +35,23 @@ func withBase(r Reader, op Op) (Op, error) {
 	if err == nil && base.Base != 0 {
 		base, _, err = coveredOp(r, op.Space, op.Session, vclock.Dot{Origin: last.Origin, Seq: base.Base})
 	}
-	if err != nil || base.Session != op.Session || base.Base != 0 || !op.Deps.Includes(base.Deps) {
+	if err != nil || base.Session != op.Session || base.Base != 0 || base.Checkpoint != op.Checkpoint {
 		return op, err
-	}
-	deps := op.Deps.Beyond(base.Deps)
-	if deps.Len() > maxShortDeps {
-		return op, nil
 	}
 	m, err := metaAt(r, op.Space, op.Session)
 	if err != nil {
 		return op, err
+	}
+	seen := op.Deps
+	if op.Checkpoint != (CheckpointID{}) { // the author has seen more than Deps lists
+		seen = m.vector
+	}
+	if !seen.Includes(base.Deps) {
+		return op, nil
+	}
+	deps := op.Deps.Beyond(base.Deps)
+	if deps.Len() > maxShortDeps {
+		return op, nil
 	}
 	for _, id := range []string{put.Parent, put.CallOf} {
 		if id == "" {
@@ -64,7 +71,7 @@ func withBase(r Reader, op Op) (Op, error) {
 	return op, nil
 }
 
-// Widen gives an op with a Base all its Deps. Those of a base that was forgotten are left out. The op is
+// Widen gives an op with a Base the Deps of that base too. Those of a base that was forgotten are left out. The op is
 // not what its author encoded then.
 func Widen(r Reader, op *Op) error {
 	if op.Base == 0 {
@@ -81,11 +88,29 @@ func Widen(r Reader, op *Op) error {
 	return nil
 }
 
-// wideAt is outlineAt with [Widen].
+// wideAt is outlineAt with all that the author had seen as Deps.
 func wideAt(r Reader, space string, dot vclock.Dot) (Op, error) {
 	op, _, err := outlineAt(r, space, dot)
 	if err == nil {
 		err = Widen(r, &op)
 	}
+	if err == nil {
+		op.Deps, err = seenBy(r, &op)
+	}
 	return op, err
+}
+
+// seenBy gives all that the author of an op without a Base had seen. While the op's checkpoint is not here, it gives only
+// what the op lists. So the result may be shown, but must not decide how ops merge.
+func seenBy(r Reader, op *Op) (vclock.Vector, error) {
+	seen, err := Version{Checkpoint: op.Checkpoint, Beyond: op.Deps}.Vector(r, op.Space)
+	if errors.Is(err, ErrNoCheckpoint) {
+		return op.Deps, nil
+	}
+	return seen, err
+}
+
+// versionOf gives the token of the session's version that an op without a Base made at its author.
+func versionOf(op *Op) string {
+	return Version{Checkpoint: op.Checkpoint, Beyond: op.Deps.With(op.Dot)}.String()
 }

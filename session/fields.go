@@ -178,6 +178,7 @@ func (x *Checkpoint) fields(c *wire.Codec) {
 func (x *Erase) fields(c *wire.Codec) {
 	c.Bool(1, &x.Forget)
 	c.Bool(2, &x.Cleared)
+	c.Bool(3, &x.More)
 }
 
 func (*Expire) fields(*wire.Codec) {}

@@ -146,13 +146,17 @@ func importCopy(tx Tx, env Env, cmd *Command, do *Import, m *meta) (Written, err
 		m = &meta{}
 	}
 	im := importer{
-		author: &author{tx: tx, m: m, cmd: cmd}, env: env, do: do, before: m.vector, deps: m.vector, next: env.Next(),
+		author: &author{tx: tx, m: m, cmd: cmd}, env: env, do: do, before: m.vector,
 		who: m.owner, names: map[string]string{}, stamps: map[string]clocksync.Stamp{}, dots: map[string]vclock.Dot{},
 	}
 	var err error
 	if im.present, err = stampAfter(env, clocksync.Stamp{}); err != nil {
 		return Written{}, err
 	}
+	if err := im.planListing(env, nil); err != nil {
+		return Written{}, err
+	}
+	im.deps, im.next = im.listing.seen, im.listing.next
 	for _, plan := range []func() error{im.open, im.messages, im.changes, im.touch, im.checkProtectedImport} {
 		if err := plan(); err != nil {
 			return Written{}, err
@@ -161,7 +165,7 @@ func importCopy(tx Tx, env Env, cmd *Command, do *Import, m *meta) (Written, err
 	if err := env.Contexts.admit(tx, cmd.Space, cmd.Session, m, im.ops); err != nil {
 		return Written{}, err
 	}
-	written, err := emit(tx, env, im.ops, m.vector)
+	written, err := im.emit(env, im.ops)
 	written.Imported = &im.done
 	return written, err
 }
@@ -197,6 +201,9 @@ func (im *importer) add(body Body, said *Said, stamp clocksync.Stamp, deps vcloc
 	}
 	if !said.Rank.IsZero() && ranked(body) {
 		op.Clock = clocksync.Stamp{Wall: uint64(said.At.UnixMilli())}
+	}
+	if err := im.narrow(&op); err != nil {
+		return nil, err
 	}
 	im.ops = append(im.ops, op)
 	im.deps = im.deps.With(op.Dot)

@@ -131,9 +131,12 @@ func LastTrusted(r Reader, space, session string) (bool, error) {
 	if err != nil || last.Made().Trust != clocksync.Synced {
 		return false, err
 	}
-	for origin, seq := range m.vector.All() {
+	if last, err = wideAt(r, space, e.dot); err != nil {
+		return false, err
+	}
+	for origin, seq := range m.vector.Beyond(last.Deps).All() {
 		dot := vclock.Dot{Origin: origin, Seq: seq}
-		if dot == last.Dot || last.Deps.Covers(dot) {
+		if dot == last.Dot {
 			continue
 		}
 		if op, _, err := outlineAt(r, space, dot); err != nil || op.Made().Trust != clocksync.Synced {

@@ -232,7 +232,7 @@ func (rd *reading) children(slot uint64) ([]string, error) {
 }
 
 // messageOf is the message as its put says it.
-func messageOf(op *Op) Message { return messageAt(op, op.Deps.With(op.Dot).String()) }
+func messageOf(op *Op) Message { return messageAt(op, versionOf(op)) }
 
 // messageAt is messageOf for a caller who has the version that the op made.
 func messageAt(op *Op, version string) Message {

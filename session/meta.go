@@ -14,7 +14,7 @@ import (
 
 // meta is the head record of a session: what every read and every write needs.
 //
-// Invariant: firsts has one entry for each origin of vector, in its order;
+// Invariant: firsts has one entry for each origin of [meta.listed], in its order;
 // every op that vector covers has a slot in 1 … slots.
 type meta struct {
 	erased    bool
@@ -31,6 +31,7 @@ type meta struct {
 	systems   bool // messages of the system are listed, see systemKey; false where an earlier version wrote the head
 	vector    vclock.Vector
 	firsts    []uint64 // slot of the first op of each origin
+	wide      wideHead // set if most origins of vector lie in a record of their own
 	slots     uint64   // last slot used
 	purged    uint64   // slots that Purge has emptied
 	messages  uint64
@@ -51,6 +52,7 @@ type meta struct {
 	over      uint64        // where it stands in the index of sessions that are over; 0 nowhere
 	forgotten bool          // it was erased because it was over for long, and by nobody else
 	deadlines []deadline    // by dot
+	erasing   bool          // with forgotten: further parts of the erasure are to come, see [Erase.More]
 	cleared   bool          // with forgotten: the next session of the name goes on
 	known     vclock.Vector // with forgotten, until it is purged: the ops that were held then; others came late
 }
@@ -113,30 +115,11 @@ func (m *meta) expiresAt() uint64 {
 // advance takes the op into the vector and gives it the next slot.
 func (m *meta) advance(op *Op) uint64 {
 	m.slots++
+	m.follow(op.Deps)
 	m.cover(op.Dot)
 	m.latest = later(m.latest, op.Made())
 	m.top = higher(m.top, op.Stamp)
 	return m.slots
-}
-
-// cover takes a dot into the vector.
-func (m *meta) cover(dot vclock.Dot) {
-	before := m.vector.At(dot.Origin)
-	if before >= dot.Seq {
-		return
-	}
-	m.vector = m.vector.With(dot)
-	if before > 0 {
-		return
-	}
-	at := 0
-	for o := range m.vector.All() {
-		if o == dot.Origin {
-			break
-		}
-		at++
-	}
-	m.firsts = slices.Insert(m.firsts, at, m.slots)
 }
 
 // later gives the later stamp without its trust class: of equal stamps of
@@ -147,18 +130,6 @@ func later(a, b clocksync.Stamp) clocksync.Stamp {
 	}
 	a.Trust = clocksync.Unsynced
 	return a
-}
-
-// first is the slot of the first op of o.
-func (m *meta) first(o vclock.Origin) uint64 {
-	at := 0
-	for p := range m.vector.All() {
-		if p == o {
-			return m.firsts[at]
-		}
-		at++
-	}
-	return m.slots + 1
 }
 
 const (
@@ -184,11 +155,13 @@ const (
 	metaSystems   = 1 << 17
 	metaOlder     = 1 << 18
 	metaRepeats   = 1 << 19
+	metaWide      = 1 << 20
+	metaErasing   = 1 << 21
 )
 
 func (m *meta) append(b []byte) []byte {
 	b = binary.AppendUvarint(append(b, metaVersion), m.flags())
-	b = m.vector.AppendBinary(b)
+	b = m.listed().AppendBinary(b)
 	for _, slot := range m.firsts {
 		b = binary.AppendUvarint(b, slot)
 	}
@@ -232,6 +205,9 @@ func (m *meta) append(b []byte) []byte {
 	if m.older.apart {
 		b = binary.AppendUvarint(b, m.older.last)
 	}
+	if m.wide.is() {
+		b = m.wide.followed.AppendBinary(append(b, m.wide.id[:]...))
+	}
 	return b
 }
 
@@ -260,6 +236,8 @@ func (m *meta) flags() uint64 {
 	set(metaUnnamed, m.unnamed && !m.erased)
 	set(metaSystems, m.systems && !m.erased)
 	set(metaCleared, m.cleared)
+	set(metaErasing, m.erasing)
+	set(metaWide, m.wide.is())
 	set(metaDeadline, len(m.deadlines) > 0 && !m.erased)
 	set(metaOlder, m.older.apart && !m.erased)
 	return f
@@ -280,6 +258,7 @@ func (o *opening) append(b []byte) []byte {
 	return b
 }
 
+// decodeMeta reads a head record. Of a wide one, the vector lacks the settled origins until [meta.loadSettled].
 func decodeMeta(key, b []byte) (*meta, error) {
 	p := packed{rest: b}
 	if p.byte() != metaVersion {
@@ -291,7 +270,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		sets: flags&metaSets != 0, edits: flags&metaEdits != 0, putAgain: flags&metaPutAgain != 0,
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
-		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0,
+		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0, erasing: flags&metaErasing != 0,
 	}
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)
@@ -334,6 +313,10 @@ func decodeMeta(key, b []byte) (*meta, error) {
 	if m.older.apart {
 		m.older.last = p.uint()
 	}
+	if flags&metaWide != 0 {
+		copy(m.wide.id[:], p.take(uint64(len(m.wide.id))))
+		m.wide.recent, m.wide.followed = m.vector, p.vector()
+	}
 	return m, p.end(key)
 }
 
@@ -361,7 +344,11 @@ func metaAt(r Reader, space, session string) (*meta, error) {
 	if b == nil {
 		return nil, nil
 	}
-	return decodeMeta(key, b)
+	m, err := decodeMeta(key, b)
+	if err == nil && m.wide.is() {
+		err = m.loadSettled(r, space, session)
+	}
+	return m, err
 }
 
 // shownMeta reads the head record of a session that clients may see, or gives

@@ -25,7 +25,7 @@ func Misranked(r Reader, space, session string) ([]Conflict, error) {
 			if c.Shown.dot.Seq == 0 || lost.dot.Seq == 0 { // not decided by rank
 				continue
 			}
-			loser, _, err := opAt(r, space, lost.dot)
+			loser, err := wideAt(r, space, lost.dot)
 			if err != nil {
 				return nil, err
 			}

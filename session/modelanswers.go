@@ -20,9 +20,10 @@ func (t *modelMessage) joins(before *modelMessage) bool {
 		return true
 	}
 	// A result in the ledger is no message, so the next answer has the call as its parent too. But ops lie between them.
-	version, err := vclock.ParseRecord(before.head.Version)
+	earlier, err := ParseVersion(before.head.Version)
+	version, bad := ParseVersion(t.head.Version)
 	next := vclock.Dot{Origin: before.head.Dot.Origin, Seq: before.head.Dot.Seq + 1}
-	return err == nil && t.head.Dot == next && version.With(t.head.Dot).String() == t.head.Version
+	return err == nil && bad == nil && t.head.Dot == next && earlier.Beyond.With(next).Includes(version.Beyond)
 }
 
 // wholeAnswers makes one unit of the items of each answer, so that a turn is cut between answers. The units of turn

@@ -28,6 +28,10 @@ type Op struct {
 	Request  Digest          // of the request that came with Key; zero without a key
 	Imported bool            // Stamp and Actor are those of a file, see [Import]
 	Body     Body
+
+	// Checkpoint, unless it is zero, names a checkpoint that the author had seen all of. Deps then leaves out origins
+	// that have not written since, and that the op does not need; see narrow.go.
+	Checkpoint CheckpointID
 }
 
 // Digest is the first half of a SHA-256 sum.
@@ -173,6 +177,9 @@ type Erase struct {
 	// Cleared says, with Forget, that somebody cleared the session. The next one of its name
 	// goes on, and what came late belongs there; see [CarryLate].
 	Cleared bool
+	// More says that the session has more origins than one op can list: the next op of the
+	// feed is an erasure too, and lists others. Until the last one, nothing counts as late.
+	More bool
 }
 
 // Unknown is a body of a later version: stored and forwarded, not applied.

@@ -19,7 +19,7 @@ import (
 // that is not erased it deletes nothing.
 func Purge(tx Tx, space, session string, limit int) (more bool, err error) {
 	m, err := metaAt(tx, space, session)
-	if err != nil || m == nil || !m.erased {
+	if err != nil || m == nil || !m.erased || m.erasing { // the last part of the erasure makes a purge due again
 		return false, err
 	}
 	left := max(limit, 1)

@@ -44,8 +44,8 @@ func (t *mapTx) Put(key, value []byte) error {
 	t.mustNotScan()
 	t.puts++
 	k := string(key)
-	if _, ok := t.values[k]; !ok {
-		t.keys = nil
+	if at, found := slices.BinarySearch(t.keys, k); !found && t.keys != nil {
+		t.keys = slices.Insert(t.keys, at, k)
 	}
 	delete(t.broken, k)
 	t.values[k] = append([]byte{}, value...)
@@ -55,10 +55,10 @@ func (t *mapTx) Put(key, value []byte) error {
 func (t *mapTx) Delete(key []byte) error {
 	t.mustNotScan()
 	k := string(key)
-	if _, ok := t.values[k]; ok {
-		t.keys = nil
-		delete(t.values, k)
+	if at, found := slices.BinarySearch(t.keys, k); found {
+		t.keys = slices.Delete(t.keys, at, at+1)
 	}
+	delete(t.values, k)
 	delete(t.broken, k)
 	return nil
 }

@@ -15,15 +15,15 @@ import (
 
 // AppendBinary appends the binary form of v to b and returns the longer slice.
 func (v Vector) AppendBinary(b []byte) []byte {
-	b = binary.AppendUvarint(b, uint64(len(v.entries)))
+	b = binary.AppendUvarint(b, uint64(v.Len()))
 	prev := ""
-	for _, d := range v.entries {
-		o := string(d.Origin)
+	for origin, seq := range v.All() {
+		o := string(origin)
 		n := sharedPrefix(prev, o)
 		b = binary.AppendUvarint(b, uint64(n))
 		b = binary.AppendUvarint(b, uint64(len(o)-n))
 		b = append(b, o[n:]...)
-		b = binary.AppendUvarint(b, uint64(d.Seq))
+		b = binary.AppendUvarint(b, uint64(seq))
 		prev = o
 	}
 	return b
@@ -85,7 +85,7 @@ func decode(b []byte, widest uint64) (Vector, []byte, error) {
 	for i, n := range lengths {
 		entries[i].Origin, all = Origin(all[:n]), all[n:]
 	}
-	return Vector{entries}, b, nil
+	return Vector{entries: entries}, b, nil
 }
 
 // String gives the version token of v: its binary form as unpadded base64url.

@@ -1,6 +1,9 @@
 package vclock
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Order is how two versions stand to each other.
 type Order uint8
@@ -27,9 +30,12 @@ func (o Order) String() string {
 	}
 }
 
-// Compare tells how v stands to w. It allocates nothing and walks the union of
-// both sets of origins once; an absent origin counts as zero.
+// Compare tells how v stands to w. It takes at most the time of a walk
+// over the origins of both; an absent origin counts as zero.
 func (v Vector) Compare(w Vector) Order {
+	if v.base != nil || w.base != nil {
+		return orderOf(!v.Includes(w), !w.Includes(v))
+	}
 	if v.shares(w) {
 		return Equal
 	}
@@ -54,8 +60,11 @@ func (v Vector) Compare(w Vector) Order {
 			return Concurrent
 		}
 	}
-	greater = greater || i < len(v.entries)
-	less = less || j < len(w.entries)
+	return orderOf(less || j < len(w.entries), greater || i < len(v.entries))
+}
+
+// orderOf gives the order of a vector that lacks something of another (less), or has something more (greater).
+func orderOf(less, greater bool) Order {
 	switch {
 	case less && greater:
 		return Concurrent
@@ -68,14 +77,21 @@ func (v Vector) Compare(w Vector) Order {
 	}
 }
 
-// shares reports whether both are the same piece of memory.
+// shares reports whether the entries of both are the same piece of memory.
 func (v Vector) shares(w Vector) bool {
 	return len(v.entries) == len(w.entries) && (len(v.entries) == 0 || &v.entries[0] == &w.entries[0])
 }
 
 // Includes reports whether every dot of w is in v: Equal or After.
 func (v Vector) Includes(w Vector) bool {
-	if v.shares(w) {
+	switch {
+	case w.few(v):
+		return !slices.ContainsFunc(w.entries, func(d Dot) bool { return !v.Covers(d) })
+	case v.few(w): // w has an origin that v lacks
+		return false
+	case v.base != nil || w.base != nil:
+		return w.Beyond(v).IsEmpty()
+	case v.shares(w):
 		return true
 	}
 	i := 0

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// MaxWidth bounds the origins that one vector may name.
+// MaxWidth bounds the origins that a vector may name in an op or in a token of a client.
 const MaxWidth = 4096
 
 // Vector is a causally closed set of dots: for each origin every op up to a
@@ -21,6 +21,7 @@ const MaxWidth = 4096
 // vectors that no node can decode.
 type Vector struct {
 	entries []Dot
+	base    *[]Dot // nil, or the entries of a wide vector, beyond which all entries go; see layers.go
 }
 
 // Of gives the vector that holds exactly the highest of the given dots per
@@ -41,13 +42,16 @@ func Of(dots ...Dot) Vector {
 	if len(entries) == 0 {
 		return Vector{}
 	}
-	return Vector{entries}
+	return Vector{entries: entries}
 }
 
 // At returns the highest counter held of o, zero if none.
 func (v Vector) At(o Origin) Seq {
 	if i, ok := v.find(o); ok {
 		return v.entries[i].Seq
+	}
+	if v.base != nil {
+		return v.lower().At(o)
 	}
 	return 0
 }
@@ -56,17 +60,30 @@ func (v Vector) At(o Origin) Seq {
 func (v Vector) Covers(d Dot) bool { return d.Seq <= v.At(d.Origin) }
 
 // IsEmpty reports whether the set holds nothing.
-func (v Vector) IsEmpty() bool { return len(v.entries) == 0 }
+func (v Vector) IsEmpty() bool { return len(v.entries) == 0 && v.base == nil }
 
 // Len is the number of origins named.
-func (v Vector) Len() int { return len(v.entries) }
+func (v Vector) Len() int {
+	if v.base == nil {
+		return len(v.entries)
+	}
+	n := len(*v.base)
+	for _, d := range v.entries {
+		if v.lower().At(d.Origin) == 0 {
+			n++
+		}
+	}
+	return n
+}
 
 // All yields origins and counters in the order of the origins.
 func (v Vector) All() iter.Seq2[Origin, Seq] {
 	return func(yield func(Origin, Seq) bool) {
-		for _, d := range v.entries {
-			if !yield(d.Origin, d.Seq) {
-				return
+		for run := range v.runs {
+			for _, d := range run {
+				if !yield(d.Origin, d.Seq) {
+					return
+				}
 			}
 		}
 	}
@@ -78,6 +95,18 @@ func (v Vector) With(d Dot) Vector {
 	if d.namesNothing() {
 		return v
 	}
+	if v.base == nil && len(v.entries) < leastBase {
+		return v.withFlat(d)
+	}
+	if v.Covers(d) {
+		return v
+	}
+	v = v.layered()
+	return v.withUpper(v.upper().withFlat(d))
+}
+
+// withFlat is [Vector.With] for a vector without a base. The result has none either.
+func (v Vector) withFlat(d Dot) Vector {
 	i, ok := v.find(d.Origin)
 	if ok {
 		if d.Seq <= v.entries[i].Seq {
@@ -85,24 +114,25 @@ func (v Vector) With(d Dot) Vector {
 		}
 		next := slices.Clone(v.entries)
 		next[i].Seq = d.Seq
-		return Vector{next}
+		return Vector{entries: next}
 	}
 	next := make([]Dot, 0, len(v.entries)+1)
 	next = append(next, v.entries[:i]...)
 	next = append(next, d)
-	return Vector{append(next, v.entries[i:]...)}
+	return Vector{entries: append(next, v.entries[i:]...)}
 }
 
 // Without returns v with nothing held of o.
 func (v Vector) Without(o Origin) Vector {
-	i, ok := v.find(o)
-	if !ok {
+	if v.At(o) == 0 {
 		return v
 	}
+	v = v.flat()
+	i, _ := v.find(o)
 	if len(v.entries) == 1 {
 		return Vector{}
 	}
-	return Vector{slices.Delete(slices.Clone(v.entries), i, i+1)}
+	return Vector{entries: slices.Delete(slices.Clone(v.entries), i, i+1)}
 }
 
 // Beyond returns the entries of v that w does not cover. Merged with w they give the union of both.
@@ -111,8 +141,23 @@ func (v Vector) Beyond(w Vector) Vector {
 		return v
 	}
 	var beyond []Dot
+	switch {
+	case v.few(w):
+		for _, d := range v.entries {
+			if !w.Covers(d) {
+				beyond = append(beyond, d)
+			}
+		}
+		return Vector{entries: beyond}
+	case v.base != nil || w.base != nil:
+		return v.beyondLayered(w)
+	}
 	rest := w.entries
 	for _, d := range v.entries {
+		if len(rest) > 0 && rest[0] == d { // the usual case
+			rest = rest[1:]
+			continue
+		}
 		for len(rest) > 0 && rest[0].Origin < d.Origin {
 			rest = rest[1:]
 		}
@@ -120,12 +165,26 @@ func (v Vector) Beyond(w Vector) Vector {
 			beyond = append(beyond, d)
 		}
 	}
-	return Vector{beyond}
+	return Vector{entries: beyond}
 }
 
 // Merge returns the least upper bound: the union of both sets. If that is one of them, both
 // share their memory from then on, which [Vector.Compare] notices.
 func (v Vector) Merge(w Vector) Vector {
+	if w.few(v) {
+		if w = w.Beyond(v); w.IsEmpty() {
+			return v
+		}
+		v = v.layered()
+	}
+	if v.base != nil || w.base != nil {
+		return v.mergeLayered(w)
+	}
+	return v.mergeFlat(w)
+}
+
+// mergeFlat is [Vector.Merge] for vectors without a base. The result has none either.
+func (v Vector) mergeFlat(w Vector) Vector {
 	switch v.Compare(w) {
 	case Equal, After:
 		return v
@@ -154,7 +213,7 @@ func (v Vector) Merge(w Vector) Vector {
 		}
 	}
 	next = append(next, v.entries[i:]...)
-	return Vector{append(next, w.entries[j:]...)}
+	return Vector{entries: append(next, w.entries[j:]...)}
 }
 
 // fewer is the factor from which it is cheaper to search for the origins of a vector than to walk both.
@@ -171,7 +230,7 @@ func (v Vector) withFew(w Vector) Vector {
 		}
 		next = append(next, d)
 	}
-	return Vector{append(next, v.entries...)}
+	return Vector{entries: append(next, v.entries...)}
 }
 
 func (v Vector) find(o Origin) (int, bool) {
@@ -186,7 +245,5 @@ func (v Vector) find(o Origin) (int, bool) {
 		}
 		return n, false
 	}
-	return slices.BinarySearchFunc(v.entries, o, func(d Dot, o Origin) int {
-		return strings.Compare(string(d.Origin), string(o))
-	})
+	return slices.BinarySearchFunc(v.entries, o, byOrigin)
 }

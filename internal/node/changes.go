@@ -154,7 +154,7 @@ func (n *Node) changes(ctx context.Context, space, id string, since vclock.Vecto
 ) {
 	changes, next, _, err = n.behind(ctx, space, id, since, b)
 	if id == "" && err == nil && !service.Brief(ctx) {
-		err = drive.Number(changes, since)
+		err = n.look(func(r session.Reader) error { return session.NumberChanges(r, space, changes, since) })
 	}
 	return changes, next, err
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 
@@ -38,25 +39,35 @@ func replyBrief(w http.ResponseWriter, ans *service.Answer) {
 // pageVersions shortens the versions of messages. If the page is brief, it gives one for all in their place.
 func (a *api) pageVersions(space, id string, messages []session.Message, brief bool) (all string, err error) {
 	if brief {
-		all, err = takeVersions(messages)
-		a.shorten(space, id, &all)
+		var v vclock.Vector
+		v, err = a.takeVersions(space, messages)
+		all = a.token(space, id, v, "")
 	}
 	a.shortenMessages(space, id, messages)
 	return all, err
 }
 
 // takeVersions empties the versions of messages, and returns one that covers them all.
-func takeVersions(messages []session.Message) (string, error) {
-	var all vclock.Vector
+func (a *api) takeVersions(space string, messages []session.Message) (all vclock.Vector, err error) {
+	var checkpoint session.CheckpointID // the last one that all has taken in
 	for i := range messages {
 		m := &messages[i]
-		at, err := vclock.ParseRecord(m.Version)
+		v, err := session.ParseVersion(m.Version)
 		if err != nil {
-			return "", fmt.Errorf("version of message %s: %w", m.ID, err)
+			return all, fmt.Errorf("version of message %s: %w", m.ID, err)
 		}
-		all, m.Version = all.Merge(at), ""
+		all, m.Version = all.Merge(v.Beyond), ""
+		if !v.Short() || v.Checkpoint == checkpoint {
+			continue
+		}
+		checkpoint = v.Checkpoint
+		whole, err := a.expand(space, v)
+		if err != nil && !errors.Is(err, session.ErrNoCheckpoint) { // without it the version covers the page, but not all before it
+			return all, fmt.Errorf("version of message %s: %w", m.ID, err)
+		}
+		all = whole.Merge(all)
 	}
-	return all.String(), nil
+	return all, nil
 }
 
 // dropVersions empties the versions of changes: next of their page covers them all.

@@ -42,6 +42,16 @@ func (a *api) shorten(space, id string, tokens ...*string) {
 	}
 }
 
+// token gives the shortest token of a version of a session, or of the space for id "".
+func (a *api) token(space, id string, v vclock.Vector, seal session.Seal) string {
+	short := session.Version{Beyond: v}
+	if v.Len() >= session.WideVersion {
+		short = a.svc.Shorten(space, id, []vclock.Vector{v})[0]
+	}
+	short.Seal = seal
+	return short.String()
+}
+
 // ownVector reads a long version of the service. That may name more origins than one of a client.
 func ownVector(token string) (vclock.Vector, bool) {
 	token, _, _ = strings.Cut(token, ".")
@@ -79,11 +89,11 @@ func (a *api) shortenChanges(space, id string, changes []session.Change) {
 
 // shortenAnswer gives the answer to a write its token, and shortens what it shows.
 func (a *api) shortenAnswer(cmd *session.Command, ans *service.Answer) {
-	ans.Token = session.SealedVersion(ans.Version, ans.Seal)
-	if len(ans.Token) < narrowToken {
+	ans.Token = a.token(cmd.Space, cmd.Session, ans.Version, ans.Seal)
+	if ans.Version.Len() < session.WideVersion {
 		return
 	}
-	tokens := []*string{&ans.Token}
+	var tokens []*string
 	if ans.Document != nil {
 		tokens = append(tokens, &ans.Document.Version)
 	}

@@ -1,0 +1,208 @@
+package session
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Each op rewrites the head record of its session, so the head must not grow with the origins that the session has had.
+// In a session of many origins, the head lists only those that wrote lately. The others are "settled": they lie in a
+// second record, which is rewritten when the head's list has become long.
+
+// Sizes of the two records.
+const (
+	manyOrigins = 2 * WideVersion // a session with more has settled origins
+	mostRecent  = 256             // entries in the head, however many origins are settled
+)
+
+// wideHead is what a head record has if origins are settled. The zero value says that none are.
+type wideHead struct {
+	id       settledID
+	settled  *settled
+	recent   vclock.Vector // what goes beyond the settled origins
+	followed vclock.Vector // those of recent and of the settled tips on which a later op depends
+}
+
+func (w *wideHead) is() bool { return w.id != settledID{} }
+
+// settledID is the hash of the record of settled origins.
+type settledID [16]byte
+
+// settled is the record of settled origins. It is shared, and never changed.
+type settled struct {
+	id      settledID
+	vector  vclock.Vector
+	origins []vclock.Origin // of vector, in its order
+	firsts  []uint64        // slot of the first op of each
+	tips    vclock.Vector   // see [meta.tips]
+}
+
+func (s *settled) append(b []byte) []byte {
+	b = s.tips.AppendBinary(s.vector.AppendBinary(b))
+	for _, slot := range s.firsts {
+		b = binary.AppendUvarint(b, slot)
+	}
+	return b
+}
+
+// name gives s its id and its list of origins; b is its encoded form.
+func (s *settled) name(b []byte) {
+	sum := sha256.Sum256(b)
+	s.id, s.origins = settledID(sum[:len(s.id)]), make([]vclock.Origin, 0, len(s.firsts))
+	for o := range s.vector.All() {
+		s.origins = append(s.origins, o)
+	}
+}
+
+// loadSettled completes the vector of a wide head.
+func (m *meta) loadSettled(r Reader, space, session string) error {
+	s, ok := decodedSettled.get(sessionName{space, session})
+	if !ok || s.id != m.wide.id {
+		key := namedKey(space, session, recSettled, "")
+		b, err := r.Get(key)
+		if err != nil {
+			return fmt.Errorf("read origins of session %s: %w", session, err)
+		}
+		p := packed{rest: b}
+		s = &settled{vector: p.vector(), tips: p.vector()}
+		s.firsts = make([]uint64, s.vector.Len())
+		for i := range s.firsts {
+			s.firsts[i] = p.uint()
+		}
+		if s.name(b); s.id != m.wide.id {
+			p.fail()
+		}
+		if err := p.end(key); err != nil {
+			return err
+		}
+		decodedSettled.put(sessionName{space, session}, s, len(s.origins))
+	}
+	m.wide.settled, m.vector = s, s.vector.Merge(m.wide.recent)
+	return nil
+}
+
+// settle moves the origins of the head into the record of settled ones, if the head lists too many. op was applied last.
+func (m *meta) settle(tx Tx, op *Op) error {
+	most := manyOrigins
+	if m.wide.is() {
+		most = min(max(most, len(m.wide.settled.origins)/16), mostRecent)
+	}
+	if m.erased || len(m.firsts)+m.wide.followed.Len() <= most {
+		return nil
+	}
+	s := &settled{tips: m.tips().Beyond(op.Deps)}
+	s.vector, s.firsts = m.allOrigins(vclock.Vector{})
+	b := s.append(nil)
+	s.name(b)
+	if err := tx.Put(namedKey(op.Space, op.Session, recSettled, ""), b); err != nil {
+		return fmt.Errorf("store origins of session %s: %w", op.Session, err)
+	}
+	decodedSettled.put(sessionName{op.Space, op.Session}, s, len(s.origins))
+	m.vector, m.firsts, m.wide = s.vector, nil, wideHead{id: s.id, settled: s}
+	return nil
+}
+
+// listed gives the origins that the head record itself lists.
+func (m *meta) listed() vclock.Vector {
+	if m.wide.is() {
+		return m.wide.recent
+	}
+	return m.vector
+}
+
+// tips gives ops of the session from which all others can be reached by dependencies. In a wide head these are the ops on
+// which no other op depends, and perhaps a few more.
+func (m *meta) tips() vclock.Vector {
+	if !m.wide.is() {
+		return m.vector
+	}
+	return m.wide.settled.tips.Merge(m.wide.recent).Beyond(m.wide.followed)
+}
+
+// follow notes that an op with these dependencies is applied.
+func (m *meta) follow(deps vclock.Vector) {
+	if !m.wide.is() {
+		return
+	}
+	var followed []vclock.Dot
+	for o, seq := range deps.All() {
+		if tip := max(m.wide.recent.At(o), m.wide.settled.tips.At(o)); tip <= seq {
+			followed = append(followed, vclock.Dot{Origin: o, Seq: tip})
+		}
+	}
+	m.wide.followed = m.wide.followed.Merge(vclock.Of(followed...))
+}
+
+// cover takes a dot into the vector.
+func (m *meta) cover(dot vclock.Dot) {
+	if m.vector.Covers(dot) {
+		return
+	}
+	if listed := m.listed(); listed.At(dot.Origin) == 0 {
+		m.firsts = slices.Insert(m.firsts, originsBefore(listed, dot.Origin), m.slots)
+	}
+	m.vector = m.vector.With(dot)
+	if m.wide.is() {
+		m.wide.recent = m.wide.recent.With(dot)
+	}
+}
+
+// coverAll takes all of v into the vector. Afterwards the head lists all origins itself.
+func (m *meta) coverAll(v vclock.Vector) {
+	m.vector, m.firsts = m.allOrigins(v)
+	m.wide = wideHead{}
+}
+
+// allOrigins gives the vector merged with more, and the first slot of each of its origins.
+func (m *meta) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
+	listed := make(map[vclock.Origin]uint64, len(m.firsts))
+	for o := range m.listed().All() {
+		listed[o] = m.firsts[len(listed)]
+	}
+	var rest settled
+	if m.wide.is() {
+		rest = *m.wide.settled
+	}
+	all := m.vector.Merge(more)
+	dots, firsts := make([]vclock.Dot, 0, all.Len()), make([]uint64, 0, all.Len())
+	for o, seq := range all.All() {
+		var first uint64
+		if len(rest.origins) > 0 && rest.origins[0] == o {
+			first, rest.origins, rest.firsts = rest.firsts[0], rest.origins[1:], rest.firsts[1:]
+		} else if slot, ok := listed[o]; ok {
+			first = slot
+		} else {
+			first = m.slots
+		}
+		dots, firsts = append(dots, vclock.Dot{Origin: o, Seq: seq}), append(firsts, first)
+	}
+	return vclock.Of(dots...), firsts
+}
+
+// first is the slot of the first op of o.
+func (m *meta) first(o vclock.Origin) uint64 {
+	if m.wide.is() {
+		if at, found := slices.BinarySearch(m.wide.settled.origins, o); found {
+			return m.wide.settled.firsts[at]
+		}
+	}
+	if listed := m.listed(); listed.At(o) > 0 {
+		return m.firsts[originsBefore(listed, o)]
+	}
+	return m.slots + 1
+}
+
+// originsBefore counts the origins of v that sort before o.
+func originsBefore(v vclock.Vector, o vclock.Origin) (n int) {
+	for p := range v.All() {
+		if p >= o {
+			break
+		}
+		n++
+	}
+	return n
+}
