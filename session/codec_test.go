@@ -212,7 +212,7 @@ func TestDecodeToleratesExtraFields(t *testing.T) {
 	t.Parallel()
 	for _, op := range sampleOps() {
 		b := encode(t, &op)
-		for _, extra := range [][]byte{{0x88, 0x08, 5}, {0x92, 0x08, 2, 'h', 'i'}} { // fields 129 and 130
+		for _, extra := range [][]byte{{0x98, 0x08, 5}, {0x92, 0x08, 2, 'h', 'i'}} { // fields 131 and 130
 			got, err := DecodeOp(slices.Concat(extra, b))
 			if err != nil || !reflect.DeepEqual(got, op) {
 				t.Errorf("DecodeOp with an extra field = %+v, %v", got, err)

@@ -17,7 +17,7 @@ type Op struct {
 	Dot      vclock.Dot      // within the space: the feed's origin and number
 	Space    string          // see ValidName
 	Session  string          // see ValidName
-	Deps     vclock.Vector   // the session's vector at the author before this op; with a Base only a part of it, see [Widen]
+	Deps     vclock.Vector   // the session's vector at the author before this op; with a Base or a Checkpoint only a part of it, see [Widen]
 	Base     vclock.Seq      // an earlier op of this origin and session, whose Deps this one has too; 0: none
 	Stamp    clocksync.Stamp // by which it ranks
 	Clock    clocksync.Stamp // what the author's clock gave, where Stamp is another one; see Made
