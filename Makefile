@@ -130,7 +130,7 @@ fuzz:
 bench: build
 	$(GO) run ./internal/tool/bench -binary $(BIN) $(ARGS)
 
-SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./sim/scenario ./cmd/causeway
+SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway
 # The first seed comes from the clock, so that each run explores seeds that no other had. It is printed first.
 FIRST_SEED = $$(date +%s)000
 sim: build

@@ -70,10 +70,11 @@ func (n *node) noteAhead(a *drive.Answer) {
 // That holds across restarts, as long as no storage lost anything.
 func (n *node) checkOwnShown(c *check.Call) {
 	wrote := n.wroteAhead[topic{c.Space, c.Session}]
-	if wrote.IsEmpty() || c.Do != check.Read || n.fell > 0 || n.clone != nil || n.remade > 0 || n.rotten || len(n.w.lost) > 0 {
+	if wrote.IsEmpty() || c.Do != check.Read || n.fell > 0 || n.clone != nil || n.remade > 0 || n.rotten {
 		return
 	}
-	if shown, _ := versionOf(c.Seen.Version); c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote) {
+	shown, _ := versionOf(c.Seen.Version)
+	if (c.Seen.Gone == "unknown" || c.Seen.Gone == "" && !shown.Includes(wrote)) && !n.w.anyDestroyed() {
 		n.w.problem("a node shows what it has acknowledged (I6)", n.lane, "%s of %s is shown at %q, without %s",
 			c.Session, c.Space, c.Seen.Version, wrote)
 	}

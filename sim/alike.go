@@ -108,3 +108,51 @@ func recordIn(m *memstore.Mem, f protocol.Feed, seq vclock.Seq) (rec session.Rec
 	})
 	return rec, ok && err == nil
 }
+
+// headsOf gives the feeds of a space that a node holds, with their numbers. Where
+// a head is damaged, the feeds are those that anybody knows.
+func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.FeedHead {
+	heads, err := replica.Heads(r, space)
+	if err == nil {
+		return heads
+	}
+	w.facts["excuse_unreadable"]++
+	origins := []vclock.Origin{n.origin}
+	for _, o := range w.nodes {
+		list, err := w.headsAt(o, space)
+		if err != nil {
+			w.facts["excuse_unreadable"]++
+		}
+		for _, h := range list {
+			origins = append(origins, h.Origin)
+		}
+	}
+	slices.Sort(origins)
+	heads = nil
+	for _, o := range slices.Compact(origins) {
+		f := protocol.Feed{Space: space, Origin: o}
+		heads = append(heads, protocol.FeedHead{Feed: f, Head: protocol.Head{Seq: lengthOf(r, f)}})
+	}
+	return heads
+}
+
+// lengthOf is how many ops of a feed a storage holds. If the feed's head is damaged, they are counted.
+func lengthOf(r session.Reader, f protocol.Feed) (seq vclock.Seq) {
+	if h, err := replica.HeadOf(r, f); err == nil {
+		return h.Seq
+	}
+	for {
+		if _, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq + 1}); err == nil && !ok {
+			return seq
+		}
+		seq++
+	}
+}
+
+func (w *world) headsAt(n *node, space string) (heads []protocol.FeedHead, err error) {
+	err = n.inspect(func(r session.Reader) error {
+		heads, err = replica.Heads(r, space)
+		return err
+	})
+	return heads, err
+}

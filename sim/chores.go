@@ -225,6 +225,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 	if err == nil && !a.Replayed {
 		h.checkOwnOrder(tx, a.Grown, a.Session)
 		h.checkDeps(tx, a.Ops)
+		h.disk.noteTried(tx, a.Ops)
 	}
 	h.time.wrote()
 }

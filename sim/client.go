@@ -129,22 +129,10 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			w.refused(in, n, id, err)
 			return
 		}
-		for i := range a.Ops {
+		w.ledger.noteCall(id, a.Ops)
+		for i := 0; i < len(a.Ops) && w.plan.Retention > 0; i++ {
 			name := stampedName(&a.Ops[i])
-			if other, ok := w.callOf[name]; ok && other != id {
-				w.alsoOf[name] = append(w.alsoOf[name], other)
-			}
-			w.callOf[name] = id
-			if w.plan.Retention > 0 {
-				w.said[name] = valuesOf(&a.Ops[i])
-				w.noteWritten(&a.Ops[i])
-			}
-			for _, name := range callNames(&a.Ops[i]) {
-				w.callOf[name] = id
-			}
-			if n.gone && (!a.Replayed || w.excused[callNames(&a.Ops[i])[0]]) { // it runs on, outside of the cluster
-				w.excuseOp(&a.Ops[i])
-			}
+			w.callOf[name], w.said[name] = id, valuesOf(&a.Ops[i])
 		}
 		if !in.Call.Core || len(a.Ops) == 0 {
 			w.answered(in, n, id, a, false)
@@ -201,7 +189,6 @@ func (w *world) refused(in *intent, n *node, id int, err error) {
 }
 
 // serveRead answers a read from what is durable now, and gives what was shown, or why nothing was.
-// What a node shows in a fork is not judged: see [world.mixed].
 func (w *world) serveRead(in *intent, n *node, id int, stale bool) (*check.Seen, error) {
 	c := &w.history.Calls[id]
 	gaps := n.gaps(c, stale)
@@ -226,14 +213,7 @@ func (w *world) serveRead(in *intent, n *node, id int, stale bool) (*check.Seen,
 		Cause: in.asked})
 	n.checkOwnShown(c)
 	n.moveFollower(in.Call.Space)
-	switch {
-	case w.mixed(n):
-		w.facts["read_in_fork"]++
-		c.Outcome, c.Seen = check.NoAnswer, nil
-	case w.remains(n, c):
-		w.facts["read_of_remains"]++
-		c.Outcome, c.Seen = check.NoAnswer, nil
-	}
+	w.excuseRead(n, c)
 	return seen, nil
 }
 

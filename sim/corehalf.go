@@ -205,6 +205,9 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 		}
 		var grown []protocol.FeedHead
 		for i, d := range done {
+			if refused[i] == nil {
+				n.disk.noteReceived(frames[i])
+			}
 			if refused[i] == nil && d.Added > 0 {
 				grown = append(grown, protocol.FeedHead{Feed: frames[i].Feed, Head: d.Head})
 				n.idle.Changed(n.instant(), frames[i].Space, d.Sessions...)

@@ -31,6 +31,8 @@ type disk struct {
 	diesInCommit bool // the machine dies in the middle of the next commit
 	failing      bool // the next fsync fails
 	failed       bool
+	holds        custody     // for the ledger
+	tried        []*loggedOp // of the transaction that is running
 }
 
 // write is one transaction on its way.
@@ -116,7 +118,7 @@ func (d *disk) commit(group []write) {
 	errs := make([]error, len(group))
 	for i, g := range group {
 		before := d.mem.Commits()
-		errs[i] = g.commitTo(d.mem)
+		errs[i] = d.run(g)
 		if errors.Is(errs[i], memstore.ErrFailed) {
 			d.failed = true
 		} else if errs[i] != nil && d.mem.Commits() != before {
@@ -136,13 +138,23 @@ func (d *disk) commit(group []write) {
 	}
 }
 
+// run runs a transaction, and enters the ops that it may have made durable in the ledger.
+func (d *disk) run(g write) error {
+	d.tried = nil
+	err := g.commitTo(d.mem)
+	if err == nil || errors.Is(err, memstore.ErrFailed) {
+		d.noteWritten()
+	}
+	return err
+}
+
 // crash ends what was under way: of the writes that wait a random part, from
 // the front, has become durable, and nobody was told.
 func (d *disk) crash() {
 	rng := d.n.w.chance.disk
 	if d.busy && !d.failed {
 		for _, g := range d.waiting[:rng.IntN(len(d.waiting)+1)] {
-			if err := g.commitTo(d.mem); err != nil {
+			if err := d.run(g); err != nil {
 				break
 			}
 		}

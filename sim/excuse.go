@@ -1,358 +1,326 @@
 package sim
 
 import (
-	"errors"
-	"fmt"
+	"cmp"
+	"maps"
 	"slices"
+	"time"
 
-	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// To excuse a value, an op or a call is to allow its loss: a fault destroyed all that held it.
+// This file has every reason for which the checkers accept a missing write or skip a read.
+//
+// The ground for an excuse is always a fault or a call of the plan, held against the ledger. What a store holds is
+// never a ground. A look into the stores can only refuse an excuse: an op that may wait must be there and wait.
 
-// excuseStream excuses what a stream alone holds that is about to be deleted:
-// its author has lost it, and no core node has read it yet.
-func (w *world) excuseStream(s *stream) { w.excuseMessages(s.messages()) }
-
-// excuseDropped excuses those of some messages that no copy of their stream has any more.
-func (w *world) excuseDropped(s *stream, list []*stored) {
-	if len(list) == 0 {
-		return
-	}
-	left := map[*stored]bool{nil: true}
-	for _, m := range s.messages() {
-		left[m] = true
-	}
-	w.excuseMessages(slices.DeleteFunc(list, func(m *stored) bool { return left[m] }))
+// Excuse is a reason for which something is not judged.
+type Excuse struct {
+	Name string // the key in [Result.Excused]
+	Says string // the reason in a sentence
 }
 
-// excuseMessages excuses what no disk holds of messages that are gone from all copies of their stream.
-func (w *world) excuseMessages(gone []*stored) {
-	for _, m := range gone {
-		for _, f := range m.frames() {
-			w.excuseFrame(f)
+// The excuses. Only coreDestroyed applies to a write that was acknowledged at level core.
+var (
+	diskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or put back, and no other copy was left."}
+	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
+	followsLost    = Excuse{"follows_lost", "The write is stored but hidden, because it follows a write of which no copy was left."}
+	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
+	followsFork    = Excuse{"follows_fork", "The write follows one whose place the core gave to another write after a memory snapshot."}
+	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
+	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up."}
+	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
+	readInFork     = Excuse{"read_in_fork", "The read came from an edge that had forked after a memory snapshot and did not know it yet."}
+	readOfRemains  = Excuse{"read_of_remains", "The read came from a node that had emptied changes of an erased session, but not yet the erasure."}
+)
+
+// Excuses returns all reasons for which a write or a read is not judged.
+func Excuses() []Excuse {
+	return []Excuse{diskLost, nodeGone, followsLost, forkLost, followsFork, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains}
+}
+
+// CoreDestroyed returns the last moment from which on the plan destroys data on a majority of the core nodes, in their
+// stores or in their copies of the streams. It returns zero if the plan never does.
+func (p *Plan) CoreDestroyed() time.Duration {
+	const leader = "" // whichever node leads a stream; it counts as one more node
+	last, cores := map[string]time.Duration{}, []string{}
+	var grows time.Duration // the streams begin anew when a core node joins
+	for _, n := range p.Nodes {
+		if n.Core {
+			cores, grows = append(cores, n.Name), max(grows, n.Join)
 		}
 	}
-}
-
-// messages gives what any copy of a stream has.
-func (s *stream) messages() (list []*stored) {
-	looked := map[*stored]bool{}
-	for _, c := range s.w.cores {
-		for _, m := range s.copies[c].log {
-			if m != nil && !looked[m] {
-				looked[m] = true
-				list = append(list, m)
+	hit := func(names []string, at time.Duration) {
+		for _, name := range names {
+			if name == leader || slices.Contains(cores, name) {
+				last[name] = max(last[name], at)
 			}
 		}
 	}
-	return list
+	hit(cores, grows)
+	for _, f := range p.Faults {
+		switch {
+		case f.Permanent && f.Kind != Leave:
+			hit(f.Nodes, p.Length)
+		case f.Kind == StreamAway:
+			hit(cores, f.At)
+		case f.Kind == StreamLoss && len(f.Nodes) == 0:
+			hit([]string{leader}, f.At)
+		case slices.Contains([]FaultKind{Wipe, WipeStreams, Restore, LoseSynced, StreamLoss, Leave}, f.Kind):
+			hit(f.Nodes, f.At)
+		}
+	}
+	times := slices.Sorted(maps.Values(last))
+	return times[len(times)-(len(cores)/2+1)]
 }
 
-// excuseFrame excuses the ops of a frame that no disk holds.
-func (w *world) excuseFrame(f *protocol.Frame) {
-	for i, e := range f.Entries {
-		seq := f.From + vclock.Seq(i)
-		want, ok := f.ChainAt(seq)
-		held := slices.ContainsFunc(w.nodes, func(n *node) bool {
-			got, has := w.chain(n, f.Feed, seq)
-			return !n.gone && n.sends(f.Feed) && has && !got.Differs(want)
-		})
-		if !ok || held {
+// excuse works out which writes are excused, and enters them in the history. Each call starts afresh.
+func (w *world) excuse() {
+	h := &w.history
+	clear(h.Excused)
+	clear(h.ExcusedCalls)
+	h.CoreDestroyed, w.excused = w.plan.CoreDestroyed(), maps.Clone(w.excusedReads)
+	disputed := w.ledger.disputed()
+	left := w.remaining(disputed)
+	hidden := w.hidden(left, disputed)
+	for _, write := range w.ledger.writes {
+		why := cmp.Or(write.given, write.destroyed(left, disputed), hidden[write.latest(left)])
+		acknowledged, atCore := write.answers(h)
+		if why == nil || atCore && (h.CoreDestroyed == 0 || write.at > h.CoreDestroyed) {
 			continue
 		}
-		if op, err := session.DecodeOp(e.Bytes); err == nil {
-			w.excuseOp(&op)
+		if atCore {
+			why = &coreDestroyed
+		}
+		if acknowledged {
+			w.excused[why.Name]++
+		}
+		for _, v := range valuesOf(&write.ops[0].Op) {
+			h.Excused[v] = true
+		}
+		for _, id := range write.calls {
+			h.ExcusedCalls[id] = true
 		}
 	}
 }
 
-// excuse notes the values that are gone with a node's storage, or with what it
-// holds more than kept: those that no other disk and no stream holds.
-func (w *world) excuse(n *node, kept *memstore.Mem) {
-	view := func(m *memstore.Mem, fn func(session.Reader) error) {
-		if m == nil {
-			return
-		}
-		if err := m.View(fn); err != nil {
-			w.facts["excuse_unreadable"]++
-		}
+// answers reports whether a client was told that the write is stored, and whether at level core.
+func (l *loggedWrite) answers(h *check.History) (acknowledged, atCore bool) {
+	for _, id := range l.calls {
+		acknowledged, atCore = acknowledged || h.Calls[id].Outcome == check.OK, atCore || h.Calls[id].Core
 	}
-	view(n.disk.mem, func(r session.Reader) error {
-		for _, space := range w.spaces() { // not those of the store, whose records may be damaged
-			for _, h := range w.headsOf(n, r, space) {
-				safe := min(w.heldElsewhere(n, h.Feed), w.undisputed(n, h.Feed))
-				view(kept, func(k session.Reader) error {
-					had, err := replica.HeadOf(k, h.Feed)
-					safe = max(safe, w.alike(n.disk.mem, kept, h.Feed, min(h.Seq, had.Seq)))
-					return err
-				})
-				w.excuseOps(r, h.Feed, safe, h.Seq)
-				if own(n.name, h.Origin) && safe < h.Seq { // what it wrote since under another origin may wait for ever
-					w.excuseBetween(n, h.Feed, safe, "")
-				}
-				w.excuseRotten(n, h.Feed, h.Seq)
-			}
-		}
-		return nil
-	})
+	return acknowledged, atCore
 }
 
-// headsOf gives the feeds of a space that a node holds, with their numbers. Where
-// a head is damaged, the feeds are those that anybody knows.
-func (w *world) headsOf(n *node, r session.Reader, space string) []protocol.FeedHead {
-	heads, err := replica.Heads(r, space)
-	if err == nil {
-		return heads
-	}
-	w.facts["excuse_unreadable"]++
-	origins := []vclock.Origin{n.origin}
-	for _, o := range w.nodes {
-		list, err := w.headsAt(o, space)
-		if err != nil {
-			w.facts["excuse_unreadable"]++
-		}
-		for _, h := range list {
-			origins = append(origins, h.Origin)
-		}
-	}
-	slices.Sort(origins)
-	heads = nil
-	for _, o := range slices.Compact(origins) {
-		f := protocol.Feed{Space: space, Origin: o}
-		heads = append(heads, protocol.FeedHead{Feed: f, Head: protocol.Head{Seq: lengthOf(r, f)}})
-	}
-	return heads
-}
-
-// lengthOf is how many ops of a feed a storage holds. If the feed's head is damaged, they are counted.
-func lengthOf(r session.Reader, f protocol.Feed) (seq vclock.Seq) {
-	if h, err := replica.HeadOf(r, f); err == nil {
-		return h.Seq
-	}
-	for {
-		if _, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq + 1}); err == nil && !ok {
-			return seq
-		}
-		seq++
-	}
-}
-
-func (w *world) headsAt(n *node, space string) (heads []protocol.FeedHead, err error) {
-	err = n.inspect(func(r session.Reader) error {
-		heads, err = replica.Heads(r, space)
-		return err
-	})
-	return heads, err
-}
-
-// heldElsewhere is how far any other disk, or a stream, holds a feed with the
-// content that n holds: two copies of a node may have written on in two ways.
-func (w *world) heldElsewhere(n *node, f protocol.Feed) vclock.Seq {
-	var most vclock.Seq
-	for _, o := range w.nodes {
-		if o != n && !o.gone && o.sends(f) {
-			most = max(most, w.agreed(n, o, f))
-		}
-	}
-	return w.heldByStream(n, f, most)
-}
-
-// undisputed is up to where no core node holds other content of a feed than n. Behind it one of them gives
-// way to the others, and only the author could write again what that one drops.
-func (w *world) undisputed(n *node, f protocol.Feed) vclock.Seq {
-	most := w.headSeq(n, f)
-	for _, c := range w.cores {
-		if at := w.agreed(n, c, f); c != n && !c.gone && w.headSeq(c, f) > at {
-			most = min(most, at)
-		}
-	}
-	return most
-}
-
-// sends reports whether a node surely sends up what it holds of a feed when the core
-// lacks it: the copy of a guest space that was released does not count.
-func (n *node) sends(f protocol.Feed) bool { return n.configured(f.Space) || own(n.name, f.Origin) }
-
-// heldByStream is how far a feed goes on from most by what the stream holds and some
-// core node has still to read: one that was cut short and grew again is not read where
-// all have been before. What follows a gap is no help, because readers drop it.
-func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.Seq {
-	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
-	for _, reader := range w.cores {
-		if reader.gone {
-			continue
-		}
-		takes := most
-		if reader != n {
-			if takes = w.agreed(n, reader, f); w.headSeq(reader, f) > takes {
-				continue // it holds other content there, and refuses the frame
-			}
-		}
-		for _, seq := range s.numbersOf(f) {
-			if seq <= reader.consumed[s.id] {
-				continue
-			}
-			for _, frame := range w.framesAt(s, f, seq) {
-				if ours, ok := w.chain(n, f, frame.To()); frame.From <= takes+1 && ok && !ours.Differs(frame.Last) {
-					takes = max(takes, frame.To())
-				}
-			}
-		}
-		most = max(most, takes)
-	}
-	return most
-}
-
-// framesAt gives the frames of a feed that some copy of a stream has under a number.
-func (w *world) framesAt(s *stream, f protocol.Feed, seq uint64) []*protocol.Frame {
-	for _, c := range w.cores {
-		frames, damaged := s.framesOf(s.at(c, seq), f)
-		if len(frames) > 0 {
-			return frames
-		}
-		if damaged {
-			w.facts["excuse_unreadable"]++
+// latest returns the last of the write's ops that is left, or nil.
+func (l *loggedWrite) latest(left map[*loggedOp]bool) *loggedOp {
+	for _, op := range slices.Backward(l.ops) {
+		if left[op] {
+			return op
 		}
 	}
 	return nil
 }
 
-// excuseOps excuses the values of the ops of a feed in (after, through].
-func (w *world) excuseOps(r session.Reader, f protocol.Feed, after, through vclock.Seq) {
-	for seq := after + 1; seq <= through; seq++ {
-		w.lost[opName{f, seq}] = true
-		rec, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
-		if err != nil || !ok {
-			w.excuseDamaged(f, seq)
-			continue
-		}
-		if rec.Fold != nil {
-			w.excuseFolded(f, seq, min(rec.Fold.Last, through))
-			seq = rec.Fold.Last
-			continue
-		}
-		op, err := session.DecodeOp(rec.Bytes)
-		if err != nil {
-			continue
-		}
-		w.excuseOp(&op)
+// destroyed returns the excuse of a write of which faults have left no copy, and nil for any other write.
+func (l *loggedWrite) destroyed(left, disputed map[*loggedOp]bool) *Excuse {
+	switch {
+	case l.latest(left) != nil:
+		return nil
+	case disputed[l.ops[len(l.ops)-1]]:
+		return &forkLost
+	case l.author != nil && l.author.gone:
+		return &nodeGone
 	}
+	return &diskLost
 }
 
-// opName names an op by its place, which two clones may have written.
-type opName struct {
-	protocol.Feed
-	seq vclock.Seq
+// anyDestroyed reports whether faults have left no copy of some write.
+func (w *world) anyDestroyed() bool {
+	left := w.remaining(w.ledger.disputed())
+	return slices.ContainsFunc(w.ledger.writes, func(l *loggedWrite) bool { return l.latest(left) == nil })
 }
 
-// noteWritten remembers an op that may be folded later.
-func (w *world) noteWritten(op *session.Op) {
-	if w.plan.Retention > 0 {
-		name := opName{protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}, op.Dot.Seq}
-		w.written[name] = append(w.written[name], op)
-	}
-}
-
-// excuseFolded excuses ops that were forgotten, and what forgot them lost.
-func (w *world) excuseFolded(f protocol.Feed, from, to vclock.Seq) {
-	for seq := from; seq <= to; seq++ {
-		for _, op := range w.written[opName{f, seq}] {
-			w.excuseOp(op)
-		}
-	}
-}
-
-// excuseRotten excuses the ops of a feed up to a number that other disks hold
-// with damaged records only. Where nobody can repair them any more the damage is undone: it is
-// of the kind that is not played, see mendable.
-func (w *world) excuseRotten(n *node, f protocol.Feed, through vclock.Seq) {
-	if !slices.ContainsFunc(w.nodes, func(o *node) bool { return o.rotten }) {
-		return
-	}
-	for seq := vclock.Seq(1); seq <= through; seq++ {
-		if w.readElsewhere(n, f, seq) {
-			continue
-		}
-		key := session.OpKey(f.Space, f.Origin, seq)
-		for _, o := range w.nodes {
-			if o != n {
-				o.disk.mem.Mend(key)
+// hidden returns the excuses of the ops that are left but follow an op that is not. It notes them in w.between.
+func (w *world) hidden(left, disputed map[*loggedOp]bool) map[*loggedOp]*Excuse {
+	var ops []*loggedOp
+	ends := map[protocol.Feed]vclock.Seq{} // how far each feed can still be supplied
+	for _, write := range w.ledger.writes {
+		for _, op := range write.ops {
+			if !left[op] {
+				continue
+			}
+			ops = append(ops, op)
+			if f := placeOf(&op.Op).Feed; !disputed[op] && (op.atCore || op == write.latest(left)) {
+				ends[f] = max(ends[f], op.Dot.Seq)
 			}
 		}
-		if !w.readElsewhere(n, f, seq) {
-			w.excuseDamaged(f, seq)
+	}
+	hidden := map[*loggedOp]*Excuse{}
+	clear(w.between)
+	hide := func(op *loggedOp, why *Excuse) {
+		hidden[op] = why
+		w.between[op.Space] = append(w.between[op.Space], op.Dot)
+	}
+	for _, op := range ops {
+		if w.followsOwnFork(op, disputed) {
+			hide(op, &followsFork)
 		}
 	}
-}
-
-func (w *world) excuseDamaged(f protocol.Feed, seq vclock.Seq) {
-	if op := w.damagedOps[string(session.OpKey(f.Space, f.Origin, seq))]; op != nil {
-		w.excuseOp(op)
-	}
-}
-
-// readElsewhere reports whether another disk that holds an op can read it; true
-// if none holds it: then a stream does.
-func (w *world) readElsewhere(n *node, f protocol.Feed, seq vclock.Seq) bool {
-	holds := false
-	for _, o := range w.nodes {
-		if o == n || o.gone {
-			continue
-		}
-		err := o.inspect(func(r session.Reader) error {
-			_, ok, err := session.RecordAt(r, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
-			holds = holds || ok || err != nil
-			if err == nil && ok {
-				return errFound
+	forked := len(hidden)
+	for before := -1; before != len(hidden); {
+		before = len(hidden)
+		for _, op := range ops {
+			if hidden[op] == nil && (op.beyond(ends) || slices.ContainsFunc(w.between[op.Space], op.Deps.Covers)) && w.waits(op) {
+				hide(op, &followsLost)
 			}
-			return nil
-		})
-		if errors.Is(err, errFound) && !o.member.revoked { // who is out gives nothing
+		}
+	}
+	for fact, count := range map[string]int{"op_in_between": forked, "op_orphaned": len(hidden) - forked} {
+		if count > 0 {
+			w.facts[fact] = count
+		}
+	}
+	return hidden
+}
+
+// beyond reports whether the op follows an op behind the end of a feed.
+func (op *loggedOp) beyond(ends map[protocol.Feed]vclock.Seq) bool {
+	for origin, seq := range op.Deps.All() {
+		if seq > ends[protocol.Feed{Space: op.Space, Origin: origin}] {
 			return true
 		}
 	}
-	return !holds
+	return false
 }
 
-var errFound = errors.New("sim: found")
-
-// excuseOp excuses what an op wrote, and the call that asked for it.
-func (w *world) excuseOp(op *session.Op) {
-	for _, v := range valuesOf(op) {
-		w.history.Excused[v] = true
+// followsOwnFork reports whether an edge wrote the op under a newer origin, on top of a disputed op of its own, and
+// the op has reached the core. Such an op cannot be stored again, and names a number that has another content there.
+func (w *world) followsOwnFork(op *loggedOp, disputed map[*loggedOp]bool) bool {
+	if len(disputed) == 0 || !op.atCore || op.by.node == nil {
+		return false
 	}
-	names := callNames(op)
-	w.excused[names[0]] = true // who asked may not have an answer yet
-	for _, name := range names {
-		if id, ok := w.callOf[name]; ok {
-			w.history.ExcusedCalls[id] = true
+	for origin, seq := range op.Deps.All() {
+		if origin == op.Dot.Origin {
+			continue
 		}
-		for _, id := range w.alsoOf[name] {
-			w.history.ExcusedCalls[id] = true
+		for _, cause := range w.ledger.at[opName{protocol.Feed{Space: op.Space, Origin: origin}, seq}] {
+			if disputed[cause] && own(op.by.node.name, origin) && cause.write.at <= op.write.at && cause.Session == op.Session {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// waits reports whether some healthy node stores the op without having applied it.
+func (w *world) waits(op *loggedOp) bool {
+	return slices.ContainsFunc(w.healthy(), func(n *node) bool { return n.waitsAt(op.Space, op.Dot) })
+}
+
+func (n *node) waitsAt(space string, dot vclock.Dot) (waits bool) {
+	n.look(func(r session.Reader) error {
+		rec, ok, err := session.RecordAt(r, space, dot)
+		waits = err == nil && ok && rec.Slot == 0 && rec.Fold == nil
+		return err
+	})
+	return waits
+}
+
+// waiting is how many of all the ops that wait at a node in a space have no excuse for it.
+func (w *world) waiting(n *node, space string, all int) int {
+	for _, dot := range slices.Compact(slices.SortedFunc(slices.Values(w.between[space]), vclock.Dot.Compare)) {
+		if n.waitsAt(space, dot) {
+			all--
+		}
+	}
+	return all
+}
+
+// excuseLost is called when a node gives up the op under a key. If the plan has damaged that op, it is excused. So
+// are the writes on the node's disk that changed its message, and the messages below it: they stand at the root
+// from now on, where messages that had seen them may stand before them.
+func (w *world) excuseLost(n *node, key string) {
+	lost := w.damagedOps[key]
+	if lost == nil {
+		return
+	}
+	if write := w.ledger.writeOf(lost); write != nil {
+		write.given = &givenUp
+	}
+	below := map[string]bool{session.MessageID(lost): true}
+	delete(below, "")
+	for before := 0; before < len(below); {
+		before = len(below)
+		for _, op := range slices.Concat(n.disk.holds.wrote, n.disk.holds.received) {
+			if op.Space != lost.Space || op.Session != lost.Session || !below[aboutMessage(&op.Op)] {
+				continue
+			}
+			op.write.given = cmp.Or(op.write.given, &followsGivenUp)
+			if id := session.MessageID(&op.Op); id != "" {
+				below[id] = true
+			}
 		}
 	}
 }
 
-// callNames gives what may lead from an op to the call that it comes from: its
-// dot, which a reissue changes, and the key, which it does not. Two clones give
-// one dot to two ops, but not with one stamp and content.
-func callNames(op *session.Op) []string {
-	if _, hollow := op.Body.(session.Erased); hollow {
-		return []string{stampedName(op)}
+// excuseRead withholds the answer to a read from the checkers, if the read has an excuse.
+func (w *world) excuseRead(n *node, c *check.Call) {
+	var why Excuse
+	switch {
+	case w.mixed(n):
+		why = readInFork
+	case w.remains(n, c):
+		why = readOfRemains
+	default:
+		return
 	}
-	names := []string{fmt.Sprint("dot ", op.Space, " ", op.Dot, " ", op.Stamp, " ", valuesOf(op))}
-	if op.Key != "" {
-		names = append(names, "key "+op.Space+"/"+op.Session+" "+op.Key)
-	}
-	return names
+	w.facts[why.Name]++
+	w.excusedReads[why.Name]++
+	c.Outcome, c.Seen = check.NoAnswer, nil
 }
 
-// stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps.
-func stampedName(op *session.Op) string {
-	return fmt.Sprint("hollow ", op.Space, " ", op.Dot, " ", op.Stamp)
+// mixed reports whether a memory snapshot has left a node with other content in a feed of its own than some other node
+// has. Until the fork is found, the node may show what others wrote after one branch on top of the other branch. What
+// it shows is not judged, nor what its clients had seen when they wrote. Their writes must survive all the same.
+func (w *world) mixed(n *node) bool {
+	if len(w.thawed) == 0 {
+		return false
+	}
+	for _, h := range w.ownHeads(n) {
+		for _, o := range w.nodes {
+			if w.thawed[h.Origin] && o != n && !o.gone && w.agreed(n, o, h.Feed) < min(h.Seq, w.headSeq(o, h.Feed)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// mayReuse reports whether a memory snapshot may have given numbers of a version to other ops; see [check.Call].Reused.
+func (w *world) mayReuse(v vclock.Vector) bool {
+	for origin := range v.All() {
+		if w.thawed[origin] {
+			return true
+		}
+	}
+	return false
+}
+
+// remains reports whether a read shows an erased session of which the node holds emptied ops, but not yet the erasure.
+// A node that lost everything gets the session back op by op, from nodes that know of the erasure and from nodes that
+// do not. And a node whose ops reach the stream late may have emptied them before that.
+func (w *world) remains(n *node, c *check.Call) bool {
+	if c.Seen.Gone != "" || !w.erases[c.Space+"/"+c.Session] {
+		return false
+	}
+	found := false
+	n.eachOp(c.Space, func(op *session.Op, _ *session.Record) {
+		_, hollow := op.Body.(session.Erased)
+		found = found || hollow && op.Session == c.Session
+	})
+	return found
 }

@@ -50,6 +50,7 @@ func (f *fault) befalls(from, to string) bool {
 // image is a copy of a node's storage, taken before a fault that puts it back.
 type image struct {
 	mem      *memstore.Mem
+	holds    custody
 	identity string
 	taken    time.Duration
 	shown    uint64 // the latest time that the node's clock had shown: stamps go on from there
@@ -75,7 +76,8 @@ func (w *world) await(f *Fault) {
 				if w.mixed(n) { // made again once already, its ops would be made again once more: a known gap
 					continue
 				}
-				images[n] = &image{mem: n.disk.mem.Clone(), identity: n.disk.identity, taken: w.now, shown: n.clock.most}
+				images[n] = &image{mem: n.disk.mem.Clone(), holds: n.disk.holds.copied(), identity: n.disk.identity,
+					taken: w.now, shown: n.clock.most}
 				if f.Memory {
 					images[n].process = n.process()
 				}
@@ -127,14 +129,12 @@ func (w *world) beginFault(f *fault, images map[*node]*image) {
 // loseMessages takes messages from the copies of core nodes, or of the leaders.
 func (w *world) loseMessages(f *fault) {
 	for _, s := range w.bus.streams {
-		before := s.messages()
 		for _, n := range w.named(f.Nodes) {
 			s.lose(n, f.Count, f.Cut)
 		}
 		if len(f.Nodes) == 0 && s.leader != nil {
 			s.lose(s.leader, f.Count, f.Cut)
 		}
-		w.excuseDropped(s, before)
 	}
 }
 
@@ -171,7 +171,7 @@ func (w *world) befall(f *fault, n *node, copied *image) {
 		n.pause()
 	case Wipe:
 		n.crash()
-		w.excuse(n, nil)
+		w.spareLastCopies(n)
 		n.wipe()
 	case WipeStreams:
 		n.crash()
@@ -201,7 +201,7 @@ func (w *world) befall(f *fault, n *node, copied *image) {
 		n.clock.drift(w.now, f.PPM)
 	case Leave:
 		n.crash()
-		w.excuse(n, nil)
+		w.spareLastCopies(n)
 		n.gone = true
 	case MoveLink:
 		if n.core == nil && len(f.Peers) > 0 {
@@ -282,7 +282,7 @@ func (w *world) end(f *fault) {
 	}
 	for _, c := range f.clones {
 		c.crash()
-		w.excuse(c, nil)
+		w.spareLastCopies(c)
 		c.gone = true
 	}
 }
@@ -293,7 +293,8 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 	if copied == nil {
 		return
 	}
-	w.excuse(n, copied.mem)
+	w.spareLastCopies(n)
+	n.disk.holds = copied.holds
 	n.clock.most = max(n.clock.most, copied.shown)
 	n.thawed = copied.process
 	if f.Kind == LoseSynced {
@@ -317,7 +318,7 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.clock, c.boots = n.clock, n.boots
 	c.clock.most = max(c.clock.most, copied.shown)
 	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
-	c.thawed = copied.process
+	c.thawed, c.disk.holds = copied.process, copied.holds
 	c.rotten = n.rotten
 	c.trouble("record_damaged", c.rotten)
 	w.add(c)

@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim/check"
 )
 
@@ -39,6 +37,7 @@ func cutOff(lane string) Fault { return Fault{Kind: Partition, Nodes: []string{l
 // calls that wrote them.
 func (w *world) wantExcused(t *testing.T, what string, values ...string) {
 	t.Helper()
+	w.excuse()
 	got := slices.Sorted(maps.Keys(w.history.Excused))
 	if !slices.Equal(got, values) {
 		t.Errorf("%s: excused are %v, want %v", what, got, values)
@@ -86,7 +85,7 @@ func TestDamagedHeadExcusesNoMore(t *testing.T) {
 	if _, err := w.headsAt(n, "default"); err == nil {
 		t.Fatal("the head can be read")
 	}
-	w.excuse(n, nil)
+	w.strike(Fault{Kind: Wipe, Nodes: []string{"edge-1"}})
 	w.wantExcused(t, "damaged head", alone)
 }
 
@@ -119,67 +118,6 @@ func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 		}
 		w.noProblems(t)
 	}
-}
-
-// What a stream holds is not gone; what was there under the same number with
-// other content is no copy of it.
-func TestHeldElsewhere(t *testing.T) {
-	t.Parallel()
-	w := busy(t)
-	n := w.byLane["edge-1"]
-	w.writes(t, "edge-1")
-	w.pass(5 * time.Second)
-	for _, o := range w.nodes {
-		if o != n {
-			o.disk.mem = memstore.New()
-			clear(o.consumed)
-		}
-	}
-	w.excuse(n, nil)
-	w.wantExcused(t, "held by a stream")
-	s := w.bus.streams[protocol.Partition("default", partitions)]
-	for _, c := range w.cores[1:] {
-		s.copies[c] = &replicaLog{}
-	}
-	w.excuse(n, nil)
-	w.wantExcused(t, "held by one copy of a stream")
-	for _, m := range s.copies[w.cores[0]].log { // damaged on the way into the stream: nobody can read it
-		m.data = slices.Clone(m.data)
-		m.data[len(m.data)/2] ^= 1
-	}
-	w.excuse(n, nil)
-	if got := slices.Collect(maps.Keys(w.history.Excused)); !slices.Equal(got, []string{fmt.Sprintf("v%d", w.clients.value)}) {
-		t.Errorf("held where nobody can read it: excused are %v, want v%d", got, w.clients.value)
-	}
-	if len(w.history.ExcusedCalls) != 2 { // the opening is gone too
-		t.Errorf("held where nobody can read it: excused are the calls %v, want two", w.history.ExcusedCalls)
-	}
-}
-
-// What a stream holds behind something that nobody holds is of no use.
-func TestWhatFollowsAGapIsNotHeld(t *testing.T) {
-	t.Parallel()
-	w := busy(t)
-	n := w.byLane["edge-1"]
-	first := w.writes(t, "edge-1")
-	w.pass(5 * time.Second)
-	second := w.writes(t, "edge-1")
-	w.pass(5 * time.Second)
-	for _, o := range w.nodes {
-		if o != n {
-			o.disk.mem = memstore.New()
-			clear(o.consumed)
-		}
-	}
-	w.excuse(n, nil)
-	w.wantExcused(t, "held by a stream")
-	s := w.bus.streams[protocol.Partition("default", partitions)]
-	frames := s.subjects[protocol.OpSubject(protocol.Feed{Space: "default", Origin: n.origin}, partitions)]
-	for _, c := range w.cores {
-		s.copies[c].log[frames[len(frames)-2]-1] = nil
-	}
-	w.excuse(n, nil)
-	w.wantExcused(t, "behind a gap", first, second)
 }
 
 // A clone is a second machine of the same name with a store of its own. What

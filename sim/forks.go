@@ -2,7 +2,7 @@ package sim
 
 import (
 	"bytes"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -14,47 +14,46 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// What a fork spoils until it is noticed, and nobody can help: two machines that
-// do not know of each other write other content under the same numbers. What
-// somebody else wrote after one of them is then shown above the other. What such
-// a node shows is not judged, nor what its clients had seen when they wrote;
-// that what they wrote survives is.
+// The oracles for forks, and for the way in which a node heals a fork.
 
-// mixed reports whether a node holds other content in a feed of its own than
-// some other node does.
-func (w *world) mixed(n *node) bool {
-	if !slices.ContainsFunc(w.running, func(f *fault) bool {
-		return f.Kind == Restore || f.Kind == Clone || f.Kind == LoseSynced
-	}) {
-		return false
+// checkMayFork is an oracle: a feed forks only after a memory snapshot (I15).
+func (w *world) checkMayFork(lane, sign string) {
+	if len(w.thawed) == 0 {
+		w.problem("no fork without a memory snapshot (I15)", lane, "%s", sign)
 	}
-	for _, h := range w.ownHeads(n) {
-		for _, o := range w.nodes {
-			if o == n || o.gone {
-				continue
-			}
-			if both := min(h.Seq, w.headSeq(o, h.Feed)); w.agreed(n, o, h.Feed) < both {
-				return true
-			}
-		}
-	}
-	return false
 }
 
-// remains reports whether a read shows a session of which the node holds ops that
-// were emptied, but not yet the erasure. A node that lost everything gets it back op
-// by op, from nodes that know of the erasure and from others that do not. And a node
-// whose ops reach the stream late may have emptied them before that. A known gap.
-func (w *world) remains(n *node, c *check.Call) bool {
-	if c.Seen.Gone != "" || !w.erases[c.Space+"/"+c.Session] {
-		return false
+// checkForkFacts applies [world.checkMayFork] to what the nodes have reported during the run.
+func (w *world) checkForkFacts() {
+	if w.facts["op_lost"] > 0 { // a give-up rewrites the chain
+		return
 	}
-	found := false
-	n.eachOp(c.Space, func(op *session.Op, _ *session.Record) {
-		_, hollow := op.Body.(session.Erased)
-		found = found || hollow && op.Session == c.Session
+	signs := []string{"equivocation", "fork_refused", "gave_way"}
+	if w.facts["session_forgotten"] == 0 { // else an edge may be unable to compare its feed with the core's, and assume a fork
+		signs = append(signs, "forked", "ops_reissued")
+	}
+	for _, fact := range signs {
+		if w.facts[fact] > 0 {
+			w.checkMayFork("", fmt.Sprintf("%s was noticed %d times", fact, w.facts[fact]))
+		}
+	}
+}
+
+// checkBetween is an oracle for a node that has stored the ops behind a number of a feed again. An op that the node
+// wrote under a newer origin and that follows those ops must be stored again too, unless the core has it.
+func (w *world) checkBetween(n *node, f protocol.Feed, cut vclock.Seq, again vclock.Origin) {
+	n.look(func(r session.Reader) error {
+		return w.eachOp(r, f.Space, func(op *session.Op) {
+			newer := own(n.name, op.Dot.Origin) && op.Dot.Origin != f.Origin && op.Dot.Origin != again
+			if again == "" || !newer || op.Deps.At(f.Origin) <= cut || n.half.stayed[op.Dot] {
+				return
+			}
+			if n.half.loop.Known(protocol.Feed{Space: f.Space, Origin: op.Dot.Origin}) < op.Dot.Seq {
+				w.problem("what forked is made again as it was", n.lane, "%v follows op %d of %s, which was taken out behind %d",
+					op.Dot, op.Deps.At(f.Origin), f.Origin, cut)
+			}
+		})
 	})
-	return found
 }
 
 // ownHeads lists the feeds that a node wrote, as its disk has them.
@@ -89,135 +88,9 @@ func (w *world) headSeq(n *node, f protocol.Feed) (seq vclock.Seq) {
 	return seq
 }
 
-// waiting is how many ops of a space wait for others at a node, but for those
-// that excuseBetween and excuseOrphans excuse.
-func (w *world) waiting(n *node, space string, all int) int {
-	for _, dot := range w.between[space] {
-		n.look(func(r session.Reader) error {
-			if rec, ok, err := session.RecordAt(r, space, dot); err != nil || !ok || rec.Slot > 0 || rec.Fold != nil {
-				return err
-			}
-			all--
-			return nil
-		})
-	}
-	return all
-}
-
-// excuseOrphans excuses the ops that wait for what no node holds any more: their
-// author is gone for good with the others, that it acknowledged itself and whose
-// loss is judged by itself. What was acknowledged at level core is excused only if all
-// that it waits for is: then the core lost everything, and so did who had it besides.
-func (w *world) excuseOrphans() error {
-	for _, space := range w.spaces() {
-		var held vclock.Vector
-		waiting := map[vclock.Dot]*session.Op{}
-		for _, n := range w.healthy() {
-			if !n.carries(space) {
-				continue
-			}
-			err := n.inspect(func(r session.Reader) error {
-				v, err := replica.Vector(r, space)
-				if err != nil {
-					return err
-				}
-				held = held.Merge(v)
-				totals, err := replica.Count(r, space)
-				if err != nil || totals.Waiting == 0 {
-					return err
-				}
-				return w.eachOp(r, space, func(op *session.Op) {
-					if rec, ok, err := session.RecordAt(r, space, op.Dot); err == nil && ok && rec.Slot == 0 {
-						waiting[op.Dot] = op
-					}
-				})
-			})
-			if err != nil {
-				return n.noticed(err) // and repaired, as after a look at the node's status
-			}
-		}
-		w.excuseWaiting(space, held, waiting)
-	}
-	return nil
-}
-
-// excuseWaiting excuses the ops of a space that follow one beyond held, and
-// those that follow them.
-func (w *world) excuseWaiting(space string, held vclock.Vector, waiting map[vclock.Dot]*session.Op) {
-	for before := -1; before != len(waiting); {
-		before = len(waiting)
-		for _, dot := range slices.SortedFunc(maps.Keys(waiting), vclock.Dot.Compare) {
-			op := waiting[dot]
-			orphan := !held.Includes(op.Deps) || slices.ContainsFunc(w.between[space], op.Deps.Covers)
-			if !orphan || w.acknowledgedAtCore(op) && !w.lostBefore(op, held) {
-				continue
-			}
-			delete(waiting, dot)
-			w.facts["op_orphaned"]++
-			w.noteBetween(space, dot)
-			w.excuseOp(op)
-		}
-	}
-}
-
-// noteBetween notes an op that may wait for ever.
-func (w *world) noteBetween(space string, dot vclock.Dot) {
-	if !slices.Contains(w.between[space], dot) {
-		w.between[space] = append(w.between[space], dot)
-	}
-}
-
-// lostBefore reports whether all that an op follows beyond held went with the storage of nodes.
-func (w *world) lostBefore(op *session.Op, held vclock.Vector) bool {
-	missing := 0
-	for origin, last := range op.Deps.All() {
-		for seq := held.At(origin) + 1; seq <= last; seq++ {
-			if !w.lost[opName{protocol.Feed{Space: op.Space, Origin: origin}, seq}] {
-				return false
-			}
-			missing++
-		}
-	}
-	return missing > 0
-}
-
-func (w *world) acknowledgedAtCore(op *session.Op) bool {
-	return slices.ContainsFunc(callNames(op), func(name string) bool {
-		id, ok := w.callOf[name]
-		return ok && w.history.Calls[id].Core
-	})
-}
-
-// excuseBetween excuses the ops that a node wrote under a newer origin before it
-// made those behind a number of a feed again: they say that they follow numbers
-// that have another content now. Others may have them already; what has not left
-// the node must have been made again as well. With no new origin nothing was made
-// again: the feed is gone with the node.
-func (w *world) excuseBetween(n *node, f protocol.Feed, cut vclock.Seq, again vclock.Origin) {
-	n.look(func(r session.Reader) error {
-		return w.eachOp(r, f.Space, func(op *session.Op) {
-			newer := own(n.name, op.Dot.Origin) && op.Dot.Origin != f.Origin && op.Dot.Origin != again
-			if !newer || op.Deps.At(f.Origin) <= cut {
-				return
-			}
-			if again != "" && n.half.stayed[op.Dot] { // nothing is excused: what was made of it counts
-				w.noteBetween(f.Space, op.Dot)
-				return
-			}
-			if again != "" && n.half.loop.Known(protocol.Feed{Space: f.Space, Origin: op.Dot.Origin}) < op.Dot.Seq {
-				w.problem("what forked is made again as it was", n.lane, "%v follows op %d of %s, which was taken out behind %d",
-					op.Dot, op.Deps.At(f.Origin), f.Origin, cut)
-			}
-			w.facts["op_in_between"]++
-			w.noteBetween(f.Space, op.Dot)
-			w.excuseOp(op)
-		})
-	})
-}
-
 // checkAgain is an oracle: what is taken out of feeds is made again, in its order,
 // says what it said, and names each other by new numbers. Before is all that the
-// node had written in the space. It notes from which calls they come.
+// node had written in the space.
 func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done drive.Reissued) {
 	const promise = "what forked is made again as it was"
 	for _, cut := range done.Cut[min(1, len(done.Cut)):] { // the first forked, the others depend on it
@@ -251,10 +124,6 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 				op.Dot, old.Dot, session.MessageID(&op), got, id, want, last[old.Dot.Origin])
 		}
 		last[old.Dot.Origin] = old.Dot.Seq
-		if id, ok := w.callOf[callNames(&old)[0]]; ok {
-			w.callOf[callNames(&op)[0]] = id
-			w.noteWritten(&op)
-		}
 		if id != "" && op.Key == "" { // whoever wrote it may never have been told its id
 			w.history.Names = append(w.history.Names, check.Name{Value: valuesOf(&op)[0], ID: id})
 		}

@@ -2,14 +2,12 @@ package sim
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/observe"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // gaps gives what a node knows of writes that it lacks, for a call that is about to be served. Unlike the API, it does
@@ -34,16 +32,6 @@ func (n *node) gaps(c *check.Call, stale bool) loop.Gaps {
 		c.Reused = !g.Behind && n.w.mayReuse(last)
 	}
 	return g
-}
-
-// mayReuse reports whether a node that wrote a part of a version may have given the same numbers to other ops.
-func (w *world) mayReuse(v vclock.Vector) bool {
-	for origin := range v.All() {
-		if slices.ContainsFunc(w.byName[origin.Node()], func(n *node) bool { return n.fell > 0 || n.clone != nil }) {
-			return true
-		}
-	}
-	return false
 }
 
 // judgeAbsence notes what the client of a call is told if err says that something is not there. The history keeps

@@ -43,32 +43,6 @@ func (w *world) rememberDamaged(n *node, key []byte) {
 	}
 }
 
-// excuseLost excuses an op that was given up, what changed its message, and the
-// messages below it: they stand at the root now, where others that saw them may
-// stand before them.
-func (w *world) excuseLost(n *node, key string) {
-	op := w.damagedOps[key]
-	if op == nil {
-		return
-	}
-	w.excuseOp(op)
-	below := map[string]bool{session.MessageID(op): true}
-	delete(below, "")
-	for before := 0; before < len(below); {
-		before = len(below)
-		n.look(func(r session.Reader) error {
-			return w.eachOp(r, op.Space, func(o *session.Op) {
-				if o.Session == op.Session && below[aboutMessage(o)] {
-					w.excuseOp(o)
-					if id := session.MessageID(o); id != "" {
-						below[id] = true
-					}
-				}
-			})
-		})
-	}
-}
-
 // eachOp visits the ops of a space that can be read.
 func (w *world) eachOp(r session.Reader, space string, visit func(*session.Op)) error {
 	heads, err := replica.Heads(r, space)

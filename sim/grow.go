@@ -58,7 +58,6 @@ func (w *world) join(n *node) {
 // loseStreams has all streams begin anew, empty.
 func (w *world) loseStreams() {
 	for _, s := range w.bus.streams {
-		w.excuseStream(s)
 		s.recreate()
 	}
 	for _, c := range w.cores {

@@ -41,6 +41,7 @@ type node struct {
 	clone *node // a clone of it
 
 	boots  int
+	starts int
 	up     bool
 	paused bool
 	froze  time.Duration // what its clock showed as elapsed when it was paused
@@ -126,6 +127,7 @@ func (n *node) start() {
 		return
 	}
 	n.boots++
+	n.starts++
 	n.up, n.paused, n.late = true, false, nil
 	n.booted = n.clock.mono(n.w.now)
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
@@ -183,7 +185,7 @@ func (n *node) broken(doing string, err error) {
 		n.w.facts["storage_unusable"]++
 		n.w.say(Event{Kind: EvFact, Node: n.lane, What: "storage_unusable"})
 		n.crash()
-		n.w.excuse(n, nil)
+		n.w.spareLastCopies(n)
 		n.wipe()
 		n.w.after(time.Second, n.start)
 		return
@@ -311,7 +313,7 @@ func (n *node) stop() {
 // another matter: see WipeStreams.
 func (n *node) wipe() {
 	n.disk.mem, n.disk.identity, n.disk.moved = memstore.New(), "", false
-	n.thawed = ""
+	n.thawed, n.disk.holds = "", custody{}
 	n.w.loseFiles(n)
 	n.w.fellBack(n)
 }

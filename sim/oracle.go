@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"time"
@@ -527,4 +528,9 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 		}
 	}
 	return false
+}
+
+// stampedName names an op by space, dot and stamp: an erasure leaves those, and a clone has other stamps.
+func stampedName(op *session.Op) string {
+	return fmt.Sprint("hollow ", op.Space, " ", op.Dot, " ", op.Stamp)
 }

@@ -50,6 +50,7 @@ type Result struct {
 	History   check.History
 	Verdicts  []check.Verdict   // of the checkers, and of the world's own invariants
 	Facts     map[string]int    // how often each was noticed
+	Excused   map[string]int    // acknowledged writes and answered reads that are not judged, by the name of their [Excuse]
 	Rates     []Rate            // what correlated chances really came to
 	Problems  []check.Violation // all violations, in order of time
 	Panic     string            // the stack of a panic, which is a problem too; for people
@@ -108,8 +109,8 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
 		byName: map[string][]*node{}, clients: NewClients(), talks: map[string]string{},
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
-		callOf: map[string]int{}, excused: map[string]bool{}, alsoOf: map[string][]int{},
-		said: map[string][]string{}, written: map[opName][]*session.Op{}, lost: map[opName]bool{}, erases: map[string]bool{},
+		callOf: map[string]int{}, ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedReads: map[string]int{},
+		said: map[string][]string{}, erases: map[string]bool{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
 		between: map[string][]vclock.Dot{}, origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}
@@ -250,7 +251,7 @@ func (w *world) heal() {
 	}
 	for _, n := range w.nodes {
 		if out[n.lane] {
-			w.excuse(n, nil)
+			w.spareLastCopies(n)
 			n.gone = true
 			continue
 		}
@@ -382,11 +383,7 @@ func (w *world) lookForAgreement() {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
 		return
 	}
-	if err := w.excuseOrphans(); err != nil {
-		w.reason = because(fmt.Sprintf("look for orphans: %v", err))
-		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
-		return
-	}
+	w.excuse()
 	for _, n := range w.healthy() {
 		f, err := n.final(w.spaces())
 		if err != nil { // a damaged record is found, and repaired, when it is read
@@ -505,6 +502,10 @@ func (w *world) spaces() []string {
 // finish reads everything for the last time and has it judged.
 func (w *world) finish() *Result {
 	w.first = false // the checkers tell more
+	w.checkForkFacts()
+	if w.phase != agreed {
+		w.excuse()
+	}
 	if w.phase != agreed && w.plan.Expect.Converge {
 		w.problem("all healed nodes agree (I8)", "", "not within %v of the healing: %s", w.plan.Settle, w.lastReason())
 		for _, n := range w.healthy() { // what can be read shows where they differ
@@ -546,5 +547,5 @@ func withoutAgreement(list []check.Verdict) []check.Verdict {
 func (w *world) result() *Result {
 	return &Result{Plan: w.plan, Seed: w.seed, Hash: w.log.hash(), Events: w.steps, Simulated: w.now,
 		Trace: w.log.events, History: w.history, Facts: w.facts, Rates: w.net.measured(),
-		Problems: w.problems, Notes: w.notes}
+		Problems: w.problems, Notes: w.notes, Excused: w.excused}
 }

@@ -40,7 +40,7 @@ func (n *node) checkThawed() {
 	if n.origin != n.thawed {
 		n.w.problem("a memory snapshot keeps its origin", n.lane, "it goes on as %s, and was taken as %s", n.origin, n.thawed)
 	}
-	n.thawed = ""
+	n.w.thawed[n.thawed], n.thawed = true, ""
 }
 
 // memory turns the unnoticed copies of two plans in three into memory snapshots.

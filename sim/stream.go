@@ -274,7 +274,7 @@ func (s *stream) catchUp() {
 			return
 		}
 		for _, o := range s.voters(s.leader) {
-			s.w.excuseDropped(s, s.copies[o].follow(s.copies[s.leader], s.committed))
+			s.copies[o].follow(s.copies[s.leader], s.committed)
 		}
 		for _, r := range s.readers {
 			r.kick()
@@ -283,15 +283,14 @@ func (s *stream) catchUp() {
 }
 
 // follow makes a copy like the leader's up to a number. What the leader lost
-// without knowing, the copy keeps. It returns the messages that the copy gives up
-// because a fault cut the leader's copy short.
-func (c *replicaLog) follow(leader *replicaLog, through uint64) (dropped []*stored) {
+// without knowing, the copy keeps. Where a fault cut the leader's copy short, the copy gives up its own messages.
+func (c *replicaLog) follow(leader *replicaLog, through uint64) {
 	if c == leader {
-		return nil
+		return
 	}
 	c.term = leader.term
 	if uint64(len(c.log)) > through {
-		dropped, c.log = slices.Clone(c.log[through:]), c.log[:through]
+		c.log = c.log[:through]
 		c.cuts++
 	}
 	for i := range min(through, uint64(len(leader.log))) {
@@ -300,11 +299,10 @@ func (c *replicaLog) follow(leader *replicaLog, through uint64) (dropped []*stor
 		case i == uint64(len(c.log)):
 			c.log = append(c.log, m)
 		case m != nil && c.log[i] != nil && m != c.log[i]:
-			dropped, c.log[i] = append(dropped, c.log[i]), m
+			c.log[i] = m
 			c.cuts++
 		}
 	}
-	return dropped
 }
 
 // propose has the leader take a message.
@@ -409,7 +407,7 @@ func (s *stream) commit(p *proposal) {
 	s.noteFeeds(m, p.seq)
 	s.committed = p.seq
 	for _, o := range s.voters(s.leader) {
-		s.w.excuseDropped(s, s.copies[o].follow(log, p.seq))
+		s.copies[o].follow(log, p.seq)
 	}
 	s.w.say(Event{Kind: EvStored, Node: s.leader.lane, What: "frame", Cause: p.cause})
 	p.reply()

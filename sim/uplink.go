@@ -282,7 +282,7 @@ func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 			n.core.moved.Reset(cut.Feed, cut.Head)
 		}
 		if kind == loop.Reissue {
-			n.w.excuseBetween(n, cut.Feed, cut.Seq, done.Grown.Origin)
+			n.w.checkBetween(n, cut.Feed, cut.Seq, done.Grown.Origin)
 		}
 	}
 	if done.Grown.Seq > 0 { // else all of it was forgotten

@@ -41,6 +41,11 @@ type world struct {
 	talks   map[string]string // the session that a client is in, by client, space and name
 	chance  chances
 
+	ledger       ledger
+	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back
+	excused      map[string]int         // see [Result.Excused]
+	excusedReads map[string]int         // the part of it that is counted during the run
+
 	log        traceLog
 	facts      map[string]int
 	history    check.History
@@ -56,16 +61,12 @@ type world struct {
 	active     []*fault                 // of the network, in force
 	running    []*fault                 // all that have begun
 	erases     map[string]bool          // sessions that somebody wanted to erase
-	callOf     map[string]int           // calls, by what their ops are known by
+	callOf     map[string]int           // with retention: calls, by the stampedName of their ops
 	said       map[string][]string      // values, by what their ops are known by when emptied; with retention
-	written    map[opName][]*session.Op // with retention: what clients had written, by place
-	alsoOf     map[string][]int         // earlier ones: clones with a clock ahead may give two ops one dot and stamp
-	excused    map[string]bool          // ops that are gone, by the first of these names
 	damagedOps map[string]*session.Op   // ops of which a record was damaged, by its key
 	lists      map[string]listed        // ops as they are shown, by their bytes
 	wroteAt    map[string]time.Duration // true times of writes, by stampedName
-	lost       map[opName]bool          // ops that went with the storage of nodes
-	between    map[string][]vclock.Dot  // by space: ops that excuseBetween and excuseOrphans excused
+	between    map[string][]vclock.Dot  // by space: ops that may wait for ever; see excuse.go
 	packs      int                      // that core nodes have made
 	issued     []issued                 // see checkVersions
 	published  map[protocol.Hash][]byte // ops, where edges leave history out

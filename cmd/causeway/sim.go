@@ -57,6 +57,8 @@ type simTotals struct {
 
 	Checks map[string]simExamined `json:"checks"`
 	Facts  map[string]int         `json:"facts"` // how often the machines noticed what
+	// Excused counts the acknowledged writes and the reads that were not judged, by reason.
+	Excused map[string]int `json:"excused"`
 }
 
 // simExamined tells how much a check had to look at.
@@ -73,7 +75,7 @@ func (t *simTotals) add(r *sim.Result) {
 		t.Violations++
 	}
 	if t.Checks == nil {
-		t.Checks, t.Facts = map[string]simExamined{}, map[string]int{}
+		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
 	}
 	for _, v := range r.Verdicts {
 		c := t.Checks[v.Check]
@@ -85,6 +87,9 @@ func (t *simTotals) add(r *sim.Result) {
 	}
 	for name, n := range r.Facts {
 		t.Facts[name] += n
+	}
+	for name, n := range r.Excused {
+		t.Excused[name] += n
 	}
 }
 
@@ -194,8 +199,21 @@ func printVerdicts(w io.Writer, r *sim.Result) {
 		}
 		fmt.Fprintf(w, "%-18s %-45s %d examined\n", state, v.Check, v.Examined)
 	}
+	printExcused(w, r.Excused)
 	if r.History.Settled > 0 {
 		fmt.Fprintf(w, "all nodes agreed %v after the healing\n", (r.History.Settled - r.History.Healed).Round(time.Millisecond))
+	}
+}
+
+// printExcused prints how many writes and reads were not judged, for each reason.
+func printExcused(w io.Writer, counts map[string]int) {
+	if len(counts) == 0 {
+		fmt.Fprintln(w, "excused: nothing")
+	}
+	for _, e := range sim.Excuses() {
+		if n := counts[e.Name]; n > 0 {
+			fmt.Fprintf(w, "excused: %6d %-16s %s\n", n, e.Name, e.Says)
+		}
 	}
 }
 
@@ -363,6 +381,7 @@ func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 		facts = append(facts, fmt.Sprintf("%s %d", name, t.Facts[name]))
 	}
 	fmt.Fprintln(w, "noticed:", strings.Join(facts, ", "))
+	printExcused(w, t.Excused)
 	fmt.Fprintf(w, "%d seeds, %d with violations, %d events (%.0f/s), %.0f s simulated in %.1f s (%.0f times real time)\n",
 		t.Seeds, t.Violations, t.Events, t.EventsPerS, t.SimulatedS, t.RealS, t.SimulatedS/max(t.RealS, 1e-9))
 	return nil

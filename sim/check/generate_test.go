@@ -122,6 +122,7 @@ func (g *generator) reset(i int) {
 	fresh.origin, fresh.next = fmt.Sprintf("%s~%d", r.node, g.epochs), 0
 	g.replicas[i] = fresh
 	g.h.Resets = append(g.h.Resets, Reset{r.node, g.now})
+	g.h.CoreDestroyed = g.now // the model has no core: a write of any level may go with a node
 	for _, op := range r.ops {
 		if slices.ContainsFunc(g.replicas, func(other *replica) bool { return other.holds(op) }) {
 			continue

@@ -6,12 +6,15 @@ import "time"
 type History struct {
 	Calls  []Call  // ascending by Begin
 	Finals []Final // one for each healthy node, ascending by node
-	// Excused are values that may be gone: when a disk was destroyed, no other
-	// disk and no stream held them.
+	// Excused are values that may be gone or hidden, because faults destroyed every
+	// copy of them or of a write that they follow.
 	Excused map[string]bool
 	// ExcusedCalls are the calls, by ID, whose effect may be gone for the same
 	// reason. A request that was retried is excused when one of its calls is.
 	ExcusedCalls map[int]bool
+	// CoreDestroyed is the last moment from which on faults destroyed data on a majority of the core nodes; zero: never.
+	// A write that began later and was acknowledged at level core must survive, even if it is excused.
+	CoreDestroyed time.Duration
 	// Resets are the moments at which what a node shows may fall back: its storage
 	// was wiped, an older copy of it was put back, commits were lost, or it made
 	// its ops again under another origin after a fork. Ascending by At.
@@ -125,7 +128,7 @@ type Call struct {
 	Outcome  Outcome
 	Code     string   // of a refusal, as the API has it
 	Away     bool     // the client was told that it may exist elsewhere, in place of the absence in Code or Seen
-	Reused   bool     // the node covers Last, but one of its authors fell back or was cloned, and may have used numbers twice
+	Reused   bool     // the node covers Last, but a copy of one of its authors may have used numbers twice
 	Core     bool     // acknowledged at level "core"; else "local"
 	Queued   bool     // level "local" because of a backlog that moved, in frames which the plan made smaller than the product's
 	Version  string   // that the answer named

@@ -17,6 +17,12 @@ func survive(ix *index) Verdict {
 	return j.done()
 }
 
+// mayBeLost reports whether an acknowledged write may be missing in the end. At level core an excuse is not enough.
+func (s *session) mayBeLost(w int32) bool {
+	r, h := s.writes[w].req, s.ix.h
+	return s.excused(w) && (!r.core || h.CoreDestroyed > 0 && h.Calls[r.calls[0]].Begin <= h.CoreDestroyed)
+}
+
 func (s *session) judgeSurvival(j *judge, v *view) {
 	switch v.seen.Gone {
 	case "erased": // whether it may be is for another checker to say
@@ -29,7 +35,7 @@ func (s *session) judgeSurvival(j *judge, v *view) {
 	l := s.look(v)
 	for w := range s.writes {
 		r := s.writes[w].req
-		if !r.acked || r.do == Erase || s.excused(int32(w)) {
+		if !r.acked || r.do == Erase || s.mayBeLost(int32(w)) {
 			continue
 		}
 		j.Examined++
@@ -60,7 +66,7 @@ func (s *session) judgeListed(j *judge) {
 		l := s.lists[f.Node]
 		for w := range s.writes {
 			r := s.writes[w].req
-			if r.do != Append && r.do != Edit && r.do != Patch || !r.acked || s.excused(int32(w)) || s.mayBeRedacted(int32(w)) {
+			if r.do != Append && r.do != Edit && r.do != Patch || !r.acked || s.mayBeLost(int32(w)) || s.mayBeRedacted(int32(w)) {
 				continue
 			}
 			if len(s.writes[w].values) == 0 || s.removal(int32(w)) {

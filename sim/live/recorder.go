@@ -218,3 +218,14 @@ func (c *recorder) settleResets() {
 	}
 	sortResets(c.history.Resets)
 }
+
+// excusedIn counts the acknowledged calls that are excused. A live run knows one reason: a disk was lost with them.
+func excusedIn(h *check.History) map[string]int {
+	excused := map[string]int{}
+	for _, c := range h.Calls {
+		if c.Outcome == check.OK && h.ExcusedCalls[c.ID] {
+			excused["disk_lost"]++
+		}
+	}
+	return excused
+}

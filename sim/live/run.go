@@ -278,12 +278,15 @@ func (r *run) finish() (*sim.Result, error) {
 	r.rec.settleResets()
 	h := r.rec.history
 	h.Retention = r.plan.Retention
+	if r.plan.CoreDestroyed() > 0 { // real faults come later than the plan says
+		h.CoreDestroyed = h.Healed
+	}
 	for _, key := range sortedPairs(r.rec.largest) {
 		h.Samples = append(h.Samples, r.rec.largest[key])
 	}
 	result := &sim.Result{Plan: r.plan, Seed: r.seed, Events: uint64(len(r.rec.trace)), Simulated: r.rec.now(),
 		Trace: r.rec.trace, History: h, Facts: r.rec.facts, Rates: r.net.rates(), Notes: r.notes.notes,
-		Hash: hashOf(r.rec.trace)}
+		Hash: hashOf(r.rec.trace), Excused: excusedIn(&h)}
 	r.judge(result)
 	return result, nil
 }

@@ -116,8 +116,8 @@ func keptLine(r *sim.Result) (line, more string) {
 		line += "; it is not known when the nodes agreed."
 	}
 	if n := len(h.Excused); n > 0 {
-		more = many(n, "value is excused: no disk and no stream that was left held it.",
-			"values are excused: no disk and no stream that was left held them.")
+		more = many(n, "value is excused: faults destroyed it, or what it follows.",
+			"values are excused: faults destroyed them, or what they follow.")
 	}
 	return line, more
 }

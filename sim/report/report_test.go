@@ -300,7 +300,7 @@ func TestHeadline(t *testing.T) {
 			History: check.History{Finals: finals, Healed: time.Minute, Settled: time.Minute + 3200*time.Millisecond}}},
 		{"one is gone, something is excused", "kept",
 			"Nothing acknowledged was lost; all 7 healthy nodes (of 8) agreed 3.2 s after healing.",
-			"2 values are excused: no disk and no stream that was left held them.", sim.Result{
+			"2 values are excused: faults destroyed them, or what they follow.", sim.Result{
 				Plan: &sim.Plan{Nodes: plans, Expect: converge}, Verdicts: []check.Verdict{survive},
 				History: check.History{Finals: finals[1:], Healed: time.Minute, Settled: time.Minute + 3200*time.Millisecond,
 					Excused: map[string]bool{"a": true, "b": true}}}},

@@ -86,13 +86,11 @@ func TestFoundPlansHold(t *testing.T) {
 	}
 }
 
-// TestFoundPlansHoldWithMemory runs a sample of the found plans with memory snapshots; make soak runs all of them.
+// TestFoundPlansHoldWithMemory runs the found plans that have an unnoticed copy again, with a memory snapshot.
 func TestFoundPlansHoldWithMemory(t *testing.T) {
 	t.Parallel()
-	for i, found := range foundPlansWithMemory(t) {
-		if i%4 == 0 {
-			t.Run(found.file, found.mustHold)
-		}
+	for _, found := range foundPlansWithMemory(t) {
+		t.Run(found.file, found.mustHold)
 	}
 }
 
