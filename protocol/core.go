@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -29,6 +30,8 @@ type CoreConfig struct {
 	WantEvery  time.Duration // first pause between asking for what is missing; doubles
 	WantMax    time.Duration // longest pause
 	WantSpread int           // after so many unanswered wants every attached node is asked
+
+	Limits *limits.Set // for the simulator; nil everywhere else
 }
 
 // DefaultCoreConfig gives the values of the product for a cluster of one.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -85,14 +86,22 @@ func (a *attachment) next() *line {
 // hasCredit reports whether one more delivery may be sent, of at most so many. Small ones exceed
 // the attachment's window as long as they come to less than one full delivery together: each space
 // is a delivery of its own, and many small spaces would take minutes over a link with a long delay.
-func (a *attachment) hasCredit(most int) bool {
+func (a *attachment) hasCredit(most int, l *limits.Set) bool {
 	bytes := 0
 	for _, size := range a.sizes {
 		bytes += size
 	}
 	sent := int(a.sent - a.credited)
 	small := bytes+sent*deliveryBytes < FirstFrameBytes && !slices.Contains(a.sizes, 0) // 0: the driver does not tell
-	return sent < a.window && bytes < CreditBytes || sent < most && small
+	if sent < most && small {
+		return true
+	}
+	if sent >= a.window {
+		l.Note(limits.CreditWindow, a.window == most)
+		l.Note(limits.FirstWindow, a.window < most)
+		return false
+	}
+	return !l.Full(limits.CreditBytes, bytes, CreditBytes)
 }
 
 // deliveryBytes is about what a delivery takes on the wire beside its ops.
@@ -288,7 +297,7 @@ func (c *Core) replace(old *attachment, instance string, out *CoreOutput) {
 			out.fact(CloneSuspected{Node: old.node, A: old.instance, B: instance})
 		}
 		list := c.retired[old.node]
-		if len(list) == MaxRetired {
+		if c.cfg.Limits.Full(limits.Retired, len(list), MaxRetired) {
 			list = slices.Delete(list, 0, 1)
 		}
 		if !slices.Contains(list, old.instance) {
@@ -357,7 +366,7 @@ func (c *Core) expire(at Instant, out *CoreOutput) {
 // offer puts an attachment at the end of the queue for reads if there is
 // something to read for it and credit to send it.
 func (c *Core) offer(a *attachment) {
-	if !a.queued && a.reading == nil && a.hasCredit(c.cfg.Window) {
+	if !a.queued && a.reading == nil && a.hasCredit(c.cfg.Window, c.cfg.Limits) {
 		a.queued = true
 		c.queue = append(c.queue, a)
 	}
@@ -366,7 +375,7 @@ func (c *Core) offer(a *attachment) {
 // pumpReads asks for what is missing: attachments in turns, and the spaces of
 // each in turns, as far as the bound on reads allows.
 func (c *Core) pumpReads(out *CoreOutput) {
-	for len(c.queue) > 0 && c.reading < MaxReadsInFlight {
+	for len(c.queue) > 0 && !c.cfg.Limits.Full(limits.ReadsInFlight, c.reading, MaxReadsInFlight) {
 		a := c.queue[0]
 		c.queue = c.queue[1:]
 		a.queued = false

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -46,6 +47,8 @@ type EdgeConfig struct {
 	AskEvery       time.Duration // between questions for heads while the outbox is not released
 	StallAfter     time.Duration // a store's head stays below what was sent: send again
 	ForeignSpread  time.Duration // feeds of others go up after a random part of this
+
+	Limits *limits.Set // for the simulator; nil everywhere else
 }
 
 // maxAttachDoublings bounds how patient an attach gets: 16 times AttachTimeout.

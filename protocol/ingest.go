@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -56,7 +57,7 @@ func (c *Core) advanced(in Advanced, out *CoreOutput) error {
 	})
 	for len(receipts) > 0 {
 		node, n := receipts[0].Origin.Node(), 1
-		for n < len(receipts) && n < MaxReceipts && receipts[n].Origin.Node() == node {
+		for n < len(receipts) && receipts[n].Origin.Node() == node && !c.cfg.Limits.Full(limits.Receipts, n, MaxReceipts) {
 			n++
 		}
 		out.send(ToReceiving, node, Receipts{Receipts: receipts[:n:n]})
@@ -138,7 +139,7 @@ func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutpu
 		return
 	}
 	out.fact(GapFound{Feed: in.Feed, Held: held, From: in.From})
-	if len(c.wants) >= MaxWants {
+	if c.cfg.Limits.Full(limits.Wants, len(c.wants), MaxWants) {
 		return // a later frame of the feed shows the gap again
 	}
 	f.gap, f.tries, f.wantAt, f.claimed = in.From, 0, at, false
@@ -151,7 +152,7 @@ func (c *Core) openGap(at Instant, in FrameSeen, held vclock.Seq, out *CoreOutpu
 // nodes are asked to send it again; after some tries the claim is forgotten.
 func (c *Core) claimed(at Instant, feed Feed, through vclock.Seq) {
 	f := c.feed(feed)
-	if f.gap != 0 || through <= f.head.Seq || len(c.wants) >= MaxWants {
+	if f.gap != 0 || through <= f.head.Seq || c.cfg.Limits.Full(limits.Wants, len(c.wants), MaxWants) {
 		return
 	}
 	f.gap, f.tries, f.wantAt, f.claimed = through+1, c.cfg.WantSpread, at.Later(2*c.cfg.WantEvery), true
@@ -210,7 +211,7 @@ func (c *Core) headsAsked(m HeadsAsk, out *CoreOutput) {
 		}
 		list = append(list, c.receipt(feed, held))
 	}
-	for part := range slices.Chunk(list, MaxReceipts) {
+	for part := range slices.Chunk(list, c.cfg.Limits.Of(limits.Receipts, MaxReceipts)) {
 		out.send(ToReceiving, m.Node, Receipts{Receipts: part})
 	}
 }

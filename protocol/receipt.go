@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -104,7 +105,7 @@ func (e *Edge) present(store, incarnation string, out *EdgeOutput) bool {
 		return false
 	}
 	out.fact(StoreReplaced{Store: store, Was: s.incarnation, Is: incarnation})
-	if len(s.retired) == MaxRetired {
+	if e.cfg.Limits.Full(limits.Retired, len(s.retired), MaxRetired) {
 		s.retired = slices.Delete(s.retired, 0, 1)
 	}
 	s.retired = append(s.retired, s.incarnation)
@@ -124,7 +125,7 @@ func (e *Edge) claim(at Instant, f *upFeed, c claim, out *EdgeOutput) {
 	if !slices.ContainsFunc(f.claims, func(d claim) bool { return d.Seq == c.Seq }) {
 		out.Lookup = append(out.Lookup, LookupChain{Feed: f.Feed, Seq: c.Seq})
 	}
-	if len(f.claims) == MaxClaims {
+	if e.cfg.Limits.Full(limits.Claims, len(f.claims), MaxClaims) {
 		f.claims = slices.Delete(f.claims, 0, 1)
 	}
 	f.claims = append(f.claims, c)
@@ -314,7 +315,8 @@ func (e *Edge) askHeads(at Instant, out *EdgeOutput) {
 			late = append(late, f.Feed)
 		}
 	}
-	for part := range slices.Chunk(late, MaxFeedsPerAsk) {
+	for part := range slices.Chunk(late, e.cfg.Limits.Of(limits.FeedsPerAsk, MaxFeedsPerAsk)) {
+		e.cfg.Limits.Note(limits.FeedsPerAsk, len(part) < len(late))
 		out.send(ToAllCores, "", HeadsAsk{Node: e.cfg.Node, Feeds: part})
 	}
 }

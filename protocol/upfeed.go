@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -132,12 +133,12 @@ func (f *upFeed) forget() {
 	f.upheld, f.overdue, f.ended, f.behind = 0, 0, 0, FeedSeq{}
 }
 
-func (f *upFeed) mark(h Head) {
+func (f *upFeed) mark(h Head, l *limits.Set) {
 	if n := len(f.marks); n > 0 && f.marks[n-1].Seq >= h.Seq {
 		return
 	}
-	if len(f.marks) == MaxMarks {
-		f.marks = slices.Delete(f.marks, 0, MaxMarks/4)
+	if l.Full(limits.Marks, len(f.marks), MaxMarks) {
+		f.marks = slices.Delete(f.marks, 0, len(f.marks)/4)
 	}
 	f.marks = append(f.marks, h)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -60,7 +61,7 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 		}
 	}
 	if old != nil && old.head.Seq > 0 {
-		f.mark(f.head)
+		f.mark(f.head, e.cfg.Limits)
 	} else if f.own {
 		f.released, f.moved, f.began = in.Released, at, in.Began
 		f.next = in.Released + 1
@@ -123,10 +124,10 @@ func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
 	e.formers = slices.DeleteFunc(e.formers, func(f *upFeed) bool { return f.settled() || f.Origin == e.cfg.Origin })
 	// A link that has not shown that it is quick takes few at a time: an answer about
 	// the stream's last message is as big as a frame, so both ways would be full.
-	most := max(1, MaxInFlight*e.frame/FrameBytesBudget)
+	most := max(1, e.cfg.Limits.Of(limits.InFlight, MaxInFlight)*e.frame/FrameBytesBudget)
 	awaited := e.awaited()
 	for i := range e.busy {
-		if inFlight >= most {
+		if e.cfg.Limits.Note(limits.InFlight, inFlight >= most) {
 			break
 		}
 		f := e.busy[(e.turn+i)%len(e.busy)]
@@ -276,7 +277,7 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	default:
 		f.phase, f.expect = idle, in.StreamSeq // expected holds unless an attach cast doubt on it
 	}
-	f.mark(in.Head)
+	f.mark(in.Head, e.cfg.Limits)
 	f.shown = max(f.shown, in.Head.Seq)
 	if f.next == f.flight { // otherwise something wants earlier ops again
 		f.next = in.Head.Seq + 1

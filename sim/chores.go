@@ -235,6 +235,7 @@ func (h writeHost) Written(a *drive.Answer) {
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)
 	h.noteAhead(a)
+	h.w.limits.Note(answerRecords, a.Large)
 	h.w.noteTimes(a.Ops)
 	h.committed("write", []protocol.FeedHead{a.Grown})
 	h.moved(a.Grown)

@@ -269,7 +269,7 @@ func (in *intent) action(p *Plan) session.Action {
 	case CallAppend:
 		var do session.Append
 		for _, v := range in.Values {
-			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: p.contentOf(v.Value)})
+			do.Messages = append(do.Messages, session.Draft{Role: "user", Content: p.contentOf(v.Value, c.Bytes)})
 		}
 		return do
 	case CallEdit:

@@ -40,6 +40,9 @@ func (c *coreHalf) start() error {
 	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.w.cores), n.w.required(), partitions
 	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)
 	cfg.WantMax = plan.Timing.scale(cfg.WantMax)
+	if plan.SmallLimits {
+		cfg.Attachments = plan.fewAttachments()
+	}
 	if plan.Window > 0 {
 		cfg.Window = plan.Window
 	}
@@ -146,6 +149,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 
 func (c *coreHalf) Read(asked protocol.ReadMissing, got *drive.Missed) {
 	c.checkRead(asked, got.Read.Reached)
+	c.n.w.measureDelivered(asked, got.Frames)
 	for _, f := range got.Frames {
 		c.n.noteDelivered(f)
 	}
@@ -170,11 +174,8 @@ func (n *node) ingestAll(frames []*protocol.Frame, extra func(session.Tx) error,
 
 // ingestOnce is one transaction, which may have room for few ops.
 func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error, then loop.Ingested) {
-	ops := 0
-	for _, f := range frames {
-		ops += len(f.Entries)
-	}
-	if most := n.w.plan.CommitOps; most > 0 && ops > most {
+	n.measureIngested(frames)
+	if most := n.w.plan.CommitOps; most > 0 && opsIn(frames) > most {
 		n.w.facts["commit_divided"]++
 		n.later(0, func() { then(nil, nil, session.ErrTooBig) })
 		return

@@ -39,12 +39,13 @@ func (h sweepHost) Stored(space string, d vclock.Dot) bool {
 	return h.n.half.loop != nil && h.n.half.loop.Stored(space, d)
 }
 
-// contentOf is the content of a message with a value. Where edges leave history out, it is long enough for that.
-func (p *Plan) contentOf(value string) []byte {
-	if p.History == 0 {
-		return quoted(value)
+// contentOf is the content of a message with a value and some padding. Where edges leave history out, it is long enough
+// for that.
+func (p *Plan) contentOf(value string, padding int) []byte {
+	if p.History > 0 {
+		padding = max(padding, session.MinOutlined)
 	}
-	return append(quoted(value), bytes.Repeat([]byte{' '}, session.MinOutlined)...)
+	return append(quoted(value), bytes.Repeat([]byte{' '}, padding)...)
 }
 
 // notePublished remembers the ops of a frame, for [node.inspect].

@@ -137,7 +137,7 @@ func (n *node) start() {
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
 	}
-	n.idle = drive.Idle{}
+	n.idle = drive.Idle{Limits: n.w.limits}
 	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}
 	n.let, n.heard = map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
 	n.disk.fill(n.disk.full)

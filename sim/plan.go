@@ -39,6 +39,8 @@ type Plan struct {
 	// CommitOps is how many ops of other nodes fit into one transaction of a store; zero:
 	// as many as the product puts into one.
 	CommitOps int
+	// SmallLimits shrinks limits of the sync machines so far that a small load reaches them.
+	SmallLimits bool
 	// SpreadLeaders has any core node lead a stream among those with equal copies; else the
 	// first of them leads.
 	SpreadLeaders bool
@@ -255,6 +257,7 @@ type Call struct {
 	Kind    CallKind
 	Target  int    // which message, path, counter, set or text, as far as there are so many
 	Batch   int    // messages of an append; zero means one
+	Bytes   int    // of padding in each message of an append
 	Core    bool   // level "core"
 	Keyed   bool   // with an idempotency key
 	Reuse   bool   // with the key of another request that the node answered to this client: to be refused

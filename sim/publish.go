@@ -47,6 +47,7 @@ func (n *node) publish(p protocol.Publish) {
 	n.checkNew(p, m.id)
 	n.checkFormer(frame)
 	n.w.notePublished(frame)
+	n.w.measurePublished(p, frame)
 	e := Event{Kind: EvPublish, Node: n.lane, What: "frame", Space: p.Space}
 	if n.w.log.detailed {
 		e.Detail = frameWords(frame)

@@ -51,6 +51,7 @@ type Result struct {
 	Verdicts  []check.Verdict   // of the checkers, and of the world's own invariants
 	Facts     map[string]int    // how often each was noticed
 	Excused   map[string]int    // acknowledged writes and answered reads that are not judged, by the name of their [Excuse]
+	Limits    map[string]int    // how often each of [Limits] was reached
 	Rates     []Rate            // what correlated chances really came to
 	Problems  []check.Violation // all violations, in order of time
 	Panic     string            // the stack of a panic, which is a problem too; for people
@@ -109,7 +110,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
 		byName: map[string][]*node{}, clients: NewClients(), talks: map[string]string{},
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
-		callOf: map[string]int{}, ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedReads: map[string]int{},
+		callOf: map[string]int{}, limits: limitsOf(p), ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedReads: map[string]int{},
 		said: map[string][]string{}, erases: map[string]bool{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
@@ -547,5 +548,5 @@ func withoutAgreement(list []check.Verdict) []check.Verdict {
 func (w *world) result() *Result {
 	return &Result{Plan: w.plan, Seed: w.seed, Hash: w.log.hash(), Events: w.steps, Simulated: w.now,
 		Trace: w.log.events, History: w.history, Facts: w.facts, Rates: w.net.measured(),
-		Problems: w.problems, Notes: w.notes, Excused: w.excused}
+		Problems: w.problems, Notes: w.notes, Excused: w.excused, Limits: w.reached()}
 }

@@ -9,10 +9,10 @@ import (
 func (n *node) settings() syncconfig.Settings {
 	p := n.w.plan
 	if n.core != nil {
-		return syncconfig.Settings{Keys: p.Config.For(syncconfig.Core), Retention: p.Retention, PackFrames: p.PackFrames}
+		return syncconfig.Settings{Keys: p.Config.For(syncconfig.Core), Retention: p.Retention, PackFrames: p.PackFrames, Limits: n.w.limits}
 	}
 	return syncconfig.Settings{
 		Keys: p.Config.For(syncconfig.Edge), Neighbours: n.hasSite(), GuestIdle: n.plan.Guests,
-		History: p.History, LinkTimeout: p.Timing.scale(protocol.QuietFor) / 2,
+		History: p.History, LinkTimeout: p.Timing.scale(protocol.QuietFor) / 2, Limits: n.w.limits,
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -41,6 +42,7 @@ type world struct {
 	talks   map[string]string // the session that a client is in, by client, space and name
 	chance  chances
 
+	limits       *limits.Set
 	ledger       ledger
 	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back
 	excused      map[string]int         // see [Result.Excused]
@@ -171,6 +173,7 @@ func (w *world) problem(name, node, format string, args ...any) {
 
 // fact counts what a machine noticed.
 func (w *world) fact(n *node, f protocol.Fact) {
+	w.measureFact(f)
 	name := factName(f)
 	w.facts[name]++
 	if w.log.detailed {

@@ -59,6 +59,7 @@ type simTotals struct {
 	Facts  map[string]int         `json:"facts"` // how often the machines noticed what
 	// Excused counts the acknowledged writes and the reads that were not judged, by reason.
 	Excused map[string]int `json:"excused"`
+	Limits  map[string]int `json:"limits"` // in how many seeds each limit of sync was reached
 }
 
 // simExamined tells how much a check had to look at.
@@ -76,6 +77,7 @@ func (t *simTotals) add(r *sim.Result) {
 	}
 	if t.Checks == nil {
 		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
+		t.Limits = map[string]int{}
 	}
 	for _, v := range r.Verdicts {
 		c := t.Checks[v.Check]
@@ -87,6 +89,9 @@ func (t *simTotals) add(r *sim.Result) {
 	}
 	for name, n := range r.Facts {
 		t.Facts[name] += n
+	}
+	for name := range r.Limits {
+		t.Limits[name]++
 	}
 	for name, n := range r.Excused {
 		t.Excused[name] += n
@@ -381,6 +386,11 @@ func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 		facts = append(facts, fmt.Sprintf("%s %d", name, t.Facts[name]))
 	}
 	fmt.Fprintln(w, "noticed:", strings.Join(facts, ", "))
+	var reached []string
+	for _, name := range sim.Limits() {
+		reached = append(reached, fmt.Sprintf("%s %d", name, t.Limits[name]))
+	}
+	fmt.Fprintln(w, "seeds that reached a limit:", strings.Join(reached, ", "))
 	printExcused(w, t.Excused)
 	fmt.Fprintf(w, "%d seeds, %d with violations, %d events (%.0f/s), %.0f s simulated in %.1f s (%.0f times real time)\n",
 		t.Seeds, t.Violations, t.Events, t.EventsPerS, t.SimulatedS, t.RealS, t.SimulatedS/max(t.RealS, 1e-9))

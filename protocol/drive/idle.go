@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -20,6 +21,8 @@ import (
 //
 // The zero value is that of a node that has just started.
 type Idle struct {
+	Limits *limits.Set // for the simulator; nil everywhere else
+
 	recent, former map[place]protocol.Instant // when sessions last changed
 	since          protocol.Instant           // all changes from then on are in these
 	turned         protocol.Instant           // when recent began
@@ -36,7 +39,7 @@ func (i *Idle) Changed(at protocol.Instant, space string, sessions ...string) {
 	for _, id := range sessions {
 		i.recent[place{space, id}] = at
 	}
-	if len(i.recent) >= MaxIdleNotes {
+	if i.Limits.Full(limits.IdleNotes, len(i.recent), MaxIdleNotes) {
 		i.since = i.turned
 		i.former, i.recent, i.turned = i.recent, nil, at
 	}
@@ -75,7 +78,7 @@ func (i *Idle) Due(r session.Reader, at protocol.Instant, now replica.Now, grace
 	if err != nil {
 		return nil, err
 	}
-	if i.after = (session.Due{}); len(list) == SweepBatch {
+	if i.after = (session.Due{}); i.Limits.Note(limits.SweepBatch, len(list) == SweepBatch) {
 		i.after = list[len(list)-1]
 	}
 	due := list[:0]

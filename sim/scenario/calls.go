@@ -18,7 +18,7 @@ var callWords = []string{
 }
 
 var callKeys = []string{
-	"at", "client", "node", "space", "target", "batch", "core", "keyed", "reuse", "if_match", "to", "order", "ttl",
+	"at", "client", "node", "space", "target", "batch", "bytes", "core", "keyed", "reuse", "if_match", "to", "order", "ttl",
 	"retries",
 }
 
@@ -28,6 +28,7 @@ var fitting = map[string][]sim.CallKind{
 	"order":    {sim.CallOpen},
 	"ttl":      {sim.CallOpen},
 	"batch":    {sim.CallAppend},
+	"bytes":    {sim.CallAppend},
 	"core":     writes,
 	"keyed":    writes,
 	"reuse":    {sim.CallAppend, sim.CallPatch},
@@ -69,6 +70,9 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 	b.text(o.at("space"), &c.Space)
 	b.count(o.at("target"), 0, &c.Target)
 	b.count(o.at("batch"), 0, &c.Batch)
+	if b.count(o.at("bytes"), 0, &c.Bytes); c.Bytes > maxPadding && !b.drawn {
+		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
+	}
 	b.boolean(o.at("core"), &c.Core)
 	b.boolean(o.at("keyed"), &c.Keyed)
 	b.boolean(o.at("reuse"), &c.Reuse)
@@ -94,6 +98,9 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 	b.checkCall(o, kind, c)
 	return c, true
 }
+
+// maxPadding bounds the key bytes. It is more than a node takes in one message, so that a file can try the refusal.
+const maxPadding = 1 << 20
 
 // theOne gives the one key of o that is among words.
 func (b *builder) theOne(o object, words []string, what string) (string, bool) {

@@ -115,7 +115,7 @@ type builder struct {
 
 var topKeys = []string{
 	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "config", "messages", "window",
-	"budget", "commit_ops", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
+	"budget", "commit_ops", "small_limits", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
 // documents sorts the documents of a file into ours and those of Chaos Mesh.
@@ -163,6 +163,7 @@ func (b *builder) scenario(o object, bare bool) {
 	b.window(o.at("window"))
 	b.count(o.at("budget"), 0, &p.Budget)
 	b.count(o.at("commit_ops"), 0, &p.CommitOps)
+	b.boolean(o.at("small_limits"), &p.SmallLimits)
 	b.boolean(o.at("spread_leaders"), &p.SpreadLeaders)
 	b.boolean(o.at("pack_frames"), &p.PackFrames)
 	b.boolean(o.at("whole_spaces"), &p.WholeSpaces)

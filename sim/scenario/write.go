@@ -112,6 +112,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.Budget > 0 {
 		w.line("budget: %d", p.Budget)
 	}
+	if p.SmallLimits {
+		w.line("small_limits: true")
+	}
 	if p.CommitOps > 0 {
 		w.line("commit_ops: %d", p.CommitOps)
 	}
@@ -372,7 +375,7 @@ func workloadText(wl *sim.Workload) flow {
 func callText(c *sim.Call) flow {
 	f := flow{}.raw("at", show(c.At)).raw("client", quote(c.Client)).raw("node", quote(c.Node)).
 		raw(word(callWords, int(c.Kind)), quote(c.Session)).raw("space", quote(c.Space)).count("target", c.Target).
-		count("batch", c.Batch).flag("core", c.Core).flag("keyed", c.Keyed).flag("reuse", c.Reuse).
+		count("batch", c.Batch).count("bytes", c.Bytes).flag("core", c.Core).flag("keyed", c.Keyed).flag("reuse", c.Reuse).
 		flag("if_match", c.IfMatch).text("to", c.To).text("order", c.Order).span("ttl", c.TTL)
 	if len(c.Retries) == 0 {
 		return f

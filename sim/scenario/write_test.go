@@ -93,7 +93,8 @@ func (d *draw) plan() *sim.Plan {
 	p := &sim.Plan{
 		Name: d.text("name"), Shows: d.text("shows"), Required: d.count("required"), Length: d.span("length"),
 		Settle: d.span("settle"), Messages: d.flag("messages"), Window: min(d.count("window"), 64), Budget: d.count("budget"),
-		CommitOps: d.count("commit ops"), SpreadLeaders: d.flag("spread leaders"), PackFrames: d.flag("pack frames"), WholeSpaces: d.flag("whole spaces"), AheadOps: d.count("ahead ops"), Wide: d.count("wide"),
+		SmallLimits: d.flag("small limits"),
+		CommitOps:   d.count("commit ops"), SpreadLeaders: d.flag("spread leaders"), PackFrames: d.flag("pack frames"), WholeSpaces: d.flag("whole spaces"), AheadOps: d.count("ahead ops"), Wide: d.count("wide"),
 		Identities: d.flag("identities"), Retention: d.span("retention"), History: d.span("history"), Clears: d.count("clears"), Files: d.count("files"), Rollouts: d.count("rollouts"), Net: d.quality(),
 		Timing: sim.Timing{Heartbeat: d.span("heartbeat"), Fsync: d.span("fsync"), Sweep: d.span("sweep")},
 		Expect: sim.Expect{
@@ -187,7 +188,7 @@ func (d *draw) timePlan() sim.TimePlan {
 func (d *draw) call() sim.Call {
 	c := sim.Call{
 		At: d.span("at"), Client: d.text("client"), Node: d.node("node"), Space: d.text("space"), Session: d.text("session"),
-		Kind: sim.CallKind(d.times("kind", int(sim.CallText))), Target: d.count("target"), Batch: d.count("batch"),
+		Kind: sim.CallKind(d.times("kind", int(sim.CallText))), Target: d.count("target"), Batch: d.count("batch"), Bytes: d.count("bytes"),
 		Core: d.flag("core"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
 		IfMatch: d.flag("if match"), To: d.text("to"), Order: d.text("order"), TTL: d.span("ttl"),
 	}

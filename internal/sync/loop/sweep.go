@@ -3,6 +3,7 @@ package loop
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -180,7 +181,11 @@ func (s *Sweep) purge(then func()) {
 	}
 	s.took(len(gone))
 	each(gone, func(g replica.Gone, next func()) {
-		s.inSteps(func(tx session.Tx) (bool, error) { return drive.Purge(tx, g) }, next)
+		s.inSteps(func(tx session.Tx) (bool, error) {
+			done, err := drive.Purge(tx, g)
+			s.Settings.Limits.Note(limits.PurgeBatch, !done && err == nil)
+			return done, err
+		}, next)
 	}, func() {
 		if len(gone) > 0 {
 			s.Host.Purged(len(gone))

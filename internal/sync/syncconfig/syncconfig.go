@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config/value"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -73,13 +74,15 @@ type Settings struct {
 	LinkTimeout time.Duration // how soon an idle edge notices a dead link; zero: as soon as a busy one
 	Retention   time.Duration // how long after they expired a core node forgets sessions; zero: never. See drive.Forgetting
 	PackFrames  bool          // a core node puts small frames of many edges into one message of a stream
+
+	Limits *limits.Set // for the simulator; nil everywhere else
 }
 
 // EdgeMachine returns the parameters of the machine that syncs a node towards the core. Core nodes run that machine too.
 // The caller adds who the node is and what it carries. The simulator may stretch the times.
 func (s Settings) EdgeMachine() protocol.EdgeConfig {
 	m := protocol.DefaultEdgeConfig()
-	m.Near = s.Neighbours
+	m.Near, m.Limits = s.Neighbours, s.Limits
 	m.History = s.History.Truncate(time.Millisecond)
 	m.Quiet = min(2*s.LinkTimeout, protocol.MaxQuiet)
 	return m
@@ -89,6 +92,6 @@ func (s Settings) EdgeMachine() protocol.EdgeConfig {
 // how large the cluster is. The simulator may stretch the times.
 func (s Settings) CoreMachine() protocol.CoreConfig {
 	m := protocol.DefaultCoreConfig()
-	m.Packs = s.PackFrames
+	m.Packs, m.Limits = s.PackFrames, s.Limits
 	return m
 }

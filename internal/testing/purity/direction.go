@@ -22,7 +22,7 @@ var layers = []struct {
 	name    string
 	folders []string
 }{
-	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout"}},
+	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout", "internal/sync/limits"}},
 	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
 	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
@@ -42,7 +42,7 @@ var pure = []string{
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",
-	"internal/run/config/value", "internal/sync/syncconfig",
+	"internal/run/config/value", "internal/sync/syncconfig", "internal/sync/limits",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds

@@ -1,0 +1,235 @@
+package sim
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+)
+
+// Ordinary plans are too small to reach the limits of sync. Two kinds of drawn plans get there: plans in which the
+// limits are small, and plans with so much work that they reach the limits as they ship.
+
+// smallLimits are the values of [Plan.SmallLimits].
+var smallLimits = map[limits.Name]int{
+	limits.CreditBytes: 256, limits.Claims: 2, limits.FeedsPerAsk: 1, limits.IdleNotes: 2, limits.InFlight: 2,
+	limits.Marks: 4, limits.ReadsInFlight: 1, limits.Receipts: 1, limits.Retired: 2, limits.Wants: 1,
+}
+
+// The limits that the simulator sees reached in what nodes send and commit.
+const (
+	attachments      limits.Name = "MaxAttachments"
+	answerRecords    limits.Name = "MaxAnswerRecords"
+	compressAbove    limits.Name = "CompressAbove"
+	coreIngestOps    limits.Name = "MaxCoreIngestOps"
+	deliverFrames    limits.Name = "MaxDeliverFrames"
+	deliverOps       limits.Name = "MaxDeliverOps"
+	edgeIngestOps    limits.Name = "MaxEdgeIngestOps"
+	firstFrameBytes  limits.Name = "FirstFrameBytes"
+	frameBytesBudget limits.Name = "FrameBytesBudget"
+	frameOps         limits.Name = "MaxFrameOps"
+	spacesPerNode    limits.Name = "MaxSpacesPerNode"
+)
+
+// Limits returns the names of the limits that drawn plans reach, sorted. They are the keys of [Result.Limits].
+func Limits() []string {
+	var list []string
+	for _, name := range slices.AppendSeq([]limits.Name{
+		attachments, answerRecords, compressAbove, coreIngestOps, deliverFrames, deliverOps, edgeIngestOps, firstFrameBytes,
+		frameBytesBudget, frameOps, spacesPerNode, limits.CreditWindow, limits.FirstWindow, limits.PurgeBatch, limits.SweepBatch,
+	}, maps.Keys(smallLimits)) {
+		list = append(list, string(name))
+	}
+	slices.Sort(list)
+	return list
+}
+
+func limitsOf(p *Plan) *limits.Set {
+	if p.SmallLimits {
+		return &limits.Set{Small: smallLimits}
+	}
+	return &limits.Set{}
+}
+
+// reached returns how often the run has reached each limit.
+func (w *world) reached() map[string]int {
+	counts := map[string]int{}
+	for name, n := range w.limits.Reached {
+		counts[string(name)] = n
+	}
+	return counts
+}
+
+// fewAttachments is the limit of attachments in a plan with small limits. A majority of the core has room for all edges,
+// and for one visiting core node each.
+func (p *Plan) fewAttachments() int {
+	cores := 0
+	for _, n := range p.Nodes {
+		if n.Core {
+			cores++
+		}
+	}
+	majority := cores/2 + 1
+	return (len(p.Nodes)-cores+majority-1)/majority + 1
+}
+
+// measureFact counts the limits that a fact tells of.
+func (w *world) measureFact(f protocol.Fact) {
+	switch f := f.(type) {
+	case protocol.AttachDenied:
+		w.limits.Note(attachments, f.Code == protocol.CodeOverloaded)
+	case protocol.SpacesLeftOut:
+		w.limits.Note(spacesPerNode, true)
+	}
+}
+
+// measurePublished counts the limit at which a frame on its way to the core has ended.
+func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
+	w.limits.Full(frameOps, len(f.Entries), protocol.MaxFrameOps)
+	if last := len(f.Entries) - 1; last >= 0 && f.To() < p.Through && opBytes(f)+len(f.Entries[last].Bytes) > p.MaxBytes {
+		w.limits.Note(firstFrameBytes, p.MaxBytes == protocol.FirstFrameBytes)
+		w.limits.Note(frameBytesBudget, p.MaxBytes == protocol.FrameBytesBudget)
+	}
+}
+
+// measureDelivered counts the limits that a delivery has reached.
+func (w *world) measureDelivered(asked protocol.ReadMissing, frames []*protocol.Frame) {
+	w.limits.Full(deliverOps, opsIn(frames), protocol.MaxDeliverOps)
+	w.limits.Note(deliverFrames, asked.MaxFrames == 0 && len(frames) >= protocol.MaxDeliverFrames)
+	w.limits.Note(compressAbove, opBytes(frames...) > drive.CompressAbove)
+}
+
+// measureIngested counts a commit of other nodes' ops that has no room for another full frame.
+func (n *node) measureIngested(frames []*protocol.Frame) {
+	if n.core == nil {
+		n.w.limits.Full(edgeIngestOps, opsIn(frames), drive.MaxEdgeIngestOps)
+		return
+	}
+	n.w.limits.Note(coreIngestOps, opsIn(frames)+protocol.MaxFrameOps > drive.MaxCoreIngestOps)
+}
+
+func opsIn(frames []*protocol.Frame) (ops int) {
+	for _, f := range frames {
+		ops += len(f.Entries)
+	}
+	return ops
+}
+
+func opBytes(frames ...*protocol.Frame) (size int) {
+	for _, f := range frames {
+		for _, e := range f.Entries {
+			size += len(e.Bytes)
+		}
+	}
+	return size
+}
+
+// limits gives one plan in eight small limits, and one in fifty a pile of work. Plans of the first seeds have
+// neither: tests name them. Calm plans are left alone, because they must agree at once, and so are those
+// that have a pile of spaces already.
+func (d *drawing) limits(seed uint64) {
+	p := &d.plan
+	if seed <= 100 || len(p.Expect.Without) > 0 || len(p.Calls) > protocol.MaxSpacesPerNode {
+		return
+	}
+	p.SmallLimits = d.one(8)
+	if !d.one(50) {
+		return
+	}
+	// With tiny frames, windows or links the pile would not get through in time.
+	p.SmallLimits, p.Budget, p.Window, p.CommitOps, p.Links = false, 0, 0, 0, nil
+	piles[d.rng.IntN(len(piles))](d, d.pileUp())
+	slices.SortStableFunc(p.Calls, func(a, b Call) int { return int(a.At - b.At) })
+}
+
+// piles add calls to a plan. Each is given a call with the time and place at which the pile begins.
+var piles = [...]func(*drawing, Call){(*drawing).manyOps, (*drawing).manyBytes, (*drawing).manySessions, (*drawing).manyStarts}
+
+// pileTime is how long a pile takes to be written.
+const pileTime = 10 * time.Second
+
+// pileUp cuts an edge off while a pile is written there. One core node is away until the pile has reached the others.
+// Half of these edges have just been put back to a memory snapshot, so that the whole pile is on a fork.
+func (d *drawing) pileUp() Call {
+	p, edge := &d.plan, d.edge()
+	p.Length = max(p.Length, 6*pileTime)
+	for i := range p.Nodes {
+		if p.Nodes[i].Name == edge {
+			p.Nodes[i].Join = 0
+		}
+	}
+	at := pileTime + d.upTo(p.Length-6*pileTime)
+	p.Faults = append(p.Faults, Fault{Kind: Partition, At: at, For: 2 * pileTime, Nodes: []string{edge}},
+		Fault{Kind: Stop, At: at + pileTime, For: 3 * pileTime, Nodes: []string{d.core()}})
+	first := Call{At: at + time.Second, Client: "pile", Node: edge, Space: "default", Session: "pile", Kind: CallOpen, Keyed: true}
+	if d.one(2) {
+		forgotten := first
+		forgotten.At, forgotten.Session = at-3*time.Second, "before-the-pile"
+		p.Calls = append(p.Calls, forgotten)
+		p.Faults = append(p.Faults, Fault{Kind: Restore, At: at, For: time.Second / 2, Ago: 4 * time.Second, Nodes: []string{edge}, Memory: true})
+	}
+	return first
+}
+
+// pile adds count calls that are spread over the time of a pile.
+func (d *drawing) pile(first Call, count int, change func(i int, c *Call)) {
+	for i := range count {
+		c := first
+		c.At += pileTime * time.Duration(i) / time.Duration(count)
+		change(i, &c)
+		d.plan.Calls = append(d.plan.Calls, c)
+	}
+}
+
+// manyOps writes more ops than fit into a frame, a delivery or a commit, and erases some hundred of them.
+func (d *drawing) manyOps(first Call) {
+	const sessions, rounds, batch = 6, 12, 32
+	d.pile(first, sessions*(rounds+2), func(i int, c *Call) {
+		c.Session = fmt.Sprintf("pile-%d", i%sessions)
+		switch round := i / sessions; {
+		case round == 0:
+		case round <= rounds:
+			c.Kind, c.Batch = CallAppend, batch
+		case i%sessions == 0:
+			c.Kind, c.At = CallErase, first.At+4*pileTime
+		default:
+			c.Kind = CallPatch
+		}
+	})
+}
+
+// manyBytes writes more bytes than fit into a frame, and more elements of sets than an answer shows at once.
+func (d *drawing) manyBytes(first Call) {
+	d.pile(first, 200, func(i int, c *Call) {
+		switch {
+		case i == 0:
+		case i%5 == 0:
+			c.Kind, c.Bytes = CallAppend, 32<<10
+		default:
+			c.Kind = CallInsert
+		}
+	})
+}
+
+// manySessions opens more sessions at once than one pass of a sweep looks at, and lets them expire.
+func (d *drawing) manySessions(first Call) {
+	d.pile(first, drive.SweepBatch+20, func(i int, c *Call) {
+		c.At, c.Session, c.TTL = first.At, fmt.Sprintf("pile-%d", i), 5*time.Second
+	})
+}
+
+// manyStarts restarts the edge after each write, so that it has more origins than one delivery has frames.
+func (d *drawing) manyStarts(first Call) {
+	const starts = protocol.MaxDeliverFrames + 16
+	const each = pileTime / starts
+	d.pile(first, starts, func(i int, c *Call) {
+		if i > 0 {
+			c.Kind = CallAppend
+		}
+		d.plan.Faults = append(d.plan.Faults, Fault{Kind: Stop, At: c.At + each/2, For: each / 4, Nodes: []string{c.Node}})
+	})
+}
