@@ -16,7 +16,7 @@ import (
 
 // smallLimits are the values of [Plan.SmallLimits].
 var smallLimits = map[limits.Name]int{
-	limits.CreditBytes: 256, limits.Claims: 2, limits.FeedsPerAsk: 1, limits.IdleNotes: 2, limits.InFlight: 2,
+	limits.CreditBytes: 256, limits.Claims: 1, limits.FeedsPerAsk: 1, limits.IdleNotes: 2, limits.InFlight: 2,
 	limits.Marks: 4, limits.ReadsInFlight: 1, limits.Receipts: 1, limits.Retired: 2, limits.Wants: 1,
 }
 
@@ -90,7 +90,7 @@ func (w *world) measureFact(f protocol.Fact) {
 // measurePublished counts the limit at which a frame on its way to the core has ended.
 func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 	w.limits.Full(frameOps, len(f.Entries), protocol.MaxFrameOps)
-	if last := len(f.Entries) - 1; last >= 0 && f.To() < p.Through && opBytes(f)+len(f.Entries[last].Bytes) > p.MaxBytes {
+	if f.To() < p.Through && len(f.Entries) < p.MaxOps && opBytes(f) > p.MaxBytes/2 {
 		w.limits.Note(firstFrameBytes, p.MaxBytes == protocol.FirstFrameBytes)
 		w.limits.Note(frameBytesBudget, p.MaxBytes == protocol.FrameBytesBudget)
 	}
@@ -202,15 +202,16 @@ func (d *drawing) manyOps(first Call) {
 	})
 }
 
-// manyBytes writes more bytes than fit into a frame, and more elements of sets than an answer shows at once.
+// manyBytes writes more bytes than fit into a frame, and more counters than an answer shows at once.
 func (d *drawing) manyBytes(first Call) {
+	d.plan.SmallLimits = true // for the bytes that wait for credit
 	d.pile(first, 200, func(i int, c *Call) {
 		switch {
 		case i == 0:
 		case i%5 == 0:
 			c.Kind, c.Bytes = CallAppend, 32<<10
 		default:
-			c.Kind = CallInsert
+			c.Kind, c.Target = CallAdd, i
 		}
 	})
 }

@@ -47,13 +47,14 @@ func runSim(ctx context.Context, args []string, std streams) error {
 
 // simTotals is the last line with --json.
 type simTotals struct {
-	Seeds       int     `json:"seeds"`
-	Violations  int     `json:"violations"` // seeds with at least one
-	Events      uint64  `json:"events"`
-	EventsPerS  float64 `json:"events_per_s"`
-	SimulatedS  float64 `json:"simulated_s"`
-	RealS       float64 `json:"real_s"`
-	TraceSHA256 string  `json:"trace_sha256,omitempty"` // of a single run
+	Seeds       int      `json:"seeds"`
+	Violations  int      `json:"violations"` // seeds with at least one
+	Failed      []uint64 `json:"failed_seeds,omitempty"`
+	Events      uint64   `json:"events"`
+	EventsPerS  float64  `json:"events_per_s"`
+	SimulatedS  float64  `json:"simulated_s"`
+	RealS       float64  `json:"real_s"`
+	TraceSHA256 string   `json:"trace_sha256,omitempty"` // of a single run
 
 	Checks map[string]simExamined `json:"checks"`
 	Facts  map[string]int         `json:"facts"` // how often the machines noticed what
@@ -74,6 +75,8 @@ func (t *simTotals) add(r *sim.Result) {
 	t.SimulatedS += r.Simulated.Seconds()
 	if r.Failed() {
 		t.Violations++
+		t.Failed = append(t.Failed, r.Seed)
+		slices.Sort(t.Failed)
 	}
 	if t.Checks == nil {
 		t.Checks, t.Facts, t.Excused = map[string]simExamined{}, map[string]int{}, map[string]int{}
@@ -309,6 +312,7 @@ type exploring struct {
 	shrink int
 	save   string
 	page   string
+	goesOn bool // after a failure
 }
 
 func runSimExplore(ctx context.Context, args []string, std streams) error {
@@ -323,6 +327,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	fs.IntVar(&e.shrink, "shrink", 400, "runs to spend on making a failure smaller")
 	fs.StringVar(&e.save, "save", ".", "`directory` for the scenario file of a failure")
 	fs.StringVar(&e.page, "report", "", "write a page about the first failure to `FILE.html`")
+	fs.BoolVar(&e.goesOn, "keep-going", false, "go on after a failure, and name every seed that failed")
 	workers := fs.Int("workers", runtime.GOMAXPROCS(0), "seeds at a time")
 	asJSON := fs.Bool("json", false, "print the totals as JSON, in the last line")
 	if err := parseFlags(fs, args); err != nil {
@@ -392,13 +397,16 @@ func showTotals(w io.Writer, t *simTotals, asJSON bool) error {
 	}
 	fmt.Fprintln(w, "seeds that reached a limit:", strings.Join(reached, ", "))
 	printExcused(w, t.Excused)
+	if len(t.Failed) > 0 {
+		fmt.Fprintln(w, "failed seeds:", t.Failed)
+	}
 	fmt.Fprintf(w, "%d seeds, %d with violations, %d events (%.0f/s), %.0f s simulated in %.1f s (%.0f times real time)\n",
 		t.Seeds, t.Violations, t.Events, t.EventsPerS, t.SimulatedS, t.RealS, t.SimulatedS/max(t.RealS, 1e-9))
 	return nil
 }
 
 // search runs seeds, several at a time, and gives the failure with the lowest
-// seed. After a failure no later seeds are begun.
+// seed. After a failure no later seeds are begun, unless the search is to go on.
 func (e *exploring) search(ctx context.Context, workers int) (totals simTotals, failed *sim.Result) {
 	var mu sync.Mutex // guards totals, failed, next
 	next := e.first
@@ -408,7 +416,7 @@ func (e *exploring) search(ctx context.Context, workers int) (totals simTotals, 
 			for ctx.Err() == nil {
 				mu.Lock()
 				seed := next
-				end := failed != nil || e.seeds > 0 && seed >= e.first+e.seeds || !e.until.IsZero() && time.Now().After(e.until)
+				end := failed != nil && !e.goesOn || e.seeds > 0 && seed >= e.first+e.seeds || !e.until.IsZero() && time.Now().After(e.until)
 				next++
 				mu.Unlock()
 				if end {

@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/sim"
+	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
 
@@ -155,5 +157,26 @@ func (f foundPlan) mustHold(t *testing.T) {
 	}
 	for _, v := range r.Problems {
 		t.Errorf("%v: %s: %s %s: %s", v.At, v.Check, v.Node, v.Session, v.Text)
+	}
+}
+
+// TestOpenFaultIsSeen runs a plan that shows a known gap of the product. The judge must not excuse it.
+func TestOpenFaultIsSeen(t *testing.T) {
+	t.Parallel()
+	name := filepath.Join("..", "testdata", "open", "damaged-on-its-way.yaml")
+	data, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := scenario.Load(name, data, 1, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := sim.Run(p, 1, sim.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !slices.ContainsFunc(r.Problems, func(v check.Violation) bool { return strings.HasSuffix(v.Text, "acknowledged at level core") }) {
+		t.Errorf("the problems are %v, want the lost write; if the gap is closed, move the plan to testdata/found", r.Problems)
 	}
 }
