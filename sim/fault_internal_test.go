@@ -92,8 +92,8 @@ func TestDamagedHeadExcusesNoMore(t *testing.T) {
 // Of a store that falls back only what the copy lacks is excused.
 func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 	t.Parallel()
-	for _, f := range []Fault{{Kind: Restore}, {Kind: Restore, Silent: true}, {Kind: LoseSynced}} {
-		what := fmt.Sprint(f.Kind, " silent ", f.Silent)
+	for _, f := range []Fault{{Kind: Restore}, {Kind: Restore, Silent: true}, {Kind: Restore, Memory: true}, {Kind: LoseSynced}} {
+		what := fmt.Sprint(f.Kind, " silent ", f.Silent, " memory ", f.Memory)
 		w := busy(t)
 		n := w.byLane["edge-1"]
 		w.strike(cutOff("edge-1"))
@@ -109,7 +109,7 @@ func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 			t.Errorf("%s: it is up %v, resets %v", what, n.up, w.history.Resets)
 		}
 		w.pass(time.Second)
-		if !n.up || f.Silent != (n.origin == origin) || f.Silent != (n.disk.identity == identity) {
+		if !n.up || f.Memory != (n.origin == origin) || (f.Silent || f.Memory) != (n.disk.identity == identity) {
 			t.Errorf("%s: it is up %v, writes as %s, before as %s", what, n.up, n.origin, origin)
 		}
 		seen, err := n.show("default", "s")
@@ -124,16 +124,16 @@ func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 // only it holds is excused when it goes, what only the other holds is not.
 func TestClone(t *testing.T) {
 	t.Parallel()
-	for _, silent := range []bool{false, true} {
+	for _, memory := range []bool{false, true} {
 		w := busy(t)
 		n := w.byLane["edge-1"]
 		w.strike(cutOff("edge-1"))
 		w.await(&Fault{Kind: Clone, Nodes: []string{"edge-1"}, At: time.Second, Ago: time.Millisecond,
-			Silent: silent, For: 10 * time.Second})
+			Silent: true, Memory: memory, For: 10 * time.Second})
 		w.pass(2 * time.Second)
 		c := n.clone
-		if c == nil || !c.up || c.name != n.name || c.lane == n.lane || c.host != n.host || silent != (c.origin == n.origin) {
-			t.Fatalf("silent %v: the clone is %+v", silent, c)
+		if c == nil || !c.up || c.name != n.name || c.lane == n.lane || c.host != n.host || memory != (c.origin == n.origin) {
+			t.Fatalf("memory %v: there is no clone, or not of that name, host or origin", memory)
 		}
 		n.clone = nil // nobody is sent to the clone by chance
 		ours, theirs := w.writes(t, n.lane), w.writes(t, c.lane)
@@ -141,13 +141,13 @@ func TestClone(t *testing.T) {
 			seen, err := o.show("default", "s")
 			want := map[*node]string{n: ours, c: theirs}[o]
 			if err != nil || len(seen.Messages) != 1 || seen.Messages[0].Value != want {
-				t.Errorf("silent %v: %s shows %+v, %v, want %s", silent, o.lane, seen, err, want)
+				t.Errorf("memory %v: %s shows %+v, %v, want %s", memory, o.lane, seen, err, want)
 			}
 		}
 		w.pass(20 * time.Second)
-		w.wantExcused(t, fmt.Sprint("silent ", silent), theirs)
+		w.wantExcused(t, fmt.Sprint("memory ", memory), theirs)
 		if c.up || !c.gone || !n.up {
-			t.Errorf("silent %v: after the fault the clone is up %v, gone %v", silent, c.up, c.gone)
+			t.Errorf("memory %v: after the fault the clone is up %v, gone %v", memory, c.up, c.gone)
 		}
 		w.noProblems(t)
 	}

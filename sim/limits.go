@@ -152,8 +152,9 @@ var piles = [...]func(*drawing, Call){(*drawing).manyOps, (*drawing).manyBytes, 
 // pileTime is how long a pile takes to be written.
 const pileTime = 10 * time.Second
 
-// pileUp cuts an edge off while a pile is written there. One core node is away until the pile has reached the others.
-// Half of these edges have just been put back to a memory snapshot, so that the whole pile is on a fork.
+// pileUp cuts an edge off while a pile is written there. One core node and one other edge are away until the pile has
+// reached the core, so that they get it at once. In half of these plans the edge has just been put back to a memory
+// snapshot, so that the whole pile is on a fork.
 func (d *drawing) pileUp() Call {
 	p, edge := &d.plan, d.edge()
 	p.Length = max(p.Length, 6*pileTime)
@@ -163,8 +164,12 @@ func (d *drawing) pileUp() Call {
 		}
 	}
 	at := pileTime + d.upTo(p.Length-6*pileTime)
+	away := []string{d.core()}
+	if i := slices.IndexFunc(d.edges, func(other string) bool { return other != edge }); i >= 0 {
+		away = append(away, d.edges[i])
+	}
 	p.Faults = append(p.Faults, Fault{Kind: Partition, At: at, For: 2 * pileTime, Nodes: []string{edge}},
-		Fault{Kind: Stop, At: at + pileTime, For: 3 * pileTime, Nodes: []string{d.core()}})
+		Fault{Kind: Stop, At: at + pileTime, For: 3 * pileTime, Nodes: away})
 	first := Call{At: at + time.Second, Client: "pile", Node: edge, Space: "default", Session: "pile", Kind: CallOpen, Keyed: true}
 	if d.one(2) {
 		forgotten := first

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 )
 
 // Drawn plans reach every limit that [Limits] names. TestSwarmDrawsManySpaces has the plans for the one that costs most.
@@ -32,7 +34,10 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 		pile(&d, d.pileUp())
 		run(&d.plan, uint64(i))
 	}
-	for seed := uint64(1); seed <= 300 && len(missing) > 0; seed++ {
+	shrunk := func(name string) bool {
+		return smallLimits[limits.Name(name)] > 0 || name == string(attachments) || name == string(limits.CreditWindow)
+	}
+	for seed := uint64(1); seed <= 200 && slices.ContainsFunc(missing, shrunk); seed++ {
 		p := Draw(seed, Shape{Cores: 3, Edges: 5, Length: 30 * time.Second})
 		if p.SmallLimits = true; len(p.Expect.Without) == 0 && p.Length < time.Minute && len(p.Calls) < 500 {
 			run(p, seed)

@@ -309,6 +309,7 @@ type exploring struct {
 	seeds  uint64
 	until  time.Time // zero: no end
 	shape  sim.Shape
+	draw   func(seed uint64) *sim.Plan
 	shrink int
 	save   string
 	page   string
@@ -318,6 +319,7 @@ type exploring struct {
 func runSimExplore(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("sim explore", "[flags]", std)
 	e := exploring{}
+	e.draw = func(seed uint64) *sim.Plan { return sim.Draw(seed, e.shape) }
 	fs.Uint64Var(&e.first, "first-seed", 1, "where to begin")
 	fs.Uint64Var(&e.seeds, "seeds", 200, "how many seeds; 0, or --minutes without --seeds, for no end but --minutes")
 	minutes := fs.Float64("minutes", 0, "stop after so many minutes; 0 for all seeds")
@@ -422,7 +424,7 @@ func (e *exploring) search(ctx context.Context, workers int) (totals simTotals, 
 				if end {
 					return
 				}
-				r, err := sim.Run(sim.Draw(seed, e.shape), seed, sim.Options{Stop: over(ctx)})
+				r, err := sim.Run(e.draw(seed), seed, sim.Options{Stop: over(ctx)})
 				if errors.Is(err, sim.ErrStopped) {
 					return
 				}

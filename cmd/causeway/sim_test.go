@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -204,5 +205,35 @@ func TestSimList(t *testing.T) {
 	}
 	if code, _, stderr := cli(t, "", "sim", "run", "split-cores"); code != exitUsage || !strings.Contains(stderr, "split-cores") {
 		t.Errorf("run of an unknown name: exit code %d, stderr %q", code, stderr)
+	}
+}
+
+func TestSimRunPrintsExcuses(t *testing.T) {
+	t.Parallel()
+	name := write(t, `length: 20s
+nodes: {cores: 1, edges: 1}
+calls:
+  - {at: 2s, node: edge-1, open: order}
+  - {at: 6s, node: edge-1, append: order, batch: 2}
+faults:
+  - {at: 5s, for: 5s, partition: edge-1}
+  - {at: 7s, for: 1s, wipe: edge-1}
+`)
+	if out := ok(t, "sim", "run", name); !strings.Contains(out, "excused:      2 disk_lost ") {
+		t.Errorf("the run does not count the two lost messages:\n%s", out)
+	}
+}
+
+// With --keep-going a failure does not end the search.
+func TestSimExploreKeepsGoing(t *testing.T) {
+	t.Parallel()
+	fails := func(uint64) *sim.Plan {
+		return &sim.Plan{Nodes: []sim.NodePlan{{Name: "core-1", Core: true}}, Length: time.Second, Expect: sim.Expect{Converge: true}} // no time to settle
+	}
+	for goesOn, want := range map[bool][]uint64{false: {1}, true: {1, 2, 3}} {
+		e := exploring{first: 1, seeds: 3, goesOn: goesOn, draw: fails}
+		if totals, failed := e.search(t.Context(), 1); !slices.Equal(totals.Failed, want) || failed.Seed != 1 {
+			t.Errorf("going on %v: the failed seeds are %v, want %v", goesOn, totals.Failed, want)
+		}
 	}
 }

@@ -10,5 +10,5 @@ faults:
   - {at: 2m, for: 24m, partition: edge-1}
 expect:
   acked: 1400
-  facts: [attachment_lost]
+  facts: [unreachable]
   without: [forked, ops_reissued]
