@@ -193,7 +193,7 @@ func (n *node) writeAs(c class, cmd session.Command, told func(id string), done 
 // topic names a session.
 type topic struct{ space, id string }
 
-// writeHost implements [loop.WriteHost]. Nobody claims tool calls.
+// writeHost implements [loop.WriteHost].
 type writeHost struct {
 	*node
 	class class
@@ -244,5 +244,3 @@ func (h writeHost) Written(a *drive.Answer) {
 
 func (h writeHost) Stored()    {}
 func (h writeHost) Goes() bool { return h.up }
-
-func (h writeHost) AskClaim(_ protocol.ClaimAsk, then func(*protocol.ClaimTold)) { then(nil) }

@@ -61,7 +61,7 @@ func Facts() []string {
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
 		"write_came_late", "written_ahead",
-		"breaker_opened",
+		"breaker_opened", "claim_after_its_slot", "claim_granted", "claim_local", "claim_refused", "claim_undecided", "claim_without_core",
 	}
 	for _, f := range [...]protocol.Fact{
 		protocol.AttachGranted{}, protocol.AttachFailed{}, protocol.AttachmentLost{}, protocol.CoreCutOff{},

@@ -58,6 +58,8 @@ type Plan struct {
 	AheadOps int
 	// Retention is how long after their end sessions are forgotten; zero: never.
 	Retention time.Duration
+	// ToolCalls is how many tool calls are claimed, each by several executors.
+	ToolCalls int
 	// Clears is how often people write to one session, which they clear now and then. It does not
 	// go with faults that destroy what a node holds.
 	Clears   int

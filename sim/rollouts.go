@@ -183,5 +183,6 @@ func (d *drawing) rollouts(seed uint64) {
 // beside reports whether a session is none that the checkers know of.
 func (w *world) beside(id string) bool {
 	name, _ := session.NameOf(id)
-	return id == session.CheckpointSession || name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0
+	return id == session.CheckpointSession || name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0 ||
+		name == toolsName && w.plan.ToolCalls > 0
 }

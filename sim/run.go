@@ -152,6 +152,7 @@ func (w *world) beginAll() {
 	w.clears()
 	w.storeFiles()
 	w.rollouts()
+	w.toolCalls()
 	w.sample()
 	w.stored()
 }

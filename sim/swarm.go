@@ -73,6 +73,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.files(seed)
 	d.rng = split(seed, "plan", "rollouts")
 	d.rollouts(seed)
+	d.rng = split(seed, "plan", "tools")
+	d.toolCalls()
 	d.rng = split(seed, "plan", "trust")
 	d.trust()
 	d.rng = split(seed, "plan", "memory")

@@ -59,6 +59,8 @@ type world struct {
 	nextCall   int
 	clearing   clearing
 	rolling    rollingOut
+	executing  executing
+	slots      slots
 	kept       []*keptFile              // files that were acknowledged
 	active     []*fault                 // of the network, in force
 	running    []*fault                 // all that have begun

@@ -148,6 +148,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.Files > 0 {
 		w.line("files: %d", p.Files)
 	}
+	if p.ToolCalls > 0 {
+		w.line("tool_calls: %d", p.ToolCalls)
+	}
 	if p.Rollouts > 0 {
 		w.line("rollouts: %d", p.Rollouts)
 	}

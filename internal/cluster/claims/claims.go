@@ -1,8 +1,5 @@
-// Package claims decides at a core node which node may run a tool call.
-//
-// A node that wants to run a call asks all core nodes. Each looks into its store first, and then tries to put the claim into
-// the call's slot in the claim stream, where only the first one succeeds. The rules are those of [drive.JudgeClaim] and
-// [drive.JudgeSlot].
+// Package claims receives the claims of tool calls at a core node, and sends the answers. It is the host of
+// [loop.Arbiter], which decides them.
 package claims
 
 import (
@@ -12,13 +9,12 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
 const (
-	claimTries    = 4 // to take a slot that others take at the same time
 	claimWorkers  = 4
 	claimsWaiting = 256 // more are not answered: the asker decides by itself
 )
@@ -82,8 +78,6 @@ func (j *Judge) Run(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// answer decides a claim. A node that cannot decide does not answer: another core
-// node may be able to, or the asker decides by itself.
 func (j *Judge) answer(ctx context.Context, r claimRequest) {
 	m, err := protocol.DecodeMessage(r.data)
 	ask, ok := m.(protocol.ClaimAsk)
@@ -92,55 +86,36 @@ func (j *Judge) answer(ctx context.Context, r claimRequest) {
 		j.Log.Warn("claim dropped", slog.Any("error", err))
 		return
 	}
-	if !j.Ready() {
-		return
-	}
 	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
 	defer cancel()
-	told, err := j.decide(ctx, ask)
-	if err == nil {
-		told.Core = j.Node.Name()
-		var answer []byte
-		if answer, err = protocol.AppendMessage(nil, *told); err == nil {
+	loop.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Answer(ask, func(answer []byte, err error) {
+		if answer != nil && err == nil {
 			err = j.Bus.Publish(r.reply, answer)
 		}
-	}
-	if err != nil && ctx.Err() == nil {
-		j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
-	}
+		if err != nil && ctx.Err() == nil {
+			j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
+		}
+	})
 }
 
-func (j *Judge) decide(ctx context.Context, ask protocol.ClaimAsk) (*protocol.ClaimTold, error) {
-	var told *protocol.ClaimTold
-	over := ""
-	err := j.Node.View(func(r session.Reader) (err error) {
-		told, over, err = drive.JudgeClaim(r, ask)
-		return err
-	})
-	if told != nil || err != nil {
-		return told, err
-	}
-	data, err := protocol.AppendMessage(nil, ask)
+// host implements [loop.ArbiterHost] for one claim, which is decided when [loop.Arbiter.Answer] returns.
+type host struct {
+	j   *Judge
+	ctx context.Context
+}
+
+func (h host) View(read func(session.Reader) error) error { return h.j.Node.View(read) }
+
+func (h host) Ready() bool { return h.j.Ready() }
+
+func (h host) Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error)) {
+	then(h.j.Bus.Slot(h.ctx, subject))
+}
+
+func (h host) TakeSlot(subject string, claim []byte, expect uint64, then func(took bool)) {
+	took, err := h.j.Bus.TakeSlot(h.ctx, subject, claim, expect)
 	if err != nil {
-		return nil, err
+		h.j.Log.Debug("slot not taken", slog.Any("error", err))
 	}
-	subject := drive.ClaimSlot(ask)
-	for range claimTries {
-		held, seq, err := j.Bus.Slot(ctx, subject)
-		if err != nil {
-			return nil, err
-		}
-		free, told := drive.JudgeSlot(ask, held, over)
-		if !free {
-			return told, nil
-		}
-		took, err := j.Bus.TakeSlot(ctx, subject, data, seq)
-		if took {
-			return &protocol.ClaimTold{Outcome: protocol.ClaimWon}, nil
-		}
-		if err != nil {
-			j.Log.Debug("slot not taken", slog.Any("error", err)) // perhaps it was: look again
-		}
-	}
-	return nil, fmt.Errorf("slot %s is taken again and again", subject)
+	then(took)
 }

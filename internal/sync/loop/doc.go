@@ -14,5 +14,5 @@
 //   - [Repairs] mends damaged records; [Sweep] expires, purges and forgets sessions.
 //   - [Files] brings files to a core node; [Fetch] gets one from there.
 //   - [Start] begins a run over what the store holds; [Write] carries out a client's command.
-//   - [Breaker] decides whether a write waits for the core.
+//   - [Breaker] decides whether a write waits for the core; [Arbiter], at core nodes, decides who runs a tool call.
 package loop

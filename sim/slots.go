@@ -1,0 +1,142 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
+)
+
+const (
+	// slotAge is how long the claim stream keeps a slot. The real stream keeps it for a day, which no drawn plan reaches.
+	slotAge = 30 * time.Second
+	// slotTimeout is how long a core node waits for the claim stream.
+	slotTimeout = 3 * time.Second
+)
+
+// slots models the claim stream. It has the leader and the quorum of the first op stream, and is lost with that stream.
+// It has no copies, so it has no holes.
+type slots struct {
+	bySubject map[string]*slot
+	last      uint64 // the number of the newest message
+}
+
+// slot is the last claim that was stored for a tool call.
+type slot struct {
+	claim  []byte
+	seq    uint64 // zero: the slot is empty
+	at     time.Duration
+	stream drive.StreamID
+	lapsed bool // a claim in it has expired or was lost
+}
+
+// slotOf returns the slot of a subject as it is now.
+func (w *world) slotOf(subject string) *slot {
+	s := w.slots.bySubject[subject]
+	switch {
+	case s == nil:
+		s = &slot{}
+		w.slots.bySubject[subject] = s
+	case s.seq != 0 && (w.now-s.at > slotAge || s.stream != w.bus.streams[0].id):
+		*s = slot{lapsed: true}
+	}
+	return s
+}
+
+// AskClaim implements [loop.WriteHost].
+func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
+	n := h.node
+	ask.Node, ask.At = n.name, n.now().Wall
+	var told *protocol.ClaimTold
+	done := n.beginWait(func(bool) { then(told) })
+	n.firstAnswer(coreTimeout, func(answered func([]byte)) {
+		n.w.bus.request(n, protocol.ClaimSubject(n.name), ask, "claim", n.w.cores, (*node).answerClaim, answered)
+	}, func(answer []byte, err error) {
+		if err == nil {
+			m, err := protocol.DecodeMessage(answer)
+			if got, ok := m.(protocol.ClaimTold); ok && err == nil {
+				told = &got
+			} else {
+				n.w.facts["message_dropped"]++
+			}
+		}
+		done(told != nil)
+	})
+}
+
+// answerClaim has a core node decide a claim; data is an encoded ClaimAsk.
+func (n *node) answerClaim(data []byte, reply func([]byte)) {
+	m, err := protocol.DecodeMessage(data)
+	ask, ok := m.(protocol.ClaimAsk)
+	if err != nil || !ok {
+		n.w.facts["message_dropped"]++
+		return
+	}
+	n.noteLedger(ask)
+	loop.Arbiter{Host: arbiterHost{n}, Node: n.name}.Answer(ask, func(answer []byte, err error) {
+		if err != nil {
+			n.w.facts["claim_undecided"]++
+		} else if answer != nil {
+			reply(answer)
+		}
+	})
+}
+
+// arbiterHost implements [loop.ArbiterHost].
+type arbiterHost struct{ n *node }
+
+func (h arbiterHost) View(read func(session.Reader) error) error { return h.n.view(read) }
+
+func (h arbiterHost) Ready() bool { return h.n.core.caughtUp() }
+
+func (h arbiterHost) Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error)) {
+	var seen slot
+	h.atLeader(false, func() { seen = *h.n.w.slotOf(subject) }, func(err error) {
+		if err != nil || seen.seq == 0 {
+			then(nil, 0, err)
+			return
+		}
+		m, err := protocol.DecodeMessage(seen.claim)
+		held, _ := m.(protocol.ClaimAsk)
+		then(&held, seen.seq, err)
+	})
+}
+
+func (h arbiterHost) TakeSlot(subject string, claim []byte, expect uint64, then func(took bool)) {
+	w, took := h.n.w, false
+	h.atLeader(true, func() {
+		if s := w.slotOf(subject); s.seq == expect {
+			w.slots.last++
+			s.claim, s.seq, s.at, s.stream, took = claim, w.slots.last, w.now, w.bus.streams[0].id, true
+		}
+	}, func(err error) { then(took && err == nil) })
+}
+
+// atLeader has the leader of the claim stream do something, a write after the time that its quorum needs. The error says
+// that no answer came; it may have been done all the same.
+func (h arbiterHost) atLeader(writes bool, do func(), then func(error)) {
+	n, w := h.n, h.n.w
+	s, boot := w.bus.streams[0], n.boots
+	leader := s.leader
+	n.firstAnswer(slotTimeout, func(answered func([]byte)) {
+		if leader == nil {
+			return
+		}
+		w.bus.route(n, leader, nil, "slot", func([]byte) {
+			wait := inProcess
+			if writes {
+				wait = s.quorumTime(leader)
+			}
+			leader.later(wait, func() {
+				if s.leader != leader || writes && !s.majority(leader) {
+					return
+				}
+				if do(); n.boots == boot {
+					w.bus.route(leader, n, nil, "ack", answered)
+				}
+			})
+		})
+	}, func(_ []byte, err error) { then(err) })
+}
