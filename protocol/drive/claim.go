@@ -10,13 +10,8 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// Who carries out a tool call is decided in one place while the core can be
-// reached: whoever claims it takes the call's slot, a subject of the core's
-// claim stream, on the condition that nobody else has. A core node looks into
-// its ledger first, because slots are not kept for ever and claims made during
-// a cut have none.
-
-// ClaimSlot is the subject of a call's slot.
+// ClaimSlot is the subject of a call's slot in the core's claim stream. While the core can be reached, the executor that
+// takes the slot first runs the call.
 func ClaimSlot(ask protocol.ClaimAsk) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%s\x00%s", ask.Space, ask.Session, ask.Key))
 	return claimSlotPrefix + hex.EncodeToString(sum[:16])

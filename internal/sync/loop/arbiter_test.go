@@ -1,0 +1,72 @@
+package loop
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// emptySlots is a core node whose claim stream has no claims, as when they have expired.
+type emptySlots struct {
+	*writer
+	behind bool  // the store is not up to date
+	taken  bool  // a slot can be taken
+	err    error // of reading a slot
+	tries  int
+}
+
+func (h *emptySlots) Ready() bool { return !h.behind }
+
+func (h *emptySlots) Slot(_ string, then func(*protocol.ClaimAsk, uint64, error)) {
+	then(nil, 0, h.err)
+}
+
+func (h *emptySlots) TakeSlot(_ string, _ []byte, _ uint64, then func(bool)) {
+	h.tries++
+	then(h.taken)
+}
+
+// The store decides before the slot does, and a core node that cannot decide gives no answer.
+func TestArbiter(t *testing.T) {
+	t.Parallel()
+	w := &writer{stub: newStub(t, "core-1")}
+	if _, _, err := w.try(session.OpenSession{}, false); err != nil {
+		t.Fatal(err)
+	}
+	first, _, err := w.try(session.ClaimTool{Tool: "pay", By: "first"}, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name, key string
+		host      emptySlots
+		want      protocol.ClaimOutcome // zero: no answer
+		fails     bool
+		tries     int
+	}{
+		{name: "free", key: "other", host: emptySlots{taken: true}, want: protocol.ClaimWon, tries: 1},
+		{name: "only the store has the claim", key: first.Tool.Key, host: emptySlots{taken: true}, want: protocol.ClaimHeld},
+		{name: "store behind", key: "other", host: emptySlots{behind: true, taken: true}},
+		{name: "slot not read", key: "other", host: emptySlots{err: errors.New("silent"), taken: true}, fails: true},
+		{name: "slot never taken", key: "other", fails: true, tries: slotTries},
+	} {
+		c.host.writer = w
+		var told protocol.ClaimTold
+		var failed error
+		ask := protocol.ClaimAsk{Node: "edge-1", Space: shop, Session: "a", Key: c.key, By: "second"}
+		Arbiter{Host: &c.host, Node: "core-1"}.Answer(ask, func(answer []byte, err error) {
+			if failed = err; answer != nil {
+				m, err := protocol.DecodeMessage(answer)
+				if err != nil {
+					t.Fatal(err)
+				}
+				told = m.(protocol.ClaimTold)
+			}
+		})
+		if told.Outcome != c.want || (failed != nil) != c.fails || c.host.tries != c.tries {
+			t.Errorf("%s: told %+v, error %v after %d tries, want outcome %d after %d", c.name, told, failed, c.host.tries, c.want, c.tries)
+		}
+	}
+}
