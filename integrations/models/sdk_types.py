@@ -166,6 +166,14 @@ def validate(value: Any) -> None:
             validate(one)
 
 
+def texts(value: Any) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, dict | list):
+        for one in value.values() if isinstance(value, dict) else value:
+            yield from texts(one)
+
+
 def check(api: str, stored: list[Json], back: list[Json]) -> None:
     session = f"case-{next(numbers)}"
     ask("", {"id": session})
@@ -176,8 +184,11 @@ def check(api: str, stored: list[Json], back: list[Json]) -> None:
             assert given[1:] == back, f"it is given\n{json.dumps(given[1:])}\nwant\n{json.dumps(back)}"
             continue
         for message in given:
-            validate(request.validate_json(json.dumps(message)))
-        assert '\\"type\\"' not in json.dumps([m.get("content") for m in given]), f"{other} gets JSON as text: {given}"
+            validate(request.validate_python(message))  # validate_json takes a text for an iterable of parts
+        # The output of a tool may be any JSON, and is text at another API. Other JSON in a text was not translated.
+        outputs = [item["output"] for item in stored if "output" in item]
+        for text in texts([message.get("content") for message in given]):
+            assert '"type"' not in text or json.loads(text) in outputs, f"{other} gets JSON as text: {given}"
 
 
 def main() -> int:

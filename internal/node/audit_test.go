@@ -38,10 +38,10 @@ func TestUpgradeReportsRepairedOps(t *testing.T) {
 		}
 		return ""
 	}
+	_, second := frames(t, n)[0].Split(1)
 	if got := restart(drive.LookAgain); got != "" {
 		t.Errorf("a sound store reports %q", got)
 	}
-	_, second := frames(t, n)[0].Split(1)
 	got := restart(func(tx session.Tx) error {
 		return errors.Join(tx.Put(session.OpKey(second.Space, second.Origin, 2), []byte("no record")),
 			replica.Restore(tx, second, true), drive.LookAgain(tx))

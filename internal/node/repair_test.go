@@ -109,8 +109,8 @@ func TestDamagedHeadIsMadeAnew(t *testing.T) {
 		t.Errorf("after the start: %v, %v, want %v", got, err, want)
 	}
 	write(t, n, "s", session.Append{Messages: []session.Draft{{Role: "user", Content: []byte(`"y"`)}}})
-	if got, err := head(); got.Seq != want.Seq+1 || err != nil {
-		t.Errorf("after another write: %v, %v, want number %d", got, err, want.Seq+1)
+	if got, err := head(); got != want || err != nil { // the new run has its own feed
+		t.Errorf("after another write: %v, %v, want %v", got, err, want)
 	}
 }
 
