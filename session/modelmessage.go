@@ -104,7 +104,7 @@ func (x *exchange) stray(calls int) (list []modelMessage) {
 // storedMessage gives a message for [modelapi.Read].
 func storedMessage(m *Message) modelapi.Stored {
 	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
-		More: m.More, Edited: m.EditedAt != nil && len(m.Content) > 0}
+		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0}
 }
 
 func (rd *reading) formerCalls(t *modelMessage) error {

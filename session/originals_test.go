@@ -32,6 +32,8 @@ func asPosted(message string) Draft {
 			d.Content = value
 		case "tool_calls":
 			d.ToolCalls = value
+		case "metadata":
+			d.Metadata = value
 		default:
 			more.Raw(name, value)
 		}
@@ -166,6 +168,41 @@ func TestFutureAnswersGoBack(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestUnknownPartsOfCompletionsGoBack(t *testing.T) {
+	t.Parallel()
+	for _, m := range []string{
+		blocksOf("assistant", `{"type":"text","text":"There."}`, `{"type":"future_part","future_part":{"a":1}}`),
+		blocksOf("assistant", `{"type":"future_part","future_part":{"a":1}}`),
+		blocksOf("assistant", `{"type":"thinking","thinking":[{"type":"text","text":"future"}]}`, `{"type":"text","text":"There."}`),
+		`{"role":"assistant","prefix":false,"content":[` + textBlock + `,{"type":"future","ids":[1]}]}`,
+		blocksOf("user", `{"type":"text","text":"See."}`, `{"type":"video_url","video_url":{"url":"https://example.com/a.mp4"}}`),
+	} {
+		r := conversation(t, question, m)
+		wantAfterQuestion(t, r, "openai", m)
+		for _, other := range []string{"responses", "anthropic", "gemini"} {
+			p := r.viewFor(other, Query{})
+			if err := sessiontest.Valid(other, p.Wire); err != nil || strings.Contains(wireText(p), "future") {
+				t.Errorf("of %s, %s is given %s: %v", m, other, wireText(p), err)
+			}
+		}
+	}
+}
+
+func TestCompactionsOfAdaptersGoBack(t *testing.T) {
+	t.Parallel()
+	const item = `{"id":"cmp_1","type":"compaction","encrypted_content":"secret"}`
+	for _, member := range []string{"item", "whole"} {
+		stored := `"content":"","metadata":{"` + member + `":` + item + `}}`
+		r := conversation(t, question, `{"role":"assistant",`+stored, `{"role":"user",`+stored)
+		wantAfterQuestion(t, r, "responses", item)
+		for _, other := range []string{"openai", "anthropic", "gemini"} {
+			if text := wireText(r.viewFor(other, Query{})); strings.Contains(text, "secret") {
+				t.Errorf("%s is given %s", other, text)
+			}
+		}
 	}
 }
 

@@ -63,6 +63,32 @@ async def test_items_come_back_equal(session: CausewaySession) -> None:
     assert await session.get_items() == ITEMS[-2:]
 
 
+async def test_items_of_any_type_go_back_to_responses(session: CausewaySession) -> None:
+    items: list[Any] = [
+        ITEMS[0],
+        {"type": "compaction", "id": "cmp_1", "encrypted_content": "y"},
+        ITEMS[2],
+        {"type": "mcp_call", "id": "mcp_1", "server_label": "shop", "name": "find", "arguments": "{}", "output": "3"},
+        {"type": "web_search_call", "id": "ws_1", "status": "completed", "action": {"type": "search", "query": "x"}},
+        ITEMS[-1],
+    ]
+    for write in (session.add_items, session.replace_items):
+        await write(items)
+        assert await session.get_items() == items
+        assert Client(EDGES[0]).session(session.session_id).for_model("responses")["messages"] == items
+
+
+async def test_items_that_a_node_refuses_as_they_are(session: CausewaySession) -> None:
+    items: list[Any] = [
+        {"type": "future", "content": "no id says that this is an item"},
+        {"type": "computer_call_output", "call_id": "nobody", "output": {}},
+        {"type": "future", "id": None, "name": None, "version": 2},
+    ]
+    for item in items:
+        await session.add_items([item])
+    assert await session.get_items() == items
+
+
 async def test_pop_and_clear(session: CausewaySession) -> None:
     await session.add_items(ITEMS)
     assert [await session.pop_item() for _ in range(3)] == ITEMS[:-4:-1]

@@ -217,6 +217,7 @@ func isBatch(b []byte, rd reader) bool {
 func (rd reader) draft(b []byte, path string) (session.Draft, error) {
 	var d session.Draft
 	var more modelapi.Object
+	var badID error
 	err := rd.members(b, path, func(name string, v []byte) (err error) {
 		at := join(path, name)
 		if string(v) == "null" && slices.Contains([]string{"id", "role", "name", "tool_call_id"}, name) {
@@ -225,7 +226,7 @@ func (rd reader) draft(b []byte, path string) (session.Draft, error) {
 		switch name {
 		case "id":
 			if d.ID, err = rd.str(v, at); err == nil {
-				err = checkMessageID(d.ID, at)
+				badID = checkMessageID(d.ID, at)
 			}
 		case "role":
 			d.Role, err = rd.str(v, at)
@@ -255,6 +256,13 @@ func (rd reader) draft(b []byte, path string) (session.Draft, error) {
 	}
 	if d.More = more.JSON(); string(d.More) == "{}" {
 		d.More = nil
+	}
+	if badID != nil { // an item of Responses keeps such an id in its metadata, and the node names the message
+		metadata, kept := modelapi.KeepID(modelapi.Stored{Content: d.Content, More: d.More, Metadata: d.Metadata}, d.ID)
+		if !kept {
+			return d, badID
+		}
+		d.ID, d.Metadata = "", metadata
 	}
 	if err := checkSpelling(&d, path); err != nil {
 		return d, err

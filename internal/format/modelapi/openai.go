@@ -2,6 +2,7 @@ package modelapi
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 )
 
@@ -18,7 +19,7 @@ func writeOpenAI(steps []Step) Page {
 	list := []json.RawMessage{}
 	for i := range steps {
 		s := &steps[i]
-		if s.Empty() {
+		if s.Empty() && !slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Kind == Other && p.api == OpenAI }) {
 			continue
 		}
 		c := s.Completion()
@@ -104,6 +105,8 @@ func textPart(kind, s string) json.RawMessage {
 // openAI gives a part as messages of a role take it, nil if it says nothing.
 func (p *Part) openAI(role string) json.RawMessage {
 	switch {
+	case p.api == OpenAI && (p.Kind != Text || !blank(p.Text)):
+		return p.raw
 	case (p.Kind == Text || p.Kind == Refusal) && !blank(p.Text):
 		return textPart("text", p.Text)
 	case p.Kind == Media && role != User:

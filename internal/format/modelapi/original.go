@@ -98,6 +98,7 @@ func (s *Step) OriginalTokens(api API) (tokens int) {
 	for i := range s.Parts {
 		switch p := &s.Parts[i]; {
 		case p.keptFor(api) == nil || p.Kind == CallAt:
+		case api == OpenAI && !s.Empty(): // it is in the content that [Step.Completion] gives every API
 		case p.Kind != Media:
 			tokens += extraTokens(p.raw, textBytes(s.Parts[i:i+1]))
 		case s.Role == Assistant: // other APIs get only its name

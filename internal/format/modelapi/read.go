@@ -11,6 +11,7 @@ type Stored struct {
 	ID, Role, Name, ToolCallID string
 	Content, ToolCalls         json.RawMessage
 	More                       json.RawMessage // object of the members that the others leave
+	Metadata                   json.RawMessage // see metadata.go
 	Edited                     bool            // Content has replaced what was written first
 }
 
@@ -31,7 +32,8 @@ type Message struct {
 	phase   json.RawMessage // of a message of Responses; it outlasts an edit
 	changed bool            // it was edited or shortened
 
-	wholeAnswer bool // it is an answer of Anthropic as the API sent it
+	wholeAnswer     bool // it is an answer of Anthropic as the API sent it
+	wholeCompletion bool // it is an answer of chat completions as the API sent it
 }
 
 // Kind says what a part of a message is.
@@ -86,10 +88,13 @@ func Read(s Stored) Message {
 	if m.Role == Assistant {
 		from, m.phase = answerOf(&s, more), more["phase"]
 		m.wholeAnswer = from == Anthropic && more["stop_reason"] != nil && !s.Edited
+		m.wholeCompletion = isCompletion(&s, more)
 	}
-	switch {
+	switch compaction := s.adaptersCompaction(); {
 	case s.Edited: // what an API attached belongs to the content that it gave
 		m.content(s.Content, from)
+	case compaction != nil:
+		m.item, m.Parts = compaction, []Part{{Kind: Other}}
 	case more["parts"] != nil && absent(s.Content):
 		m.gemini(more["parts"])
 	case s.isItem(more):
@@ -131,6 +136,17 @@ func answerOf(s *Stored, more map[string]json.RawMessage) API {
 		return Responses
 	}
 	return Anthropic
+}
+
+// isCompletion reports whether a message of the assistant has a member that only answers of chat completions have.
+// Those answers have no files among their parts.
+func isCompletion(s *Stored, more map[string]json.RawMessage) bool {
+	signs := []string{"refusal", "annotations", "audio", "function_call", "reasoning_content", "prefix"}
+	if s.Edited || more["type"] != nil || !slices.ContainsFunc(signs, func(name string) bool { return more[name] != nil }) {
+		return false
+	}
+	parts, _ := Elements(s.Content)
+	return !slices.ContainsFunc(parts, func(p json.RawMessage) bool { return fileOf(typeOf(p), object(p)) != nil })
 }
 
 // opensCalls reports whether messages of a role open the calls that they carry.

@@ -90,13 +90,18 @@ func (m *Message) part(raw json.RawMessage, p map[string]json.RawMessage, from A
 		if !isString(p["text"]) {
 			return m.asText(raw)
 		}
-		one.Text = str(p["text"])
+		if one.Text = str(p["text"]); kind == "text" && m.wholeCompletion && given.api == "" && unambiguous(raw) {
+			one.original = original{OpenAI, raw}
+		}
 	case "refusal":
 		one.Kind, one.Text = Refusal, str(p["refusal"])
 	case "thinking", "redacted_thinking":
 		one.Kind = Thought
 		if signed := str(p["signature"]) != "" && isString(p["thinking"]) || str(p["data"]) != ""; !signed || m.Role != Assistant {
 			one.api = ""
+		}
+		if m.Role == Assistant && typedList(p["thinking"]) && unambiguous(raw) { // as Mistral's chat completions have it
+			one.original = original{OpenAI, raw}
 		}
 	case "tool_use", "tool-call":
 		c := functionCall(raw)
@@ -115,6 +120,8 @@ func (m *Message) part(raw json.RawMessage, p map[string]json.RawMessage, from A
 		switch one.Media = fileOf(kind, p); {
 		case one.Media != nil:
 			one.Kind = Media
+		case m.wholeCompletion && !anthropicBlock(p) && !frameworksNote(kind) && m.completionPart(raw, p):
+			one = Part{Kind: Other, original: original{OpenAI, raw}}
 		case m.Role == Assistant && (given.api != "" || from == Responses):
 			one.Kind = Other
 		case m.wholeAnswer && kind != "" && unambiguous(raw): // its type only looks like another API's
@@ -123,12 +130,32 @@ func (m *Message) part(raw json.RawMessage, p map[string]json.RawMessage, from A
 			one = Part{Kind: Other}
 		case given.api != "" && (m.Role == Tool || m.Role == User && (usersBlock(kind) || kind == "document")):
 			one.Text = string(raw) // for the other APIs
+		case m.completionPart(raw, p) && m.Role == Assistant:
+			one = Part{Kind: Other, original: original{OpenAI, raw}}
+		case m.completionPart(raw, p):
+			one = Part{Text: string(raw), original: original{OpenAI, raw}}
 		default:
 			return m.asText(raw)
 		}
 	}
 	m.Parts = append(m.Parts, one)
 	return true
+}
+
+// completionPart reports whether a part of an unknown type is one of chat completions, and not the application's own
+// data, which the API would refuse. Parts of that API have the form {"type": T, T: {…}}. From a user only the types of
+// media count, such as video_url and input_video.
+func (m *Message) completionPart(raw json.RawMessage, p map[string]json.RawMessage) bool {
+	kind := str(p["type"])
+	if kind == "" || !unambiguous(raw) {
+		return false
+	}
+	hasForm := object(p[kind]) != nil
+	if m.Role == Assistant {
+		return m.wholeCompletion || hasForm && kind != "reasoning_content" // LangChain's part for Amazon Bedrock
+	}
+	known := slices.Contains([]string{"image_url", "input_image", "input_audio", "input_file"}, kind) // and not readable
+	return m.Role == User && hasForm && !known && (strings.HasSuffix(kind, "_url") || strings.HasPrefix(kind, "input_"))
 }
 
 // asText takes a part that no API knows as text, and returns false.

@@ -38,8 +38,8 @@ func (s *Stored) isItem(more map[string]json.RawMessage) bool {
 // item puts an item of Responses together again from the members that the store keeps apart.
 func (s *Stored) item(role, content bool) json.RawMessage {
 	var o Object
-	if givenID.MatchString(s.ID) {
-		o.Text("id", s.ID)
+	if id := s.idOfItem(); id != "" {
+		o.Text("id", id)
 	}
 	if role {
 		o.Text("role", s.Role)
@@ -83,7 +83,7 @@ func (m *Message) responsesItem(s *Stored, more map[string]json.RawMessage) {
 		m.Parts = append(m.Parts, Part{Kind: Thought})
 		parts, _ := resultParts(s.Content, "")
 		ownContent := typedList(s.Content) && len(parts) == 1 && parts[0].Text == string(s.Content)
-		if m.Role == Assistant && givenID.MatchString(s.ID) {
+		if m.Role == Assistant && s.idOfItem() != "" {
 			m.item = s.item(false, ownContent || absent(s.Content))
 		}
 	default:
@@ -134,7 +134,7 @@ func itemResult(s *Stored, more map[string]json.RawMessage) Result {
 		return r
 	}
 	// The application wrote this item. It may have an id for the store alone, and any JSON as its output.
-	if !itemID.MatchString(s.ID) {
+	if s.idOfItem() == s.ID && !itemID.MatchString(s.ID) {
 		r.raw = with(r.raw, "id", nil)
 	}
 	if list, _ := Elements(output); !isString(output) && !(typedList(output) && len(list) > 0 && strings.HasPrefix(typeOf(list[0]), "input_")) {

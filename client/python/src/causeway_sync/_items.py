@@ -37,7 +37,7 @@ OWN = frozenset(
         "open",
     ]
 )  # members that have a meaning for nodes
-KNOWN = re.compile(r"message|reasoning|(function|custom_tool)_call(_output)?")  # that nodes read as they are
+KNOWN = re.compile(r"message|reasoning|(function|custom_tool)_call(_output)?")  # that all nodes read as they are
 PARTS = re.compile("(input|output)_")  # types of the parts of a content
 TEXTS = ("text", "input_text", "output_text")  # types of the parts that are words
 
@@ -53,17 +53,30 @@ class Form(Enum):
     """All is in the metadata: a result whose call is not in the history."""
 
 
-def to_message(item: Mapping[str, Any], how: Form) -> dict[str, Any]:
-    """The message that holds an item; `to_item` gives an equal one."""
+def is_further(item: Mapping[str, Any]) -> bool:
+    """Whether an item has a type beyond `KNOWN`, such as a compaction or an MCP call, and a node can store it as it is.
+
+    A reference to an item could stand for any role, so a token with `say` may not write one.
+    """
+    kind = item.get("type", "message")
+    dropped = any(name in item and not item[name] for name in ("name", "content"))  # by the node
+    return isinstance(kind, str) and not KNOWN.fullmatch(kind) and kind != "item_reference" and not dropped
+
+
+def to_message(item: Mapping[str, Any], how: Form, further: bool = False) -> dict[str, Any]:
+    """The message that holds an item; `to_item` gives an equal one.
+
+    Without `further`, an item for which `is_further` holds goes into the metadata, which no model is shown.
+    """
     plain = {name: value for name, value in item.items() if name not in OWN | {"id"}}
     kind = item.get("type", "message")
     if "id" in item:
-        if how is Form.NAMED and NAME.fullmatch(str(item["id"])):
+        if how is Form.NAMED and isinstance(item["id"], str) and NAME.fullmatch(item["id"]):
             plain["id"] = item["id"]
         else:
             plain["metadata"] = {"item_id": item["id"]}
     readable = KNOWN.fullmatch(str(kind)) and (kind != "message" or {"role", "content"} <= item.keys())
-    if (how is Form.WHOLE and kind != "message") or not readable:
+    if (how is Form.WHOLE and kind != "message") or not (readable or (further and is_further(item))):
         plain = {"role": "assistant", "content": ""}
     if own_item({"id": "given~1", "role": "assistant", **plain}) != item:
         plain["metadata"] = {"item": dict(item)}
@@ -76,6 +89,8 @@ def own_item(message: Mapping[str, Any]) -> dict[str, Any]:
     metadata = message.get("metadata") or {}
     if "item_id" in metadata:
         found["id"] = metadata["item_id"]
+    elif "given_id" in metadata:  # where a node keeps an id that cannot name a message
+        found["id"] = metadata["given_id"]
     elif "~" in found["id"]:
         del found["id"]
     if found.get("type", "message") != "message":

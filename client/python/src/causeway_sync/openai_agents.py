@@ -14,12 +14,17 @@ from ._client import Client
 from ._core import Steps
 from ._errors import Problem
 from ._homes import MISSING, Home, Homes
-from ._items import Form, to_item, to_message
+from ._items import Form, is_further, to_item, to_message
 from ._replace import of_earlier_version, replace_messages
 from ._types import Message
 
 LABELS = {"kind": "openai-agents"}
 PAGE = 500
+# Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
+# for a role that the token lacks, or for an output whose call the node does not know.
+NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
+
+Write = Callable[[list[dict[str, Any]]], Steps[Any]]
 
 
 class CausewaySession:
@@ -155,12 +160,22 @@ class CausewaySession:
             raise
 
 
-def _in_best_form(items: list[dict[str, Any]], write: Callable[[list[dict[str, Any]]], Steps[Any]]) -> Steps[None]:
+def _in_best_form(items: list[dict[str, Any]], write: Write) -> Steps[None]:
     """Writes items as messages, in the first form that the node takes."""
-    for how in Form:
+    if any(is_further(item) for item in items):
         try:
-            yield from write([to_message(item, how) for item in items])
+            return (yield from _in_forms([Form.NAMED, Form.UNNAMED], items, write, further=True))
+        except Problem as problem:
+            if problem.code not in (*NOT_AS_IT_IS, *Form.NAMED.value):
+                raise
+    yield from _in_forms(list(Form), items, write, further=False)
+
+
+def _in_forms(forms: list[Form], items: list[dict[str, Any]], write: Write, *, further: bool) -> Steps[None]:
+    for how in forms:
+        try:
+            yield from write([to_message(item, how, further) for item in items])
             return
         except Problem as problem:
-            if how is Form.WHOLE or problem.code not in how.value:
+            if how is forms[-1] or problem.code not in how.value:
                 raise
