@@ -3,6 +3,7 @@ package service
 import (
 	"bytes"
 	"iter"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -60,23 +61,37 @@ func (g guardedReader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session
 	}
 }
 
-// GuardWriting is [GuardReader] for a transaction that also writes: each command passes [Authorize].
-func GuardWriting(who *token.Claims, space string, w loop.Writing) loop.Writing {
-	return guardedWriting{GuardReader(who, space, w), w, who}
+// GuardWriting is [GuardReader] for a transaction that also writes: each command passes [Authorize]. now is the time of
+// the transaction.
+func GuardWriting(who *token.Claims, space string, w loop.Writing, now time.Time) loop.Writing {
+	return guardedWriting{GuardReader(who, space, w), w, who, now}
 }
 
 type guardedWriting struct {
 	session.Reader
 	store loop.Writing
 	who   *token.Claims
+	now   time.Time
 }
 
 func (g guardedWriting) Write(cmd session.Command) (drive.Answer, error) {
+	do := cmd.Do
+	if _, expires := do.(session.ExpireSession); expires && g.overdue(&cmd) {
+		// A node would expire the session soon by itself, and then the client could open the next one of the name.
+		cmd.Do = session.OpenSession{Renew: true}
+	}
 	err := Authorize(g.who, func(cmd *session.Command, id string) (session.Message, error) {
 		return session.MessageByID(g.store, cmd.Space, cmd.Session, id)
 	}, &cmd)
 	if err != nil {
 		return drive.Answer{}, err
 	}
+	cmd.Do = do
 	return g.store.Write(cmd)
+}
+
+// overdue reports whether the deadline of a command's session has come. A session that cannot be read is not overdue.
+func (g guardedWriting) overdue(cmd *session.Command) bool {
+	at, _, err := session.ExpiryOf(g, cmd.Space, cmd.Session)
+	return err == nil && at != nil && !at.After(g.now)
 }

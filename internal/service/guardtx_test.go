@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -37,7 +38,7 @@ func (r *records) Write(cmd session.Command) (drive.Answer, error) {
 func TestGuardedTransaction(t *testing.T) {
 	t.Parallel()
 	store := &records{}
-	tx := GuardWriting(claims(t, "write:shop/ann", "user"), "shop", store)
+	tx := GuardWriting(claims(t, "write:shop/ann", "user"), "shop", store, time.Time{})
 	for id, want := range map[string]error{"ann": nil, "bob": token.ErrMore} {
 		if _, err := tx.Get(recordOf(id)); !errors.Is(err, want) {
 			t.Errorf("Get of %s: got %v, want %v", id, err, want)

@@ -2,6 +2,7 @@ package redisapi
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -116,7 +118,7 @@ func TestTokens(t *testing.T) {
 func TestRefusedCommandChangesNothing(t *testing.T) {
 	t.Parallel()
 	c := run(t, &Server{})("ann")
-	c.send([]string{"SET", "ann", "1"}, []string{"SET", "ann", "2", "EX", "10"}, []string{"INCR", "ann"})
+	c.send([]string{"SET", "ann", "1"}, []string{"MSET", "ann", "2", "bob", "3"}, []string{"INCR", "ann"})
 	for _, want := range []string{"+OK", "-NOPERM", ":2"} {
 		if got := inText(c.value()); !strings.HasPrefix(got, want) {
 			t.Errorf("got %s, want %s", got, want)
@@ -124,6 +126,53 @@ func TestRefusedCommandChangesNothing(t *testing.T) {
 	}
 	c.begins("MULTI", "+OK", "INCR ann", "+QUEUED", "MSET ann 7 bob 8", "+QUEUED",
 		"EXEC", "-EXECABORT Transaction discarded because of: NOPERM", "GET ann", `"2"`)
+}
+
+func TestWriteIsEnoughToDeleteOrExpireAValue(t *testing.T) {
+	t.Parallel()
+	for _, who := range []string{"agent", "ann", "page"} {
+		m, clock, connect := timed(t)
+		c := connect(who)
+		for _, write := range []string{"SET ann v", "INCR ann", "HSET ann f v", "SADD ann a b"} {
+			c.begins(write, "", "DEL ann", ":1", "EXISTS ann", ":0", write, "", "TTL ann", ":-1", "EXPIRE ann 5", ":1", "TTL ann", ":5")
+			clock.pass(5 * time.Second)
+			c.expect("EXISTS ann", ":0")
+		}
+		c.expect("SET ann mine NX PX 5000", "+OK", "SET ann other NX", "nil", "GETDEL ann", `"mine"`, "SET ann other NX", "+OK", "TTL ann", ":-1")
+
+		connect("all").expect("EXPIRE ann 5", ":1")
+		c.expect("EXPIRE ann 60", ":1")
+		clock.pass(30 * time.Second)
+		c.expect("TTL ann", ":30", "DEL ann", ":1")
+
+		// Messages keep their protection, also beside a value.
+		id, err := m.located("ann")
+		if err != nil {
+			t.Fatal(err)
+		}
+		m.byAPI(t, id, session.SetExpiry{Never: true}, hello)
+		c.begins("DEL message_store:ann", "-NOPERM", "SET ann v EX 5", "+OK", "DEL ann", ":1", "DEL message_store:ann", "-NOPERM")
+		err = m.Together(t.Context(), "default", "", func(w loop.Writing) error {
+			claims, _ := new(doorman).Client(who)
+			cmd := session.Command{Space: "default", Session: id, Do: session.ExpireSession{}}
+			_, err := service.GuardWriting(claims, "default", w, clock.now()).Write(cmd)
+			return err
+		})
+		if !errors.Is(err, token.ErrMore) {
+			t.Errorf("%s expires a session that is not overdue: %v", who, err)
+		}
+		clock.pass(2 * kept)
+		c.expect("LLEN message_store:ann", ":1")
+	}
+}
+
+// located returns the id of the present session of a name.
+func (m *memory) located(name string) (id string, err error) {
+	err = m.mem.View(func(r session.Reader) (err error) {
+		id, err = session.Locate(r, "default", name)
+		return err
+	})
+	return id, err
 }
 
 func TestChannelsObeyScopes(t *testing.T) {
@@ -215,7 +264,7 @@ func TestAudit(t *testing.T) {
 	}})
 	run(t, &Server{Audit: log})("").begins("GET a", "-NOAUTH", "AUTH wrong", "-WRONGPASS",
 		"AUTH all", "+OK", "SET a 1", "+OK", "GET a", `"1"`, "GET a", `"1"`, "KEYS *", `["a"]`, "EXPIRE a 60", ":1", "DEL a", ":1",
-		"AUTH ann", "+OK", "MGET b", "[nil]", "SET ann 1 EX 5", "-NOPERM", "PUBLISH c x", "-NOPERM", "SUBSCRIBE ann", `["subscribe"`)
+		"AUTH ann", "+OK", "MGET b", "[nil]", "SET b 1", "-NOPERM", "PUBLISH c x", "-NOPERM", "SUBSCRIBE ann", `["subscribe"`)
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -235,7 +284,7 @@ func TestAudit(t *testing.T) {
 		" get default/ token_needed", " auth / token_invalid", "all get default/a ok", "all keys default/ ok",
 		"all expire default/a ok (removal expiry)",
 		"all del default/a ok (act clear)", "all del default/a ok (removal expiry)", // the empty session expires
-		"ann mget default/b scope_missing", "ann set default/ann scope_missing", "ann publish default/c scope_missing",
+		"ann mget default/b scope_missing", "ann set default/b scope_missing", "ann publish default/c scope_missing",
 		"ann subscribe default/ann ok",
 	}
 	if !slices.Equal(got, want) {

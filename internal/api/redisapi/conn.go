@@ -261,13 +261,13 @@ func (c *conn) begin(r session.Reader, w loop.Writing) *txn { return c.beginIn(c
 // beginIn is begin for the space with a number.
 func (c *conn) beginIn(db int, r session.Reader, w loop.Writing) *txn {
 	s, who := c.server, c.present.Load().who
-	space := s.Spaces[db]
+	space, now := s.Spaces[db], s.now()
 	files, _ := r.(large.Expander) // it reads only what the guarded store refers to
 	if r = service.GuardReader(who, space, r); w != nil {
-		w = service.GuardWriting(who, space, w)
+		w = service.GuardWriting(who, space, w, now)
 	}
 	return &txn{
-		Reader: r, w: w, space: space, now: s.now(), origin: s.Store.Origin(),
+		Reader: r, w: w, space: space, now: now, origin: s.Store.Origin(),
 		db: db, files: files, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }

@@ -66,11 +66,14 @@ func (t *txn) deadlines(h *held) (map[string]int64, error) {
 	return all, err
 }
 
-// mayExpire returns why the client may not give a deadline to anything in a session, or nil.
-func (t *txn) mayExpire(h *held) error {
-	cmd := session.Command{Space: t.space, Session: h.id, Do: session.SetExpiry{In: time.Second}}
-	return service.Permit(t.who, service.Write{Command: &cmd})
+// may returns why the client may not give a command to a session, or nil.
+func (t *txn) may(h *held, do session.Action) error {
+	return service.Permit(t.who, service.Write{Command: &session.Command{Space: t.space, Session: h.id, Do: do}})
 }
+
+// mayExpire returns why the client may not give a deadline to a session or to its messages, or nil. The deadline
+// of a string, hash or set needs no such right, because it can be stored in the key's part.
+func (t *txn) mayExpire(h *held) error { return t.may(h, session.SetExpiry{In: time.Second}) }
 
 // expire sets the deadline of a key that exists. A deadline that has come deletes the key.
 func (t *txn) expire(key []byte, until int64) error {
@@ -87,7 +90,7 @@ func (t *txn) expire(key []byte, until int64) error {
 	if h.deadline(holder) == until {
 		return nil
 	}
-	if until != never {
+	if until != never && holder == conversation {
 		if err := t.mayExpire(h); err != nil {
 			t.noteRefusal(at.session, err)
 			return err
@@ -117,8 +120,16 @@ func (t *txn) settle(name, part string, until int64) error {
 		last = never
 	}
 	_, talks := want[conversation]
+	inParts := first != never && t.mayExpire(h) != nil // the deadlines cannot become the session's
 	switch {
-	case h.idle && talks && part != conversation, first != never && t.mayExpire(h) != nil:
+	case inParts && !talks && !h.idle && last > h.deadline(""): // the session must not end before its keys
+		if err := t.write(name, session.SetExpiry{Never: true}, func(*held) {}); err != nil {
+			return err
+		}
+		if h, err = t.hold(name); err != nil {
+			return err
+		}
+	case h.idle && talks && part != conversation, inParts:
 		// The session keeps its idle time, or a deadline that this client could not give to the other parts.
 		if want = (map[string]int64{}); part != "" {
 			want[part] = until

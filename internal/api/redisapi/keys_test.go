@@ -115,7 +115,7 @@ func TestOwnDeadlinesNeedTheRight(t *testing.T) {
 	t.Parallel()
 	m, _, connect := timed(t)
 	connect("all").expect("RPUSH message_store:ann x", ":1", "EXPIRE message_store:ann 60", ":1")
-	connect("ann").begins("HSET agents:session:ann f v", ":1", "EXPIRE agents:session:ann 5", "-NOPERM", "EXPIRE message_store:ann 5", "-NOPERM")
+	connect("ann").begins("HSET agents:session:ann f v", ":1", "EXPIRE agents:session:ann 5", ":1", "EXPIRE message_store:ann 5", "-NOPERM")
 	m.wantExpiry(t, "ann", time.Minute)
 	who, err := new(doorman).Client("ann")
 	if err != nil {

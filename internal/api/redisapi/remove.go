@@ -38,7 +38,7 @@ func del(t *txn, args [][]byte) (any, error) {
 	return count, nil
 }
 
-// remove takes parts of a session away; all of the session if nothing else is there.
+// remove takes parts of a session away. If nothing else is there it clears the session, which also removes the history.
 func (t *txn) remove(name string, parts map[string]bool) error {
 	h, err := t.hold(name)
 	if err != nil {
@@ -63,7 +63,8 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 		}
 		alone = !some
 	}
-	if alone {
+	// A client that may overwrite a value may also delete it. Without the right to erase, the session stays.
+	if alone && (parts[conversation] || t.may(h, session.ClearSession{}) == nil) {
 		if err := t.write(name, session.ClearSession{}, nil); err != nil {
 			return err
 		}
@@ -82,10 +83,15 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 	if h, err = t.hold(name); err != nil {
 		return err
 	}
-	if left, err := t.deadlines(h); err != nil || len(left) == 0 {
+	switch left, err := t.deadlines(h); {
+	case err != nil:
 		return err
+	case len(left) > 0:
+		return t.settle(name, "", 0) // the session may have lasted only for what was removed
+	case alone && h.expires == nil && t.mayExpire(h) == nil:
+		return t.write(name, session.SetExpiry{In: kept}, nil)
 	}
-	return t.settle(name, "", 0) // the session may have lasted only for what was removed
+	return nil
 }
 
 // wipe removes the value and the deadline of a part, and leaves the rest of the session.

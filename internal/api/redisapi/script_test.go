@@ -38,7 +38,7 @@ func TestScriptHasItsCallersRights(t *testing.T) {
 		script("return redis.call('get', 'bob')"), "-NOPERM",
 		script("return redis.pcall('incr', 'bob').err"), `"NOPERM`,
 		script("return redis.call('publish', 'bob', 'x')"), "-NOPERM",
-		script("return redis.call('set', 'ann', 'half', 'EX', 5)"), "-NOPERM", "GET ann", `"mine"`)
+		script("return redis.call('mset', 'ann', 'half', 'bob', 'half')"), "-NOPERM", "GET ann", `"mine"`)
 	connect("otto").begins("SELECT 1", "+OK", script("return redis.call('exists', 'a')"), ":0",
 		script("return redis.call('set', 'a', 1)"), "-NOPERM")
 	connect("all").begins(script("return redis.call('del', 'bob')"), ":1")

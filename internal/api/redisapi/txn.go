@@ -309,10 +309,14 @@ func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 
 // begin opens a session, or the next one of the name if the last one is over.
 func (t *txn) begin(h *held, name string) (err error) {
+	steps := []session.Action{session.OpenSession{Renew: true}}
 	if h.expires != nil { // its deadline has come, and nobody has noticed yet
-		_, err = t.say(h.id, session.ClearSession{})
-	} else {
-		_, err = t.say(h.id, session.OpenSession{Renew: true})
+		if steps = []session.Action{session.ClearSession{}}; t.may(h, steps[0]) != nil {
+			steps = []session.Action{session.ExpireSession{}, session.OpenSession{Renew: true}} // needs only the right to write
+		}
+	}
+	for i := 0; i < len(steps) && err == nil; i++ {
+		_, err = t.say(h.id, steps[i])
 	}
 	delete(t.held, name)
 	return err

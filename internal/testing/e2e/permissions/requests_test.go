@@ -327,6 +327,10 @@ func redisRequests(s *scene) []request {
 		writing(true, says, "RPUSH", langchain, element),
 		writing(true, says, "LPUSH", items, item),
 		writing(true, []effect{s.does(set)}, "HSET", agents, "since", s.mark),
+		{name: "a lock", needs: []effect{s.does(set)}, writes: true, send: func() answer {
+			lock := agents + ":counter"
+			return s.user.commands([]string{"SET", lock, s.mark, "PX", "3600000"}, []string{"DEL", lock})
+		}, probe: !s.usual()},
 		{name: "RPUSH in MULTI", needs: says, writes: true, send: func() answer {
 			return s.user.commands([]string{"MULTI"}, []string{"RPUSH", s.name, item}, []string{"EXEC"})
 		}},
