@@ -318,6 +318,7 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 func (t *txn) command(r request) (any, error) {
 	e := commands[r.name]
 	t.call, t.missed, t.wrote, t.listing = r.name, t.missed[:0], false, false
+	clear(t.noRollout)
 	if !e.takes(r.args) {
 		return nil, errArity(r.name)
 	}

@@ -120,7 +120,7 @@ func (t *txn) settle(name, part string, until int64) error {
 		last = never
 	}
 	_, talks := want[conversation]
-	inParts := first != never && t.mayExpire(h) != nil // the deadlines cannot become the session's
+	inParts := first != never && (h.lasting() || t.mayExpire(h) != nil) // the deadlines cannot become the session's
 	switch {
 	case inParts && !talks && !h.idle && last > h.deadline(""): // the session must not end before its keys
 		if err := t.write(name, session.SetExpiry{Never: true}, func(*held) {}); err != nil {

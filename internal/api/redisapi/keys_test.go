@@ -217,3 +217,33 @@ func TestLargeTables(t *testing.T) {
 	c.expect("EXISTS s", ":0", "DEL a", ":1", "HLEN a", ":0", "LLEN message_store:a", ":1",
 		[]string{"SET", "a", strings.Repeat("x", MaxArg+1)}, "-"+string(errTooLarge), "PING", "+PONG")
 }
+
+// noTokens lets every client do everything, as a node that asks for no tokens does.
+type noTokens struct{}
+
+func (noTokens) Client(string) (*token.Claims, error) { return nil, nil }
+
+func TestNoKeyDestroysTheStateOfANode(t *testing.T) {
+	t.Parallel()
+	clock, m := newTestClock(), newMemory(t)
+	m.now = clock.now
+	c := run(t, &Server{Store: m, clock: clock.now, Access: noTokens{}})("")
+	for _, name := range []string{"rollout:prices", "updates:prices:v0123456789ab"} {
+		m.byAPI(t, name, session.OpenSession{}, hello)
+		for _, write := range []string{"DEL K", "EXPIRE K 5", "LPOP K", "LTRIM K 1 0", "LSET K 0 x", "RPUSH K x", "SET K x", "RENAME K other"} {
+			c.begins(strings.ReplaceAll(write, "K", name), "-NOPERM", strings.ReplaceAll(write, "K", "message_store:"+name), "-NOPERM")
+		}
+		c.expect("LRANGE "+name+" 0 -1", `["hello"]`)
+	}
+
+	// A name that no rollout has is an ordinary key, and leaves nothing that would end a later rollout.
+	c.expect("SET rollout:flag on EX 5", "+OK", "TTL rollout:flag", ":5", "RPUSH rollout:list a b", ":2", "RPUSH rollout:list c", ":3",
+		"EXPIRE rollout:list 5", ":1", "RPUSH rollout:gone a", ":1", "DEL rollout:gone", ":1", "RPUSH rollout:gone b", ":1", "DEL rollout:gone", ":1")
+	m.byAPI(t, session.SessionOf("feed orders", 0), session.OpenSession{Labels: map[string]string{"kind": "feed"}, Context: []byte(`{"at":"1"}`)})
+	c.expect([]string{"RPUSH", "feed orders", "a"}, ":1", []string{"EXPIRE", "feed orders", "5"}, ":1")
+	for _, name := range []string{"rollout:flag", "rollout:list", "rollout:gone", "feed orders"} {
+		m.wantExpiry(t, session.SessionOf(name, 0), 0)
+	}
+	clock.pass(5 * time.Second)
+	c.expect([]string{"EXISTS", "rollout:flag", "rollout:list", "rollout:gone", "feed orders"}, ":0", "RPUSH rollout:list d", ":1")
+}

@@ -52,7 +52,7 @@ func (t *txn) remove(name string, parts map[string]bool) error {
 			return err
 		}
 	}
-	alone := !h.others
+	alone := !h.others && !h.lasting()
 	for member, p := range h.parts {
 		alone = alone && (parts[member] || t.valueKind(p) == kindNone)
 	}

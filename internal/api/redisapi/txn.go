@@ -34,6 +34,8 @@ type txn struct {
 	trail   trail
 	undo    undo
 
+	noRollout map[string]bool // sessions that the present command has found to hold no rollout
+
 	scripts  *scripts  // nil: the transaction has none
 	messages []request // that scripts publish, once the transaction is committed
 
@@ -62,6 +64,7 @@ type held struct {
 	messages int              // those that were taken away included
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
+	feed     bool             // it holds the position of a change feed
 	blank    bool             // its large values were not read; see [txn.blind]
 	size     int              // about
 }
@@ -156,6 +159,7 @@ func (t *txn) look(name, id, version string) (*held, error) {
 		return nil, err
 	}
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)
+	h.feed = doc.Labels["kind"] == "feed"
 	if h.expires != nil {
 		if _, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
 			return nil, err
@@ -291,6 +295,9 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
+	if err := t.spareRollout(id, do); err != nil {
+		return done, err
+	}
 	cmd := session.Command{Space: t.space, Session: id, Do: do}
 	done, err = t.w.Write(cmd)
 	t.wrote = t.wrote || !lacksRight(err)
