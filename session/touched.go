@@ -183,9 +183,10 @@ func (t *toucher) findOther(o *patched) error {
 	return err
 }
 
-// maxLooks is how many records are looked at to find one that holds something. Without
-// one the object is written as an empty one, which gives way to what is there after all.
-const maxLooks = 4 * MaxLeaves
+// maxLooks is how many records of removed members are looked at to find one that holds something.
+// Without one the object is written as an empty one, which gives way to what is there after all.
+// The number is small so that a patch does not slow down with the members that an object once had.
+const maxLooks = 32
 
 func findAlive[T any](
 	t *toucher, kind byte, o *patched, into map[string]T, decode decoder[T], alive func(T) bool,
@@ -196,13 +197,13 @@ func findAlive[T any](
 		if err != nil {
 			return false, fmt.Errorf("scan session %s: %w", t.session, err)
 		}
-		if looks++; looks > maxLooks {
-			return false, nil
-		}
 		inside := string(e.Key[len(prefix):])
 		member, _, _ := strings.Cut(inside, "/")
 		if _, named := o.patch[pointerUnescaper.Replace(member)]; named {
 			continue
+		}
+		if looks++; looks > maxLooks {
+			return false, nil
 		}
 		v, err := decodeAll(e.Key, e.Value, decode)
 		if err != nil {

@@ -14,8 +14,11 @@ func (r row) text() []byte { return sum(r.value, r.added) }
 // field returns a field of the hash at a key. If there is none, the row has only its name.
 func (t *txn) field(key, name []byte) (row, error) {
 	all, err := t.table(key, kindHash)
+	if err != nil {
+		return row{}, err
+	}
 	r, _ := all.find(string(name))
-	return r, err
+	return t.loaded(key, r)
 }
 
 // writable returns the hash or set of a key that is about to get a row.
@@ -49,7 +52,7 @@ func hset(t *txn, args [][]byte) (any, error) {
 			if stored != r.name {
 				names[stored] = valueOf(some[i])
 			}
-			r.value = encode(setAfter(some[i+1], r.added))
+			r.value, r.filed = encode(setAfter(some[i+1], r.added)), nil
 			hash[stored], rows = r.value, append(rows, r)
 		}
 		change := map[string]any{"hash": hash}
@@ -69,7 +72,7 @@ func hmset(t *txn, args [][]byte) (any, error) {
 }
 
 func hsetnx(t *txn, args [][]byte) (any, error) {
-	if r, err := t.field(args[0], args[1]); err != nil || r.text() != nil {
+	if there, err := hexists(t, args); err != nil || there == 1 {
 		return 0, err
 	}
 	return hset(t, args)
@@ -86,8 +89,9 @@ func hstrlen(t *txn, args [][]byte) (any, error) {
 }
 
 func hexists(t *txn, args [][]byte) (any, error) {
-	r, err := t.field(args[0], args[1])
-	return boolean(r.text() != nil), err
+	all, err := t.table(args[0], kindHash)
+	_, there := all.find(string(args[1]))
+	return boolean(there), err
 }
 
 func hmget(t *txn, args [][]byte) (any, error) {
@@ -95,6 +99,10 @@ func hmget(t *txn, args [][]byte) (any, error) {
 	list := make([]any, len(args)-1)
 	for i, name := range args[1:] {
 		if r, there := all.find(string(name)); there {
+			r, err := t.loaded(args[0], r)
+			if err != nil {
+				return nil, err
+			}
 			list[i] = r.text()
 			if err := t.reserve(sizeOf(list[i])); err != nil {
 				return nil, err
@@ -178,6 +186,9 @@ func hincrby(t *txn, args [][]byte) (any, error) {
 		return nil, err
 	}
 	r, _ := all.find(string(args[1]))
+	if r, err = t.loaded(key, r); err != nil {
+		return nil, err
+	}
 	n, err := total(r.value, r.added, by)
 	if err == errNotInteger {
 		err = redisError("ERR hash value is not an integer")

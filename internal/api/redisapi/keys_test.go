@@ -247,3 +247,29 @@ func TestNoKeyDestroysTheStateOfANode(t *testing.T) {
 	clock.pass(5 * time.Second)
 	c.expect([]string{"EXISTS", "rollout:flag", "rollout:list", "rollout:gone", "feed orders"}, ":0", "RPUSH rollout:list d", ":1")
 }
+
+func TestHashesAndSetsDoNotSlowDownWithWhatTheyHeld(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ add, remove, count string }{{"hset k %s v", "hdel k %s", "hlen k"}, {"sadd k %s", "srem k %s", "scard k"}} {
+		for stay := range 2 {
+			n := newListNode(t)
+			if stay == 1 {
+				n.transact(nil, fmt.Sprintf(c.add, "stays"))
+			}
+			reads := make([]int, 250)
+			for i := range reads {
+				n.reads = 0
+				name := fmt.Sprint("f", i)
+				n.transact(nil, fmt.Sprintf(c.add, name), fmt.Sprintf(c.remove, name))
+				reads[i] = n.reads
+			}
+			if early, late := reads[150], reads[249]; late > early+10 {
+				t.Errorf("%s, with %d that stay: %d reads after 150 were removed, and %d after 250", c.remove, stay, early, late)
+			}
+			n.views = &views{}
+			if got := n.transact(nil, c.count); got != stay {
+				t.Errorf("%s gives %v, want %d", c.count, got, stay)
+			}
+		}
+	}
+}

@@ -25,12 +25,14 @@ func (t *txn) Expand(id string, text []byte) ([]byte, error) {
 	return whole, err
 }
 
-// blindCommands never look at the value of a string or of a field. They read no file, so listing a space is cheap, and a
-// key whose file cannot be fetched can still be deleted or set. Any other command gets the values.
+// blindCommands never look at the value of a string, and at that of a field only through [txn.loaded]. They read no
+// other file, so listing a space is cheap, and a key whose file cannot be fetched can still be deleted or set. Any other
+// command gets all values.
 var blindCommands = []string{
 	"exists", "touch", "type", "keys", "scan", "dbsize", "randomkey", "watch", "del", "unlink",
 	"ttl", "pttl", "expiretime", "pexpiretime", "expire", "pexpire", "expireat", "pexpireat", "persist",
 	"setnx", "setex", "psetex", "mset", "msetnx", "hset", "hmset", "hdel", "hlen", "hexists", "hkeys",
+	"hget", "hmget", "hstrlen", "hsetnx", "hincrby", "hincrbyfloat",
 }
 
 // blind reports whether the present command does without the large values of a context. SET does unless it has GET.
@@ -45,6 +47,36 @@ func (t *txn) contextOf(h *held, stored []byte) ([]byte, error) {
 		return large.Blank(stored), nil
 	}
 	return t.Expand(h.id, stored)
+}
+
+// markFiled gives the fields of a blank session that lie in files their references. stored is as for [txn.contextOf].
+func (h *held) markFiled(name string, stored []byte) {
+	for member, p := range partsOf(name, stored) {
+		var filed []row
+		for r := range p.Hash.from(0) {
+			if large.Size(r.value) > 0 {
+				r.value, r.filed = large.Blank(r.value), r.value
+				filed, h.size = append(filed, r), h.size+len(r.filed)
+			}
+		}
+		if len(filed) > 0 {
+			h.parts[member].Hash = h.parts[member].Hash.with(filed)
+		}
+	}
+}
+
+// loaded returns a field of the hash at a key with its value, which it reads from its file if need be.
+func (t *txn) loaded(key []byte, r row) (row, error) {
+	if r.filed == nil {
+		return r, nil
+	}
+	h, err := t.hold(placeOf(string(key)).session)
+	if err != nil {
+		return row{}, err
+	}
+	r.value, err = t.Expand(h.id, r.filed)
+	r.filed = nil
+	return r, err
 }
 
 // mayHaveLargeNames reports whether the name of a key or of a field may lie in a file. Every command needs those.

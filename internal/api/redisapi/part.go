@@ -60,7 +60,7 @@ func partsOf(name string, context json.RawMessage) map[string]*part {
 				if long := s.Names[stored]; long != nil {
 					field = string(bytesOf(long))
 				}
-				fields = append(fields, row{orderOf(field), field, s.Hash[stored], s.Sums[stored]})
+				fields = append(fields, row{order: orderOf(field), name: field, value: s.Hash[stored], added: s.Sums[stored]})
 			}
 		}
 		for _, v := range s.Set {

@@ -21,6 +21,7 @@ type row struct {
 	order uint64
 	name  string          // as clients call it
 	value json.RawMessage // as the context has it
+	filed json.RawMessage // the value with its references, if it lies in a file and was not read; see [txn.loaded]
 	added tallies         // to the value of a field
 }
 

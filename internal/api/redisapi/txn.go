@@ -179,6 +179,9 @@ func (t *txn) look(name, id, version string) (*held, error) {
 			return nil, err
 		}
 		h.parts, h.size = partsOf(name, keys), h.size+len(keys)-len(stored)
+		if h.blank {
+			h.markFiled(name, stored)
+		}
 	}
 	return h, nil
 }

@@ -144,18 +144,23 @@ func TestRedisSaysWhenAFileIsAway(t *testing.T) {
 	t.Parallel()
 	c, at := e2etest.NewRedis(t, 2)
 	away := c.Sites[1]
-	redis(t, at[0], words("SET", "a", long("a")), words("SET", "b", long("b")))
+	redis(t, at[0], words("SET", "a", long("a")), words("SET", "b", long("b")), words("HSET", "hash", "large", long("h"), "n", "1"))
 	e2etest.Call(t, "POST", c.Sites[0].URL+e2etest.Sessions, object{"id": "chat", "context": object{"manual": long("manual")}}, 201, nil)
 	e2etest.Await(t, "the ops to arrive", func() bool { return e2etest.VersionOf(t, c.Sites[0].URL) == e2etest.VersionOf(t, away.URL) })
 	away.Cut(false)
 	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
-	for _, read := range [][]string{{"GET", "a"}, {"MGET", "a", "b"}, {"APPEND", "a", "x"}} {
+	for _, read := range [][]string{{"GET", "a"}, {"MGET", "a", "b"}, {"APPEND", "a", "x"}, {"HGET", "hash", "large"}, {"HGETALL", "hash"}} {
 		if got := redis(t, at[1], read); !strings.HasPrefix(got, "ERR file_away") {
 			t.Errorf("%s gives %.100q, want file_away", read[0], got)
 		}
 	}
 	if got := redis(t, at[1], words("SET", "a", "new"), words("DEL", "b"), words("MGET", "a", "b")); got != "new|-1" {
 		t.Errorf("after SET and DEL the keys are %.100q", got)
+	}
+	got := redis(t, at[1], words("HINCRBY", "hash", "n", "1"), words("HSETNX", "hash", "large", "x"), words("HSET", "hash", "near", long("near")),
+		words("HMGET", "hash", "n", "near"))
+	if got != "2|"+long("near") {
+		t.Errorf("the fields beside one whose file is away are %.100q", got)
 	}
 	if got := redis(t, at[1], words("RPUSH", "chat", "hello"), words("LRANGE", "chat", "0", "-1")); got != "hello" {
 		t.Errorf("a chat whose context has a large value gives %.100q", got)
