@@ -48,7 +48,7 @@ func (p *Packer) Fit(room int, parts ...Part) {
 	var chosen []span
 	if over := storedSize(parts) - room; over > 0 && valid(parts) {
 		for level, fits := maxLevel, false; level >= 0 && !fits; level-- {
-			chosen, fits = choose(parts, over, func(part Part, first byte, depth int) bool {
+			chosen, fits = choose(parts, over, minValue, func(part Part, first byte, depth int) bool {
 				return first == '"' || depth >= level && (depth > 0 || !part.Object)
 			})
 		}
@@ -57,14 +57,53 @@ func (p *Packer) Fit(room int, parts ...Part) {
 }
 
 // FitPatch is [Packer.Fit] for a merge patch or a context. It cuts out no objects, because their members are merged one
-// by one. A patch above room is cut to half of it if possible: in an op each value comes with its whole path.
+// by one. A patch above room is cut to half of it if possible. Short values are cut out only if the long ones do not
+// make enough room.
 func (p *Packer) FitPatch(room int, patch *[]byte) {
 	var chosen []span
 	parts := []Part{{JSON: patch}}
-	if size := storedSize(parts); size > room && valid(parts) {
-		chosen, _ = choose(parts, size-room/2, func(_ Part, first byte, depth int) bool { return first != '{' && depth > 0 })
+	if size := storedSize(parts); size > room/4 && valid(parts) {
+		isValue := func(_ Part, first byte, depth int) bool { return first != '{' && depth > 0 }
+		paths, _ := Leaves(*patch)
+		if size += paths; size > room {
+			least := minValue
+			if _, enough := choose(parts, size-room, minValue, isValue); !enough {
+				least = refBytes
+			}
+			chosen, _ = choose(parts, size-room/2, least, isValue)
+		}
 	}
 	p.cut(parts, chosen)
+}
+
+// Leaves counts the values of a patch, and estimates how many more bytes they take in an op, where each comes with its
+// whole path. An array is one value, and an empty object is none.
+func Leaves(patch []byte) (size, count int) {
+	const frame = 8      // of a value in an op, beyond the punctuation that the value has in JSON
+	paths := []int{0}    // the lengths of the paths of the objects that are open
+	arrays, name := 0, 0 // how many arrays are open, and the length of the latest name with its slash
+	for i := 0; i < len(patch); i++ {
+		switch c := patch[i]; {
+		case c == '"':
+			end := rawjson.StringEnd(patch, i)
+			name, i = end-i-1, end-1
+		case c == '[':
+			arrays++
+		case c == ']':
+			arrays--
+		case arrays > 0:
+		case c == ':':
+			size += paths[len(paths)-1] + frame
+			if next := rawjson.SkipSpace(patch, i+1); next < len(patch) && patch[next] != '{' {
+				count++
+			}
+		case c == '{':
+			paths = append(paths, paths[len(paths)-1]+name)
+		case c == '}' && len(paths) > 1:
+			paths = paths[:len(paths)-1]
+		}
+	}
+	return size, count
 }
 
 // storedSize returns the most that parts take in an op if nothing is cut out.
@@ -86,12 +125,13 @@ func valid(parts []Part) bool {
 }
 
 // choose picks the longest of the values that may be cut out, until over bytes are saved. It reports whether they are.
-func choose(parts []Part, over int, whole func(part Part, first byte, depth int) bool) (chosen []span, enough bool) {
+// Values below least bytes stay.
+func choose(parts []Part, over, least int, whole func(part Part, first byte, depth int) bool) (chosen []span, enough bool) {
 	var all []span
 	for i, part := range parts {
 		w := walker{json: *part.JSON, whole: func(first byte, depth int) bool { return whole(part, first, depth) }}
 		w.walk(func(start, end int) {
-			if end-start >= minValue {
+			if end-start >= least {
 				all = append(all, span{part: i, start: start, end: end})
 			}
 		})

@@ -125,6 +125,11 @@ func (p *packing) fit(what string, room int, parts ...large.Part) {
 }
 
 func (p *packing) patch(what string, patch *[]byte) {
+	if len(*patch) > session.MaxOpBytes && p.err == nil { // a file makes values shorter, but not fewer
+		if _, values := large.Leaves(*patch); values > session.MaxLeaves {
+			p.err = &session.LimitError{Err: session.ErrTooBig, What: "values of the " + what, Got: values, Max: session.MaxLeaves}
+		}
+	}
 	if p.admits(what, len(*patch)) {
 		p.packer.FitPatch(session.MaxMessageBytes, patch)
 	}

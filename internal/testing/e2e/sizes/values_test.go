@@ -283,3 +283,26 @@ func TestAnImportOfLargeValuesCanBeRepeated(t *testing.T) {
 		t.Errorf("%d files, want 2", len(files))
 	}
 }
+
+func TestPatchOfManyShortValues(t *testing.T) {
+	t.Parallel()
+	node := e2etest.NewCluster(t, 1).Sites[0].URL
+	for _, size := range []int{230, 400} { // with 230 only the paths make the op too large
+		values := object{}
+		for i := range 1024 {
+			values[fmt.Sprint("k", i)] = fmt.Sprintf("%0*d", size, i)
+		}
+		s := open(t, node, fmt.Sprint("s", size))
+		e2etest.Call(t, "PATCH", s+"/context", object{"notes about the parcels of the week": values}, 200, nil)
+		shows(t, s, values)
+	}
+
+	values := object{}
+	for i := range 3000 {
+		values[fmt.Sprint("k", i)] = strings.Repeat("x", 100)
+	}
+	var refusal struct{ Limit int }
+	if e2etest.Call(t, "PATCH", open(t, node, "more")+"/context", values, 413, &refusal); refusal.Limit != 1024 {
+		t.Errorf("a patch of 3,000 values is told the limit %d", refusal.Limit)
+	}
+}
