@@ -6,7 +6,7 @@
 import { MemorySession, UserError } from "@openai/agents-core";
 import { GONE, codeOf, digest, textsIn } from "./adapter.js";
 import { locate, textOfId } from "./names.js";
-import { ofEarlierVersion, replaceMessages } from "./replace.js";
+import { MOST_MESSAGES, appendInBatch, ofEarlierVersion, replaceMessages } from "./replace.js";
 
 const PAGE = { least: 20, most: 1_000 }; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
@@ -147,7 +147,9 @@ export class CausewaySession {
 
   async #append(messages, options) {
     try {
-      await (await this.#session()).append(messages, options);
+      const session = await this.#session();
+      if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, this.#open, messages);
+      else await session.append(messages, options);
     } catch (error) {
       if (GONE.includes(error.code)) await (await this.#session()).open(this.#open);
       else if (UNPAIRED.includes(error.code)) messages = messages.map(asNote);

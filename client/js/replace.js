@@ -1,15 +1,15 @@
-// Replaces all messages of a session in one commit. It is no part of what the package offers.
+// Replaces all messages of a session, or appends many, in one commit. It is no part of what the package offers.
 
 import { GONE } from "./adapter.js";
 import { locate, namesOf } from "./names.js";
 
-const MOST_MESSAGES = 10_000; // in one write of a batch
+export const MOST_MESSAGES = 10_000; // in one write of a batch
 const EARLIER_LIMITS = [256, 1 << 20, 2 << 20]; // messages and bytes that nodes of earlier versions take in one call
 
 /** Replaces the messages of the session of an id. open is how the session is opened if it is not there. */
 export async function replaceMessages(client, id, open, messages) {
   const present = await locate(client, id), last = client.session(namesOf(id).at(-1));
-  await beginAnew(client, last, open, messages);
+  await appendInBatch(client, last, open, messages, [{ session: last.id, type: "clear" }]);
   if (present.id === last.id) return;
   // The name is too long for a node to clear the session. The hashed name has got the messages, and is in use from the
   // moment when the present session is erased.
@@ -18,8 +18,9 @@ export async function replaceMessages(client, id, open, messages) {
   });
 }
 
-async function beginAnew(client, session, open, messages) {
-  const writes = [{ session: session.id, type: "clear" }];
+/** Appends any number of messages in one commit, after the writes in first. */
+export async function appendInBatch(client, session, open, messages, first = []) {
+  const writes = [...first];
   for (let at = 0; at < messages.length; at += MOST_MESSAGES) {
     const named = messages.slice(at, at + MOST_MESSAGES).map((message) => ({ ...message, id: `m-${crypto.randomUUID()}` }));
     writes.push({ session: session.id, type: "append", body: { messages: named } });

@@ -105,6 +105,15 @@ test("any number and size of items is added in one call", async () => {
   assert.deepEqual(await session.getItems(), items);
 });
 
+test("many items are one commit", async () => {
+  const session = new CausewaySession(clientOf(edges[0]), "all-or-none");
+  await assert.rejects(session.addItems([...lines(10_050), /** @type {any} */ ({ role: "r".repeat(1000), content: "refused" })]));
+  assert.deepEqual(await session.getItems(), []);
+  await session.addItems(lines(1));
+  await session.replaceItems(lines(10_050));
+  assert.deepEqual(await session.getItems(), lines(10_050));
+});
+
 /** Does some work with a client that is closed after so many writes, as if its program was killed. Tells whether it ended. */
 async function killedAfter(writes, work) {
   const client = clientOf(edges[0]);

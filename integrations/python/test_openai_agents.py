@@ -193,6 +193,15 @@ async def test_any_number_and_size_of_items(session: CausewaySession) -> None:
     assert await session.get_items() == items
 
 
+async def test_many_items_are_one_commit(session: CausewaySession) -> None:
+    with pytest.raises(Problem):
+        await session.add_items([*lines(10_050), {"role": "r" * 1000, "content": "refused"}])
+    assert await session.get_items() == []
+    await session.add_items(lines(1))
+    await session.replace_items(lines(10_050))
+    assert await session.get_items() == lines(10_050)
+
+
 class Killed(BaseException):
     """Ends a worker: the SDK does not catch it, so it puts nothing back."""
 

@@ -1,4 +1,4 @@
-"""Replaces all messages of a session in one commit, as steps; see `_core`."""
+"""Replaces all messages of a session, or appends many, in one commit, as steps; see `_core`."""
 
 from __future__ import annotations
 
@@ -30,16 +30,31 @@ def replace_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
             raise
 
 
-def _begin_anew(home: Home, calls: SessionCalls, messages: Sequence[NewMessage]) -> Steps[None]:
+def append_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
+    """Appends messages, all or none, also if they are more than one write takes."""
+    if len(messages) <= MOST_MESSAGES:
+        yield from home.append(messages)
+    else:
+        yield from _opening_batch(home, (yield from home.locate()), _appends(messages))
+
+
+def _appends(messages: Sequence[NewMessage]) -> list[dict[str, Any]]:
     lots = [messages[at : at + MOST_MESSAGES] for at in range(0, len(messages), MOST_MESSAGES)]
-    appends = [{"type": "append", "body": {"messages": lot}} for lot in lots]
+    return [{"type": "append", "body": {"messages": lot}} for lot in lots]
+
+
+def _begin_anew(home: Home, calls: SessionCalls, messages: Sequence[NewMessage]) -> Steps[None]:
+    yield from _opening_batch(home, calls, [{"type": "clear"}, *_appends(messages)])
+
+
+def _opening_batch(home: Home, calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
     try:
-        return (yield from _batch(calls, [{"type": "clear"}, *appends]))
+        return (yield from _batch(calls, writes))
     except Problem as problem:
         if problem.code not in MISSING:
             raise
     yield from calls.open(home.opening(calls))
-    yield from _batch(calls, [{"type": "clear"}, *appends])
+    yield from _batch(calls, writes)
 
 
 def _batch(calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:

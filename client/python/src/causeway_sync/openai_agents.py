@@ -15,7 +15,7 @@ from ._core import Steps
 from ._errors import Problem
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, to_item, to_message
-from ._replace import of_earlier_version, replace_messages
+from ._replace import append_messages, of_earlier_version, replace_messages
 from ._types import Message
 
 LABELS = {"kind": "openai-agents"}
@@ -64,7 +64,7 @@ class CausewaySession:
         return items if limit is None else items[-limit:]
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
-        """Adds items: all or none, unless they are more than a node takes in one call."""
+        """Adds items: all or none, unless they are larger than a request to a node may be."""
         if items:
             await self._both.run_async(self._add([dict(item) for item in items]))
 
@@ -133,7 +133,7 @@ class CausewaySession:
     def _add(self, items: list[dict[str, Any]]) -> Steps[None]:
         """Adds items in one commit, or in halves if they are more than the node takes at once."""
         try:
-            yield from _in_best_form(items, self._home.append)
+            yield from _in_best_form(items, lambda messages: append_messages(self._home, messages))
             return
         except Problem as problem:
             if len(items) == 1 or problem.status != 413 or problem.code == "message_too_large":
