@@ -141,8 +141,12 @@ func files(a agent, _ string) {
 }
 
 func erasedID(a agent, url string) {
+	if text := a.text("claim_tool", map[string]any{"task": "first", "by": "one"}); !strings.Contains(text, `"yours":true`) {
+		a.t.Errorf("a claim under a new id gives %s", text)
+	}
 	for name, in := range map[string]map[string]any{
 		"append_message": {"text": "again", "key": "1"}, "update_context": {"changes": map[string]any{"k": 1}}, "store_file": {"name": "n", "text": "again"},
+		"claim_tool": {"task": "t", "by": "one"},
 	} {
 		a.text("append_message", map[string]any{"text": "forget me"})
 		e2etest.Call(a.t, http.MethodDelete, url, nil, 200, nil)

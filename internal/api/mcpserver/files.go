@@ -74,6 +74,8 @@ const (
 	mostText = 30_000   // characters at a time
 )
 
+var errFileSize = fmt.Errorf("too_large: the file has more than %d MiB, the limit of store_file and read_file; use the HTTP API", mostFile>>20)
+
 // content returns the bytes of the file. Models write base64 in either alphabet, with or without
 // padding and line breaks, and as a data URL.
 func (in *putIn) content() ([]byte, error) {
@@ -99,6 +101,9 @@ func (n *node) store(ctx context.Context, _ *mcp.CallToolRequest, in putIn) (*mc
 	content, err := in.content()
 	if err != nil {
 		return nil, putOut{}, err
+	}
+	if len(content) > mostFile {
+		return nil, putOut{}, errFileSize
 	}
 	var f client.File
 	err = n.opening(ctx, in.where, func() (err error) {
@@ -126,7 +131,7 @@ func (n *node) readFile(ctx context.Context, _ *mcp.CallToolRequest, in fileIn) 
 	var shown mcp.Content
 	switch {
 	case len(content) > mostFile:
-		return nil, nil, fmt.Errorf("the file has more than %d bytes", mostFile)
+		return nil, nil, errFileSize
 	case strings.HasPrefix(kind, "image/"):
 		shown = &mcp.ImageContent{MIMEType: kind, Data: content}
 	case strings.HasPrefix(kind, "audio/"):

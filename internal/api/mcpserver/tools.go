@@ -260,7 +260,7 @@ func (n *node) claim(ctx context.Context, _ *mcp.CallToolRequest, in claimIn) (*
 	// Any call of a tool with the same arguments is one.
 	body := map[string]any{"by": in.By, "tool": "task", "arguments": map[string]string{"task": in.Task}}
 	var t tool
-	err := n.call(ctx, http.MethodPost, in.path("/tools/-/claim"), nil, "", body, &t)
+	err := n.opening(ctx, in.where, func() error { return n.call(ctx, http.MethodPost, in.path("/tools/-/claim"), nil, "", body, &t) })
 	if isCode(err, "tool_claimed") {
 		return nil, claimOut{Status: "claimed"}, nil
 	}
