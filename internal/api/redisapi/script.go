@@ -87,7 +87,9 @@ func (h *scriptHost) run(script *luascript.Script, keys, args [][]byte) (any, er
 	ctx, cancel := context.WithTimeoutCause(s.ctx, s.timeLeft, errScriptTime)
 	defer cancel()
 	began := time.Now()
+	t.running = ctx
 	result, err := script.Run(ctx, h, keys, args)
+	t.running = nil
 	s.timeLeft -= time.Since(began)
 	t.missed, t.wrote = h.missed, h.wrote
 	if errors.Is(err, errScriptTime) && t.undo.half == nil { // no time is left for another attempt
@@ -131,6 +133,8 @@ func (h *scriptHost) Call(args [][]byte) (any, error) {
 	switch {
 	case t.undo.half != nil: // this attempt will not be committed
 		return nil, t.undo.half.err
+	case t.overtime() != nil: // the command may have been cut short
+		return nil, errScriptTime
 	case errors.Is(err, session.ErrCorrupt), errors.Is(err, refusal.ErrMemoryShare):
 		return nil, err
 	case err != nil:

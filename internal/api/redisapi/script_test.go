@@ -3,6 +3,7 @@ package redisapi
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -18,6 +19,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/session"
 )
 
 func script(source string) []string { return []string{"EVAL", source, "0"} }
@@ -183,6 +186,51 @@ func TestScriptsDoNotStallOthers(t *testing.T) {
 		all.Wait()
 		if n := len(server.scriptTurns.clients); n > 0 {
 			t.Errorf("%d clients are remembered", n)
+		}
+	})
+}
+
+// slow is a transaction in which each read and each write takes a millisecond.
+type slow struct{ loop.Writing }
+
+func (s slow) Get(key []byte) ([]byte, error) {
+	time.Sleep(time.Millisecond)
+	return s.Writing.Get(key)
+}
+
+func (s slow) Write(cmd session.Command) (drive.Answer, error) {
+	time.Sleep(time.Millisecond)
+	return s.Writing.Write(cmd)
+}
+
+// The time is that of synctest, so it does not depend on the machine.
+func TestOneCommandCannotOverrunAScript(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const limit = 100 * time.Millisecond
+		n := newListNode(t)
+		n.transact(nil, "rpush list"+strings.Repeat(" x", 300))
+		for i := range 300 {
+			n.transact(nil, fmt.Sprint("set k", i, " v"))
+		}
+		for _, call := range []string{"'keys', '*'", "'lrange', 'list', 0, -1", "'ltrim', 'list', 0, 0"} {
+			compiled, err := luascript.Compile([]byte("return redis.pcall(" + call + ")"))
+			if err != nil {
+				t.Fatal(err)
+			}
+			began := time.Now()
+			err = n.Together(t.Context(), "default", "", func(w loop.Writing) error {
+				run := &txn{Reader: slow{w}, w: slow{w}, space: "default", now: began, views: n.views, origin: n.Origin(), memory: &meter{},
+					scripts: &scripts{ctx: t.Context(), timeLeft: limit}}
+				_, err := (&scriptHost{t: run}).run(compiled, nil, nil)
+				return err
+			})
+			if took := time.Since(began); !errors.Is(err, errScriptTime) || took > limit+5*time.Millisecond {
+				t.Errorf("%s took %v: %v", call, took, err)
+			}
+		}
+		if got := n.transact(nil, "llen list"); got != 300 {
+			t.Errorf("the list has %v elements", got)
 		}
 	})
 }

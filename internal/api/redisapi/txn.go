@@ -2,6 +2,8 @@ package redisapi
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"time"
@@ -36,8 +38,9 @@ type txn struct {
 
 	noRollout map[string]bool // sessions that the present command has found to hold no rollout
 
-	scripts  *scripts  // nil: the transaction has none
-	messages []request // that scripts publish, once the transaction is committed
+	running  context.Context // of the script that is running, or nil; see [txn.overtime]
+	scripts  *scripts        // nil: the transaction has none
+	messages []request       // that scripts publish, once the transaction is committed
 
 	memory    *meter // of the replies, and of what the present command needs meanwhile
 	replied   int    // bytes of the replies
@@ -81,7 +84,7 @@ func encode(v any) json.RawMessage {
 }
 
 func (t *txn) hold(name string) (*held, error) {
-	if err := t.mayRead(name); err != nil {
+	if err := cmp.Or(t.overtime(), t.mayRead(name)); err != nil {
 		return nil, err
 	}
 	if h := t.held[name]; h != nil && (!h.blank || t.blind()) {
@@ -298,7 +301,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
-	if err := t.spareRollout(id, do); err != nil {
+	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
 		return done, err
 	}
 	cmd := session.Command{Space: t.space, Session: id, Do: do}
