@@ -2,6 +2,8 @@ package redisapi
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"time"
@@ -34,8 +36,11 @@ type txn struct {
 	trail   trail
 	undo    undo
 
-	scripts  *scripts  // nil: the transaction has none
-	messages []request // that scripts publish, once the transaction is committed
+	noRollout map[string]bool // sessions that the present command has found to hold no rollout
+
+	running  context.Context // of the script that is running, or nil; see [txn.overtime]
+	scripts  *scripts        // nil: the transaction has none
+	messages []request       // that scripts publish, once the transaction is committed
 
 	memory    *meter // of the replies, and of what the present command needs meanwhile
 	replied   int    // bytes of the replies
@@ -62,6 +67,7 @@ type held struct {
 	messages int              // those that were taken away included
 	parts    map[string]*part // nobody changes them
 	others   bool             // there is more than what clients of Redis wrote, beside messages
+	feed     bool             // it holds the position of a change feed
 	blank    bool             // its large values were not read; see [txn.blind]
 	size     int              // about
 }
@@ -78,7 +84,7 @@ func encode(v any) json.RawMessage {
 }
 
 func (t *txn) hold(name string) (*held, error) {
-	if err := t.mayRead(name); err != nil {
+	if err := cmp.Or(t.overtime(), t.mayRead(name)); err != nil {
 		return nil, err
 	}
 	if h := t.held[name]; h != nil && (!h.blank || t.blind()) {
@@ -156,6 +162,7 @@ func (t *txn) look(name, id, version string) (*held, error) {
 		return nil, err
 	}
 	h.there, h.expires, h.messages, h.size = true, doc.ExpiresAt, doc.MessageCount, len(doc.Context)
+	h.feed = doc.Labels["kind"] == "feed"
 	if h.expires != nil {
 		if _, h.idle, err = session.ExpiryOf(t, t.space, id); err != nil {
 			return nil, err
@@ -175,6 +182,9 @@ func (t *txn) look(name, id, version string) (*held, error) {
 			return nil, err
 		}
 		h.parts, h.size = partsOf(name, keys), h.size+len(keys)-len(stored)
+		if h.blank {
+			h.markFiled(name, stored)
+		}
 	}
 	return h, nil
 }
@@ -291,6 +301,9 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 
 // say gives a command, if the client may.
 func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
+	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
+		return done, err
+	}
 	cmd := session.Command{Space: t.space, Session: id, Do: do}
 	done, err = t.w.Write(cmd)
 	t.wrote = t.wrote || !lacksRight(err)
@@ -309,10 +322,14 @@ func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
 
 // begin opens a session, or the next one of the name if the last one is over.
 func (t *txn) begin(h *held, name string) (err error) {
+	steps := []session.Action{session.OpenSession{Renew: true}}
 	if h.expires != nil { // its deadline has come, and nobody has noticed yet
-		_, err = t.say(h.id, session.ClearSession{})
-	} else {
-		_, err = t.say(h.id, session.OpenSession{Renew: true})
+		if steps = []session.Action{session.ClearSession{}}; t.may(h, steps[0]) != nil {
+			steps = []session.Action{session.ExpireSession{}, session.OpenSession{Renew: true}} // needs only the right to write
+		}
+	}
+	for i := 0; i < len(steps) && err == nil; i++ {
+		_, err = t.say(h.id, steps[i])
 	}
 	delete(t.held, name)
 	return err
