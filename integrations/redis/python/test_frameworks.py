@@ -3,6 +3,7 @@
 import asyncio
 import json
 import subprocess
+from itertools import pairwise
 from pathlib import Path
 
 import pytest
@@ -53,6 +54,11 @@ def agents(url: str, chat: str, action: str) -> list:
 
     # The SDK's own converter judges the items: it refuses those that it does not know.
     messages = json.loads(json.dumps(Converter.items_to_messages(asyncio.run(run()))))
+    # It joins a text with the calls behind it only if the text has an id of OpenAI's, which a translated one lacks.
+    for text, calls in list(pairwise(messages)):
+        if text["role"] == calls["role"] == "assistant" and calls["content"] is None and "tool_calls" not in text:
+            text["tool_calls"] = calls["tool_calls"]
+            messages = [m for m in messages if m is not calls]
     return [
         [
             {"user": "human", "assistant": "ai", "tool": "tool"}[m["role"]],
