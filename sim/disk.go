@@ -149,17 +149,23 @@ func (d *disk) run(g write) error {
 }
 
 // crash ends what was under way: of the writes that wait a random part, from
-// the front, has become durable, and nobody was told.
+// the front, has become durable, and nobody was told. The power is cut while the next one is written.
 func (d *disk) crash() {
 	rng := d.n.w.chance.disk
 	if d.busy && !d.failed {
-		for _, g := range d.waiting[:rng.IntN(len(d.waiting)+1)] {
-			if err := d.run(g); err != nil {
+		durable := rng.IntN(len(d.waiting) + 1)
+		for i, g := range d.waiting {
+			if i == durable {
+				d.mem.FailSync(errDown)
+			}
+			if err := d.run(g); err != nil || i == durable {
 				break
 			}
 		}
 	}
-	d.mem.Crash(rng)
+	if err := d.mem.Crash(rng); err != nil {
+		d.n.w.problem("a start recovers every commit that was answered", d.n.lane, "%v", err)
+	}
 	d.waiting, d.clients, d.busy, d.diesInCommit, d.failing, d.failed = nil, 0, false, false, false, false
 }
 

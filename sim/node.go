@@ -306,6 +306,7 @@ func (n *node) stop() {
 	group := n.disk.waiting
 	n.disk.waiting, n.disk.clients = nil, 0
 	n.disk.commit(group)
+	n.disk.mem.Stop()
 	n.crash()
 }
 

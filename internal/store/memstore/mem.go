@@ -6,7 +6,6 @@ import (
 	"iter"
 	"maps"
 	"math/rand/v2"
-	"slices"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
@@ -24,26 +23,18 @@ var (
 )
 
 // Mem is a simulated store. The zero value is not usable; see [New].
-//
-// Invariant: synced <= commits; undo has what reverts commits synced+1 …
-// commits, in that order.
 type Mem struct {
 	records map[string]record
 	sound   map[string]record // those that were damaged, as they were before
 	keys    kv.Keys
-	undo    [][]change // one list for each commit that is not synced
 	commits uint64
-	synced  uint64
 	high    uint64 // the high-water mark: commits that were acknowledged as durable
 	lost    *Loss
-	manual  bool
 	full    bool
-	sync    error // what fsync gives
 	failed  bool
 	bytes   int
 
-	doubtful []change // what a failed fsync left in doubt: the values that were written
-	doubts   uint64   // commits among it
+	durable
 }
 
 // record is what is kept at a key: the key, and behind it the value. Nothing changes
@@ -54,9 +45,12 @@ type record struct {
 	sealed bool  // the value is in its envelope, in which [Mem.Rot] flipped bits
 }
 
-func recordOf(key, value []byte) record {
-	b := append(make([]byte, 0, len(key)+len(value)), key...)
-	return record{bytes: append(b, value...), width: int32(len(key))}
+func recordOf(w kv.Write) record {
+	if w.Deleted {
+		return record{}
+	}
+	b := append(make([]byte, 0, len(w.Key)+len(w.Value)), w.Key...)
+	return record{bytes: append(b, w.Value...), width: int32(len(w.Key))}
 }
 
 func (r record) key() []byte { return r.bytes[:r.width:r.width] }
@@ -99,17 +93,15 @@ type Loss struct {
 	Found     uint64 // the last commit that is there
 }
 
-// New returns an empty store in which every Update is synced before it returns.
+// New returns an empty store.
 func New() *Mem {
-	return &Mem{records: make(map[string]record)}
+	m := &Mem{records: make(map[string]record)}
+	m.open(0)
+	return m
 }
 
-// ManualSync leaves syncing to [Mem.Sync], for a machine that answers only
-// after its writes are durable.
-func (m *Mem) ManualSync() { m.manual = true }
-
 // Update runs fn in a transaction. An error of fn is returned and leaves
-// nothing behind. Without ManualSync, nil means that the writes are durable.
+// nothing behind. nil means that the writes are durable.
 func (m *Mem) Update(fn func(tx session.Tx) error) error { return m.update(fn, false) }
 
 // Bulk is [Mem.Update] without a limit on the size of the transaction.
@@ -134,25 +126,7 @@ func (m *Mem) update(fn func(tx session.Tx) error, bulk bool) error {
 	if m.full {
 		return ErrFull
 	}
-	m.apply(b)
-	if m.manual {
-		return nil
-	}
-	return m.Sync()
-}
-
-// apply puts the writes into the page cache, so to speak.
-func (m *Mem) apply(b *kv.Batch) {
-	undo := make([]change, 0, b.Size().Entries)
-	for w := range b.All() {
-		rec := record{}
-		if !w.Deleted {
-			rec = recordOf([]byte(w.Key), w.Value)
-		}
-		undo = append(undo, change{key: w.Key, before: m.set(w.Key, rec)})
-	}
-	m.undo = append(m.undo, undo)
-	m.commits++
+	return m.commit(b)
 }
 
 // set stores rec at key and gives what was there; the zero record removes it.
@@ -171,57 +145,8 @@ func (m *Mem) set(key string, rec record) (before record) {
 	return before
 }
 
-// Sync makes all commits durable. An injected error fails the store.
-func (m *Mem) Sync() error {
-	if m.failed {
-		return ErrFailed
-	}
-	if m.sync != nil {
-		m.failed = true
-		m.hide()
-		return fmt.Errorf("%w: %w", ErrFailed, m.sync)
-	}
-	m.synced, m.high = m.commits, m.commits
-	m.undo = nil
-	return nil
-}
-
-// hide takes what is not synced out of sight. A crash decides whether it was
-// durable after all.
-func (m *Mem) hide() {
-	m.doubtful, m.doubts = nil, m.commits-m.synced
-	for _, undo := range m.undo {
-		for _, c := range undo {
-			m.doubtful = append(m.doubtful, change{key: c.key, before: m.records[c.key]})
-		}
-	}
-	m.revert(0)
-	m.undo = nil
-}
-
 // View calls fn with the last commit. fn must not update the store.
 func (m *Mem) View(fn func(r session.Reader) error) error { return fn(reader{m}) }
-
-// Crash stops the machine: of the commits that are not synced a random number
-// of the oldest stays, the next one is torn and therefore dropped whole, the
-// others are gone. What was injected is over. It returns how many were dropped.
-func (m *Mem) Crash(random *rand.Rand) (dropped int) {
-	keep := random.IntN(len(m.undo) + 1)
-	dropped = len(m.undo) - keep
-	m.revert(keep)
-	m.undo = nil
-	if m.doubts > 0 && random.IntN(2) == 0 {
-		for _, c := range m.doubtful {
-			m.set(c.key, c.before)
-		}
-		m.commits += m.doubts
-	}
-	m.doubtful, m.doubts = nil, 0
-	m.synced = m.commits
-	m.full, m.sync, m.failed = false, nil, false
-	m.judge()
-	return dropped
-}
 
 // LoseSynced is a crash with a disk that lied about its fsyncs, or whose log
 // rotted: the store is again what it was when old was cloned from it, but its
@@ -229,8 +154,8 @@ func (m *Mem) Crash(random *rand.Rand) (dropped int) {
 func (m *Mem) LoseSynced(old *Mem) {
 	old = old.Clone()
 	m.records, m.keys, m.bytes = old.records, old.keys, old.bytes
-	m.commits, m.synced, m.undo = old.commits, old.commits, nil
-	m.full, m.sync, m.failed = false, nil, false
+	m.commits = old.commits
+	m.open(m.random.Uint64())
 	m.judge()
 }
 
@@ -248,32 +173,15 @@ func (m *Mem) Lost() *Loss { return m.lost }
 // Forgive ends Lost, as taking a new epoch does.
 func (m *Mem) Forgive() { m.lost, m.high = nil, m.commits }
 
-// revert undoes all but the first keep commits that are not synced.
-func (m *Mem) revert(keep int) {
-	for _, undo := range slices.Backward(m.undo[keep:]) {
-		m.takeBack(undo)
-		m.commits--
-	}
-}
-
-// takeBack undoes the changes of one transaction.
-func (m *Mem) takeBack(undo []change) {
-	for _, c := range slices.Backward(undo) {
-		m.set(c.key, c.before)
-	}
-}
-
 // Clone returns a copy that shares nothing that changes: an old state to come
-// back to, a backup, or a second node with the same past. Injected faults and
-// what is not synced do not go with it.
+// back to, a backup, or a second node with the same past. Injected faults do not
+// go with it, and its journal is empty.
 func (m *Mem) Clone() *Mem {
 	c := &Mem{
-		records: maps.Clone(m.records), sound: maps.Clone(m.sound), keys: m.keys.Clone(), undo: slices.Clone(m.undo),
-		commits: m.commits, synced: m.synced, high: m.high, bytes: m.bytes, manual: m.manual,
+		records: maps.Clone(m.records), sound: maps.Clone(m.sound), keys: m.keys.Clone(),
+		commits: m.commits, high: m.high, bytes: m.bytes,
 	}
-	c.revert(0)
-	c.undo = nil
-	c.synced = c.commits
+	c.open(m.salt)
 	return c
 }
 
@@ -283,6 +191,7 @@ func (m *Mem) Rot(key []byte, random *rand.Rand) bool {
 	if !ok {
 		return false
 	}
+	m.flushAll(m.salt) // or a replay of the journal would undo the damage
 	if m.sound == nil {
 		m.sound = make(map[string]record)
 	}
@@ -334,8 +243,9 @@ func (m *Mem) Pick(prefix []byte, random *rand.Rand) []byte {
 // SetFull says whether the disk is full: writes then give [ErrFull].
 func (m *Mem) SetFull(full bool) { m.full = full }
 
-// FailSync makes the next fsync fail with err, and with it the store.
-func (m *Mem) FailSync(err error) { m.sync = err }
+// FailSync makes an fsync of the next commit fail with err, and with it the store. The next crash decides whether
+// that commit is durable.
+func (m *Mem) FailSync(err error) { m.fault.err = err }
 
 // Commits is the number of the last commit.
 func (m *Mem) Commits() uint64 { return m.commits }

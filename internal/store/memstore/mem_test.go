@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
@@ -16,7 +17,14 @@ type driver struct{ *memstore.Mem }
 
 func (driver) SingleThreaded() bool { return true }
 
-func (d driver) Reopen(testing.TB) { d.Crash(rand.New(rand.NewPCG(1, 1))) }
+func (d driver) Reopen(t testing.TB) { crash(t, d.Mem, rand.New(rand.NewPCG(1, 1))) }
+
+func crash(t testing.TB, m *memstore.Mem, random *rand.Rand) {
+	t.Helper()
+	if err := m.Crash(random); err != nil {
+		t.Fatalf("Crash: %v", err)
+	}
+}
 
 func (d driver) Damage(_ testing.TB, key []byte) bool { return d.Rot(key, rand.New(rand.NewPCG(1, 1))) }
 
@@ -45,42 +53,63 @@ func get(t testing.TB, m *memstore.Mem, key string) string {
 	return string(value)
 }
 
-// A crash keeps everything that was synced and a prefix of the rest.
+// A crash keeps every commit that was answered, small or large, and all or nothing of the one under way.
 func TestCrash(t *testing.T) {
 	t.Parallel()
-	kept := map[int]bool{}
-	for seed := range uint64(200) {
-		m := memstore.New()
-		m.ManualSync()
-		put(t, m, "synced", "yes")
-		put(t, m, "rewritten", "0")
-		if err := m.Sync(); err != nil {
-			t.Fatal(err)
+	type outcome struct {
+		keys int
+		kept bool
+	}
+	seen := map[outcome]bool{}
+	for seed := range uint64(40) {
+		m, random := memstore.New(), rand.New(rand.NewPCG(seed, 0))
+		want := map[string]string{}
+		write := func(keys int) (string, error) {
+			value := strings.Repeat(fmt.Sprint(random.Uint64()), 3)
+			return value, m.Update(func(tx session.Tx) (err error) {
+				for i := 0; i < keys && err == nil; i++ {
+					err = tx.Put(fmt.Append(nil, i), []byte(value))
+				}
+				return err
+			})
 		}
-		for i := 1; i <= 5; i++ {
-			put(t, m, fmt.Sprintf("k%d", i), "v")
-			put(t, m, "rewritten", fmt.Sprint(i))
-		}
-		dropped := m.Crash(rand.New(rand.NewPCG(seed, 0)))
-		if got := get(t, m, "synced"); got != "yes" {
-			t.Fatalf("seed %d: a synced record is %q", seed, got)
-		}
-		survived := 10 - dropped
-		kept[survived] = true
-		for i := 1; i <= 5; i++ {
-			if got, want := get(t, m, fmt.Sprintf("k%d", i)) != "", survived >= 2*i-1; got != want {
-				t.Errorf("seed %d, %d commits kept: k%d there %v, want %v", seed, survived, i, got, want)
+		note := func(keys int, value string) {
+			for i := range keys {
+				want[fmt.Sprint(i)] = value
 			}
 		}
-		if got, want := get(t, m, "rewritten"), fmt.Sprint(survived/2); got != want {
-			t.Errorf("seed %d, %d commits kept: rewritten = %s, want %s", seed, survived, got, want)
-		}
-		if m.Lost() != nil {
-			t.Errorf("seed %d: Lost() = %v although nothing was acknowledged", seed, m.Lost())
+		for range 10 {
+			for range random.IntN(30) {
+				keys := 1 + random.IntN(40)
+				value, err := write(keys)
+				if err != nil {
+					t.Fatal(err)
+				}
+				note(keys, value)
+			}
+			keys := [...]int{2, 60}[random.IntN(2)]
+			m.FailSync(errors.New("the power is cut"))
+			value, err := write(keys)
+			if !errors.Is(err, memstore.ErrFailed) {
+				t.Fatalf("seed %d: the write under way = %v", seed, err)
+			}
+			if random.IntN(4) == 0 {
+				m.Stop()
+			}
+			crash(t, m, random)
+			kept := get(t, m, "0") == value
+			if seen[outcome{keys, kept}] = true; kept {
+				note(keys, value)
+			}
+			for i := range 60 {
+				if key := fmt.Sprint(i); get(t, m, key) != want[key] || m.Lost() != nil {
+					t.Fatalf("seed %d: key %s is %q, want %q; loss %v", seed, key, get(t, m, key), want[key], m.Lost())
+				}
+			}
 		}
 	}
-	if len(kept) != 11 {
-		t.Errorf("200 seeds kept %v, want every number from 0 to 10", kept)
+	if len(seen) != 4 {
+		t.Errorf("the commits under way came to %v, want small and large ones both kept and dropped", seen)
 	}
 }
 
@@ -122,7 +151,7 @@ func TestFaults(t *testing.T) {
 	if err := write(); !errors.Is(err, memstore.ErrFailed) {
 		t.Errorf("Update after a failed fsync = %v, want ErrFailed", err)
 	}
-	m.Crash(rand.New(rand.NewPCG(1, 0)))
+	crash(t, m, rand.New(rand.NewPCG(1, 0)))
 	if err := write(); err != nil {
 		t.Errorf("Update after a restart = %v", err)
 	}
