@@ -31,6 +31,7 @@ type durable struct {
 	flushing table     // is on its way to the database
 	active   table     // takes the next commit
 	doubtful *kv.Batch // the commit whose sync failed
+	stopping bool      // see [Mem.Stop]
 }
 
 // table is the commits in one file of the journal.
@@ -48,7 +49,7 @@ func (m *Mem) open(seed uint64) {
 	m.salt = journal.NewSalt(m.random.Uint64())
 	m.journal = journal.New([2]journal.File{&m.files[0], &m.files[1]}, m.salt)
 	m.journal.Piece = pieceBytes
-	m.doubtful, m.full, m.failed = nil, false, false
+	m.doubtful, m.stopping, m.full, m.failed = nil, false, false, false
 	m.flushAll(m.salt)
 }
 
@@ -110,12 +111,8 @@ func (m *Mem) apply(writes iter.Seq[kv.Write]) {
 	m.commits++
 }
 
-// Stop is an orderly stop: the database takes all commits, unless the store has failed. [Mem.Crash] must follow.
-func (m *Mem) Stop() {
-	if !m.failed {
-		m.flushAll(journal.ClosedSalt)
-	}
-}
+// Stop makes the next [Mem.Crash] an orderly stop: the database takes all commits first, unless the store has failed.
+func (m *Mem) Stop() { m.stopping = true }
 
 // Crash cuts the power and opens the store again. Of a write whose sync failed, the disk keeps any sectors. The
 // database loses what it had not taken, and the journal's recovery has to bring that back. What was injected is over.
@@ -124,6 +121,9 @@ func (m *Mem) Stop() {
 // the whole of the one that failed.
 func (m *Mem) Crash(random *rand.Rand) error {
 	random = rand.New(rand.NewPCG(random.Uint64(), 0)) // the caller's later draws do not depend on the journal's content
+	if m.stopping && !m.failed {
+		m.flushAll(journal.ClosedSalt)
+	}
 	answered, want := m.commits, m.latest()
 	m.files[0].crash(random)
 	m.files[1].crash(random)

@@ -113,6 +113,19 @@ func TestCrash(t *testing.T) {
 	}
 }
 
+// What is committed while a node stops is there after the stop.
+func TestStop(t *testing.T) {
+	t.Parallel()
+	m := memstore.New()
+	put(t, m, "a", "1")
+	m.Stop()
+	put(t, m, "b", "2")
+	crash(t, m, rand.New(rand.NewPCG(1, 1)))
+	if got := get(t, m, "a") + get(t, m, "b"); got != "12" {
+		t.Errorf("a and b are %q, want 12", got)
+	}
+}
+
 func TestLosingSyncedCommitsIsReported(t *testing.T) {
 	t.Parallel()
 	m := memstore.New()
