@@ -26,6 +26,9 @@ func (n *Node) sweep(ctx context.Context) error {
 	if s.Wide, err = n.wide(); err != nil {
 		return err
 	}
+	if s.Wide > 0 {
+		n.lookAtAllSpaces(ctx)
+	}
 	n.lookForLate()
 	if err := s.Start(); err != nil {
 		return err

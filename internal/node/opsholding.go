@@ -25,16 +25,18 @@ func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock servi
 		return stock, err
 	}
 	st.Spaces = []service.SpaceStatus{}
-	for _, space := range spaces {
-		s, err := n.spaceStatus(space)
+	due := make([]int, len(spaces))
+	for i, space := range spaces {
+		s, held, err := n.spaceStatus(space)
 		if err != nil {
 			return stock, err
 		}
+		s.Version, due[i] = n.spaceVersion(space, held)
 		st.Spaces = append(st.Spaces, s)
 		stock.Items += s.Ops
 		stock.Unsent += uint64(s.Backlog)
 	}
-	return stock, nil
+	return stock, n.noteOrigins(st.Spaces, due)
 }
 
 // Lacks implements [inventory.Holding].

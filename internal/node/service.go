@@ -409,9 +409,10 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	return st, nil
 }
 
-func (n *Node) spaceStatus(space string) (service.SpaceStatus, error) {
-	s := service.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
-	err := n.View(func(r session.Reader) error {
+// spaceStatus gives the status of a space but for its version, and the vector of that.
+func (n *Node) spaceStatus(space string) (s service.SpaceStatus, held vclock.Vector, err error) {
+	s = service.SpaceStatus{Space: space, Guest: n.guests.carries(space)}
+	err = n.View(func(r session.Reader) error {
 		totals, err := replica.Count(r, space)
 		if err != nil {
 			return err
@@ -425,11 +426,11 @@ func (n *Node) spaceStatus(space string) (service.SpaceStatus, error) {
 		for i := range heads {
 			dots[i] = vclock.Dot{Origin: heads[i].Origin, Seq: heads[i].Seq}
 		}
-		s.Version = vclock.Of(dots...).String()
+		held = vclock.Of(dots...)
 		s.Backlog, s.BacklogSince, err = n.backlog(r, heads)
 		return err
 	})
-	return s, err
+	return s, held, err
 }
 
 // Ready implements [service.Service].

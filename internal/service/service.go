@@ -109,6 +109,7 @@ const (
 type Answer struct {
 	Version    vclock.Vector
 	Seal       session.Seal // for EditText: of Version
+	Last       vclock.Dot   // the last op of the write; zero if it changed nothing
 	Durability Durability
 	Degraded   bool // Core was asked for and could not be had in time
 	Replayed   bool // the idempotency key was known: this is the first answer again
@@ -130,6 +131,9 @@ func AnswerOf(w *drive.Answer, core bool, fallback string) Answer {
 		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if core {
 		a.Durability = Core
+	}
+	if len(w.Ops) > 0 {
+		a.Last = w.Ops[len(w.Ops)-1].Dot
 	}
 	if a.Document != nil {
 		a.Document.ID, _ = session.NameOf(a.Document.ID) // it was written to under that

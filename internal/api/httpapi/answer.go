@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // The bodies of answers, as the OpenAPI document shows them.
@@ -219,6 +220,9 @@ func send(w http.ResponseWriter, status int, media string, body []byte) {
 func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (version string, code int) {
 	version = ans.Token
 	w.Header()[headerVersion] = []string{version}
+	if len(version) > maxHeaderVersion { // another node that has the write has all that it followed
+		w.Header()[headerVersion] = []string{vclock.Of(ans.Last).String()}
+	}
 	if ans.Replayed {
 		w.Header()[headerReplayed] = []string{"true"}
 	}
@@ -228,14 +232,22 @@ func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (versio
 	return version, status
 }
 
-func etag(version string) string { return `"` + version + `"` }
+// maxHeaderVersion bounds a version in a header of an answer, so that the client can send it back among its own headers.
+// Only a cluster without checkpoints has longer ones.
+const maxHeaderVersion = 24 << 10
+
+func setETag(w http.ResponseWriter, version string) {
+	if len(version) <= maxHeaderVersion {
+		w.Header()["Etag"] = []string{`"` + version + `"`}
+	}
+}
 
 func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error {
 	if ans.Document == nil {
 		return fmt.Errorf("want a document in the answer to a write of the session, have none")
 	}
 	version, status := writeStatus(w, ans, status)
-	w.Header()["Etag"] = []string{etag(version)}
+	setETag(w, version)
 	return reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
 }
 

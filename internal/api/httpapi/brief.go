@@ -32,7 +32,7 @@ func withBrief(r *http.Request) *http.Request {
 // replyBrief answers a write of a session with the headers alone.
 func replyBrief(w http.ResponseWriter, ans *service.Answer) {
 	version, status := writeStatus(w, ans, http.StatusOK)
-	w.Header()["Etag"] = []string{etag(version)}
+	setETag(w, version)
 	w.WriteHeader(status)
 }
 

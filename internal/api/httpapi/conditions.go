@@ -104,7 +104,7 @@ func (a *api) has(r *http.Request, long string) bool {
 func (a *api) unchanged(w http.ResponseWriter, r *http.Request, version *string) bool {
 	has := a.has(r, *version)
 	a.shorten(r.PathValue("space"), r.PathValue("session"), version)
-	w.Header()["Etag"] = []string{etag(*version)}
+	setETag(w, *version)
 	if has {
 		w.WriteHeader(http.StatusNotModified)
 	}

@@ -1,6 +1,7 @@
 package limits_test
 
 import (
+	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/api/luascript"
@@ -31,7 +32,7 @@ func requestLimits() []limit {
 		{"members of one object", count(httpapi.MaxMembers), tooLarge},
 		{"writes in one batch", count(httpapi.MaxTogether), tooLarge},
 		{"an idempotency key; an actor", size(session.MaxKeyBytes) + "; " + size(session.MaxActorBytes), "`bad_header`"},
-		{"nodes in a version", count(vclock.MaxWidth), "`bad_version`"},
+		{"origins that a version lists beyond its checkpoint", count(vclock.MaxWidth), "`bad_version`"},
 		{"words of a search", count(httpapi.MaxSearchWords), "`bad_query`"},
 		{"writes at a time; writes that wait (`limits.writes`, `limits.waiting`)",
 			count(defaults.Writes) + "; " + count(defaults.Waiting), "`overloaded`"},
@@ -65,6 +66,7 @@ func sessionLimits() []limit {
 			size(session.ContextValueBytes) + " more, and one in a file with a sixteenth of its size", tooLarge + " for writes that add to it"},
 		{"elements of a set; additions to a counter", count(session.MaxSetElements) + "; " + count(session.MaxAdditions), tooLarge},
 		{"shared texts", count(session.MaxTexts), tooLarge},
+		{"origins that ever edited a text", count(text.MaxAgents), "`text_full`"},
 		{"characters ever inserted and deleted in a text", count(session.MaxTextEvents), "`text_full`"},
 		{"a page of messages or sessions", count(service.MaxPage) + " items, about " + size(httpapi.MaxPageBytes),
 			"[ends early](#pages), with `next`"},

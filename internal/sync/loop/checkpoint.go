@@ -11,6 +11,9 @@ import (
 // checkpointEvery is the least time between two looks for checkpoints that are due.
 const checkpointEvery = 2 * time.Second
 
+// largeCheckpoint is less than the origins of any checkpoint that had to leave some to the next one.
+const largeCheckpoint = 512
+
 // checkpointPause differs from node to node, so that mostly one core node writes a checkpoint and the others find it.
 func checkpointPause(node string) time.Duration {
 	h := fnv.New32a()
@@ -28,7 +31,7 @@ func (s *Sweep) checkpoint(then func()) {
 }
 
 // Checkpoint writes the checkpoints that are due in what has changed since it looked last. After one that could
-// not be written, it looks at the same changes again.
+// not be written, or that may have had no room for all origins, it looks at the same changes again.
 func (s *Sweep) Checkpoint(then func()) {
 	if s.Wide == 0 {
 		then()
@@ -56,6 +59,8 @@ func (s *Sweep) Checkpoint(then func()) {
 		s.Host.Write(cmd, func(err error) {
 			if err != nil {
 				s.putOff(err)
+			}
+			if x, _ := cmd.Do.(session.Checkpoint); err != nil || x.Held.Len() >= largeCheckpoint {
 				covered = s.covered
 			}
 			next()

@@ -1,76 +1,252 @@
 package e2e
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// wantOrigins checks how many origins have written in the default space of a node.
-func wantOrigins(t *testing.T, node string, want int) {
+func originOf(t *testing.T, node string) string {
 	t.Helper()
-	v, err := vclock.Parse(e2etest.VersionOf(t, node))
-	if err != nil || v.Len() != want {
-		t.Fatalf("the space has %d origins, %v; want %d", v.Len(), err, want)
-	}
+	var st struct{ Origin string }
+	e2etest.Call(t, "GET", node+"/v1/status", nil, http.StatusOK, &st)
+	return st.Origin
 }
 
-// TestOnlyStartsThatWriteAddAnOrigin restarts an edge with and without a write in between.
-func TestOnlyStartsThatWriteAddAnOrigin(t *testing.T) {
-	t.Parallel()
-	c := e2etest.NewFounded(t, 1)
-	till, b := c.Sites[0], e2etest.NewBook(t)
-	for origins := 1; origins <= 3; origins++ {
-		b.Write(till.URL, "s", 2)
-		for range 2 {
-			till.Run.End(t)
-			c.StartSite(till)
+// filesWith lists the files below dir that contain a text. A small store has all its commits in its journal, uncompressed.
+func filesWith(t *testing.T, dir, text string) (names []string) {
+	t.Helper()
+	err := filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || !e.Type().IsRegular() {
+			return err
 		}
-		c.Converge("default", c.URLs()...)
-		wantOrigins(t, c.CoreURL, origins)
+		b, err := os.ReadFile(name)
+		if bytes.Contains(b, []byte(text)) {
+			names = append(names, name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if st := e2etest.StatusOf(t, till.URL); st.InMode("origin_renewed") {
-		t.Errorf("degraded %v; want no origin_renewed", st.Degraded)
-	}
-	b.Check(c.URLs()...)
+	return names
 }
 
-// TestDiskSnapshotCannotFork puts a copy of a stopped edge back so that the store cannot tell. The original has written
-// since, and only a neighbour has those writes. The copy must not use their numbers again.
-func TestDiskSnapshotCannotFork(t *testing.T) {
+// A start that writes nothing costs nothing: no other node stores its origin, and no feed or stream grows.
+func TestStartWithoutWrites(t *testing.T) {
 	t.Parallel()
-	c := newShop(t, 2)
+	c := e2etest.NewCluster(t, 2)
 	till, other := c.Sites[0], c.Sites[1]
-	b := e2etest.NewBook(t)
-	b.Write(till.URL, "s", 1)
+	e2etest.Call(t, "POST", till.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	e2etest.Say(t, till.URL, "s", "user", "hello", "Causeway-Durability", "core")
 	c.Converge("default", c.URLs()...)
-	till.Run.End(t)
-	snapshot := filepath.Join(c.Dir, "snapshot")
-	e2etest.CopyTo(t, snapshot, till.Dir)
-
-	till.Config.Join = []string{other.Config.Gossip}
-	c.StartSite(till)
-	c.Converge("default", c.URLs()...)
-	cutAll(t, c)
-	b.Write(till.URL, "s", 3)
-	c.Converge("default", till.URL, other.URL)
+	settled := func() string {
+		var st e2etest.Status
+		e2etest.Await(t, "both edges attach, and the outbox is empty", func() bool {
+			st = e2etest.StatusOf(t, c.CoreURL)
+			return len(st.Core.Attached) == 2 && e2etest.StatusOf(t, till.URL).Spaces[0].Backlog == 0
+		})
+		c.Converge("default", c.URLs()...)
+		var messages uint64
+		for _, s := range st.Core.Streams {
+			messages += s.Last
+		}
+		return fmt.Sprint(messages, " messages in the streams, and the spaces ", st.Spaces)
+	}
+	before, wrote := settled(), originOf(t, till.URL)
+	var ofEdge, ofCore []string
+	for range 2 {
+		till.Run.End(t)
+		c.Core.End(t)
+		c.StartCore()
+		c.StartSite(till)
+		if after := settled(); after != before {
+			t.Errorf("after a start the core has %s, before it had %s", after, before)
+		}
+		ofEdge, ofCore = append(ofEdge, originOf(t, till.URL)), append(ofCore, originOf(t, c.CoreURL))
+	}
 	till.Run.End(t)
 	other.Run.End(t)
+	c.Core.End(t)
+	for dir, idle := range map[string][]string{c.CoreConfig.Data: ofEdge, till.Dir: ofCore, other.Dir: append(ofEdge, ofCore...)} {
+		if len(filesWith(t, dir, wrote)) == 0 {
+			t.Fatalf("the search does not find the origin that wrote in %s", dir)
+		}
+		for _, origin := range idle {
+			if found := filesWith(t, dir, origin); len(found) > 0 {
+				t.Errorf("%s has written nothing, and is in %v", origin, found)
+			}
+		}
+	}
+}
 
-	e2etest.Remove(t, till.Dir)
-	e2etest.CopyTo(t, till.Dir, snapshot)
-	e2etest.LooksTheSame(t, till.Dir)
-	c.StartSite(till)
-	b.Write(till.URL, "s", 3)
-	till.Cut(true)
-	other.Cut(true)
-	c.StartSite(other)
+// mornings sends the core what tills wrote after their starts number from to to: one message each, in the session s.
+func mornings(t *testing.T, c *e2etest.Cluster, from, to int) {
+	t.Helper()
+	nc, err := nats.Connect("nats://" + c.NATS)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(to))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dot := func(i int) vclock.Dot {
+		return vclock.Dot{Origin: vclock.Origin(fmt.Sprintf("till-%d~%08x", i%10, uint32(i)*2654435761)), Seq: 1}
+	}
+	partitions, began := c.CoreConfig.Partitions, time.Now().Add(-time.Hour).UnixMilli()
+	for i := from; i < to; i++ {
+		op := session.Op{Dot: dot(i), Space: "default", Session: "s", Stamp: clocksync.Stamp{Wall: uint64(began + int64(i))}, Body: session.Open{}}
+		if i > 0 {
+			put := session.Put{ID: fmt.Sprint("m", i), Role: "user", Content: []byte(`"good morning"`)}
+			if i > 1 {
+				put.Parent = fmt.Sprint("m", i-1)
+			}
+			op.Deps, op.Body = vclock.Of(dot(i-1)), put
+		}
+		feed := protocol.Feed{Space: op.Space, Origin: op.Dot.Origin}
+		data, err := op.Append(nil)
+		if err == nil {
+			data, err = protocol.AppendMessage(nil, protocol.Upload{Frame: protocol.NewFrame(feed, protocol.Head{}, [][]byte{data})})
+		}
+		if err == nil {
+			_, err = js.PublishAsync(protocol.OpSubject(feed, partitions), data)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	<-js.PublishAsyncComplete()
+	awaitMessage(t, c.CoreURL, fmt.Sprint("m", to-1))
+}
+
+// awaitMessage waits until a node has a message of the session s. That costs the node less than a status with all origins.
+func awaitMessage(t *testing.T, node, id string) {
+	t.Helper()
+	e2etest.Await(t, node+" has the message "+id, func() bool {
+		status, _ := e2etest.Do(t, "GET", node+e2etest.Sessions+"/s/messages/"+id, nil, nil)
+		return status == http.StatusOK
+	})
+}
+
+// A cluster without checkpoints, as one is after an upgrade from the first release, asks for them in good time. If nobody
+// listens, it goes on when the origins no longer fit into an attach, its answer, an op or a header.
+func TestOriginsWithoutCheckpoints(t *testing.T) {
+	t.Parallel()
+	const mode, many = "checkpoints_needed", 2*protocol.MaxFeedsPerAttach + 100
+	c := e2etest.NewCluster(t, 0)
+	restartCore := func(versions string) {
+		c.Core.End(t)
+		c.CoreConfig.Versions = versions
+		c.StartCore()
+		e2etest.AwaitReady(t, c.CoreURL)
+	}
+	restartCore("long")
+	mornings(t, c, 0, 255)
+	if st := e2etest.StatusOf(t, c.CoreURL); st.InMode(mode) {
+		t.Errorf("with 255 origins the core is degraded: %v", st.Degraded)
+	}
+	mornings(t, c, 255, 256)
+	if st := e2etest.StatusOf(t, c.CoreURL); !st.InMode(mode) || !strings.Contains(fmt.Sprint(st.Degraded), "versions: short") {
+		t.Errorf("with 256 origins the core says %v", st.Degraded)
+	}
+
+	mornings(t, c, 256, many)
+	site := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Spaces = []string{"default"} })
+	holds := func(node string, ops uint64) {
+		t.Helper()
+		e2etest.Await(t, "all ops arrive", func() bool {
+			spaces := e2etest.StatusOf(t, node).Spaces
+			return len(spaces) > 0 && spaces[0].Ops >= ops && spaces[0].Backlog == 0 && spaces[0].Waiting == 0
+		})
+	}
+	awaitMessage(t, site.URL, fmt.Sprint("m", many-1))
+	site.Run.End(t)
+	e2etest.Say(t, c.CoreURL, "s", "user", "while the edge is off")
+	c.StartSite(site)
+	holds(site.URL, many+1)
+	hello, messages := map[string]any{"role": "user", "content": "hello"}, e2etest.Sessions+"/s/messages"
+	h := e2etest.Call(t, "POST", site.URL+messages, hello, http.StatusCreated, nil, "Causeway-Durability", "core")
+	holds(site.URL, many+2)
+	var page struct{ Messages []session.Message }
+	e2etest.Call(t, "GET", c.CoreURL+messages+"?tail=true&limit=1", nil, http.StatusOK, &page, "Causeway-Version", h.Get("Causeway-Version"))
+	if len(page.Messages) != 1 || string(page.Messages[0].Content) != `"hello"` {
+		t.Errorf("a client that goes on at the core sees %+v", page.Messages)
+	}
+	if !e2etest.StatusOf(t, site.URL).InMode(mode) {
+		t.Errorf("the edge does not ask for checkpoints")
+	}
+
+	restartCore("short")
+	e2etest.Await(t, "checkpoints end the mode, though nobody writes", func() bool {
+		st := e2etest.StatusOf(t, site.URL)
+		return !st.InMode(mode) && len(st.Spaces[0].Version) < 1024
+	})
+	e2etest.Say(t, site.URL, "s", "user", "and on")
+	e2etest.Await(t, "the version of the session is short", func() bool { return len(sessionVersion(t, site.URL)) < 1024 })
 	c.Converge("default", c.URLs()...)
-	b.Check(c.URLs()...)
-	wantOrigins(t, c.CoreURL, 3)
-	if st := e2etest.StatusOf(t, till.URL); st.InMode("store_moved") || st.InMode("origin_renewed") {
-		t.Errorf("degraded %v; want an edge that noticed nothing and had nothing to heal", st.Degraded)
+}
+
+// In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
+func TestManyOriginsBesideReleasedEdge(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewCluster(t, 1)
+	till := c.Sites[0]
+	old, _ := startReleased(t, porttest.Address(t), "edge", "--node", "edge-old", "--core", "nats://"+c.NATS, "--spaces", "*")
+	s := e2etest.Sessions + "/s"
+	shown := func(node string) string {
+		var doc struct{ Context, Conflicts json.RawMessage }
+		var page struct {
+			Messages []struct{ ID, Parent, Content string }
+		}
+		var notes struct{ Text string }
+		e2etest.Do(t, "GET", node+s, nil, &doc)
+		e2etest.Do(t, "GET", node+s+"/messages?tail=true&limit=200", nil, &page)
+		e2etest.Do(t, "GET", node+s+"/texts/notes", nil, &notes)
+		return fmt.Sprintf("%s %s %s %v", doc.Context, doc.Conflicts, notes.Text, page.Messages)
+	}
+	write := func(node, word string) {
+		e2etest.Call(t, "PATCH", node+s+"/context", map[string]any{"word": word}, http.StatusOK, nil)
+		e2etest.Call(t, "POST", node+s+"/texts/notes/edits", map[string]any{"edits": []map[string]any{{"pos": 0, "ins": word}}}, http.StatusOK, nil)
+		e2etest.Say(t, node, "s", "user", word)
+	}
+	agree := func(begins string) {
+		t.Helper()
+		e2etest.Await(t, "both edges show "+begins, func() bool {
+			is := shown(till.URL)
+			return strings.HasPrefix(is, begins) && strings.Contains(is, "good morning") && is == shown(old)
+		})
+	}
+	mornings(t, c, 0, 2)
+	agree("")
+	write(old, "old")
+	agree(`{"word":"old"}`)
+	mornings(t, c, 2, 100)
+	e2etest.Await(t, "the edge has the mornings, and a checkpoint of them", func() bool {
+		return strings.Contains(shown(till.URL), "m99") && strings.HasPrefix(sessionVersion(t, till.URL), "~")
+	})
+	write(till.URL, "new")
+	agree(`{"word":"new"}`)
+	if is := shown(old); !strings.Contains(is, " newold ") || strings.Contains(is, `"old"`) {
+		t.Errorf("the released edge has a conflict, or another text: %s", is)
 	}
 }

@@ -8,13 +8,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"time"
 
-	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
-	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -25,13 +22,15 @@ const (
 )
 
 // decadeLine measures a site whose ten edges lose power each night, and so write under a new origin each morning: after
-// one year and after ten. Two of the edges run. They get the past from the core, which is sent it at once.
+// one year and after ten. Each morning has a session of its own, and a message in one that never ends.
+// Two of the edges run. They get the past from the core, which is sent it at once.
 func decadeLine(ctx context.Context, b *bench) error {
 	dir := filepath.Join(b.dir, "decade")
 	return b.withCores(ctx, dir, 1, func(cores []*process) error {
 		s := site{bench: b, dir: dir, core: cores[0]}
+		past := mornings{memstore.New()}
 		return b.tenfold("mornings of ten edges", tills*yearMornings, func(from, to int) ([]sample, error) {
-			if err := writeAs(ctx, s.core, from, to, morningOrigin, morning); err != nil {
+			if err := writeAs(ctx, s.core, from, to, morningOrigin, past.write); err != nil {
 				return nil, err
 			}
 			if err := awaitCheckpoints(ctx, s.core); err != nil {
@@ -44,23 +43,6 @@ func decadeLine(ctx context.Context, b *bench) error {
 
 func morningOrigin(i int) vclock.Origin {
 	return vclock.Origin(fmt.Sprintf("till-%d~%08x", i%tills, rand.New(rand.NewPCG(uint64(i), 0)).Uint32()))
-}
-
-// morning opens a session and says something in it.
-func morning(f protocol.Feed) (ops [][]byte, err error) {
-	op := session.Op{Dot: vclock.Dot{Origin: f.Origin}, Space: f.Space, Session: string(f.Origin),
-		Stamp: clocksync.Stamp{Wall: uint64(time.Now().Add(-time.Hour).UnixMilli())}}
-	for _, op.Body = range []session.Body{session.Open{}, session.Put{Role: "user", Content: []byte(strconv.Quote(words(50)))}} {
-		op.Deps = vclock.Of(op.Dot)
-		op.Dot.Seq++
-		op.Stamp.Logical++
-		data, err := op.Append(nil)
-		if err != nil {
-			return nil, err
-		}
-		ops = append(ops, data)
-	}
-	return ops, nil
 }
 
 // awaitCheckpoints waits until a core node has stopped writing checkpoints.
@@ -100,6 +82,10 @@ func (s site) measure(ctx context.Context, id string) (figures []sample, err err
 	}
 	var edges []*process
 	defer func() { stopAll(edges) }()
+	busy, err := s.core.processor()
+	if err != nil {
+		return nil, err
+	}
 	began := time.Now()
 	for i, flags := range [][]string{{"--gossip", first}, {"--gossip", "127.0.0.1:0", "--join", first}} {
 		edge, err := s.till(ctx, i, link.url(), flags...)
@@ -111,6 +97,13 @@ func (s site) measure(ctx context.Context, id string) (figures []sample, err err
 		return nil, err
 	}
 	figures = append(figures, duration("two edges fetch what they lack", time.Since(began)))
+	ofEdge, unread := edges[0].processor()
+	ofCore, unknown := s.core.processor()
+	journal, err := journalFigures(edges[0])
+	if err = errors.Join(err, unread, unknown); err != nil {
+		return nil, err
+	}
+	figures = append(append(figures, duration("processor time of one for that", ofEdge), duration("and of the core", ofCore-busy)), journal...)
 	talk, err := newPath(ctx, edges[0], edges[1], id)
 	if err != nil {
 		return nil, err

@@ -116,12 +116,18 @@ func writeAs(ctx context.Context, core *process, from, to int, writer func(int) 
 	if err != nil {
 		return err
 	}
+	before, err := core.status()
+	if err != nil {
+		return err
+	}
+	want := before.ops()
 	for i := from; i < to; i++ {
 		feed := protocol.Feed{Space: "default", Origin: writer(i)}
 		ops, err := opsOf(feed)
 		if err != nil {
 			return err
 		}
+		want += uint64(len(ops))
 		data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: protocol.NewFrame(feed, protocol.Head{}, ops)})
 		if err != nil {
 			return err
@@ -131,11 +137,7 @@ func writeAs(ctx context.Context, core *process, from, to int, writer func(int) 
 		}
 	}
 	return until(ctx, catchUpLimit, func() (bool, error) {
-		version, err := core.version()
-		if err != nil {
-			return false, err
-		}
-		held, err := vclock.ParseRecord(version)
-		return held.At(writer(to-1)) > 0, err // a stream keeps its order
+		st, err := core.status()
+		return st.ops() >= want, err // the core's checkpoints count too, but they are few
 	})
 }
