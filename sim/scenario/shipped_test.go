@@ -160,23 +160,27 @@ func (f foundPlan) mustHold(t *testing.T) {
 	}
 }
 
-// TestOpenFaultIsSeen runs a plan that shows a known gap of the product. The judge must not excuse it.
-func TestOpenFaultIsSeen(t *testing.T) {
+// TestOpenFaultsAreSeen runs the plans that show known gaps of the product. The judge must not excuse them.
+func TestOpenFaultsAreSeen(t *testing.T) {
 	t.Parallel()
-	name := filepath.Join("..", "testdata", "open", "damaged-on-its-way.yaml")
-	data, err := os.ReadFile(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	p, err := scenario.Load(name, data, 1, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := sim.Run(p, 1, sim.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !slices.ContainsFunc(r.Problems, func(v check.Violation) bool { return strings.HasSuffix(v.Text, "acknowledged at level core") }) {
-		t.Errorf("the problems are %v, want the lost write; if the gap is closed, move the plan to testdata/found", r.Problems)
+	for file, want := range map[string]string{
+		"damaged-on-its-way.yaml":            "acknowledged at level core",
+		"twice-after-a-memory-snapshot.yaml": "want at most 1",
+	} {
+		data, err := os.ReadFile(filepath.Join("..", "testdata", "open", file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := scenario.Load(file, data, 1, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := sim.Run(p, 1, sim.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !slices.ContainsFunc(r.Problems, func(v check.Violation) bool { return strings.HasSuffix(v.Text, want) }) {
+			t.Errorf("%s: the problems are %v, want %q; if the gap is closed, move the plan to testdata/found", file, r.Problems, want)
+		}
 	}
 }
