@@ -66,7 +66,7 @@ func samples() []Message {
 		DigestAsk{Node: "edge-1", Space: "s1", Session: "s-0", After: "s-1", Through: "s-9", Limit: 100, Each: true},
 		Digest{Node: "core-1", Space: "s1", Vector: v, Sum: Sum{4}, Sessions: 2, Next: "s-3",
 			Each: []SessionSum{{"s-2", v, Sum{5}}, {"s-3", vclock.Vector{}, Sum{}}}},
-		OpAsk{feedA, 12, 15},
+		OpAsk{Feed: feedA, Seq: 12, Through: 15},
 		ClockAsk{Node: "edge-1", State: clocksync.StateHoldover, Alarm: clocksync.AlarmOffset, Known: true,
 			Off: -time.Hour, Bound: time.Millisecond, Drift: -20_000},
 		ClockTold{Core: "core-1", Received: 1_767_366_245_678_000_000, Sent: 1_767_366_245_678_100_000,

@@ -185,6 +185,7 @@ func (m *OpAsk) fields(c *wire.Codec) {
 	wire.Message(c, 1, &m.Feed, (*Feed).fields)
 	seqField(c, 2, &m.Seq)
 	seqField(c, 3, &m.Through)
+	c.Bool(4, &m.Original)
 }
 
 func (m *HeadsAsk) fields(c *wire.Codec) {

@@ -153,6 +153,8 @@ type OpAsk struct {
 	Feed
 	Seq     vclock.Seq // at least 1
 	Through vclock.Seq // the last one that is wanted, at most MaxOpsPerAsk in all; 0: Seq
+	// Original says that the asker has a stand-in for the op. A node that has only a stand-in or a fold does not answer.
+	Original bool
 }
 
 // ChainsAsk asks for the chain of a feed at numbers, to find where two

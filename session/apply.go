@@ -247,9 +247,10 @@ func (x Unknown) apply(a *applier) error  { return a.unknown(x.Kind) }
 func (Expire) apply(*applier) error { return nil } // see age
 
 func (Erased) apply(a *applier) error {
-	if a.op.Actor == "" { // with an actor it replaces an op that was lost
-		a.m.emptied = true
+	if a.op.StandsIn() {
+		return a.tx.Put(standInKey(a.op.Space, a.op.Dot), nil)
 	}
+	a.m.emptied = true
 	return nil
 }
 

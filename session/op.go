@@ -189,6 +189,6 @@ type Unknown struct {
 }
 
 // Erased replaces the body of an op whose session was erased; the op's original hash is
-// kept beside it. With an actor the op replaces one that was lost, and applying it only
-// advances the vector. Without one it hides the session until the erasure comes.
+// kept beside it. With an actor the op stands in for one that was lost, and changes nothing
+// of the session but its vector. Without an actor it hides the session until the erasure comes.
 type Erased struct{}

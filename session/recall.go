@@ -17,9 +17,16 @@ type Recalled struct {
 // Recall looks for an applied op in the records of the sessions of a space, and
 // at last in their logs. It reads much: for repair, not for views.
 func Recall(r Reader, space string, dot vclock.Dot) (Recalled, error) {
-	names, err := SessionNames(r, space, "", 0)
-	if err != nil && !errors.Is(err, ErrCorrupt) {
-		return Recalled{}, fmt.Errorf("recall op %v: %w", dot, err)
+	var names []string
+	for from := []byte(nil); ; from = behind(space, names[len(names)-1]) {
+		name, err := sessionFrom(r, space, from) // a damaged record has a name too
+		if err != nil && !errors.Is(err, ErrCorrupt) {
+			return Recalled{}, fmt.Errorf("recall op %v: %w", dot, err)
+		}
+		if name == "" {
+			break
+		}
+		names = append(names, name)
 	}
 	for _, look := range []func(Reader, string, string, vclock.Dot) (Recalled, error){recallFromMeta, recallFromLog} {
 		for _, name := range names {
@@ -48,7 +55,10 @@ func recallFromMeta(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 		if o.rank.Dot == dot {
 			op.Stamp, op.Actor = o.rank.Stamp, o.actor
 			op.Body = Open{Order: o.order, TTL: o.ttl, Labels: o.labels}
-			return Recalled{session, op}, recallKey(r, op)
+			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // else it goes without its key
+				return Recalled{}, err
+			}
+			return Recalled{session, op}, nil
 		}
 	}
 	switch {

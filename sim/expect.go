@@ -53,7 +53,7 @@ func Facts() []string {
 		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away", "history_fetched",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",
-		"op_in_between", "op_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",
+		"op_in_between", "op_lost", "op_recovered", "hash_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",
 		"origin_not_renewed", "origin_not_resumed", "origin_not_suspended", "origin_renewed", "origin_resumed",
 		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired",
 		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",

@@ -340,7 +340,7 @@ func (w *world) flipBit(f *fault, n *node) {
 	case key == nil:
 		w.idle(f, n, "it has no such record")
 		return
-	case !w.mendable(n, key):
+	case f.Class != "unsent" && !w.mendable(n, key):
 		w.idle(f, n, fmt.Sprintf("the record that was drawn, %q, could not be mended", key))
 		return
 	}
@@ -353,8 +353,7 @@ func (w *world) flipBit(f *fault, n *node) {
 
 // mendable reports whether a record that is damaged can be made good again. Two
 // kinds cannot: the evidence of a fork, and an op that nobody else holds. A node
-// gives such an op of its own up, which has tests of its own: the checkers would
-// take the replacement for other content.
+// gives such an op of its own up: a plan asks for that by the class "unsent".
 func (w *world) mendable(n *node, key []byte) bool {
 	what, err := drive.RepairOf(key)
 	if err != nil {

@@ -1,28 +1,121 @@
 package sim
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
+	"slices"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Lost implements [loop.Rewriter]: it excuses what is lost.
-func (h *uplink) Lost(g drive.GivingUp) {
+// keepsChains is the promise that giving up an op forks no feed.
+const keepsChains = "a give-up keeps the chain"
+
+// Lost implements [loop.Rewriter]: it excuses what is lost. If another node still has a lost op, the nodes agree in the
+// end only when all of them have it again.
+func (h *uplink) Lost(l loop.Loss) {
 	n := h.n
-	n.w.facts["op_lost"]++
-	n.w.say(Event{Kind: EvFact, Node: n.lane, What: "op_lost", Detail: g.Problem().Detail})
-	key := session.OpKey(g.Space, g.Feed.Origin, g.Seq)
-	n.repairs.Again(key) // it is sound
-	n.w.excuseLost(n, string(key))
-	n.committed("stand-in", []protocol.FeedHead{{Feed: g.Feed, Head: g.Head}})
+	n.w.say(Event{Kind: EvFact, Node: n.lane, What: "op_lost", Detail: l.Problem().Detail})
+	for _, op := range l.Ops {
+		n.w.facts["op_lost"]++
+		n.w.history.GivenUp = append(n.w.history.GivenUp, check.GivenUp{Space: op.Space, Origin: string(op.Origin), Seq: uint64(op.Seq)})
+		n.w.excuseLost(n, string(session.OpKey(op.Space, op.Origin, op.Seq)))
+	}
+	n.checkChainsKept(l)
+	l.Mended(&n.repairs)
+	n.committed("stand-in", l.Heads)
+	for _, head := range l.Heads {
+		n.touchHead(head)
+	}
+}
+
+// gaveUp reports whether the author of an op has given it up.
+func (w *world) gaveUp(space string, dot vclock.Dot) bool {
+	return slices.Contains(w.history.GivenUp, check.GivenUp{Space: space, Origin: string(dot.Origin), Seq: uint64(dot.Seq)})
+}
+
+// checkChainsKept is an oracle: each stand-in has the chain that its op had. A feed may end before a lost op only if
+// the node's store had no sound copy of that op's hash.
+func (n *node) checkChainsKept(l loop.Loss) {
+	for _, op := range l.Ops {
+		was, known := n.w.rotted[rottedOp{n, op.FeedSeq}]
+		got, held := n.w.chain(n, op.Feed, op.Seq)
+		switch {
+		case !known: // it lay in a damaged pack, or the damage came with a copy of a disk
+		case held && got != was:
+			n.w.problem(keepsChains, n.lane, "op %d of %s of %s has another chain", op.Seq, op.Origin, op.Space)
+		case !held && l.Broken == nil:
+			n.w.problem(keepsChains, n.lane, "op %d of %s of %s is gone", op.Seq, op.Origin, op.Space)
+		}
+	}
+	if at := l.Broken; at != nil {
+		n.w.facts["hash_lost"]++
+		if !n.w.hashesRotted && n.let[at.Feed] < at.Seq {
+			n.w.problem(keepsChains, n.lane, "%s of %s ends before op %d, and no hash was damaged", at.Origin, at.Space, at.Seq)
+		}
+	}
+}
+
+// keepSeeking has the node ask for the ops of which it has stand-ins.
+func (n *node) keepSeeking() {
+	seeker := loop.Seeker{Host: repairHost{n}, Node: n.name, Core: n.core != nil}
+	var tick func()
+	tick = func() {
+		seeker.Tick()
+		n.later(loop.SeekEvery, tick)
+	}
+	n.later(loop.SeekEvery, tick)
+}
+
+// Recovered implements [loop.SeekHost].
+func (h repairHost) Recovered(op protocol.FeedSeq, err error) {
+	if err == nil {
+		h.n.w.facts["op_recovered"]++
+		h.n.w.say(Event{Kind: EvFact, Node: h.n.lane, What: "op_recovered", Detail: fmt.Sprintf("op %d of %s of %s", op.Seq, op.Origin, op.Space)})
+	}
+}
+
+// pickUnsent chooses the record of an op that an edge wrote, and that neither a core node nor a stream holds. A neighbour
+// may hold the op. It returns nil if there is none.
+func (w *world) pickUnsent(n *node) []byte {
+	var keys [][]byte
+	for _, h := range w.ownHeads(n) {
+		var sent vclock.Seq
+		for _, c := range w.cores {
+			sent = max(sent, w.headSeq(c, h.Feed))
+		}
+		for seq := w.heldByStream(n, h.Feed, sent) + 1; seq <= h.Seq; seq++ {
+			key := session.OpKey(h.Space, h.Origin, seq)
+			n.look(func(r session.Reader) error {
+				if b, err := r.Get(key); b != nil && err == nil { // else the op is emptied, or damaged already
+					keys = append(keys, key)
+				}
+				return nil
+			})
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return keys[w.chance.disk.IntN(len(keys))]
+}
+
+// rottedOp names an op whose record was damaged at a node.
+type rottedOp struct {
+	at *node
+	protocol.FeedSeq
 }
 
 // rememberDamaged remembers an op before its record is damaged: nobody else may have it.
 func (w *world) rememberDamaged(n *node, key []byte) {
+	w.hashesRotted = w.hashesRotted || bytes.HasPrefix(key, []byte("c/"))
 	what, err := drive.RepairOf(key)
 	if err != nil || what.Op == nil {
 		return
@@ -32,6 +125,7 @@ func (w *world) rememberDamaged(n *node, key []byte) {
 		if err != nil || !ok {
 			return err
 		}
+		w.rotted[rottedOp{n, protocol.FeedSeq{Feed: what.Op.Feed, Seq: what.Op.Seq}}] = rec.Chain
 		op, err := session.DecodeOp(rec.Bytes)
 		if err == nil {
 			w.damagedOps[string(key)] = &op

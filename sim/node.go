@@ -165,6 +165,7 @@ func (n *node) start() {
 	}
 	n.keepSweeping()
 	n.keepRepairing()
+	n.keepSeeking()
 	n.startFiles()
 	n.time.keep()
 	if n.core != nil {

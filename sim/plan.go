@@ -209,7 +209,7 @@ type Fault struct {
 	Ago       time.Duration // Restore, Clone: age of the copy
 	PPM       float64       // ClockDrift
 	Count     int           // LoseSynced, StreamLoss
-	Class     string        // BitFlip: "op", "session", "feed", "stream", "any"
+	Class     string        // BitFlip: "op", "unsent", "hashes", "session", "feed", "stream", "any"
 	Suspend   bool          // Pause: the monotonic clock stops too
 	Silent    bool          // Restore, Clone: the storage cannot tell that it is a copy, as with a snapshot of the disk
 	Memory    bool          // Restore, Clone: the copy includes the running process, which goes on under its origin; implies Silent

@@ -112,6 +112,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
 		callOf: map[string]int{}, limits: limitsOf(p), ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedReads: map[string]int{},
 		said: map[string][]string{}, erases: map[string]bool{},
+		rotted:     map[rottedOp]protocol.Chain{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
 		between: map[string][]vclock.Dot{}, origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}

@@ -114,7 +114,7 @@ func (w *world) listed(raw []byte) (listed, error) {
 type erasures map[string]bool
 
 func (e erasures) hides(shown func(*session.Op) (session.Change, error), op *session.Op) (bool, error) {
-	if _, erase := op.Body.(session.Erase); erase {
+	if _, erase := op.Body.(session.Erase); erase || op.StandsIn() { // neither tells whether the session is erased
 		return false, nil
 	}
 	hidden, known := e[op.Session]

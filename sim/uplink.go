@@ -274,9 +274,8 @@ func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 		n.remade = n.w.now
 	}
 	for _, cut := range done.Cut {
-		if kind != loop.GiveUp { // what forked is shown no more, but again under other names
-			n.w.history.Resets = append(n.w.history.Resets, check.Reset{Node: n.lane, At: n.w.now})
-		}
+		// What was cut off is shown no more, but again under other names.
+		n.w.history.Resets = append(n.w.history.Resets, check.Reset{Node: n.lane, At: n.w.now})
 		h.moved.Reset(cut.Feed, cut.Head)
 		if n.core != nil {
 			n.core.moved.Reset(cut.Feed, cut.Head)

@@ -61,13 +61,17 @@ type world struct {
 	rolling    rollingOut
 	executing  executing
 	slots      slots
-	kept       []*keptFile              // files that were acknowledged
-	active     []*fault                 // of the network, in force
-	running    []*fault                 // all that have begun
-	erases     map[string]bool          // sessions that somebody wanted to erase
-	callOf     map[string]int           // with retention: calls, by the stampedName of their ops
-	said       map[string][]string      // values, by what their ops are known by when emptied; with retention
-	damagedOps map[string]*session.Op   // ops of which a record was damaged, by its key
+	kept       []*keptFile            // files that were acknowledged
+	active     []*fault               // of the network, in force
+	running    []*fault               // all that have begun
+	erases     map[string]bool        // sessions that somebody wanted to erase
+	callOf     map[string]int         // with retention: calls, by the stampedName of their ops
+	said       map[string][]string    // values, by what their ops are known by when emptied; with retention
+	damagedOps map[string]*session.Op // ops of which a record was damaged, by its key
+
+	rotted       map[rottedOp]protocol.Chain // the chains that those records had
+	hashesRotted bool                        // a second copy of hashes was damaged
+
 	lists      map[string]listed        // ops as they are shown, by their bytes
 	wroteAt    map[string]time.Duration // true times of writes, by stampedName
 	between    map[string][]vclock.Dot  // by space: ops that may wait for ever; see excuse.go

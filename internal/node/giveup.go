@@ -3,11 +3,10 @@ package node
 import (
 	"context"
 	"log/slog"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // OnUnanswered sets who is told of an op of our own whose record is damaged and
@@ -27,14 +26,48 @@ func (n *Node) tellUnanswered(ask protocol.OpAsk) {
 	}
 }
 
-// Lost tells the operator of an op that was given up, and has its record, which is sound now, tried again.
-func (n *Node) Lost(ctx context.Context, g drive.GivingUp) {
-	problem := g.Problem()
+// Lost tells the operator of ops that were given up, and has those who stopped at their records go on.
+func (n *Node) Lost(ctx context.Context, l loop.Loss) {
+	problem := l.Problem()
 	n.Degrade(problem.Name, problem.Detail)
-	n.cfg.Log.Error("op given up", slog.String("space", g.Space), slog.String("session", g.Session),
-		slog.String("origin", string(g.StandIn.Origin)), slog.Uint64("seq", uint64(g.Seq)))
+	for _, op := range l.Ops {
+		n.cfg.Log.Error("op given up", slog.String("space", op.Space), slog.String("session", op.Session),
+			slog.String("origin", string(op.Origin)), slog.Uint64("seq", uint64(op.Seq)))
+	}
+	for _, h := range l.Heads {
+		n.feeds.Touch(h)
+	}
+	n.hub.NotifyAll(l.Space)
 	select {
-	case n.damage <- func(r *loop.Repairs) { r.Again(session.OpKey(g.Space, g.StandIn.Origin, g.Seq)) }:
+	case n.damage <- l.Mended:
 	case <-ctx.Done():
+	}
+}
+
+// seekLoop runs [loop.Seeker]. It has a goroutine of its own, because most of its questions run into their timeout, and
+// clients wait for the loop that repairs.
+func (n *Node) seekLoop(ctx context.Context) error {
+	seeker := loop.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: n.cfg.Cores > 0}
+	tick := time.NewTicker(loop.SeekEvery)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+			seeker.Tick()
+		}
+	}
+}
+
+// Recovered implements [loop.SeekHost].
+func (h repairHost) Recovered(op protocol.FeedSeq, err error) {
+	log := h.cfg.Log.With(slog.String("space", op.Space), slog.String("origin", string(op.Origin)), slog.Uint64("seq", uint64(op.Seq)))
+	switch {
+	case err == nil:
+		h.repairs.Add(1)
+		log.Warn("lost op recovered")
+	case h.ctx.Err() == nil:
+		log.Error("lost op not recovered", slog.Any("error", err))
 	}
 }

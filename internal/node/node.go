@@ -229,6 +229,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
 		lifecycle.Part{Name: "core breaker", Run: n.probeCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
+		lifecycle.Part{Name: "lost ops", Run: n.seekLoop},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
 		lifecycle.Part{Name: "migrations", Run: n.runMigrations})...)
 }

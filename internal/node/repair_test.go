@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // TestRepairedOpIsToldAgain damages an op. Reading it has it fetched from another
@@ -128,10 +129,10 @@ func (r rewriter) Rewrite(what loop.Rewrite, then func(drive.Reissued, error)) {
 	then(done, err)
 }
 
-func (r rewriter) Lost(g drive.GivingUp) { r.n.Lost(r.t.Context(), g) }
+func (r rewriter) Lost(l loop.Loss) { r.n.Lost(r.t.Context(), l) }
 
-// TestGiveUp: an op that nobody has is given up; the node says so, writes on under
-// a new origin, and hands out its feed without a gap.
+// TestGiveUp: an op that nobody has is given up; the node says so, and hands out its feed
+// without a gap and with the same chain.
 func TestGiveUp(t *testing.T) {
 	t.Parallel()
 	n, other := open(t, "edge-1"), open(t, "core-1")
@@ -146,14 +147,8 @@ func TestGiveUp(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var g drive.GivingUp
-	loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(done drive.GivingUp) { g = done })
-	if g.Head.Seq != 4 {
-		t.Fatalf("given up: %+v", g)
-	}
-	if n.Origin() == feed.Origin {
-		t.Errorf("it still writes as %s", feed.Origin)
-	}
+	before := list[0].Head()
+	loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(drive.Reissued) {})
 	status, err := n.Status(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -171,6 +166,9 @@ func TestGiveUp(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+	if list[0].Head() != before || n.Origin() != feed.Origin {
+		t.Errorf("the feed ends at %v, and the origin is %s; want %v and %s, as before", list[0].Head(), n.Origin(), before, feed.Origin)
 	}
 	if _, refused, err := other.Ingest(t.Context(), list, nil); err != nil || refused[0] != nil {
 		t.Errorf("the feed elsewhere: %v, %v", err, refused)

@@ -166,9 +166,9 @@ func (h uplinkHost) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 	})
 }
 
-func (h uplinkHost) Lost(g drive.GivingUp) {
+func (h uplinkHost) Lost(l loop.Loss) {
 	ctx := h.s.ctx
-	h.s.tasks.Go(func() { h.s.node.Lost(ctx, g) })
+	h.s.tasks.Go(func() { h.s.node.Lost(ctx, l) })
 }
 
 func (h uplinkHost) Passing(err error) bool { return store.Passing(err) }

@@ -41,9 +41,8 @@
 //
 // Repair: an op is put back only when what is behind it proves its chain; one that only follows on the op before
 // could say anything. What a start reads is repaired before it, since a process that ends at damage would end at it
-// again. The replacement of a lost op ([replica.StandIn]) keeps the numbers and names of the ops behind it. To
-// make those again under a new origin, as after a fork, would give messages other names, is bounded by a
-// transaction, and would leave ops waiting for ever that depend on the old numbers.
+// again. The stand-in for a lost op ([replica.Replica.GiveUp]) keeps the chain, and so the numbers and names of the
+// ops behind it. A fold would need no copy of the op's hash, but ops that depend on a folded one wait for ever.
 //
 // Clocks: a hybrid clock never goes back, so a node that wrote while its clock was ahead would go on there for
 // ever. When the sources agree and it is more than 2.5 s ahead, it takes a new origin with a new clock.

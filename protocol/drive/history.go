@@ -132,10 +132,10 @@ func ContentsOf(r session.Reader, ask protocol.ContentsAsk) (told protocol.Conte
 		if err != nil {
 			return told, fmt.Errorf("contents of %s: %w", ask.Space, err)
 		}
-		if !held || rec.Hollow || rec.Outline != nil {
+		if !held || rec.Hollow && !standsIn(rec.Bytes) || rec.Outline != nil {
 			continue
 		}
-		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes})
+		told.Ops = append(told.Ops, protocol.Entry{Bytes: rec.Bytes, Hash: rec.Hash, Hollow: rec.Hollow})
 		if size += len(rec.Bytes); size >= contentsBytes {
 			break
 		}
@@ -151,7 +151,12 @@ func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
 		return errors.Join(err, protocol.ErrUnexpected)
 	}
 	for _, e := range told.Ops {
-		if err := session.FillIn(tx, space, e.Bytes, now); err != nil {
+		if e.Hollow {
+			err = replica.LoseContent(tx, space, e)
+		} else {
+			err = session.FillIn(tx, space, e.Bytes, now)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -24,6 +24,14 @@ func everyKind(t *testing.T) *peer {
 	other.ingest(author.frame(author.feed(), 1, 9))
 	other.must("seen", say("waits"))
 	p.ingest(other.frame(other.feed(), 1, 9))
+	loser := newPeer(t, "edge-3")
+	loser.talk("lossy", 1)
+	loser.rot(loser.feed(), 2)
+	loser.update(func(tx session.Tx) error {
+		_, err := loser.rep.GiveUp(tx, loser.now(), protocol.FeedSeq{Feed: loser.feed(), Seq: 2}, nowhere)
+		return err
+	})
+	p.ingest(loser.frame(loser.feed(), 1, 9))
 	p.must("idle", session.OpenSession{TTL: time.Hour, Labels: map[string]string{"customer": "42"}})
 	p.talk("gone", 3)
 	p.talk("emptied", 1)
@@ -93,7 +101,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("abefghilnopsuvwxyz") {
+		for _, first := range []byte("abcefghilmnopsuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

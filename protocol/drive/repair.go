@@ -74,10 +74,16 @@ const answerBytes = 64 << 10
 func AnswerOp(r session.Reader, ask protocol.OpAsk) ([]byte, error) {
 	ops := max(ask.Through, ask.Seq) - ask.Seq + 1
 	frame, err := replica.FrameAt(r, ask.Feed, ask.Seq, replica.Budget{Ops: int(ops), Bytes: answerBytes})
-	if err != nil || frame == nil {
+	if err != nil || frame == nil || ask.Original && (frame.Folded > 0 || standsIn(frame.Entries[0].Bytes)) {
 		return nil, err
 	}
 	return protocol.AppendMessage(nil, protocol.Upload{Frame: *frame})
+}
+
+// standsIn reports whether an encoded op stands for one that was lost.
+func standsIn(encoded []byte) bool {
+	op, err := session.DecodeOp(encoded)
+	return err == nil && op.StandsIn()
 }
 
 // CheckAnswer reads an answer to an OpAsk: a frame that begins with that op, sound in

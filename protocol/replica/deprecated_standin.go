@@ -9,9 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// nowhere is the session of a replacement if that of the lost op is not known.
-// No op waits for it there.
-const nowhere = "lost"
+// Nodes do not call what is in this file: they give ops up with [Replica.GiveUp]. It is kept for programs that were
+// written for an earlier release.
 
 // StandIn replaces an op of our own whose record is damaged and which nobody else
 // holds, so that the feed goes on: the replacement has the same number and no
@@ -26,6 +25,8 @@ const nowhere = "lost"
 // HAZARD: if somebody does hold the op, the feed has two contents. Its node must
 // write under another origin before the first step, and then heals the fork as
 // any other ([Replica.Reissue]).
+//
+// Deprecated: use [Replica.GiveUp], which keeps the chain.
 type StandIn struct {
 	protocol.Feed
 	Seq     vclock.Seq
@@ -45,90 +46,28 @@ const rechainOps = 256
 
 // NewStandIn prepares a replacement. The op before it must be readable: it
 // returns an error that wraps [session.ErrCorrupt] if that is damaged too.
+//
+// Deprecated: use [Replica.GiveUp], which keeps the chain.
 func NewStandIn(r session.Reader, f protocol.Feed, seq vclock.Seq) (StandIn, error) {
 	s := StandIn{Feed: f, Seq: seq, Cut: protocol.Head{Seq: seq - 1}}
-	dot := vclock.Dot{Origin: f.Origin, Seq: seq}
-	known, err := session.Recall(r, f.Space, dot)
+	op, known, err := standInFor(r, f, seq)
 	if err != nil {
 		return s, err
 	}
-	if s.Session = known.Session; s.Session == "" {
-		if s.Session, err = followed(r, f, seq); err != nil {
-			return s, err
-		}
-	}
-	op := session.Op{Dot: dot, Space: f.Space, Session: s.Session, Actor: f.Origin.Node(), Body: session.Erased{}}
-	if op.Session == "" {
-		op.Session = nowhere
-	}
-	if known.Op != nil {
+	if s.Session = known.Session; known.Op != nil {
+		known.Op.Deps = op.Deps
 		op, s.Kept = *known.Op, true
 	}
-	if err := s.follow(r, &op); err != nil {
+	if s.Cut.Chain, err = chainBefore(r, f, seq); err != nil {
 		return s, err
 	}
 	b, err := op.Append(nil)
 	if err != nil {
-		return s, fmt.Errorf("encode stand-in for op %v: %w", dot, err)
+		return s, fmt.Errorf("encode stand-in for op %v: %w", op.Dot, err)
 	}
 	s.entry = protocol.Entry{Bytes: b, Hash: protocol.HashOp(b), Hollow: !s.Kept}
 	s.at = protocol.Head{Seq: seq, Chain: s.Cut.Chain.Next(s.entry.Hash)}
 	return s, nil
-}
-
-// followed finds the session of an op by the next op of the feed in it, which
-// has seen it.
-func followed(r session.Reader, f protocol.Feed, seq vclock.Seq) (string, error) {
-	head, err := HeadOf(r, f)
-	if err != nil {
-		return "", err
-	}
-	for next := seq + 1; next <= head.Seq; next++ {
-		op, rec, err := opAt(r, f, next)
-		if errors.Is(err, session.ErrCorrupt) {
-			continue
-		}
-		if err != nil {
-			return "", err
-		}
-		if rec.Fold != nil {
-			next = rec.Fold.Last
-			continue
-		}
-		if op.Deps.At(f.Origin) == seq {
-			return op.Session, nil
-		}
-	}
-	return "", nil
-}
-
-// follow puts the replacement behind the op before it, and behind the last one
-// of its session.
-func (s *StandIn) follow(r session.Reader, op *session.Op) error {
-	var err error
-	if s.Cut.Chain, err = chainBefore(r, s.Feed, s.Seq); err != nil {
-		return err
-	}
-	for seq := s.Cut.Seq; seq > 0; seq-- {
-		before, rec, err := opAt(r, s.Feed, seq)
-		if err != nil {
-			return err
-		}
-		if rec.Fold != nil {
-			seq = rec.Fold.First
-			continue
-		}
-		if seq == s.Cut.Seq {
-			if next, ok := before.Made().Next(); ok && !s.Kept {
-				op.Stamp = next
-			}
-		}
-		if before.Session == op.Session {
-			op.Deps = vclock.Of(before.Dot)
-			return nil
-		}
-	}
-	return nil
 }
 
 // Go makes the next step within a transaction and gives what is to be stepped

@@ -27,7 +27,7 @@ type Ingested struct {
 // that are held already are skipped, also where they were folded elsewhere. Stamps of
 // the ops move our clock unless they are too far ahead.
 func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, error) {
-	a, err := newAppender(tx, f.Feed)
+	a, err := r.newAppender(tx, f.Feed)
 	if err != nil {
 		return Ingested{}, err
 	}

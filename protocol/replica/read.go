@@ -527,21 +527,23 @@ func releasedHead(r session.Reader, f protocol.Feed) (h protocol.Head, err error
 
 // KeepReleased keeps what [ReleasedOf] returns. Our chain there is kept beside it: it
 // proves the ops up to there when those behind them are damaged too, which nobody else has.
+// The second copies of the hashes up to there are deleted: these ops are never given up.
 func KeepReleased(tx session.Tx, f protocol.Feed, seq vclock.Seq) error {
-	b := binary.BigEndian.AppendUint64(nil, uint64(seq))
-	chain, _, err := ChainAt(tx, f, seq)
-	if errors.Is(err, session.ErrCorrupt) {
-		var kept protocol.Head
-		if kept, err = releasedHead(tx, f); kept.Seq == seq {
-			chain = kept.Chain
-		}
-		if errors.Is(err, session.ErrCorrupt) { // it is written anew
-			err = nil
-		}
-	}
-	if err != nil {
+	kept, err := releasedHead(tx, f)
+	if err != nil && !errors.Is(err, session.ErrCorrupt) { // a damaged cursor is written anew
 		return err
 	}
+	chain, _, err := ChainAt(tx, f, seq)
+	if errors.Is(err, session.ErrCorrupt) {
+		chain, err = chainByHashes(tx, f, kept, seq)
+	}
+	if err != nil && !errors.Is(err, session.ErrCorrupt) { // else the cursor has no chain
+		return err
+	}
+	if err := dropHashes(tx, f, kept.Seq, seq); err != nil {
+		return err
+	}
+	b := binary.BigEndian.AppendUint64(nil, uint64(seq))
 	if chain != (protocol.Chain{}) {
 		b = append(b, chain[:]...)
 	}

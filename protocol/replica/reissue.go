@@ -2,7 +2,6 @@ package replica
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -323,7 +322,7 @@ func eachOp(r session.Reader, f protocol.Feed, from, to vclock.Seq, visit func(s
 
 // again stores the ops under new dots, unapplied, and rebuilds the sessions.
 func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
-	a, err := newAppender(tx, protocol.Feed{Space: c.space, Origin: r.origin})
+	a, err := r.newAppender(tx, protocol.Feed{Space: c.space, Origin: r.origin})
 	if err != nil {
 		return err
 	}
@@ -563,8 +562,5 @@ func Rebuild(tx session.Tx, space, id string) error {
 	if err := rebuildAll(tx, space, map[string]bool{id: true}); err != nil {
 		return err
 	}
-	if _, err := session.View(tx, space, id); errors.Is(err, session.ErrSessionErased) {
-		return tx.Put(goneKey(space, id), nil)
-	}
-	return nil
+	return purgeIfErased(tx, space, id)
 }

@@ -57,14 +57,15 @@ func Restore(tx session.Tx, f *protocol.Frame, own bool) error {
 		return err
 	}
 	chain := f.Prev
+	var stale staleSessions
 	for i, e := range f.Entries {
 		chain = chain.Next(e.Hash)
 		dot.Seq = f.From + vclock.Seq(i)
-		if err := restoreTold(tx, f.Feed, dot, chain, e); err != nil {
+		if err := restoreTold(tx, f.Feed, dot, chain, e, &stale); err != nil {
 			return fmt.Errorf("restore op %v of %s: %w", dot, f.Space, err)
 		}
 	}
-	return nil
+	return stale.rebuild(tx, f.Space)
 }
 
 // provedPart gives as many of the ops of a frame as the chain proves, from the first on.
@@ -320,8 +321,8 @@ func foldDamaged(err error) bool {
 
 // restoreTold is restore for an op that another replica tells. The chain proves it, also one
 // that was emptied: by the hash of what it said. The erasure may come later, and cannot come
-// as long as what it erases is damaged.
-func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chain, e protocol.Entry) error {
+// as long as what it erases is damaged. If the op and its stand-in change places, their sessions are added to stale.
+func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chain, e protocol.Entry, stale *staleSessions) error {
 	op, err := session.DecodeOp(e.Bytes)
 	if err != nil {
 		return err
@@ -329,7 +330,10 @@ func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.
 	if _, erased := op.Body.(session.Erased); op.Dot != dot || op.Space != f.Space || e.Hollow != erased {
 		return ErrForeign
 	}
-	if err := restore(tx, f, dot, chain, e); err != nil || !e.Hollow || op.Actor != "" { // with an actor it stands for a lost one
+	if err := restore(tx, f, dot, chain, e); err != nil {
+		return err
+	}
+	if err := stale.addIfSwapped(tx, &op); err != nil || !e.Hollow || op.StandsIn() {
 		return err
 	}
 	return session.Emptied(tx, f.Space, op.Session)

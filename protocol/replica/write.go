@@ -117,7 +117,7 @@ func (r *Replica) Write(tx session.Tx, now Now, cmd session.Command) (session.Wr
 	if err := r.Settle(tx); err != nil {
 		return session.Written{}, err
 	}
-	a, err := newAppender(tx, protocol.Feed{Space: cmd.Space, Origin: r.origin})
+	a, err := r.newAppender(tx, protocol.Feed{Space: cmd.Space, Origin: r.origin})
 	if err != nil {
 		return session.Written{}, err
 	}
@@ -223,13 +223,14 @@ type appender struct {
 	feed  protocol.Feed
 	head  protocol.Head
 	space spaceState
+	own   bool // the feed is of this node, which keeps the hashes of its ops; see keepHash
 
 	encoded   []byte // the last op of our own; the next one takes its place
 	conflicts int    // see [Ingested]
 }
 
-func newAppender(tx session.Tx, f protocol.Feed) (*appender, error) {
-	a := &appender{tx: tx, feed: f}
+func (r *Replica) newAppender(tx session.Tx, f protocol.Feed) (*appender, error) {
+	a := &appender{tx: tx, feed: f, own: f.Origin.Node() == r.origin.Node()}
 	var err error
 	if a.space, err = loadSpace(tx, f.Space); err != nil {
 		return nil, err
@@ -283,6 +284,11 @@ func (a *appender) store(e protocol.Entry, slot uint64) error {
 	}
 	if e.Outline {
 		rec.Outline, rec.Bytes = e.Bytes, nil
+	}
+	if a.own {
+		if err := keepHash(a.tx, a.feed, dot.Seq, e.Hash); err != nil {
+			return err
+		}
 	}
 	return session.PutRecord(a.tx, a.feed.Space, dot, rec)
 }

@@ -83,7 +83,7 @@ func (f *feedCheck) remember(l *list) {
 	most := l.count()
 	for i := range l.ops {
 		op := &l.ops[i]
-		if op.Ops > 0 {
+		if op.Ops > 0 || f.ix.standsIn(l, op) {
 			continue
 		}
 		if local[op.Origin] == nil {
@@ -93,6 +93,12 @@ func (f *feedCheck) remember(l *list) {
 			*at = listing{op, l}
 		}
 	}
+}
+
+// standsIn reports whether a list has a stand-in for an op that was given up. That has neither the content nor the stamp
+// of the op, so it is not compared.
+func (ix *index) standsIn(l *list, op *Op) bool {
+	return len(ix.h.GivenUp) > 0 && kindOf(op.Kind) == hollow && slices.Contains(ix.h.GivenUp, GivenUp{l.space, op.Origin, op.Seq})
 }
 
 // hides reports whether an op does not show what it said.
@@ -110,7 +116,7 @@ func (f *feedCheck) judge(l *list) {
 				"%s lists op %d of %s in %s, want %d", l.where(), op.Seq, op.Origin, l.space, want)
 		}
 		upto[op.Origin] = op.Seq
-		if op.Ops > 0 {
+		if op.Ops > 0 || f.ix.standsIn(l, op) {
 			continue
 		}
 		if local[op.Origin] == nil {

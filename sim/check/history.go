@@ -15,6 +15,9 @@ type History struct {
 	// CoreDestroyed is the last moment from which on faults destroyed data on a majority of the core nodes; zero: never.
 	// A write that began later and was acknowledged at level core must survive, even if it is excused.
 	CoreDestroyed time.Duration
+	// GivenUp are the ops whose records were damaged, and which their authors gave up. A node may list a stand-in
+	// without content in the place of such an op.
+	GivenUp []GivenUp
 	// Resets are the moments at which what a node shows may fall back: its storage
 	// was wiped, an older copy of it was put back, commits were lost, or it made
 	// its ops again under another origin after a fork. Ascending by At.
@@ -192,6 +195,12 @@ type Op struct {
 	// Ahead says that the node wrote it while it showed the session ahead of its space: it had seen ops that stand
 	// behind it in the list.
 	Ahead bool
+}
+
+// GivenUp names an op that its author gave up.
+type GivenUp struct {
+	Space, Origin string
+	Seq           uint64
 }
 
 // Final is what a healthy node shows when the run is over.

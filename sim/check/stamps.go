@@ -43,6 +43,9 @@ func (t *stampTable) judgeFeeds(j *judge, l *list) {
 			t.borrowed(l.space, op.Session, op.stamp()) || op.Seq <= t.ix.h.Again[l.space+"/"+op.Origin] {
 			continue
 		}
+		if t.ix.standsIn(l, op) {
+			continue
+		}
 		j.Examined++
 		if before := last[op.Origin]; before != nil && !t.rises(before.stamp(), op.stamp()) {
 			j.violate(fmt.Sprint("feed ", l.space, op.dot()), l.violation(op.Session),

@@ -111,6 +111,7 @@ var facts = [...]struct{ names, noticed string }{
 		"at stores"},
 	{"record_damaged record_repaired record_beyond_repair op_lost op_not_given_up op_orphaned",
 		"damage; changes that nobody has, or whose cause went for good"},
+	{"op_recovered hash_lost", "a change that was given up has turned up; the hash of a damaged change is lost too"},
 	{"version_started version_used version_back", "versions that are rolled out"},
 	{"session_cleared session_forgotten write_came_late name_used_again",
 		"lives of sessions"},

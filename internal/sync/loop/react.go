@@ -29,7 +29,7 @@ func (u *Uplink) react() {
 			if !u.leftOut {
 				u.host.Solved("spaces_left_out")
 			}
-			u.leftOut = false
+			u.leftOut, u.toldUntil = false, u.host.Now().Later(grantCounts)
 		}
 		what := drive.OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)
 		if what.Problem != nil {
@@ -165,36 +165,4 @@ func (u *Uplink) rewrite(r Rewrite) {
 		}
 		u.goOn(done.Inputs(before)...)
 	})
-}
-
-// maxUnanswered bounds the ops that wait to be given up. Others are reported again when
-// their repair is tried again.
-const maxUnanswered = 64
-
-// Unanswered says that nobody had an op whose record is damaged.
-func (u *Uplink) Unanswered(ask protocol.OpAsk) {
-	if ask.Origin.Node() == u.cfg.Machine.Node && len(u.unanswered) < maxUnanswered {
-		u.unanswered = append(u.unanswered, ask)
-	}
-	u.run()
-}
-
-// giveUpLost gives up an op that nobody has any more; false: there is none.
-func (u *Uplink) giveUpLost() bool {
-	for len(u.unanswered) > 0 {
-		ask := u.unanswered[0]
-		u.unanswered = u.unanswered[1:]
-		known, told := u.machine.Known(ask.Feed)
-		told = told || u.Settled()
-		if !u.lost.Unanswered(u.host.Now(), ask, known, told) {
-			continue
-		}
-		u.begin(GiveUp)
-		before := u.host.Origin()
-		Abandon(u.host, ask, func(done drive.GivingUp) { // if it failed, the next try tells of it again
-			u.goOn(done.Inputs(before)...)
-		})
-		return true
-	}
-	return false
 }

@@ -33,46 +33,7 @@ type Rewriter interface {
 	// Rewrite commits r. The host writes under the new origin from then on, and whoever
 	// watches feeds goes on from where they end.
 	Rewrite(r Rewrite, then func(drive.Reissued, error))
-	// Lost is called when an op has been given up. Its record is sound again.
-	Lost(g drive.GivingUp)
-}
-
-// Abandon replaces an op of our own that nobody has any more; see [drive.GiveUp]. It calls
-// then with what was done, also if not all steps were.
-func Abandon(host Rewriter, ask protocol.OpAsk, then func(drive.GivingUp)) {
-	var g, next drive.GivingUp
-	r := Rewrite{Kind: GiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged that no core node had"}
-	r.Do = func(tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity) (drive.Reissued, error) {
-		var err error
-		if g.Origin == "" {
-			if err := rep.Settle(tx); err != nil {
-				return drive.Reissued{}, err
-			}
-			before := rep.Origin()
-			if next, err = drive.GiveUp(tx, rep, id, ask); err != nil || next.Origin == before {
-				return drive.Reissued{}, err
-			}
-			return drive.Reissued{Origin: next.Origin}, nil
-		}
-		if next, err = g.Go(tx); err != nil || !next.Done || next.Head.Seq == 0 {
-			return drive.Reissued{}, err
-		}
-		return drive.Reissued{
-			Cut:   []protocol.FeedHead{{Feed: next.Feed, Head: next.Cut}},
-			Grown: protocol.FeedHead{Feed: next.Feed, Head: next.Head},
-		}, nil
-	}
-	repeat(func(more func(bool)) {
-		host.Rewrite(r, func(_ drive.Reissued, err error) {
-			if err == nil {
-				g = next
-			}
-			more(err == nil && !g.Done)
-		})
-	}, func() {
-		if g.Done && g.Head.Seq > 0 { // else it came back meanwhile
-			host.Lost(g)
-		}
-		then(g)
-	})
+	// Lost is called when ops have been given up. Their records are sound again. The host has the feeds and
+	// the sessions of the space read again.
+	Lost(l Loss)
 }

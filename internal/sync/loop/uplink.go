@@ -62,6 +62,7 @@ type Uplink struct {
 
 	unanswered []protocol.OpAsk // ops of our own that are damaged and that nobody had
 	lost       drive.LostOps
+	toldUntil  protocol.Instant // see grantCounts
 	heldUp     drive.HeldUp
 	toLeave    originToLeave
 	leftOut    bool          // spaces did not fit into the attach that is under way

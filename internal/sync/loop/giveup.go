@@ -1,0 +1,126 @@
+package loop
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// An op of our own whose record is damaged holds up its feed. If nobody answers [Repairs] for a while, the node gives
+// the op up: a stand-in with the op's hash takes its place, so that the feed goes on with the same chains. If some
+// node has the op after all, [Seeker] brings it back.
+//
+// If the hash is lost too, no stand-in fits. The feed then ends before the op, and the ops behind it are stored again
+// under a new origin, as after a fork. No number gets a second content that way either.
+
+// maxUnanswered bounds the ops that wait to be given up. Others are reported again when
+// their repair is tried again.
+const maxUnanswered = 64
+
+// grantCounts is how long after an attach was granted the core counts as having told what it holds.
+const grantCounts = time.Minute
+
+// Unanswered says that nobody had an op whose record is damaged.
+func (u *Uplink) Unanswered(ask protocol.OpAsk) {
+	if ask.Origin.Node() == u.cfg.Machine.Node && len(u.unanswered) < maxUnanswered {
+		u.unanswered = append(u.unanswered, ask)
+	}
+	u.run()
+}
+
+// giveUpLost gives up an op that nobody has any more; false: there is none.
+func (u *Uplink) giveUpLost() bool {
+	for len(u.unanswered) > 0 {
+		ask := u.unanswered[0]
+		u.unanswered = u.unanswered[1:]
+		known, told := u.machine.Known(ask.Feed)
+		// An attachment ends when a delivery meets the damaged op. Its grant has told what the core holds all the same.
+		told = told || u.Settled() || u.host.Now() < u.toldUntil
+		if !u.lost.Unanswered(u.host.Now(), ask, known, told) {
+			continue
+		}
+		u.begin(GiveUp)
+		before := u.host.Origin()
+		Abandon(u.host, ask, u.Known, maps.Clone(u.near.hold(true)), func(moved drive.Reissued) {
+			u.near.hold(false)
+			u.goOn(moved.Inputs(before)...) // if it failed, the next repair tells of the op again
+		})
+		return true
+	}
+	return false
+}
+
+// Loss is what one give-up came to.
+type Loss struct {
+	replica.GivenUp
+	Space string
+	Heads []protocol.FeedHead // of the node's feeds in the space, afterwards
+}
+
+// Abandon gives up a damaged op of our own; see [replica.Replica.GiveUp]. known and given tell how far core nodes and
+// neighbours may hold our feeds. Abandon calls then with what had to move to a new origin, which as a rule is nothing.
+func Abandon(host Rewriter, ask protocol.OpAsk, known func(protocol.Feed) vclock.Seq, given map[protocol.Feed]vclock.Seq,
+	then func(drive.Reissued),
+) {
+	loss := Loss{Space: ask.Space}
+	r := Rewrite{Kind: GiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged, and so is the copy of its hash"}
+	r.Do = func(tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity) (moved drive.Reissued, err error) {
+		if loss.GivenUp, err = rep.GiveUp(tx, now, r.At, known); err != nil {
+			return moved, err
+		}
+		if broken := loss.Broken; broken != nil {
+			rep.Given = given
+			if moved, err = drive.Reissue(tx, rep, now, id, broken.Feed, broken.Seq-1, known); err != nil {
+				return moved, err
+			}
+		}
+		heads, err := replica.Heads(tx, ask.Space)
+		loss.Heads = slices.DeleteFunc(heads, func(h protocol.FeedHead) bool { return h.Origin.Node() != id.Node || h.Seq == 0 })
+		return moved, err
+	}
+	host.Rewrite(r, func(moved drive.Reissued, err error) {
+		if err != nil {
+			then(drive.Reissued{})
+			return
+		}
+		if len(loss.Ops) > 0 { // else the op came back meanwhile
+			host.Lost(loss)
+		}
+		then(moved)
+	})
+}
+
+// Mended tells the repairs that the records of the ops are sound.
+func (l Loss) Mended(r *Repairs) {
+	for _, op := range l.Ops {
+		r.Again(session.OpKey(op.Space, op.Origin, op.Seq))
+	}
+}
+
+// Problem is the degraded mode that tells the operator of a loss.
+func (l Loss) Problem() drive.Problem {
+	op := l.Ops[0]
+	where := "an unknown session"
+	if op.Session != "" {
+		where = "session " + op.Session
+	}
+	what := "its content is lost, unless another node has it"
+	if op.Remade {
+		what = "it is made again, without context that it set"
+	}
+	detail := fmt.Sprintf("op %d of %s, in %s of space %s, was damaged before a core node had it: %s", op.Seq, op.Origin, where, op.Space, what)
+	if len(l.Ops) > 1 {
+		detail += fmt.Sprintf("; the log names %d more", len(l.Ops)-1)
+	}
+	if l.Broken != nil {
+		detail += fmt.Sprintf("; the writes after op %d of %s are stored again under a new origin", l.Broken.Seq, l.Broken.Origin)
+	}
+	return drive.Problem{Name: "op_lost", Detail: detail}
+}

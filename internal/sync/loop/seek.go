@@ -1,0 +1,147 @@
+package loop
+
+import (
+	"errors"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// SeekEvery is the time between two calls of [Seeker.Tick].
+const SeekEvery = time.Second
+
+// maxSeekPause is the most ticks between two questions of a [Seeker].
+const maxSeekPause = 30
+
+// SeekHost does the work of a [Seeker]. The methods are those of [RepairHost].
+type SeekHost interface {
+	View(read func(session.Reader) error) error
+	Update(do func(session.Tx) error, then func(error))
+	Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error))
+	Rebuilt(space, session string)
+	// Recovered tells that a lost op has turned up, or, with an error, that a node gave the op and it could not be stored.
+	Recovered(op protocol.FeedSeq, err error)
+}
+
+// Seeker asks for the ops of which the node has only stand-ins, and puts them back. Ordinary sync never brings such
+// an op: a node that has it and a node that has its stand-in hold the same feed, as far as their heads tell.
+//
+// The node that has the op may be away for long, so the search ends only when the session is erased. To keep that
+// cheap, a node asks for one op at a time, in turns, and pauses longer after each question without an answer. The core
+// nodes and the op's author ask everybody. Other edges ask only the core nodes.
+type Seeker struct {
+	Host SeekHost
+	Node string // our name
+	Core bool   // this is a core node
+
+	last  protocol.FeedSeq // the stand-in that had its turn last
+	busy  bool
+	pause int // ticks after the last question
+	wait  int // ticks until the next one
+}
+
+// Tick asks for the next op, if a question is due.
+func (s *Seeker) Tick() {
+	if s.wait = max(s.wait-1, 0); s.busy || s.wait > 0 {
+		return
+	}
+	s.busy = true
+	repeat(s.step, func() { s.busy = false })
+}
+
+// step sees to the next note of a stand-in, and tells whether to go on at once.
+func (s *Seeker) step(then func(more bool)) {
+	var sought bool
+	err := s.Host.View(func(r session.Reader) (err error) {
+		if err := s.advance(r); err != nil || s.last.Space == "" {
+			return err
+		}
+		sought, err = replica.Sought(r, s.last.Space, s.dot())
+		return err
+	})
+	switch {
+	case err != nil: // the host has damage repaired, and reports a store that fails
+		s.backOff()
+		then(false)
+	case s.last.Space == "":
+		s.pause = 0
+		then(false)
+	case sought:
+		s.ask(then)
+	default:
+		s.Host.Update(s.dropNote, func(err error) { then(err == nil) })
+	}
+}
+
+// advance moves to the next note, and from the last one to the first.
+func (s *Seeker) advance(r session.Reader) error {
+	space, dot, err := session.NextStandIn(r, s.last.Space, s.dot())
+	if err == nil && space == "" && s.last.Space != "" {
+		space, dot, err = session.NextStandIn(r, "", vclock.Dot{})
+	}
+	if err == nil {
+		s.last = protocol.FeedSeq{Feed: protocol.Feed{Space: space, Origin: dot.Origin}, Seq: dot.Seq}
+	}
+	return err
+}
+
+func (s *Seeker) dot() vclock.Dot { return vclock.Dot{Origin: s.last.Origin, Seq: s.last.Seq} }
+
+func (s *Seeker) backOff() {
+	s.pause = min(max(2*s.pause, 1), maxSeekPause)
+	s.wait = s.pause
+}
+
+// dropNote deletes the note that has its turn, unless its op is sought.
+func (s *Seeker) dropNote(tx session.Tx) error {
+	if sought, err := replica.Sought(tx, s.last.Space, s.dot()); sought || err != nil {
+		return err
+	}
+	return session.DropStandIn(tx, s.last.Space, s.dot())
+}
+
+// ask asks for the op that has its turn.
+func (s *Seeker) ask(then func(more bool)) {
+	ask := protocol.OpAsk{Feed: s.last.Feed, Seq: s.last.Seq, Original: true}
+	subject := protocol.CoreOpAskSubject
+	if s.Core || ask.Origin.Node() == s.Node {
+		subject = protocol.OpAskSubject
+	}
+	later := func() {
+		s.backOff()
+		then(false)
+	}
+	s.Host.Fetch(subject, ask, func(answer []byte, err error) {
+		var frame *protocol.Frame
+		if err == nil {
+			frame, err = drive.CheckAnswer(ask, answer)
+		}
+		if err != nil { // no answer is the usual case
+			later()
+			return
+		}
+		var sessions []string
+		s.Host.Update(func(tx session.Tx) (err error) {
+			sessions, err = replica.Recover(tx, frame)
+			return err
+		}, func(err error) {
+			// A node of an earlier release answers with its stand-in.
+			if !errors.Is(err, replica.ErrFork) && !errors.Is(err, session.ErrNotReady) {
+				s.Host.Recovered(s.last, err)
+			}
+			if err != nil {
+				later()
+				return
+			}
+			for _, id := range sessions {
+				s.Host.Rebuilt(ask.Space, id)
+			}
+			s.pause = 0
+			then(true)
+		})
+	})
+}

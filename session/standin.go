@@ -1,0 +1,52 @@
+package session
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// A stand-in takes the place of an op that its author has lost. Applying a stand-in leaves a note in the store, so
+// that the node can go on asking for the lost op: another node may have it.
+
+// StandsIn reports whether an op stands for one that was lost.
+func (op *Op) StandsIn() bool {
+	_, hollow := op.Body.(Erased)
+	return hollow && op.Actor != ""
+}
+
+const standInPrefix = "m/"
+
+func standInKey(space string, dot vclock.Dot) []byte {
+	b := append([]byte(standInPrefix+space), 0)
+	return binary.BigEndian.AppendUint64(append(append(b, dot.Origin...), 0), uint64(dot.Seq))
+}
+
+// StandsInAt reports whether there is a note that a stand-in was applied at a dot.
+func StandsInAt(r Reader, space string, dot vclock.Dot) (bool, error) {
+	for _, err := range r.Scan(standInKey(space, dot), nil, false) {
+		return err == nil, err
+	}
+	return false, nil
+}
+
+// NextStandIn gives the first note of a stand-in behind the one of a space and a dot. An empty space gives the first
+// note of all. The space that it returns is empty if there is no such note.
+func NextStandIn(r Reader, space string, after vclock.Dot) (string, vclock.Dot, error) {
+	for e, err := range r.Scan([]byte(standInPrefix), append(standInKey(space, after), 0), false) {
+		if err != nil {
+			return "", vclock.Dot{}, fmt.Errorf("read notes of stand-ins: %w", err)
+		}
+		parts := bytes.SplitN(e.Key[len(standInPrefix):], []byte{0}, 3)
+		if len(parts) < 3 || len(parts[2]) != 8 {
+			return "", vclock.Dot{}, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
+		}
+		return string(parts[0]), vclock.Dot{Origin: vclock.Origin(parts[1]), Seq: vclock.Seq(binary.BigEndian.Uint64(parts[2]))}, nil
+	}
+	return "", vclock.Dot{}, nil
+}
+
+// DropStandIn deletes the note of a stand-in.
+func DropStandIn(tx Tx, space string, dot vclock.Dot) error { return tx.Delete(standInKey(space, dot)) }
