@@ -2,6 +2,7 @@ package replica
 
 import (
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -28,14 +29,18 @@ type cachedHeads struct {
 const (
 	cachedLeast = 4       // heads of a space; fewer are read each time
 	cachedMost  = 1 << 18 // heads of all spaces
-	movedMost   = 64      // feeds of a space
+	movedMost   = 8192    // feeds of a space; a node that catches up gets hundreds in each delivery
+	movedLately = 64      // the last of these, among which no feed is noted twice
 )
 
 // Moved says that a feed has grown.
 func (k *HeadCache) Moved(f protocol.Feed) {
 	if c := k.spaces[f.Space]; c != nil {
-		c.moved = slices.DeleteFunc(c.moved, func(o vclock.Origin) bool { return o == f.Origin })
-		c.moved = append(c.moved[max(len(c.moved)+1-movedMost, 0):], f.Origin)
+		older := max(len(c.moved)-movedLately, 0)
+		lately := slices.DeleteFunc(c.moved[older:], func(o vclock.Origin) bool { return o == f.Origin })
+		c.moved = c.moved[:older+len(lately)]
+		most := min(max(len(c.heads)/4, movedLately), movedMost) // to read more one by one costs as much as to read all
+		c.moved = append(c.moved[max(len(c.moved)+1-most, 0):], f.Origin)
 	}
 }
 
@@ -81,22 +86,38 @@ func (k *HeadCache) keep(space string, c, before *cachedHeads) {
 
 // catchUp reads the heads of feeds that have moved lately, until they account for all arrivals; false if they do not.
 func (c *cachedHeads) catchUp(r session.Reader, space string, arrivals uint64) bool {
+	added := map[vclock.Origin]protocol.Head{}
 	for _, origin := range slices.Backward(c.moved) {
 		if c.arrivals >= arrivals {
 			break
 		}
 		head, err := HeadOf(r, protocol.Feed{Space: space, Origin: origin})
+		before := added[origin]
 		at, found := protocol.FindHead(c.heads, origin)
-		switch {
-		case err != nil || head.Seq == 0: // reading all heads meets the error again
-			return false
-		case !found:
-			c.heads = slices.Insert(c.heads, at, protocol.OriginHead{Origin: origin})
-		case head.Seq < c.heads[at].Seq:
-			return false
+		if found {
+			before = c.heads[at].Head
 		}
-		c.arrivals += uint64(head.Seq - c.heads[at].Seq)
-		c.heads[at].Head = head
+		switch {
+		case err != nil || head.Seq == 0 || head.Seq < before.Seq: // reading all heads meets the error again
+			return false
+		case found:
+			c.heads[at].Head = head
+		default:
+			added[origin] = head
+		}
+		c.arrivals += uint64(head.Seq - before.Seq)
 	}
+	c.add(added)
 	return c.arrivals == arrivals
+}
+
+// add puts the heads of new feeds into their places. It moves each of the others at most once.
+func (c *cachedHeads) add(heads map[vclock.Origin]protocol.Head) {
+	end := len(c.heads) // of those that are not yet in their places
+	c.heads = slices.Grow(c.heads, len(heads))[:end+len(heads)]
+	for i, origin := range slices.Backward(slices.Sorted(maps.Keys(heads))) {
+		at, _ := protocol.FindHead(c.heads[:end], origin)
+		copy(c.heads[at+i+1:], c.heads[at:end])
+		c.heads[at+i], end = protocol.OriginHead{Origin: origin, Head: heads[origin]}, at
+	}
 }

@@ -79,3 +79,20 @@ func TestHeadCacheReadsWhatMoved(t *testing.T) {
 		}
 	}
 }
+
+// A node that catches up gets many new feeds in each delivery. The cache reads these, and not all.
+func TestHeadCacheTakesADelivery(t *testing.T) {
+	t.Parallel()
+	w, k := writers{newPeer(t, "all~1"), map[int]*peer{}}, new(replica.HeadCache)
+	for i := range 400 {
+		w.write(t, 2*i)
+	}
+	w.cached(k)
+	for i := range 100 {
+		k.Moved(w.write(t, 8*i+1))
+	}
+	got, reads := w.cached(k)
+	if want, _ := w.cached(new(replica.HeadCache)); !slices.Equal(got, want) || reads != 101 {
+		t.Errorf("%d heads for %d reads, want %d for 101", len(got), reads, len(want))
+	}
+}

@@ -101,12 +101,14 @@ func TestStartWithoutWrites(t *testing.T) {
 // mornings sends the core what tills wrote after their starts number from to to: one message each, in the session s.
 func mornings(t *testing.T, c *e2etest.Cluster, from, to int) {
 	t.Helper()
+	e2etest.AwaitReady(t, c.CoreURL)
 	nc, err := nats.Connect("nats://" + c.NATS)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	js, err := jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(to))
+	js, err := jetstream.New(nc, jetstream.WithPublishAsyncMaxPending(to),
+		jetstream.WithPublishAsyncErrHandler(func(_ jetstream.JetStream, m *nats.Msg, err error) { t.Errorf("publish to %s: %v", m.Subject, err) }))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -49,8 +49,8 @@
 //
 // One op to many edges: one message for all edges of a space, without credit, and edges spread over more core nodes.
 //
-// A new edge in a space of 36,500 origins: a tenth of it fits the memtables, and this size is read from Badger. A sixth
-// of the time grows faster than the ops: the core walks all heads for each delivery, an edge for each question to a
+// A new edge in a space of 36,500 origins: a tenth of it fits the memtables, and this size is read from Badger. A part
+// of the time grows faster than the ops: the core walks all heads in memory for each delivery, an edge for each question to a
 // neighbour, and an edge keeps its feeds in one sorted slice. An index by arrival would spare the core its walk, and
 // cost each op one more record.
 //
