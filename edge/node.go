@@ -208,7 +208,7 @@ func (e *Edge) openLink() error {
 	mc := e.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = e.cfg.Node, e.instance, e.cfg.ClusterName, e.node.Origin()
 	mc.Spaces, mc.Everything = e.carried()
-	mc.Packs = true
+	mc.Packs, mc.Unchecked = true, lc.TLS == nil
 	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)

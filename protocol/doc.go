@@ -36,7 +36,7 @@
 //     (Want): after a random pause, unless the stream has them, and again if no core node got them.
 //  4. What is sent again has a fresh nonce, or the stream would take it for a duplicate. The sender asks for heads
 //     while that lasts, and skips what all stores hold.
-//  5. An op is acknowledged at level core when JetStream has it (but see [Pack]), and released when enough distinct
+//  5. An op is acknowledged at level core when JetStream has it (but see [Pack] and EdgeConfig.Unchecked), and released when enough distinct
 //     stores gave a receipt with our chain. A store that comes back with another incarnation counts from zero. While
 //     something waits, the edge asks for heads, and sends again behind a store's head that does not move.
 //  6. Another chain than ours is a fork. The feed is halted and chains are compared until the first op that differs

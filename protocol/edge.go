@@ -31,6 +31,9 @@ type EdgeConfig struct {
 	// Packs says that the driver can send a frame to a core node that packs it: see Publish.Packer.
 	// Not for core nodes, whose ops may reach other stores without the stream.
 	Packs bool
+	// Unchecked says that the link has no TLS, so the stream may store and acknowledge a frame that was damaged on its
+	// way. An op is then at level core only when a store has given a receipt for it. Not for core nodes, as Packs.
+	Unchecked bool
 	// History is that of the node's [Attach].
 	History time.Duration
 	// Checkpoint gives the latest checkpoint of a space that the store has, of those with at most so many ops; nil: there

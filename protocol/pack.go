@@ -33,7 +33,10 @@ func (e *Edge) packer(f *upFeed) string {
 
 // acked tells that the stream has a feed of our own up to a number, if that means that the stores take it.
 func (e *Edge) acked(f *upFeed, head Head, out *EdgeOutput) {
-	if !e.packs {
+	if !e.acksOnReceipt() {
 		out.Acked = append(out.Acked, FeedSeq{f.Feed, head.Seq})
 	}
 }
+
+// acksOnReceipt reports whether level core needs the receipt of a store, because the stream may hold what no store takes.
+func (e *Edge) acksOnReceipt() bool { return e.packs || e.cfg.Unchecked }

@@ -186,7 +186,7 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 		if f.own && e.stores[c.store] != nil && e.stores[c.store].incarnation == c.incarnation {
 			e.count(at, f, c, out)
 		}
-		if f.own && e.packs && c.Seq > 0 { // the store has it from the stream
+		if f.own && e.acksOnReceipt() && c.Seq > 0 { // the store has it from the stream
 			out.Acked = append(out.Acked, FeedSeq{f.Feed, c.Seq})
 		}
 		if !f.own && f.carry != 0 {

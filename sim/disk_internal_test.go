@@ -185,10 +185,11 @@ func TestFullDisk(t *testing.T) {
 	}
 	n.crash()
 	n.start()
-	if err := write(); !errors.Is(err, memstore.ErrFull) {
-		t.Errorf("after a crash a write got %v, want a full disk", err)
+	if w.pass(3 * time.Second); n.up {
+		t.Error("a node has started although it cannot store its new origin")
 	}
 	end()
+	w.pass(3 * time.Second) // its supervisor starts it again
 	if err := write(); err != nil {
 		t.Errorf("with room again a write got %v", err)
 	}

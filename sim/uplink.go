@@ -45,7 +45,7 @@ func (n *node) startHalves() error {
 	cfg.Node, cfg.Cluster, cfg.Origin = n.name, clusterName, n.origin
 	cfg.Instance = fmt.Sprintf("i%016x", n.rng.Uint64())
 	cfg.HeartbeatLost, cfg.KeepaliveEvery = t.scale(cfg.HeartbeatLost), t.scale(cfg.KeepaliveEvery)
-	cfg.Near, cfg.Packs = n.near, n.core == nil
+	cfg.Near, cfg.Packs, cfg.Unchecked = n.near, n.core == nil, n.core == nil && !n.w.plan.Identities
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
 	cfg.BackoffMax = t.scale(cfg.BackoffMax)
 	if n.core != nil {

@@ -164,7 +164,6 @@ func (f foundPlan) mustHold(t *testing.T) {
 func TestOpenFaultsAreSeen(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
-		"damaged-on-its-way.yaml":            "acknowledged at level core",
 		"twice-after-a-memory-snapshot.yaml": "want at most 1",
 	} {
 		data, err := os.ReadFile(filepath.Join("..", "testdata", "open", file))

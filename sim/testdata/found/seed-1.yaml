@@ -1,7 +1,7 @@
-# A write at level core is lost although no core node loses anything.
+# A write at level core was lost although no core node loses anything.
 #
 # F29. Without TLS a frame can be damaged past TCP's checksum. The stream stores and acknowledges it, and no core node
-# can read it. The edge would send the write again, but its disk is lost first.
+# can read it. The edge would send the write again, but its disk is lost first. So the edge must wait for a receipt.
 length: 30s
 messages: true
 nodes: {cores: 3, edges: 1}
