@@ -16,7 +16,6 @@ import (
 //
 // Deprecated: use [replica.Replica.GiveUp], which keeps the chain.
 type GivingUp struct {
-	//lint:ignore SA1019 both types are deprecated
 	replica.StandIn
 	Origin vclock.Origin // under which the node writes from the first step on
 }
