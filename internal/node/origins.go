@@ -41,7 +41,7 @@ func (n *Node) spaceVersion(space string, held vclock.Vector) (version string, d
 		return held.String(), 0
 	}
 	short := n.Shorten(space, "", []vclock.Vector{held})[0]
-	if due = short.Beyond.Len(); due < session.WideVersion {
+	if due = short.Beyond.Len(); due < session.WideVersion || n.Behind(space) { // checkpoints may be on their way
 		due = 0
 	}
 	if held.Len() > vclock.MaxWidth {

@@ -187,7 +187,7 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	c.StartSite(site)
 	holds(site.URL, many+1)
 	hello, messages := map[string]any{"role": "user", "content": "hello"}, e2etest.Sessions+"/s/messages"
-	h := e2etest.Call(t, "POST", site.URL+messages, hello, http.StatusCreated, nil, "Causeway-Durability", "core")
+	h := e2etest.Call(t, "POST", site.URL+messages, hello, http.StatusCreated, nil)
 	holds(site.URL, many+2)
 	var page struct{ Messages []session.Message }
 	e2etest.Call(t, "GET", c.CoreURL+messages+"?tail=true&limit=1", nil, http.StatusOK, &page, "Causeway-Version", h.Get("Causeway-Version"))
