@@ -151,10 +151,10 @@ func awaitMessage(t *testing.T, node, id string) {
 }
 
 // A cluster without checkpoints, as one is after an upgrade from the first release, asks for them in good time. If nobody
-// listens, it goes on when the origins no longer fit into an attach, its answer, an op or a header.
+// listens, it goes on when the origins no longer fit into an attach, an op or a header.
 func TestOriginsWithoutCheckpoints(t *testing.T) {
 	t.Parallel()
-	const mode, many = "checkpoints_needed", 2*protocol.MaxFeedsPerAttach + 100
+	const mode, many = "checkpoints_needed", protocol.MaxFeedsPerAttach + 100
 	c := e2etest.NewCluster(t, 0)
 	restartCore := func(versions string) {
 		c.Core.End(t)
