@@ -68,7 +68,7 @@ func anyWrite(rng *rand.Rand, r *replica, i int) Action {
 	case 6:
 		return []Action{Move{To: "paused"}, Move{To: "active"}, SetExpiry{In: time.Duration(i+1) * time.Hour}}[rng.IntN(3)]
 	case 7:
-		return EditText{Name: path[1:2+len(path)%2], Edits: []text.Edit{{Pos: rng.IntN(3), Del: rng.IntN(2), Ins: fmt.Sprint(i)}}}
+		return EditText{Name: path[1 : 2+len(path)%2], Edits: []text.Edit{{Pos: rng.IntN(3), Del: rng.IntN(2), Ins: fmt.Sprint(i)}}}
 	case 8:
 		return ClaimTool{Tool: "f", Arguments: value, By: "me"}
 	case 9:

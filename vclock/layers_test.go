@@ -21,7 +21,9 @@ func TestWideVectorsAreLikeMaps(t *testing.T) {
 		return vclock.Of(dots...)
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
-	draw := func() vclock.Dot { return dot(vclock.Origin(fmt.Sprint("o", rng.IntN(1500))), vclock.Seq(1+rng.IntN(9))) }
+	draw := func() vclock.Dot {
+		return dot(vclock.Origin(fmt.Sprint("o", rng.IntN(1500))), vclock.Seq(1+rng.IntN(9)))
+	}
 	vectors, models := make([]vclock.Vector, 6), make([]counters, 6)
 	for step := range 600 {
 		i, j, k := rng.IntN(6), rng.IntN(6), rng.IntN(6)

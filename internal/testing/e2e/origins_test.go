@@ -205,7 +205,12 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	})
 	e2etest.Say(t, site.URL, "s", "user", "and on")
 	e2etest.Await(t, "the version of the session is short", func() bool { return len(sessionVersion(t, site.URL)) < 1024 })
-	c.Converge("default", c.URLs()...)
+	e2etest.Await(t, "both nodes hold the same", func() bool { // Converge would send the long version of a digest back
+		var atCore, atEdge struct{ Version, Digest string }
+		e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &atCore)
+		e2etest.Call(t, "GET", site.URL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &atEdge)
+		return atCore == atEdge && atCore.Digest != ""
+	})
 }
 
 // In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
