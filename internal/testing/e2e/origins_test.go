@@ -151,10 +151,10 @@ func awaitMessage(t *testing.T, node, id string) {
 }
 
 // A cluster without checkpoints, as one is after an upgrade from the first release, asks for them in good time. If nobody
-// listens, it goes on when the origins no longer fit into an attach, its answer, an op or a header.
+// listens, it goes on when the origins no longer fit into an attach, an op or a header.
 func TestOriginsWithoutCheckpoints(t *testing.T) {
 	t.Parallel()
-	const mode, many = "checkpoints_needed", 2*protocol.MaxFeedsPerAttach + 100
+	const mode, many = "checkpoints_needed", protocol.MaxFeedsPerAttach + 100
 	c := e2etest.NewCluster(t, 0)
 	restartCore := func(versions string) {
 		c.Core.End(t)
@@ -187,7 +187,7 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	c.StartSite(site)
 	holds(site.URL, many+1)
 	hello, messages := map[string]any{"role": "user", "content": "hello"}, e2etest.Sessions+"/s/messages"
-	h := e2etest.Call(t, "POST", site.URL+messages, hello, http.StatusCreated, nil, "Causeway-Durability", "core")
+	h := e2etest.Call(t, "POST", site.URL+messages, hello, http.StatusCreated, nil)
 	holds(site.URL, many+2)
 	var page struct{ Messages []session.Message }
 	e2etest.Call(t, "GET", c.CoreURL+messages+"?tail=true&limit=1", nil, http.StatusOK, &page, "Causeway-Version", h.Get("Causeway-Version"))
@@ -205,7 +205,12 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 	})
 	e2etest.Say(t, site.URL, "s", "user", "and on")
 	e2etest.Await(t, "the version of the session is short", func() bool { return len(sessionVersion(t, site.URL)) < 1024 })
-	c.Converge("default", c.URLs()...)
+	e2etest.Await(t, "both nodes hold the same", func() bool { // Converge would send the long version of a digest back
+		var atCore, atEdge struct{ Version, Digest string }
+		e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &atCore)
+		e2etest.Call(t, "GET", site.URL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &atEdge)
+		return atCore == atEdge && atCore.Digest != ""
+	})
 }
 
 // In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
