@@ -185,7 +185,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 	n.update(forSync, func(tx session.Tx) error {
 		var err error
 		now := n.now()
-		done, refused, err = drive.Ingest(tx, n.rep, now, frames)
+		done, refused, err = drive.IngestIn(tx, n.rep, now, frames)
 		n.noteWaits(tx, frames, now)
 		for i := range frames {
 			if err == nil && refused[i] == nil {

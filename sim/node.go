@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
@@ -221,6 +222,7 @@ func (n *node) open() error {
 			n.mustBeRotten(fmt.Errorf("%q is mended at the start", key))
 			n.w.facts["record_repaired"]++
 		},
+		Migrate: func() error { return migrate.AtStart(n.disk.mem.Update, false) },
 	}.Do()
 	if err != nil {
 		return err

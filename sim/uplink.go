@@ -220,24 +220,24 @@ func (h *uplink) Ingest(frames []*protocol.Frame, then func(done []replica.Inges
 
 // rewritten names what became of a change of feeds; without its kind, it has failed.
 var rewritten = [...]struct{ done, failed string }{
-	loop.Renew: {"origin_renewed", "origin_not_renewed"}, loop.Reissue: {"ops_reissued", "ops_not_reissued"},
-	loop.GiveWay: {"gave_way", "not_given_way"}, loop.GiveUp: {"", "op_not_given_up"},
+	loop.KindRenew: {"origin_renewed", "origin_not_renewed"}, loop.KindReissue: {"ops_reissued", "ops_not_reissued"},
+	loop.KindGiveWay: {"gave_way", "not_given_way"}, loop.KindGiveUp: {"", "op_not_given_up"},
 }
 
 func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 	n := h.n
 	var done drive.Reissued
 	var old []session.Op
-	leaves := r.Kind == loop.Renew || r.Kind == loop.Reissue // the origin, or what was written under it
+	leaves := r.Kind == loop.KindRenew || r.Kind == loop.KindReissue // the origin, or what was written under it
 	n.update(bulk, func(tx session.Tx) (err error) {
-		if r.Kind == loop.Reissue {
+		if r.Kind == loop.KindReissue {
 			old = n.ownOps(filledIn{tx, n}, r.At.Space)
 		}
 		done, err = r.Do(tx, n.rep, n.now(), n.identity())
 		if err == nil && leaves {
 			n.checkLeft(tx)
 		}
-		if err == nil && r.Kind == loop.Reissue {
+		if err == nil && r.Kind == loop.KindReissue {
 			n.w.checkAgain(n, tx, old, done)
 		}
 		return err
@@ -249,7 +249,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 			h.changed(r.Kind, done)
 		} else {
 			n.w.facts[rewritten[r.Kind].failed]++
-			if r.Kind == loop.Reissue && !h.Passing(err) && !errors.Is(err, session.ErrCorrupt) {
+			if r.Kind == loop.KindReissue && !h.Passing(err) && !errors.Is(err, session.ErrCorrupt) {
 				h.mayStay(r.At.Feed, err)
 			}
 		}
@@ -264,13 +264,13 @@ func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 		n.origin = done.Origin
 		n.adoptIdentity()
 	}
-	if kind == loop.Reissue && len(done.Cut) == 0 {
-		kind = loop.Renew
+	if kind == loop.KindReissue && len(done.Cut) == 0 {
+		kind = loop.KindRenew
 	}
 	if fact := rewritten[kind].done; fact != "" {
 		n.w.facts[fact]++
 	}
-	if kind == loop.Reissue {
+	if kind == loop.KindReissue {
 		n.remade = n.w.now
 	}
 	for _, cut := range done.Cut {
@@ -280,7 +280,7 @@ func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
 		if n.core != nil {
 			n.core.moved.Reset(cut.Feed, cut.Head)
 		}
-		if kind == loop.Reissue {
+		if kind == loop.KindReissue {
 			n.w.checkBetween(n, cut.Feed, cut.Seq, done.Grown.Origin)
 		}
 	}

@@ -155,7 +155,7 @@ func TestReissueTakesANewOrigin(t *testing.T) {
 	write(t, n, "s", say)
 	var told atomic.Int32
 	defer n.Follow("default", "s", func() { told.Add(1) })()
-	_, err := n.Rewrite(t.Context(), loop.Rewrite{Kind: loop.Reissue, At: protocol.FeedSeq{Feed: old, Seq: 1}, Why: "test", Do: func(
+	_, err := n.Rewrite(t.Context(), loop.Rewrite{Kind: loop.KindReissue, At: protocol.FeedSeq{Feed: old, Seq: 1}, Why: "test", Do: func(
 		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
 	) (drive.Reissued, error) {
 		return drive.Reissue(tx, rep, now, id, old, 1, func(protocol.Feed) vclock.Seq { return 0 })

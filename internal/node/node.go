@@ -27,6 +27,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
@@ -188,6 +189,7 @@ func (n *Node) settle() error {
 	doubt, why := found.Doubt()
 	run, err := loop.Start{
 		Identity: n.identity(), Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
+		Migrate: func() error { return migrate.AtStart(n.store.Prepare, found.Foreign) },
 	}.Do()
 	if err != nil {
 		return err
@@ -441,7 +443,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
 	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
-		if done, refused, err = drive.Ingest(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
+		if done, refused, err = drive.IngestIn(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
 			return err
 		}
 		return extra(tx)

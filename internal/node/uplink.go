@@ -149,8 +149,8 @@ func (h uplinkHost) refused(why error) {
 
 // notDone says for the log that a change of feeds has failed.
 var notDone = [...]string{
-	loop.Renew: "no new origin", loop.Reissue: "ops not made again under the new origin",
-	loop.GiveWay: "other content of a feed is not taken over", loop.GiveUp: "op not given up",
+	loop.KindRenew: "no new origin", loop.KindReissue: "ops not made again under the new origin",
+	loop.KindGiveWay: "other content of a feed is not taken over", loop.KindGiveUp: "op not given up",
 }
 
 func (h uplinkHost) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
@@ -159,7 +159,7 @@ func (h uplinkHost) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 		feed := []any{slog.String("space", r.At.Space), slog.String("origin", string(r.At.Origin)), slog.Uint64("seq", uint64(r.At.Seq))}
 		if err != nil {
 			h.s.node.cfg.Log.Error(notDone[r.Kind], append(feed, slog.Any("error", err))...)
-		} else if r.Kind == loop.GiveWay {
+		} else if r.Kind == loop.KindGiveWay {
 			h.s.node.cfg.Log.Warn("gave way to what the core holds of a feed; what was held here behind seq is kept as evidence", feed...)
 		}
 		return func() { then(done, err) }

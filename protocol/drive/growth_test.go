@@ -48,7 +48,7 @@ func (m *metered) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entr
 // everyday lists what is done all the time with session "s".
 var everyday = map[string]func(*peer, session.Tx) error{
 	"append": func(p *peer, tx session.Tx) error {
-		_, err := Write(tx, p.rep, p.now(), session.Command{Space: space, Session: "s", Do: say("hi")})
+		_, err := WriteIn(tx, p.rep, p.now(), session.Command{Space: space, Session: "s", Do: say("hi")})
 		return err
 	},
 	"read the tail": func(_ *peer, tx session.Tx) error {

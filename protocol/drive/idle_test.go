@@ -64,7 +64,7 @@ func TestIdleAfterLateOp(t *testing.T) {
 		}
 		q.update(func(tx session.Tx) error {
 			cmd := session.Command{Space: space, Session: "talk", Do: say("by a clock that is right")}
-			_, err := Write(tx, q.rep, replica.Now{Wall: q.wall + 10, Trust: clocksync.Synced}, cmd)
+			_, err := WriteIn(tx, q.rep, replica.Now{Wall: q.wall + 10, Trust: clocksync.Synced}, cmd)
 			return err
 		})
 		p.ingest(q.all(q.feed())...)
@@ -124,7 +124,7 @@ func TestIdleDeadline(t *testing.T) {
 		p.must("talk", session.OpenSession{})
 		cmd := session.Command{Space: space, Session: "talk", Do: session.SetExpiry{In: time.Hour}}
 		p.update(func(tx session.Tx) error {
-			_, err := Write(tx, p.rep, replica.Now{Wall: p.wall, Trust: c.set}, cmd)
+			_, err := WriteIn(tx, p.rep, replica.Now{Wall: p.wall, Trust: c.set}, cmd)
 			return err
 		})
 		var idle Idle

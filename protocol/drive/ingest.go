@@ -9,10 +9,10 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// Ingest takes frames of other nodes within one transaction. What the replica
+// IngestIn takes frames of other nodes within one transaction. What the replica
 // refuses is told by index and does not hold up the others; of a refused frame
 // nothing was written. With an error the transaction must not be kept.
-func Ingest(tx session.Tx, rep *replica.Replica, now replica.Now, frames []*protocol.Frame) (
+func IngestIn(tx session.Tx, rep *replica.Replica, now replica.Now, frames []*protocol.Frame) (
 	done []replica.Ingested, refused []error, err error,
 ) {
 	if err := rep.Settle(tx); err != nil {
@@ -38,9 +38,9 @@ func isRefusal(err error) bool {
 		errors.Is(err, replica.ErrForeign) || errors.Is(err, session.ErrMalformed)
 }
 
-// Outcome tells whether a refused frame spoils its delivery. A fork does not: it
+// IngestOutcome tells whether a refused frame spoils its delivery. A fork does not: it
 // is for operators (see [ForkProblem]), and the other feeds must go on.
-func Outcome(refused error) error {
+func IngestOutcome(refused error) error {
 	if errors.Is(refused, replica.ErrFork) {
 		return nil
 	}
@@ -103,7 +103,7 @@ func (d *Deliveries) Chunks() []Chunk {
 	return chunks
 }
 
-// Done notes what became of a chunk: what [Ingest] refused of it, or the error
+// Done notes what became of a chunk: what [IngestIn] refused of it, or the error
 // for which nothing of it was committed.
 func (d *Deliveries) Done(c Chunk, refused []error, err error) {
 	for i, of := range c.of {
@@ -111,7 +111,7 @@ func (d *Deliveries) Done(c Chunk, refused []error, err error) {
 			d.outcomes[of] = err
 			continue
 		}
-		d.outcomes[of] = errors.Join(d.outcomes[of], Outcome(refused[i]))
+		d.outcomes[of] = errors.Join(d.outcomes[of], IngestOutcome(refused[i]))
 		if fork, ok := errors.AsType[*replica.ForkError](refused[i]); ok {
 			d.forks = append(d.forks, protocol.ForkSeen{Attachment: d.batch[of].Attachment, Feed: fork.Feed, At: fork.At})
 		}

@@ -54,7 +54,7 @@ func TestIngestEndsAtDamage(t *testing.T) {
 	})
 	to.disk.Rot(key, rand.New(rand.NewPCG(1, 2)))
 	err := to.disk.Update(func(tx session.Tx) error {
-		_, _, err := Ingest(tx, to.rep, to.now(), []*protocol.Frame{from.frame(f, 4, 1)})
+		_, _, err := IngestIn(tx, to.rep, to.now(), []*protocol.Frame{from.frame(f, 4, 1)})
 		return err
 	})
 	if !errors.Is(err, session.ErrCorrupt) || to.head(f).Seq != 3 {
@@ -77,10 +77,10 @@ func TestOutcome(t *testing.T) {
 	t.Parallel()
 	fork := fmt.Errorf("frame: %w", &replica.ForkError{At: 3})
 	gap := &replica.GapError{Want: 1, Got: 3}
-	if got := Outcome(fork); got != nil {
+	if got := IngestOutcome(fork); got != nil {
 		t.Errorf("Outcome of a fork = %v, want nil", got)
 	}
-	if got := Outcome(gap); !errors.Is(got, replica.ErrGap) {
+	if got := IngestOutcome(gap); !errors.Is(got, replica.ErrGap) {
 		t.Errorf("Outcome of a gap = %v, want ErrGap", got)
 	}
 	if p := ForkProblem(fork); p == nil || p.Name != "feed_forked" || p.Detail == "" {
@@ -92,7 +92,7 @@ func TestOutcome(t *testing.T) {
 }
 
 // TestDeliveries takes four deliveries in commits, of which one fails.
-func TestDeliveries(t *testing.T) {
+func TestDeliveriesTogether(t *testing.T) {
 	t.Parallel()
 	frame := func(ops int) protocol.Frame {
 		return protocol.NewFrame(protocol.Feed{Space: space, Origin: "edge-1~a"}, protocol.Head{}, make([][]byte, ops))

@@ -40,7 +40,7 @@ func TestLargeContextCostsOthersNothing(t *testing.T) {
 		p.update(func(tx session.Tx) (err error) {
 			p.wall++
 			c = metered{Tx: tx}
-			a, err = Write(&c, p.rep, p.now(), session.Command{Space: space, Session: "s", Do: do})
+			a, err = WriteIn(&c, p.rep, p.now(), session.Command{Space: space, Session: "s", Do: do})
 			return err
 		})
 		if c.records > 2*MaxAnswerRecords {

@@ -308,7 +308,7 @@ func AnswerNear(ask protocol.Attach, frames []*protocol.Frame) ([]byte, error) {
 	return protocol.AppendMessage(nil, DeliverOf(protocol.Delivery{Attachment: ask.Request, N: 1}, frames))
 }
 
-// Told reads the answer to a question, and gives what of it may be taken, for [Ingest].
+// Told reads the answer to a question, and gives what of it may be taken, for [IngestIn].
 func (n *Near) Told(ask protocol.Attach, data []byte) ([]protocol.Frame, error) {
 	m, err := protocol.DecodeMessage(data)
 	if err != nil {
@@ -328,7 +328,7 @@ func (n *Near) carries(space string) bool {
 	return ok || n.Everything
 }
 
-// Took says what became of frames that a neighbour gave, see [Ingest]. It returns what the
+// Took says what became of frames that a neighbour gave, see [IngestIn]. It returns what the
 // edge half is told after the commit, how many ops were new, and what was wrong with
 // frames that were refused: a neighbour may be mistaken, or lie.
 func (n *Near) Took(frames []*protocol.Frame, done []replica.Ingested, refused []error) (

@@ -68,7 +68,7 @@ func (p *peer) write(cmd session.Command) (Answer, error) {
 	cmd.Space = space
 	var a Answer
 	err := p.disk.Update(func(tx session.Tx) (err error) {
-		a, err = Write(tx, p.rep, p.now(), cmd)
+		a, err = WriteIn(tx, p.rep, p.now(), cmd)
 		return err
 	})
 	return a, err
@@ -115,7 +115,7 @@ func (p *peer) ingest(frames ...*protocol.Frame) ([]replica.Ingested, []error) {
 	var done []replica.Ingested
 	var refused []error
 	p.update(func(tx session.Tx) (err error) {
-		done, refused, err = Ingest(tx, p.rep, p.now(), frames)
+		done, refused, err = IngestIn(tx, p.rep, p.now(), frames)
 		return err
 	})
 	return done, refused

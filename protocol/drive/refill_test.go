@@ -10,9 +10,9 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// visitor drives a Refill as a core node's loop does, with peers whose answers
+// refiller drives a Refill as a core node's loop does, with peers whose answers
 // the test gives.
-type visitor struct {
+type refiller struct {
 	t      *testing.T
 	r      *Refill
 	at     protocol.Instant
@@ -21,15 +21,15 @@ type visitor struct {
 }
 
 // newVisitor has core-2 and core-3 as peers; nothing was read yet.
-func newVisitor(t *testing.T, seed uint64) *visitor {
-	v := &visitor{t: t, r: NewRefill(rand.New(rand.NewPCG(seed, 1))), at: 1}
+func newVisitor(t *testing.T, seed uint64) *refiller {
+	v := &refiller{t: t, r: NewRefill(rand.New(rand.NewPCG(seed, 1))), at: 1}
 	v.r.Meet(v.at, []string{"core-2", "core-3"})
 	v.told(protocol.LinkUp{})
 	return v
 }
 
 // turn carries out what is due, and what comes of it.
-func (v *visitor) turn() {
+func (v *refiller) turn() {
 	for {
 		move, wake := v.r.Turn(v.at)
 		if v.wake = wake; move == nil {
@@ -40,17 +40,17 @@ func (v *visitor) turn() {
 	}
 }
 
-func (v *visitor) told(in protocol.EdgeInput) { v.r.Told(v.at, in); v.turn() }
-func (v *visitor) note(f protocol.Fact)       { v.r.Note(v.at, f); v.turn() }
+func (v *refiller) told(in protocol.EdgeInput) { v.r.Told(v.at, in); v.turn() }
+func (v *refiller) note(f protocol.Fact)       { v.r.Note(v.at, f); v.turn() }
 
 // grant has the peer that is visited grant the attach, showing what is behind.
-func (v *visitor) grant(behind ...protocol.FeedSeq) {
+func (v *refiller) grant(behind ...protocol.FeedSeq) {
 	v.t.Helper()
 	v.note(protocol.AttachGranted{Core: v.where(), Behind: behind})
 }
 
 // where is the last place that the edge half was sent to.
-func (v *visitor) where() string {
+func (v *refiller) where() string {
 	v.t.Helper()
 	if len(v.visits) == 0 {
 		v.t.Fatal("nobody was visited yet")
@@ -59,7 +59,7 @@ func (v *visitor) where() string {
 }
 
 // pass lets time pass, waking at each moment that was asked for.
-func (v *visitor) pass(d time.Duration) {
+func (v *refiller) pass(d time.Duration) {
 	end := v.at.Later(d)
 	for v.wake != 0 && v.wake <= end {
 		v.at = max(v.wake, v.at+1)
@@ -69,14 +69,14 @@ func (v *visitor) pass(d time.Duration) {
 }
 
 // take gives the visits since the last look.
-func (v *visitor) take() []string {
+func (v *refiller) take() []string {
 	list := v.visits
 	v.visits = nil
 	return list
 }
 
-// started is a visitor that has visited both peers and lacks nothing.
-func started(t *testing.T, seed uint64) *visitor {
+// started is a refiller that has visited both peers and lacks nothing.
+func started(t *testing.T, seed uint64) *refiller {
 	t.Helper()
 	v := newVisitor(t, seed)
 	v.r.CaughtUp(v.at)

@@ -195,7 +195,7 @@ func (c *Fill) AddAll(frames []*protocol.Frame) bool {
 	return true
 }
 
-// RefusedFrame tells the core half of a frame that [Ingest] refused. After an
+// RefusedFrame tells the core half of a frame that [IngestIn] refused. After an
 // error that wraps [session.ErrCorrupt] it is forgotten: the record is repaired,
 // and the frame comes again if it is needed. Else, if the refusal is a
 // [replica.ErrFork] or the chains differ, [KeepEvidence] comes before the machine is told.

@@ -22,7 +22,7 @@ func TestLabelling(t *testing.T) {
 			Do: session.OpenSession{Labels: map[string]string{"customer": fmt.Sprint(i), "shop": "1"}}}
 		p.wall++
 		p.update(func(tx session.Tx) error {
-			_, err := Write(tx, p.rep, p.now(), cmd)
+			_, err := WriteIn(tx, p.rep, p.now(), cmd)
 			return err
 		})
 	}

@@ -21,8 +21,8 @@ type Answer struct {
 	Tool     *session.Tool     // as it stands now, for claims of tool calls and their outcomes
 }
 
-// Write is [replica.Replica.Write] and [Answer.Fill].
-func Write(tx session.Tx, rep *replica.Replica, now replica.Now, cmd session.Command) (a Answer, err error) {
+// WriteIn is [replica.Replica.Write] and [Answer.Fill].
+func WriteIn(tx session.Tx, rep *replica.Replica, now replica.Now, cmd session.Command) (a Answer, err error) {
 	if a.Written, err = rep.Write(tx, now, cmd); err == nil {
 		err = a.Fill(tx, cmd, rep.Origin())
 	}

@@ -62,7 +62,7 @@ type commit struct {
 }
 
 func (c commit) Write(cmd session.Command) (drive.Answer, error) {
-	return drive.Write(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
+	return drive.WriteIn(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
 }
 
 // serve starts a server, and gives its address. stop ends it, and all connections.

@@ -24,11 +24,16 @@ type Host struct {
 }
 
 // AtStart runs the migrations that are due before a node serves clients. foreign says that the first release has written
-// since the last start, which makes all of them due. The caller ends its start with [Started].
+// since the last start, which makes all of them due.
 //
 // A migration that meets a damaged record does not stop the start. The running node repairs the record, and the next
 // start tries the migration again.
-func AtStart(update Update, foreign bool) error { return all.atStart(update, foreign) }
+func AtStart(update Update, foreign bool) error {
+	if err := all.atStart(update, foreign); err != nil {
+		return err
+	}
+	return update(Started)
+}
 
 // Started removes the records by which earlier releases speak of their last run: the mark that the first release has
 // written, and the ticket with which the second release goes back to an earlier origin. The ticket would be wrong after

@@ -50,6 +50,7 @@ func (p *peer) start() {
 	run, err := loop.Start{
 		Identity: drive.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
 		Update:   p.disk.Update,
+		Migrate:  func() error { return nil },
 	}.Do()
 	if err != nil {
 		p.t.Fatalf("start: %v", err)
@@ -93,7 +94,7 @@ func (p *peer) write(cmd session.Command) error {
 	cmd.Space = space
 	err := p.disk.Update(func(tx session.Tx) error {
 		return p.set.Write(tx, p.r, p.now(), space, cmd.Session, func(tx session.Tx) error {
-			_, err := drive.Write(tx, p.r, p.now(), cmd)
+			_, err := drive.WriteIn(tx, p.r, p.now(), cmd)
 			return err
 		})
 	})
@@ -166,7 +167,7 @@ func (p *peer) fetch(core *peer, id string) {
 	one := p.catchUp(cmp.Or(p.set.Of(space, id), ahead.New(space, id)))
 	for told := (protocol.SessionOps{More: true}); told.More; {
 		core.stored(func(r session.Reader) (err error) {
-			told, err = drive.SessionOps(r, protocol.SessionAsk{Space: space, Session: id, Held: one.Vector()})
+			told, err = ahead.SessionOps(r, protocol.SessionAsk{Space: space, Session: id, Held: one.Vector()})
 			return err
 		})
 		p.stored(func(r session.Reader) (err error) {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -125,7 +124,7 @@ func (s *Session) CatchUp(r session.Reader, node string, most int) (*Session, er
 	stored, err := session.Vector(r, s.Space, s.ID)
 	for err == nil && !s.held.Includes(stored) {
 		var told protocol.SessionOps
-		if told, err = drive.SessionOps(r, protocol.SessionAsk{Space: s.Space, Session: s.ID, Held: s.held}); err == nil {
+		if told, err = SessionOps(r, protocol.SessionAsk{Space: s.Space, Session: s.ID, Held: s.held}); err == nil {
 			s, err = s.Take(r, "", told, most)
 		}
 		if !told.More {

@@ -126,15 +126,15 @@ func (f *fetcher) ask(q *query) {
 	sent := f.u.host.Now()
 	f.host.AskSession(core, ask, func(answer []byte, err error) {
 		if f.asking[q.topic] == q && !f.u.ended {
-			q.bytes = answerBytes(len(answer), time.Duration(f.u.host.Now()-sent))
+			q.bytes = sizeOfAnswer(len(answer), time.Duration(f.u.host.Now()-sent))
 			f.answered(q, answer, err)
 			f.u.run()
 		}
 	})
 }
 
-// answerBytes is how much to ask for after an answer of that size took so long: what would come in aheadTrip.
-func answerBytes(size int, took time.Duration) int {
+// sizeOfAnswer is how much to ask for after an answer of that size took so long: what would come in aheadTrip.
+func sizeOfAnswer(size int, took time.Duration) int {
 	fits := int64(size) * int64(aheadTrip) / int64(max(took, time.Millisecond))
 	return int(min(max(fits, protocol.FirstFrameBytes), protocol.FrameBytesBudget))
 }

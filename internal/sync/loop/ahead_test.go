@@ -98,7 +98,7 @@ func (e *newcomer) say(text string) {
 	e.update(func(tx session.Tx) error {
 		now := replica.Now{Wall: e.wall}
 		return e.set.Write(tx, e.rep, now, shop, "s", func(tx session.Tx) error {
-			a, err := drive.Write(tx, e.rep, now, session.Command{Space: shop, Session: "s", Do: saying(text)})
+			a, err := drive.WriteIn(tx, e.rep, now, session.Command{Space: shop, Session: "s", Do: saying(text)})
 			e.moved.Note(a.Grown.Feed, a.Grown.Head)
 			return err
 		})

@@ -46,7 +46,7 @@ func (u *Uplink) giveUpLost() bool {
 		if !u.lost.Unanswered(u.host.Now(), ask, known, told) {
 			continue
 		}
-		u.begin(GiveUp)
+		u.begin(KindGiveUp)
 		before := u.host.Origin()
 		Abandon(u.host, ask, u.Known, maps.Clone(u.near.hold(true)), func(moved drive.Reissued) {
 			u.near.hold(false)
@@ -70,7 +70,7 @@ func Abandon(host Rewriter, ask protocol.OpAsk, known func(protocol.Feed) vclock
 	then func(drive.Reissued),
 ) {
 	loss := Loss{Space: ask.Space}
-	r := Rewrite{Kind: GiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged, and so is the copy of its hash"}
+	r := Rewrite{Kind: KindGiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged, and so is the copy of its hash"}
 	r.Do = func(tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity) (moved drive.Reissued, err error) {
 		if loss.GivenUp, err = rep.GiveUp(tx, now, r.At, known); err != nil {
 			return moved, err

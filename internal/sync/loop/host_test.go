@@ -95,7 +95,7 @@ func (s *stub) do(space, id string, what session.Action) {
 	s.t.Helper()
 	s.wall++
 	s.update(func(tx session.Tx) error {
-		a, err := drive.Write(tx, s.rep, replica.Now{Wall: s.wall}, session.Command{Space: space, Session: id, Do: what})
+		a, err := drive.WriteIn(tx, s.rep, replica.Now{Wall: s.wall}, session.Command{Space: space, Session: id, Do: what})
 		s.moved.Note(a.Grown.Feed, a.Grown.Head)
 		return err
 	})
@@ -181,7 +181,7 @@ func (s *stub) Ingest(frames []*protocol.Frame, then func([]replica.Ingested, []
 	var done []replica.Ingested
 	var refused []error
 	s.update(func(tx session.Tx) (err error) {
-		done, refused, err = drive.Ingest(tx, s.rep, replica.Now{Wall: s.wall}, frames)
+		done, refused, err = drive.IngestIn(tx, s.rep, replica.Now{Wall: s.wall}, frames)
 		return err
 	})
 	if s.hold {
@@ -193,12 +193,12 @@ func (s *stub) Ingest(frames []*protocol.Frame, then func([]replica.Ingested, []
 
 func (s *stub) Rewrite(r Rewrite, then func(drive.Reissued, error)) {
 	switch r.Kind {
-	case Reissue:
+	case KindReissue:
 		s.again = append(s.again, r.At)
 		then(drive.Reissued{}, s.failing)
-	case GiveWay:
+	case KindGiveWay:
 		s.gaveWay, s.rewritten = append(s.gaveWay, r.At), then
-	case Renew:
+	case KindRenew:
 		s.renewed++
 		if s.notRenewed == nil {
 			s.later = "edge-1~epoch002"

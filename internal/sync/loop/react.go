@@ -56,7 +56,7 @@ func leftOut(spaces []string) drive.Problem {
 // begin stops the machine for a [Rewrite], until goOn.
 func (u *Uplink) begin(kind RewriteKind) {
 	u.writing = true
-	if kind != Renew && u.fetcher != nil {
+	if kind != KindRenew && u.fetcher != nil {
 		u.fetcher.dropAll()
 	}
 }
@@ -77,9 +77,9 @@ func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 // reissue makes ops of our own again under a new origin. If a damaged record or a full
 // disk is in the way, it is tried again.
 func (u *Uplink) reissue(what drive.Reaction) {
-	u.begin(Reissue)
+	u.begin(KindReissue)
 	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.near.hold(true))
-	u.host.Rewrite(Rewrite{Kind: Reissue, At: at, Why: what.Why, Do: func(
+	u.host.Rewrite(Rewrite{Kind: KindReissue, At: at, Why: what.Why, Do: func(
 		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
 	) (drive.Reissued, error) {
 		rep.Given = given
@@ -132,7 +132,7 @@ type originToLeave struct {
 // renew takes a new origin when the present one is in doubt. If the commit fails, [Uplink.Tick] tries again.
 func (u *Uplink) renew(why string) {
 	u.toLeave = originToLeave{u.host.Origin(), why}
-	u.rewrite(Rewrite{Kind: Renew, Why: why, Do: func(
+	u.rewrite(Rewrite{Kind: KindRenew, Why: why, Do: func(
 		tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity,
 	) (done drive.Reissued, err error) {
 		done.Origin, err = drive.Renew(tx, rep, id)
@@ -143,7 +143,7 @@ func (u *Uplink) renew(why string) {
 // giveWay takes over what the core holds in a feed of others. If that fails, the machine
 // finds the fork again when the node attaches the next time.
 func (u *Uplink) giveWay(f protocol.FeedSeq) {
-	u.rewrite(Rewrite{Kind: GiveWay, At: f, Do: func(
+	u.rewrite(Rewrite{Kind: KindGiveWay, At: f, Do: func(
 		tx session.Tx, _ *replica.Replica, _ replica.Now, _ drive.Identity,
 	) (drive.Reissued, error) {
 		cut, err := drive.GiveWay(tx, f.Feed, f.Seq)
@@ -160,7 +160,7 @@ func (u *Uplink) rewrite(r Rewrite) {
 			u.goOn()
 			return
 		}
-		if r.Kind == GiveWay {
+		if r.Kind == KindGiveWay {
 			u.host.Solved("feed_forked")
 		}
 		u.goOn(done.Inputs(before)...)

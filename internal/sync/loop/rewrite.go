@@ -22,10 +22,10 @@ type RewriteKind uint8
 
 // The kinds; see the functions of these names in package drive.
 const (
-	Renew RewriteKind = iota
-	Reissue
-	GiveWay
-	GiveUp
+	KindRenew RewriteKind = iota
+	KindReissue
+	KindGiveWay
+	KindGiveUp
 )
 
 // Rewriter is the store of a node that changes feeds.

@@ -3,7 +3,6 @@ package loop
 import (
 	"fmt"
 
-	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -18,6 +17,8 @@ type Start struct {
 	// Update runs a transaction at once. Mended is told of each record that was made anew.
 	Update func(do func(session.Tx) error) error
 	Mended func(key []byte)
+	// Migrate runs the migrations that are due.
+	Migrate func() error
 }
 
 // Started is what a run begins with.
@@ -36,7 +37,7 @@ func (s Start) Do() (run Started, err error) {
 	if err := s.mend(); err != nil {
 		return run, fmt.Errorf("mend what a start reads: %w", err)
 	}
-	if err := migrate.AtStart(s.Update, s.Found.Foreign); err != nil {
+	if err := s.Migrate(); err != nil {
 		return run, err
 	}
 	err = s.Update(func(tx session.Tx) (err error) {
@@ -48,9 +49,6 @@ func (s Start) Do() (run Started, err error) {
 		run.Near = s.Settings.Neighbours && run.Crowded == drive.Problem{}
 		origin, err := drive.Adopt(tx, s.Identity, true)
 		if err != nil {
-			return err
-		}
-		if err := migrate.Started(tx); err != nil {
 			return err
 		}
 		run.Replica, err = replica.Open(tx, origin)

@@ -116,7 +116,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
 		for _, cmd := range cmds {
-			a, err := drive.Write(tx, s.rep, now, cmd)
+			a, err := drive.WriteIn(tx, s.rep, now, cmd)
 			if err != nil {
 				return err
 			}
@@ -135,7 +135,7 @@ func (s *Service) write(cmd session.Command) (a drive.Answer, err error) {
 	now := replica.Now{Wall: uint64(began.UnixMilli()) + s.writes}
 	err = s.mem.Update(func(tx session.Tx) error {
 		for {
-			if a, err = drive.Write(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
+			if a, err = drive.WriteIn(tx, s.rep, now, cmd); !errors.Is(err, session.ErrTextBehind) {
 				return err
 			}
 		}

@@ -42,7 +42,7 @@ func (s *store) update(do func(session.Tx) error) {
 func (s *store) write(id, key string, do session.Action) {
 	s.t.Helper()
 	s.update(func(tx session.Tx) error {
-		_, err := drive.Write(tx, s.rep, replica.Now{Wall: 1000}, session.Command{Space: space, Session: id, Key: key, Do: do})
+		_, err := drive.WriteIn(tx, s.rep, replica.Now{Wall: 1000}, session.Command{Space: space, Session: id, Key: key, Do: do})
 		return err
 	})
 }
