@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -221,7 +220,7 @@ func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err
 	if err == nil {
 		return
 	}
-	if !drive.CoreExcuses(in, err) {
+	if !loop.CoreExcuses(in, err) {
 		h.Fail(fmt.Sprintf("input %T", in), err)
 	} else if _, wire := in.(protocol.Received); wire {
 		h.d.node.MessageDropped()
@@ -229,7 +228,7 @@ func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err
 	}
 }
 
-func (h deliveryHost) Read(asked protocol.ReadMissing, got *drive.Missed) {
+func (h deliveryHost) Read(asked protocol.ReadMissing, got *loop.Missed) {
 	if got.Damage != nil {
 		h.d.log.Error("delivery ends at a damaged record", slog.String("space", asked.Space), slog.Any("error", got.Damage))
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -30,7 +29,7 @@ type ingest struct {
 	noRoom    atomic.Bool   // the store refuses what the stream has, because the disk is full
 
 	mu    sync.Mutex // guards what follows
-	goal  drive.Goal // where the stream ended when reading began
+	goal  loop.Goal  // where the stream ended when reading began
 	begun bool       // goal is known
 
 	ctx    context.Context // of Run, which owns what follows
@@ -103,7 +102,7 @@ func (g *ingest) begin(ctx context.Context) error {
 		if err == nil {
 			g.mu.Lock()
 			defer g.mu.Unlock()
-			g.goal, g.begun = drive.Goal{Seq: end}, true
+			g.goal, g.begun = loop.Goal{Seq: end}, true
 			return nil
 		}
 		g.log.Debug("end of stream not known yet", slog.Int("partition", g.partition), slog.Any("error", err))
@@ -145,7 +144,7 @@ func (g *ingest) Run(ctx context.Context) error {
 
 func (g *ingest) position() (p Position, err error) {
 	err = g.node.View(func(r session.Reader) error {
-		p, err = drive.PositionAt(r, g.partition)
+		p, err = loop.PositionAt(r, g.partition)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {

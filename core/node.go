@@ -35,8 +35,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // Core is a core node. Open it, then Run it.
@@ -117,7 +117,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	}
 	c.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
-		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, SweepGrace: drive.CoreSweepGrace, Log: log,
+		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, SweepGrace: loop.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
 	})

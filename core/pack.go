@@ -13,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // packing runs a [loop.Packer] for each stream; it implements [loop.PackHost].
@@ -53,7 +52,7 @@ func (p *packing) call(do func()) {
 }
 
 func (p *packing) take(_, reply string, data []byte) {
-	frame, err := drive.DecodeUpload(data)
+	frame, err := loop.DecodeUpload(data)
 	if err != nil {
 		p.core.node.MessageDropped()
 		p.core.log.Warn("frame to be packed dropped", slog.Any("error", err))
@@ -89,7 +88,7 @@ func (p *packing) answer(reply string, partition int, seq uint64, failed error) 
 
 func (p *packing) Store(subject string, data []byte, then func(seq uint64, err error)) {
 	p.tasks.Go(func() {
-		ctx, cancel := context.WithTimeout(p.ctx, drive.SendTimeout)
+		ctx, cancel := context.WithTimeout(p.ctx, loop.SendTimeout)
 		defer cancel()
 		seq, err := p.core.bus.Store(ctx, subject, data)
 		p.call(func() { then(seq, err) })

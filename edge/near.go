@@ -20,7 +20,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -184,7 +183,7 @@ func (n *near) serve(w http.ResponseWriter, r *http.Request) {
 		n.node.MessageDropped()
 		n.log.Warn("question of a neighbour refused", slog.String("neighbour", who.Name), slog.Any("error", err))
 		http.Error(w, "the question is not within the node's certificate", http.StatusForbidden)
-	case errors.Is(err, drive.ErrStranger):
+	case errors.Is(err, loop.ErrStranger):
 		http.Error(w, "this node is of another cluster", http.StatusForbidden)
 	case errors.Is(err, loop.ErrManyQuestions):
 		http.Error(w, "too many questions", http.StatusServiceUnavailable)

@@ -27,7 +27,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // Edge is an edge node. Open it, then Run it.
@@ -49,7 +48,7 @@ type Edge struct {
 	follows     bool                         // the edge carries what its certificate names
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
 	proxy       *link.Proxy                  // nil: the environment names none
-	mover       drive.Mover                  // owned by the sync loop
+	mover       loop.Mover                   // owned by the sync loop
 	shared      membership.SharedNames       // this node's, if another one has it too
 	notReady    time.Time                    // from when on it is worth a warning that the core is not ready; owned by the sync loop
 	started     time.Time
@@ -80,7 +79,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 	}
 	e.node, err = node.Open(node.Config{
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
-		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: drive.SweepEvery, Log: log,
+		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions,
 	})
@@ -304,7 +303,7 @@ func (e *Edge) answerOp(_, reply string, data []byte) { e.node.AnswerOp(data, re
 func (e *Edge) watchIncoming(ctx context.Context) error {
 	tick := time.NewTicker(incomingEvery)
 	defer tick.Stop()
-	var coming drive.Incoming
+	var coming loop.Incoming
 	for {
 		select {
 		case <-ctx.Done():

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // shareOfStatus bounds what it costs to look how the node is: one part in so many of the time.
@@ -16,7 +16,7 @@ const shareOfStatus = 100
 
 // tellCore tells the core nodes how this node is, until ctx ends.
 func (e *Edge) tellCore(ctx context.Context) error {
-	var reports drive.Reports
+	var reports loop.Reports
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
 	for {
@@ -34,11 +34,11 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		if err := e.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
-		timer.Reset(max(drive.ReportEvery, shareOfStatus*time.Since(begun)))
+		timer.Reset(max(loop.ReportEvery, shareOfStatus*time.Since(begun)))
 	}
 }
 
-func (e *Edge) tellReport(ctx context.Context, core string, reports *drive.Reports) error {
+func (e *Edge) tellReport(ctx context.Context, core string, reports *loop.Reports) error {
 	st, err := e.node.Status(ctx)
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *drive.Repor
 	}
 	if err := e.link.Publish(protocol.ReportSubject(e.cfg.Node), data); err != nil {
 		e.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
-		*reports = drive.Reports{}
+		*reports = loop.Reports{}
 	}
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -23,7 +22,7 @@ func (h *uplink) AskSession(core string, ask protocol.SessionAsk, then func(answ
 func (n *node) answerSession(question []byte, reply func([]byte)) {
 	var answer []byte
 	err := n.view(func(r session.Reader) (err error) {
-		answer, err = drive.AnswerSession(r, question)
+		answer, err = loop.AnswerSession(r, question)
 		return err
 	})
 	if err == nil {
@@ -58,7 +57,7 @@ func (n *node) shown(fn func(session.Reader) error) error {
 }
 
 // noteAhead remembers an op that was acknowledged while sessions were shown ahead.
-func (n *node) noteAhead(a *drive.Answer) {
+func (n *node) noteAhead(a *loop.Answer) {
 	if n.half.ahead != nil && len(a.Ops) > 0 {
 		op := &a.Ops[len(a.Ops)-1]
 		n.w.facts["written_ahead"]++

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // bus is core NATS: subjects, servers at the core nodes, routes between them.
@@ -138,8 +138,8 @@ func (b *bus) watch() {
 	}
 }
 
-// noticeCutOff is how long after a change a core node knows whether it reaches a majority; see [drive.Reach].
-const noticeCutOff = 4 * drive.ReachEvery
+// noticeCutOff is how long after a change a core node knows whether it reaches a majority; see [loop.Reach].
+const noticeCutOff = 4 * loop.ReachEvery
 
 func (b *bus) tellCutOff() {
 	for _, c := range b.w.cores {

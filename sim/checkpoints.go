@@ -5,15 +5,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Changed implements [loop.SweepHost].
-func (h sweepHost) Changed(since time.Duration) []drive.Changed {
+func (h sweepHost) Changed(since time.Duration) []loop.Changed {
 	return h.n.idle.Since(protocol.Instant(since))
 }
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -28,7 +28,7 @@ func TestCheckpointWaitsForRoom(t *testing.T) {
 	}
 	end := w.strike(Fault{Kind: DiskReserve, Nodes: []string{core.lane}})
 	open := session.Command{Space: "default", Session: "s", Do: session.OpenSession{}}
-	w.byLane["edge-1"].write(open, func(_ drive.Answer, err error) {
+	w.byLane["edge-1"].write(open, func(_ loop.Answer, err error) {
 		if err != nil {
 			t.Error(err)
 		}

@@ -6,7 +6,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -24,13 +23,13 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	h.n.update(bulk, func(tx session.Tx) (err error) {
-		space, err = drive.Remake(tx, h.n.rep, h.n.identity(), key, h.n.half.moved.Head)
+		space, err = loop.Remake(tx, h.n.rep, h.n.identity(), key, h.n.half.moved.Head)
 		return err
 	}, func(err error) { then(space, err) })
 }
 
 func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
-	h.n.firstAnswer(drive.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
+	h.n.firstAnswer(loop.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
 }
 
 // firstAnswer asks, and calls then with the first answer, or with an error if none comes in time.
@@ -57,7 +56,7 @@ func (h repairHost) Rebuilt(string, string) {}
 func (h repairHost) Unanswered(ask protocol.OpAsk) { h.n.half.loop.Unanswered(ask) }
 
 func (h repairHost) Repaired(key []byte, err error, _ *session.CorruptError) {
-	if _, never := drive.RepairOf(key); never != nil {
+	if _, never := loop.RepairOf(key); never != nil {
 		h.n.w.facts["record_beyond_repair"]++
 	} else if err == nil {
 		h.n.w.facts["record_repaired"]++
@@ -96,7 +95,7 @@ func (n *node) answerOp(data []byte, reply func([]byte)) {
 	}
 	var answer []byte
 	err = n.view(func(r session.Reader) (err error) {
-		answer, err = drive.AnswerOp(r, ask)
+		answer, err = loop.AnswerOp(r, ask)
 		return err
 	})
 	if err == nil && answer != nil {
@@ -106,7 +105,7 @@ func (n *node) answerOp(data []byte, reply func([]byte)) {
 
 // keepRepairing has records tried again that could not be repaired.
 func (n *node) keepRepairing() {
-	n.later(drive.RepairEvery, func() {
+	n.later(loop.RepairEvery, func() {
 		n.repairs.Tick()
 		n.keepRepairing()
 	})
@@ -134,7 +133,7 @@ func (h sweepHost) View(read func(session.Reader) error) error { return h.n.view
 func (h sweepHost) Update(do func(session.Tx) error, then func(error)) { h.n.update(bulk, do, then) }
 
 func (h sweepHost) Write(cmd session.Command, then func(error)) {
-	h.n.write(cmd, func(a drive.Answer, err error) {
+	h.n.write(cmd, func(a loop.Answer, err error) {
 		if _, expiry := cmd.Do.(session.ExpireSession); expiry && err == nil && len(a.Ops) > 0 {
 			h.n.checkExpiry(cmd.Space, cmd.Session, a.Ops[0].Dot)
 		}
@@ -143,7 +142,7 @@ func (h sweepHost) Write(cmd session.Command, then func(error)) {
 }
 
 func (h sweepHost) Forget(cmd session.Command, then func(error)) {
-	h.n.writeAs(forSync, cmd, func(string) {}, func(_ drive.Answer, err error) { then(err) })
+	h.n.writeAs(forSync, cmd, func(string) {}, func(_ loop.Answer, err error) { then(err) })
 }
 
 func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
@@ -152,12 +151,12 @@ func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 
 func (h sweepHost) grace() time.Duration {
 	if h.n.core != nil {
-		return drive.CoreSweepGrace
+		return loop.CoreSweepGrace
 	}
 	return 0
 }
 
-func (h sweepHost) Cutoff() uint64 { return drive.SweepCutoff(h.n.now().Wall, h.grace()) }
+func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.n.now().Wall, h.grace()) }
 
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
 	if own(h.n.name, d.Origin) {
@@ -179,13 +178,13 @@ func (h sweepHost) Purged(int)   {}
 func (h sweepHost) PutOff(error) {} // a damaged record is being repaired
 
 // write carries out a command and tells when it is durable.
-func (n *node) write(cmd session.Command, done func(drive.Answer, error)) {
+func (n *node) write(cmd session.Command, done func(loop.Answer, error)) {
 	n.writeAs(intake, cmd, func(string) {}, done)
 }
 
 // writeAs is write for a class of writes. It tells which session is written to before
 // anybody knows whether the commit will last.
-func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(drive.Answer, error)) {
+func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(loop.Answer, error)) {
 	w := loop.Write{Host: writeHost{n, c, topic{cmd.Space, cmd.Session}, told}, Cmd: cmd}
 	w.Do(func(out loop.Outcome, err error) { done(out.Answer, err) })
 }
@@ -219,7 +218,7 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(c, then) }
 
-func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err error) {
+func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *loop.Answer, err error) {
 	h.told(a.Session)
 	h.lookAtStamp(*a)
 	if err == nil && !a.Replayed {
@@ -230,7 +229,7 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *drive.Answer, err 
 	h.time.wrote()
 }
 
-func (h writeHost) Written(a *drive.Answer) {
+func (h writeHost) Written(a *loop.Answer) {
 	h.checkOrigin(a.Grown.Origin)
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)

@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
@@ -120,7 +119,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		copy(cmd.Request[:], sum[:])
 	}
 	gaps := n.gaps(&w.history.Calls[id], stale)
-	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a drive.Answer, err error) {
+	n.writeAs(forClient, cmd, func(at string) { w.addressed(in, id, at) }, func(a loop.Answer, err error) {
 		n.judgeAbsence(id, gaps, err)
 		if stale && w.history.Calls[id].Away {
 			err = refusal.ErrSessionAway
@@ -147,7 +146,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 	})
 }
 
-func (w *world) answered(in *intent, n *node, id int, a drive.Answer, core bool) {
+func (w *world) answered(in *intent, n *node, id int, a loop.Answer, core bool) {
 	in.done = true
 	if core {
 		w.checkCoreAck(n, in.Call.Space, a.Ops[len(a.Ops)-1].Dot)

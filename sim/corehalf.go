@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -19,7 +18,7 @@ import (
 type coreHalf struct {
 	n       *node
 	loop    *loop.Delivery // nil while the process is down
-	moved   drive.Moved
+	moved   loop.Moved
 	wakeAt  protocol.Instant
 	alarm   alarm
 	readers []*reader
@@ -65,9 +64,9 @@ func (c *coreHalf) end() {
 func (c *coreHalf) startReaders() {
 	c.readers = nil
 	for p, s := range c.n.w.bus.streams {
-		var pos drive.Position
+		var pos loop.Position
 		err := c.n.view(func(v session.Reader) (err error) {
-			pos, err = drive.PositionAt(v, p)
+			pos, err = loop.PositionAt(v, p)
 			return err
 		})
 		if err != nil && !errors.Is(err, session.ErrCorrupt) {
@@ -75,7 +74,7 @@ func (c *coreHalf) startReaders() {
 			return
 		}
 		if err != nil {
-			pos = drive.Position{}
+			pos = loop.Position{}
 		}
 		c.n.checkPosition(pos)
 		r := newReader(s, c.n, pos)
@@ -138,7 +137,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 		if seen, ok := in.(protocol.FrameSeen); !ok || seen.Meet > min(seen.To, c.n.w.headSeq(c.n, seen.Feed)) {
 			c.n.refusedMessage(in, err)
 		}
-		if !drive.CoreExcuses(in, err) {
+		if !loop.CoreExcuses(in, err) {
 			c.n.w.problem("no step fails", c.n.lane, "core half, %T: %v", in, err)
 		}
 		return
@@ -147,7 +146,7 @@ func (c *coreHalf) Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err 
 	c.n.checkShort(in)
 }
 
-func (c *coreHalf) Read(asked protocol.ReadMissing, got *drive.Missed) {
+func (c *coreHalf) Read(asked protocol.ReadMissing, got *loop.Missed) {
 	c.checkRead(asked, got.Read.Reached)
 	c.n.w.measureDelivered(asked, got.Frames)
 	for _, f := range got.Frames {
@@ -185,7 +184,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 	n.update(forSync, func(tx session.Tx) error {
 		var err error
 		now := n.now()
-		done, refused, err = drive.IngestIn(tx, n.rep, now, frames)
+		done, refused, err = loop.IngestIn(tx, n.rep, now, frames)
 		n.noteWaits(tx, frames, now)
 		for i := range frames {
 			if err == nil && refused[i] == nil {
@@ -278,7 +277,7 @@ func (r *reader) Passing(err error) bool {
 
 func (r *reader) Later(pause time.Duration, do func()) { r.n.later(pause, do) }
 
-func (r *reader) Applied(through drive.Position) {
+func (r *reader) Applied(through loop.Position) {
 	r.n.look(func(v session.Reader) error {
 		r.checkKept(v, through)
 		return nil

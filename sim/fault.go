@@ -8,8 +8,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
@@ -355,7 +355,7 @@ func (w *world) flipBit(f *fault, n *node) {
 // kinds cannot: the evidence of a fork, and an op that nobody else holds. A node
 // gives such an op of its own up: a plan asks for that by the class "unsent".
 func (w *world) mendable(n *node, key []byte) bool {
-	what, err := drive.RepairOf(key)
+	what, err := loop.RepairOf(key)
 	if err != nil {
 		return false
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -116,12 +116,12 @@ func (f *follower) read(n *node) {
 	}
 }
 
-func (f *follower) page(r session.Reader, n *node, now replica.Now) (p drive.Page, err error) {
+func (f *follower) page(r session.Reader, n *node, now replica.Now) (p loop.Page, err error) {
 	bounds := session.Bounds{Count: 64, Bytes: 1 << 20}
 	if f.session == "" {
-		return drive.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), now)
+		return loop.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), now)
 	}
-	p.Changes, _, p.More, err = drive.Changes(r, f.space, f.session, f.cursor, bounds)
+	p.Changes, _, p.More, err = loop.Changes(r, f.space, f.session, f.cursor, bounds)
 	return p, err
 }
 
@@ -216,7 +216,7 @@ func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lackin
 	case !c.Early:
 	case own(n.name, op.Dot.Origin):
 		reason = "early_written_ahead"
-	case noted && (waited >= drive.CauseWait || waited < -drive.CauseWait):
+	case noted && (waited >= loop.CauseWait || waited < -loop.CauseWait):
 		reason = "early_cause_overdue"
 	case n.rotten || n.fell > 0 || n.remade > 0 || len(n.w.history.Resets) > 0 && applied:
 		reason = "early_after_repair"

@@ -8,7 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -116,7 +115,7 @@ type rottedOp struct {
 // rememberDamaged remembers an op before its record is damaged: nobody else may have it.
 func (w *world) rememberDamaged(n *node, key []byte) {
 	w.hashesRotted = w.hashesRotted || bytes.HasPrefix(key, []byte("c/"))
-	what, err := drive.RepairOf(key)
+	what, err := loop.RepairOf(key)
 	if err != nil || what.Op == nil {
 		return
 	}

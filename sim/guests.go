@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -31,7 +30,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 	served := false
 	leave = u.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 		switch {
-		case errors.Is(err, drive.ErrManyGuests):
+		case errors.Is(err, loop.ErrManyGuests):
 			n.w.problem("there is room for guests", n.lane, "%v", err) // nobody uses so many spaces
 		case errors.Is(err, refusal.ErrSpaceAway):
 			n.w.facts["guest_turned_away"]++

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // Ordinary plans are too small to reach the limits of sync. Two kinds of drawn plans get there: plans in which the
@@ -100,16 +100,16 @@ func (w *world) measurePublished(p protocol.Publish, f *protocol.Frame) {
 func (w *world) measureDelivered(asked protocol.ReadMissing, frames []*protocol.Frame) {
 	w.limits.Full(deliverOps, opsIn(frames), protocol.MaxDeliverOps)
 	w.limits.Note(deliverFrames, asked.MaxFrames == 0 && len(frames) >= protocol.MaxDeliverFrames)
-	w.limits.Note(compressAbove, opBytes(frames...) > drive.CompressAbove)
+	w.limits.Note(compressAbove, opBytes(frames...) > loop.CompressAbove)
 }
 
 // measureIngested counts a commit of other nodes' ops that has no room for another full frame.
 func (n *node) measureIngested(frames []*protocol.Frame) {
 	if n.core == nil {
-		n.w.limits.Full(edgeIngestOps, opsIn(frames), drive.MaxEdgeIngestOps)
+		n.w.limits.Full(edgeIngestOps, opsIn(frames), loop.MaxEdgeIngestOps)
 		return
 	}
-	n.w.limits.Note(coreIngestOps, opsIn(frames)+protocol.MaxFrameOps > drive.MaxCoreIngestOps)
+	n.w.limits.Note(coreIngestOps, opsIn(frames)+protocol.MaxFrameOps > loop.MaxCoreIngestOps)
 }
 
 func opsIn(frames []*protocol.Frame) (ops int) {
@@ -223,7 +223,7 @@ func (d *drawing) manyBytes(first Call) {
 
 // manySessions opens more sessions at once than one pass of a sweep looks at, and lets them expire.
 func (d *drawing) manySessions(first Call) {
-	d.pile(first, drive.SweepBatch+20, func(i int, c *Call) {
+	d.pile(first, loop.SweepBatch+20, func(i int, c *Call) {
 		c.At, c.Session, c.TTL = first.At, fmt.Sprintf("pile-%d", i), 5*time.Second
 	})
 }

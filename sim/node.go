@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -56,21 +55,21 @@ type node struct {
 	rep     *replica.Replica
 	half    uplink
 	core    *coreHalf // nil at an edge
-	acks    drive.Acks
+	acks    loop.Acks
 	waiting waiting
 	let     map[protocol.Feed]vclock.Seq
-	mover   drive.Mover
+	mover   loop.Mover
 	repairs loop.Repairs
 	sweep   loop.Sweep
 	sweeps  int          // since the beginning
 	short   shortAttach  // the last one
 	most    check.Sample // bytes of its records, if they are bounded
-	idle    drive.Idle
+	idle    loop.Idle
 	largest [len(queues)]check.Sample // of each queue, since the beginning
 	heard   map[*node]time.Duration   // core nodes that are known to have fallen back, and when they had
 	lost    time.Duration             // when its copy of a stream lost messages last; zero: never
 	// consumed is how far it was given each stream, ever.
-	consumed map[drive.StreamID]uint64
+	consumed map[loop.StreamID]uint64
 	texts    session.Texts // that were read
 	rotten   bool          // bits of its records were flipped
 	fell     time.Duration // when its storage fell back last; zero: never
@@ -86,7 +85,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.clock = clock{from: w.now, base: w.now, ppb: int64(p.Drift * 1000), offset: p.Offset}
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
-	n.consumed, n.wroteAhead = map[drive.StreamID]uint64{}, map[topic]vclock.Vector{}
+	n.consumed, n.wroteAhead = map[loop.StreamID]uint64{}, map[topic]vclock.Vector{}
 	n.waitsSince = map[string]uint64{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
@@ -132,13 +131,13 @@ func (n *node) start() {
 	n.up, n.paused, n.late = true, false, nil
 	n.booted = n.clock.mono(n.w.now)
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
-	n.acks, n.mover = drive.Acks{}, drive.Mover{}
+	n.acks, n.mover = loop.Acks{}, loop.Mover{}
 	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
 	}
-	n.idle = drive.Idle{Limits: n.w.limits}
+	n.idle = loop.Idle{Limits: n.w.limits}
 	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}
 	n.let, n.heard = map[protocol.Feed]vclock.Seq{}, map[*node]time.Duration{}
 	n.disk.fill(n.disk.full)
@@ -203,7 +202,7 @@ func (n *node) broken(doing string, err error) {
 
 // open settles under which origin the process writes.
 func (n *node) open() error {
-	found := drive.Opening{Moved: n.disk.moved}
+	found := loop.Opening{Moved: n.disk.moved}
 	if loss := n.disk.mem.Lost(); loss != nil {
 		found.Lost, found.Committed, found.Found = true, loss.Committed, loss.Found
 	}
@@ -234,7 +233,7 @@ func (n *node) open() error {
 	n.checkThawed()
 	n.checkClock()
 	n.w.origins[n.origin] = true
-	if problem, _ := found.Doubt(); problem != (drive.Problem{}) {
+	if problem, _ := found.Doubt(); problem != (loop.Problem{}) {
 		n.adoptIdentity()
 	}
 	return nil
@@ -250,8 +249,8 @@ func (n *node) adoptIdentity() {
 
 func (n *node) newIdentity() string { return fmt.Sprintf("s%016x", n.w.chance.disk.Uint64()) }
 
-func (n *node) identity() drive.Identity {
-	return drive.Identity{Node: n.name, Cluster: clusterName, Epoch: func() (string, error) {
+func (n *node) identity() loop.Identity {
+	return loop.Identity{Node: n.name, Cluster: clusterName, Epoch: func() (string, error) {
 		const digits = "abcdefghijklmnopqrstuvwxyz234567"
 		var b [8]byte
 		for i := range b {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -161,7 +161,7 @@ func (c *coreHalf) checkCredit(d protocol.Delivery) {
 
 // checkPosition is an oracle: a core node starts to read a stream at the latest
 // where it stopped.
-func (n *node) checkPosition(p drive.Position) {
+func (n *node) checkPosition(p loop.Position) {
 	if p.Seq > n.consumed[p.Stream] {
 		n.w.problem("positions do not run ahead", n.lane, "position %d in %s, of which it was given no more than %d",
 			p.Seq, p.Stream, n.consumed[p.Stream])
@@ -190,8 +190,8 @@ func (n *node) checkPassed(tx session.Reader, frames []*protocol.Frame) {
 
 // checkKept is an oracle: the position that a store keeps is that of the frames that were
 // committed with it.
-func (r *reader) checkKept(v session.Reader, through drive.Position) {
-	if kept, err := drive.PositionAt(v, r.s.partition); err == nil && kept != through {
+func (r *reader) checkKept(v session.Reader, through loop.Position) {
+	if kept, err := loop.PositionAt(v, r.s.partition); err == nil && kept != through {
 		r.n.w.problem("positions do not run ahead", r.n.lane, "position %d in %s is kept, and frames are committed up to %d",
 			kept.Seq, r.s.id, through.Seq)
 	}
@@ -199,7 +199,7 @@ func (r *reader) checkKept(v session.Reader, through drive.Position) {
 
 // lookAtStamp notes stamps that are more than a second off: from the true time,
 // and from what the clock of the node that gave them shows.
-func (n *node) lookAtStamp(a drive.Answer) {
+func (n *node) lookAtStamp(a loop.Answer) {
 	if len(a.Ops) == 0 || a.Replayed {
 		return
 	}
@@ -219,7 +219,7 @@ func (n *node) lookAtStamp(a drive.Answer) {
 // checkFirstStamp holds the stamp of an op that follows nothing against the
 // clock of its node: others may have pushed it by clocksync.MaxAhead, and each
 // start by clocksync.BoundStep, but no further (I10).
-func (n *node) checkFirstStamp(a drive.Answer) {
+func (n *node) checkFirstStamp(a loop.Answer) {
 	if len(a.Ops) == 0 || a.Replayed || !a.Ops[0].Deps.IsEmpty() {
 		return
 	}
@@ -241,7 +241,7 @@ func (n *node) reached() uint64 { return uint64(n.rep.Ahead(replica.Now{}).Milli
 
 // noteStamp notes the stamp of a write that is durable. One that is ahead of the
 // hybrid clock is borrowed: the clock does not stand for it.
-func (n *node) noteStamp(a drive.Answer) {
+func (n *node) noteStamp(a loop.Answer) {
 	if len(a.Ops) == 0 { // a checkpoint that was known
 		return
 	}
@@ -441,7 +441,7 @@ func (w *world) forged(answer []byte) []byte {
 		return answer
 	}
 	if w.phase != safety {
-		if w.forgedLate++; w.forgedLate >= drive.FetchTries {
+		if w.forgedLate++; w.forgedLate >= loop.FetchTries {
 			return answer
 		}
 	}

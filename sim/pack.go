@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // packHost implements [loop.PackHost] for a core node.
@@ -47,7 +46,7 @@ func (h packHost) Store(subject string, data []byte, then func(seq uint64, err e
 
 // frames gives what a message of a stream has; nothing if it is damaged.
 func (m *stored) frames() []*protocol.Frame {
-	frames, _ := drive.DecodeFrames(m.subject, m.data, partitions)
+	frames, _ := loop.DecodeFrames(m.subject, m.data, partitions)
 	return frames
 }
 
@@ -93,7 +92,7 @@ func (n *node) sendToPack(core string, data []byte, then func(seq uint64, err er
 			}
 		})
 	}
-	n.later(drive.SendTimeout, func() { finish(0, unknown) })
+	n.later(loop.SendTimeout, func() { finish(0, unknown) })
 	b.toServer(n, data, "publish", func(server *node, data []byte, _ uint64) {
 		if _, ok := b.pass(n, server, trust.Message{Subject: protocol.PackSubject(core), Reply: n.inbox(), Data: data}, "publish"); !ok {
 			return
@@ -108,7 +107,7 @@ func (n *node) sendToPack(core string, data []byte, then func(seq uint64, err er
 
 // pack has a core node take an encoded frame for a pack.
 func (n *node) pack(data []byte, answer func(seq uint64, err error)) {
-	frame, err := drive.DecodeUpload(data)
+	frame, err := loop.DecodeUpload(data)
 	if err != nil {
 		n.w.facts["message_dropped"]++
 		answer(0, err)

@@ -3,9 +3,9 @@ package sim
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/sim/netem"
 )
 
@@ -324,7 +324,7 @@ func (t Timing) fsync() time.Duration {
 
 func (t Timing) sweep() time.Duration {
 	if t.Sweep == 0 {
-		return drive.SweepEvery
+		return loop.SweepEvery
 	}
 	return t.Sweep
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -14,7 +14,7 @@ import (
 // machine what became of it.
 func (n *node) publish(p protocol.Publish) {
 	fail := func(k protocol.FailureKind) {
-		n.stepEdge(drive.Failed(p.Feed, p.Attempt, k))
+		n.stepEdge(loop.Failed(p.Feed, p.Attempt, k))
 	}
 	soon := func(k protocol.FailureKind) { n.later(0, func() { fail(k) }) }
 	if !n.reachesStreams() {
@@ -30,7 +30,7 @@ func (n *node) publish(p protocol.Publish) {
 		return err
 	})
 	if err != nil || frame == nil {
-		in, _ := drive.NotPublished(p, err)
+		in, _ := loop.NotPublished(p, err)
 		n.later(0, func() { n.stepEdge(in) })
 		return
 	}
@@ -59,7 +59,7 @@ func (n *node) publish(p protocol.Publish) {
 				fail(failureOf(err))
 				return
 			}
-			n.stepEdge(drive.PublishedOf(p, frame, seq))
+			n.stepEdge(loop.PublishedOf(p, frame, seq))
 		})
 		return
 	}
@@ -72,7 +72,7 @@ func (n *node) publish(p protocol.Publish) {
 					fail(got.kind)
 					return
 				}
-				n.stepEdge(drive.PublishedOf(p, frame, got.seq))
+				n.stepEdge(loop.PublishedOf(p, frame, got.seq))
 			})
 		})
 	})
@@ -86,7 +86,7 @@ func (n *node) reachesStreams() bool {
 
 // askSubject asks the stream for the last message on a feed's subject.
 func (n *node) askSubject(a protocol.AskSubject) {
-	fail := func(k protocol.FailureKind) { n.stepEdge(drive.Failed(a.Feed, a.Attempt, k)) }
+	fail := func(k protocol.FailureKind) { n.stepEdge(loop.Failed(a.Feed, a.Attempt, k)) }
 	if !n.reachesStreams() {
 		n.later(0, func() { fail(protocol.Unknown) })
 		return
@@ -103,7 +103,7 @@ func (n *node) askSubject(a protocol.AskSubject) {
 			if m != nil {
 				data = m.data
 			}
-			head, err := drive.SubjectHead(a, seq, data)
+			head, err := loop.SubjectHead(a, seq, data)
 			if err != nil {
 				n.w.facts["subject_head_unreadable"]++
 			}
@@ -132,7 +132,7 @@ func (s *stream) at(c *node, seq uint64) *stored {
 
 // atStream carries a request to the leader of a space's stream, and the answer
 // back. Whatever is lost on the way ends in fail, at the latest after
-// drive.SendTimeout. Without a leader nobody listens on the subjects of the
+// loop.SendTimeout. Without a leader nobody listens on the subjects of the
 // stream: then a server answers a publication at once that there are no
 // responders. The subject of questions is listened to by all, and they are silent.
 func (n *node) atStream(space string, m trust.Message, fail func(protocol.FailureKind),
@@ -141,7 +141,7 @@ func (n *node) atStream(space string, m trust.Message, fail func(protocol.Failur
 	b := n.w.bus
 	s := b.streams[protocol.Partition(space, partitions)]
 	settle := n.link.call(func() { fail(protocol.Unknown) })
-	n.later(drive.SendTimeout, func() {
+	n.later(loop.SendTimeout, func() {
 		if settle() {
 			fail(protocol.Unknown)
 		}

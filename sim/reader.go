@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // reader is the host of a core node's [loop.StreamReader] and [loop.Stream] for one stream. The leader and the followers
@@ -18,8 +17,8 @@ type reader struct {
 	consumer *consumer      // nil: one has to be created
 	batch    []loop.Message // passed on, and not applied yet
 	failed   error          // why the last consumer was dropped
-	pos      drive.Position // that is applied
-	goal     drive.Goal
+	pos      loop.Position  // that is applied
+	goal     loop.Goal
 	begun    bool          // goal is known
 	quiet    time.Duration // since when the consumer has brought nothing
 	busy     bool          // a batch is being applied, or the reader pauses
@@ -66,14 +65,14 @@ func (s *stream) message(at *node, seq uint64) *loop.Message {
 	return &loop.Message{Seq: seq, Subject: m.subject, Data: m.data, Stored: int64(m.at)}
 }
 
-func newReader(s *stream, n *node, pos drive.Position) *reader {
+func newReader(s *stream, n *node, pos loop.Position) *reader {
 	r := &reader{s: s, n: n, boot: n.boots}
 	r.from(pos)
 	return r
 }
 
-func (r *reader) from(pos drive.Position) {
-	r.loop, r.pos, r.begun = loop.StreamReader{Host: r, Pos: pos, Patience: drive.RewindPatience}, pos, false
+func (r *reader) from(pos loop.Position) {
+	r.loop, r.pos, r.begun = loop.StreamReader{Host: r, Pos: pos, Patience: loop.RewindPatience}, pos, false
 }
 
 func (r *reader) caughtUp() bool { return r.begun && r.pos.Seq >= r.goal.Seq }
@@ -116,9 +115,9 @@ func (r *reader) pull() {
 		r.wait()
 	case errors.Is(failed, loop.ErrLeaderSilent): // until the next kick
 		r.loop.Changed()
-	case errors.Is(failed, drive.ErrStreamRecreated):
+	case errors.Is(failed, loop.ErrStreamRecreated):
 		r.s.w.facts["stream_replaced"]++
-		r.from(drive.Position{})
+		r.from(loop.Position{})
 		r.n.half.loop.Doubt()
 		r.kick()
 	default:
@@ -157,7 +156,7 @@ func (r *reader) create() error {
 	near := r.s.reached(r.n)
 	r.consumer, r.quiet = r.s.consume(near[r.s.w.chance.stream.IntN(len(near))], r.loop.Pos.Seq+1), r.s.w.now
 	if !r.begun {
-		r.begun, r.goal = true, drive.Goal{Seq: info.Last}
+		r.begun, r.goal = true, loop.Goal{Seq: info.Last}
 	}
 	r.n.meetPeers()
 	return nil
@@ -170,11 +169,11 @@ func (r *reader) wait() {
 		return
 	}
 	r.timed = true
-	r.n.later(r.quiet+drive.EndQuiet-r.s.w.now, func() {
+	r.n.later(r.quiet+loop.EndQuiet-r.s.w.now, func() {
 		r.timed = false
 		switch {
 		case r.busy || r.consumer == nil: // it comes back here
-		case r.s.w.now < r.quiet+drive.EndQuiet:
+		case r.s.w.now < r.quiet+loop.EndQuiet:
 			r.wait()
 		default:
 			r.silence()
@@ -198,7 +197,7 @@ func (r *reader) silence() {
 }
 
 // taken says that messages up to a position are applied.
-func (r *reader) taken(through drive.Position) {
+func (r *reader) taken(through loop.Position) {
 	r.pos = through
 	r.n.meetPeers()
 }
@@ -241,7 +240,7 @@ func (r *reader) Followers(from uint64) (cursors []loop.Cursor, done func(), err
 }
 
 // Put is also an oracle: a reader steps only over messages that no server within its reach has, and says how many these are.
-func (r *reader) Put(_ drive.StreamID, m *loop.Message, _ bool) error {
+func (r *reader) Put(_ loop.StreamID, m *loop.Message, _ bool) error {
 	const promise = "a stream is read whole"
 	var skipped uint64
 	for seq := r.loop.Pos.Seq + 1; seq < m.Seq || seq == m.Seq && m.Subject == ""; seq++ {

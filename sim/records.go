@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -37,9 +37,9 @@ func (n *node) checkWoken() {
 	if w := n.w; len(w.history.Resets)-w.facts["session_dropped"]+len(w.damagedOps)+w.facts["forked"]+w.facts["record_damaged"] > 0 {
 		return
 	}
-	var due []drive.Repair
+	var due []loop.Repair
 	err := n.inspect(func(r session.Reader) (err error) {
-		due, _, err = drive.Stranded(r, nil)
+		due, _, err = loop.Stranded(r, nil)
 		return err
 	})
 	if err == nil && len(due) > 0 { // the sweep meets the same error, and has the record repaired

@@ -221,7 +221,7 @@ const (
 )
 
 // asksInFlight is how many requests about one feed can wait for an answer: the machine
-// repeats a question, with growing pauses, before [drive.SendTimeout] has ended the first.
+// repeats a question, with growing pauses, before [loop.SendTimeout] has ended the first.
 const asksInFlight = 8
 
 // windows is how many attachments can have deliveries that wait for one slow commit.

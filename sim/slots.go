@@ -5,7 +5,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -28,7 +27,7 @@ type slot struct {
 	claim  []byte
 	seq    uint64 // zero: the slot is empty
 	at     time.Duration
-	stream drive.StreamID
+	stream loop.StreamID
 	lapsed bool // a claim in it has expired or was lost
 }
 

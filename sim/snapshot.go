@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -24,7 +24,7 @@ func (n *node) process() vclock.Origin {
 }
 
 // startingIdentity is the identity with which a process starts. After a memory snapshot it draws the snapshot's origin.
-func (n *node) startingIdentity() drive.Identity {
+func (n *node) startingIdentity() loop.Identity {
 	id := n.identity()
 	if epoch, ok := strings.CutPrefix(string(n.thawed), n.name+"~"); ok {
 		id.Epoch = func() (string, error) { return epoch, nil }

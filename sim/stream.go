@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // partitions of a simulated cluster.
@@ -29,7 +29,7 @@ const (
 type stream struct {
 	w         *world
 	partition int
-	id        drive.StreamID
+	id        loop.StreamID
 	made      int // how often
 	copies    map[*node]*replicaLog
 	leader    *node
@@ -92,7 +92,7 @@ func newStream(w *world, p int) *stream {
 // recreate makes the stream anew, empty.
 func (s *stream) recreate() {
 	s.made++
-	s.id = drive.StreamID(fmt.Sprintf("stream-%d-%d", s.partition, s.made))
+	s.id = loop.StreamID(fmt.Sprintf("stream-%d-%d", s.partition, s.made))
 	s.copies = map[*node]*replicaLog{}
 	for _, c := range s.w.cores {
 		s.copies[c] = &replicaLog{}

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // publication is what became of a proposal.
@@ -271,7 +271,7 @@ func TestAcknowledgementLost(t *testing.T) {
 // readBy gives what a consumer at n reads behind a number, off the copy of source. With toTheEnd, two silences follow.
 func (s *stream) readBy(t *testing.T, n, source *node, after uint64, toTheEnd bool) (ids []string, missing uint64) {
 	t.Helper()
-	r := newReader(s, n, drive.Position{Stream: s.id, Seq: after})
+	r := newReader(s, n, loop.Position{Stream: s.id, Seq: after})
 	r.consumer = s.consume(source, after+1)
 	if err := r.read(); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -62,7 +62,7 @@ func (w *world) readText(in *intent, n *node, seen *check.Seen) bool {
 
 // typed brings the client's text to where the answer says, and is an oracle: that
 // is the text of the node.
-func (w *world) typed(in *intent, n *node, a drive.Answer) {
+func (w *world) typed(in *intent, n *node, a loop.Answer) {
 	if in.Call.Kind != CallText {
 		return
 	}

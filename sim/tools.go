@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -116,7 +115,7 @@ func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err 
 // executor's site was apart from that node for as long as a slot lasts, or the core has lost its streams.
 func (n *node) judgeGrant(c *toolCall, do session.ClaimTool, key string) {
 	w := n.w
-	slot := w.slots.bySubject[drive.ClaimSlot(protocol.ClaimAsk{Space: "default", Session: toolsName, Key: key})]
+	slot := w.slots.bySubject[loop.ClaimSlot(protocol.ClaimAsk{Space: "default", Session: toolsName, Key: key})]
 	if slot != nil && slot.lapsed && w.executing.unknown[do.By] {
 		w.facts["claim_after_its_slot"]++
 		return

@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -21,7 +20,7 @@ import (
 type uplink struct {
 	n        *node
 	loop     *loop.Uplink // nil while the process is down
-	moved    drive.Moved
+	moved    loop.Moved
 	starting bool
 	wakeAt   protocol.Instant
 	alarm    alarm
@@ -61,7 +60,7 @@ func (n *node) startHalves() error {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
 	} else if len(n.w.cores) > 1 {
-		lc.Refill = drive.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
+		lc.Refill = loop.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
 		lc.Refill.Every = t.scale(lc.Refill.Every)
 	}
 	var err error
@@ -147,7 +146,7 @@ func (h *uplink) Told(in protocol.EdgeInput) { h.n.hearStores(in) }
 func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err error) {
 	if err != nil {
 		h.n.refusedMessage(in, err)
-		if !drive.EdgeExcuses(in) {
+		if !loop.EdgeExcuses(in) {
 			h.n.w.problem("no step fails", h.n.lane, "edge half, %T: %v", in, err)
 		}
 		return
@@ -181,7 +180,7 @@ func (h *uplink) Noticed(f protocol.Fact) {
 func (h *uplink) Fail(doing string, err error) { h.n.broken(doing, err) }
 
 // Problem and Solved are for operators.
-func (h *uplink) Problem(drive.Problem)    {}
+func (h *uplink) Problem(loop.Problem)     {}
 func (h *uplink) Solved(string)            {}
 func (h *uplink) Filling(string, int, int) {}
 
@@ -224,9 +223,9 @@ var rewritten = [...]struct{ done, failed string }{
 	loop.KindGiveWay: {"gave_way", "not_given_way"}, loop.KindGiveUp: {"", "op_not_given_up"},
 }
 
-func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
+func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	n := h.n
-	var done drive.Reissued
+	var done loop.Reissued
 	var old []session.Op
 	leaves := r.Kind == loop.KindRenew || r.Kind == loop.KindReissue // the origin, or what was written under it
 	n.update(bulk, func(tx session.Tx) (err error) {
@@ -258,7 +257,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
 }
 
 // changed takes in what a change of feeds came to.
-func (h *uplink) changed(kind loop.RewriteKind, done drive.Reissued) {
+func (h *uplink) changed(kind loop.RewriteKind, done loop.Reissued) {
 	n := h.n
 	if done.Origin != "" {
 		n.origin = done.Origin

@@ -8,7 +8,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -51,7 +50,7 @@ func (h uplinkHost) Show(set *ahead.Set, space, id string, dropped error) {
 func (n *Node) AnswerSession(data []byte, reply string, publish func(subject string, data []byte) error) {
 	var answer []byte
 	err := n.read(context.Background(), func(r session.Reader) (err error) {
-		answer, err = drive.AnswerSession(r, data)
+		answer, err = loop.AnswerSession(r, data)
 		return err
 	})
 	if err == nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -39,12 +39,12 @@ func TestUpgradeReportsRepairedOps(t *testing.T) {
 		return ""
 	}
 	_, second := frames(t, n)[0].Split(1)
-	if got := restart(drive.LookAgain); got != "" {
+	if got := restart(loop.LookAgain); got != "" {
 		t.Errorf("a sound store reports %q", got)
 	}
 	got := restart(func(tx session.Tx) error {
 		return errors.Join(tx.Put(session.OpKey(second.Space, second.Origin, 2), []byte("no record")),
-			replica.Restore(tx, second, true), drive.LookAgain(tx))
+			replica.Restore(tx, second, true), loop.LookAgain(tx))
 	})
 	if !strings.Contains(got, "1 in all, first op 2 of "+string(second.Origin)) {
 		t.Errorf("a store with a repaired op reports %q", got)
@@ -76,8 +76,8 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 	record := stored()
 	write(t, n, "s", session.EraseSession{})
 	if err := n.Update(t.Context(), func(tx session.Tx) error {
-		_, err := drive.Purge(tx, replica.Gone{Space: f.Space, Session: "s"})
-		return errors.Join(err, tx.Put(key, record), drive.LookAgain(tx))
+		_, err := loop.Purge(tx, replica.Gone{Space: f.Space, Session: "s"})
+		return errors.Join(err, tx.Put(key, record), loop.LookAgain(tx))
 	}); err != nil || !strings.Contains(string(stored()), "secret") {
 		t.Fatalf("the record was not put back: %v", err)
 	}
@@ -92,9 +92,9 @@ func TestUpgradeRemovesResurrectedOps(t *testing.T) {
 func awaitAudit(t *testing.T, n *node.Node) {
 	t.Helper()
 	for late, tick := time.After(30*time.Second), time.Tick(5*time.Millisecond); ; {
-		var due *drive.Audit
+		var due *loop.Audit
 		if err := n.View(func(r session.Reader) (err error) {
-			due, err = drive.BeginAudit(r)
+			due, err = loop.BeginAudit(r)
 			return err
 		}); err != nil {
 			t.Fatal(err)

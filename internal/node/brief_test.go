@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -30,7 +30,7 @@ func TestBriefWriteDoesNotReadALargeSession(t *testing.T) {
 	t.Parallel()
 	n := &answering{Node: open(t, "edge-1")}
 	values := []byte(`{"first":0`)
-	for i := range drive.MaxAnswerRecords {
+	for i := range loop.MaxAnswerRecords {
 		values = fmt.Appendf(values, `,"k%d":1`, i)
 	}
 	write(t, n.Node, "s", session.OpenSession{Context: append(values, '}')})

@@ -8,8 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -99,7 +99,7 @@ func (s *subscriber) take(least int) {
 		if b.Empty() {
 			select {
 			case <-s.woken:
-			case <-time.After(drive.CauseWait / 2):
+			case <-time.After(loop.CauseWait / 2):
 				s.t.Fatalf("not woken with changes of %v, want %d", s.nodes, least)
 			}
 		}
@@ -122,7 +122,7 @@ func TestStreamOfASpaceWaitsForTheQuestion(t *testing.T) {
 // No commit tells the followers that the time for a cause is over.
 func TestFollowersAreWokenWhenACauseIsOverdue(t *testing.T) {
 	t.Parallel()
-	_, reader := answerWithoutQuestion(t, drive.CauseWait-time.Second)
+	_, reader := answerWithoutQuestion(t, loop.CauseWait-time.Second)
 	s := subscribe(t, reader)
 	s.take(2)
 	changes, _, err := reader.Changes(t.Context(), "default", "", vclock.Vector{}, 10, 0)

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -167,14 +167,14 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	var set *ahead.Set
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
-			var p drive.Page
-			p, err = drive.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.clock.Now())
+			var p loop.Page
+			p, err = loop.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.clock.Now())
 			changes, next, more = p.Changes, p.Next, p.More
 			if p.Again > 0 {
 				n.hub.NotifyAfter(space, p.Again)
 			}
 		} else {
-			changes, next, more, err = drive.Changes(set.Over(r), space, id, since, b)
+			changes, next, more, err = loop.Changes(set.Over(r), space, id, since, b)
 		}
 		if err != nil {
 			return err

@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -78,13 +77,13 @@ func (h sweepHost) Idle(r session.Reader) ([]session.Due, error) {
 	return h.idle.decide.Due(r, h.running(), h.clock.Now(), h.cfg.SweepGrace)
 }
 
-func (h sweepHost) Changed(since time.Duration) []drive.Changed {
+func (h sweepHost) Changed(since time.Duration) []loop.Changed {
 	h.idle.mu.Lock()
 	defer h.idle.mu.Unlock()
 	return h.idle.decide.Since(protocol.Instant(since))
 }
 
-func (h sweepHost) Cutoff() uint64 { return drive.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
+func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
 
 // Holds reports whether enough core stores are known to hold an op.
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
@@ -130,10 +129,10 @@ func (n *Node) watchStore(ctx context.Context) error {
 	}
 }
 
-// idle joins a [drive.Idle] to those that commit.
+// idle joins a [loop.Idle] to those that commit.
 type idle struct {
 	mu     sync.Mutex // guards decide
-	decide drive.Idle
+	decide loop.Idle
 }
 
 // changed tells of sessions whose ops were committed.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -63,7 +63,7 @@ func (n *Node) Late(ctx context.Context, space, id string, after vclock.Dot, lim
 		if err != nil {
 			return err
 		}
-		return drive.NameChanges(r, space, late.Writes)
+		return loop.NameChanges(r, space, late.Writes)
 	}
 	err = largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		return n.View(func(r session.Reader) error { return list(r, x) })

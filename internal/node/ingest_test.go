@@ -18,7 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -156,9 +155,9 @@ func TestReissueTakesANewOrigin(t *testing.T) {
 	var told atomic.Int32
 	defer n.Follow("default", "s", func() { told.Add(1) })()
 	_, err := n.Rewrite(t.Context(), loop.Rewrite{Kind: loop.KindReissue, At: protocol.FeedSeq{Feed: old, Seq: 1}, Why: "test", Do: func(
-		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
-	) (drive.Reissued, error) {
-		return drive.Reissue(tx, rep, now, id, old, 1, func(protocol.Feed) vclock.Seq { return 0 })
+		tx session.Tx, rep *replica.Replica, now replica.Now, id loop.Identity,
+	) (loop.Reissued, error) {
+		return loop.Reissue(tx, rep, now, id, old, 1, func(protocol.Feed) vclock.Seq { return 0 })
 	}})
 	if err != nil {
 		t.Fatal(err)

@@ -32,7 +32,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -112,7 +111,7 @@ type Node struct {
 
 	mu         sync.Mutex // guards what follows
 	origin     vclock.Origin
-	acked      drive.Acks                                   // the core's quorum has it
+	acked      loop.Acks                                    // the core's quorum has it
 	ackers     chan struct{}                                // closed and replaced when acked moves
 	report     func(*service.Status)                        // the shell's part of the status
 	releasedTo map[protocol.Feed]vclock.Seq                 // released from the outbox
@@ -157,7 +156,7 @@ func Open(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, store: recent.Watch(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
 		damage: make(chan func(*loop.Repairs), damageQueue),
-		acked:  drive.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
+		acked:  loop.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
 	n.modes = degraded.New(n.Wall, cfg.Log)
 	if n.clock, err = n.openClock(); err != nil {
@@ -210,8 +209,8 @@ func (n *Node) settle() error {
 }
 
 // found is what the store found out about itself.
-func (n *Node) found() drive.Opening {
-	at := drive.Opening{Moved: n.store.Identity().Moved, Foreign: n.store.Foreign()}
+func (n *Node) found() loop.Opening {
+	at := loop.Opening{Moved: n.store.Identity().Moved, Foreign: n.store.Foreign()}
 	if loss := n.store.Lost(); loss != nil {
 		at.Lost, at.Unconfirmed, at.Committed, at.Found = true, loss.Unconfirmed, loss.Committed, loss.Found
 	} else if n.store.Stats().Unconfirmed {
@@ -282,7 +281,7 @@ func (n *Node) Origin() vclock.Origin {
 }
 
 // Rewrite makes a change of feeds, and tells who watches them.
-func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done drive.Reissued, err error) {
+func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done loop.Reissued, err error) {
 	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
 		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity())
 		return err
@@ -443,7 +442,7 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	begun, class := n.traces.Now(), n.admission.ClassOfFrames(frames)
 	err := n.store.Update(ctx, class, func(tx session.Tx) error {
 		var err error
-		if done, refused, err = drive.IngestIn(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
+		if done, refused, err = loop.IngestIn(tx, n.replica, n.clock.Now(), frames); err != nil || extra == nil {
 			return err
 		}
 		return extra(tx)
@@ -500,7 +499,7 @@ func (n *Node) awaitCore(ctx context.Context, space string, d vclock.Dot) bool {
 	}
 }
 
-// atCore reports whether the core is known to hold d; see [drive.Acks.Holds].
+// atCore reports whether the core is known to hold d; see [loop.Acks.Holds].
 func (n *Node) atCore(space string, d vclock.Dot) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()

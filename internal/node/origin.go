@@ -10,19 +10,19 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrWrongNode says that the data directory belongs to another node or cluster.
-var ErrWrongNode = drive.ErrWrongNode
+var ErrWrongNode = loop.ErrWrongNode
 
 // OtherNodeError says which node a data directory belongs to.
-type OtherNodeError = drive.OtherNodeError
+type OtherNodeError = loop.OtherNodeError
 
 // identity is who the node is, for new origins.
-func (n *Node) identity() drive.Identity {
-	return drive.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: newEpoch}
+func (n *Node) identity() loop.Identity {
+	return loop.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: newEpoch}
 }
 
 // newEpoch gives the random part of a new origin.
@@ -47,9 +47,9 @@ func NewInstance() (string, error) {
 // Stamps of one origin never go back; those of the new one begin at the
 // corrected time.
 func (n *Node) reanchor(ctx context.Context) error {
-	var done drive.Reanchored
+	var done loop.Reanchored
 	err := n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
-		done, err = drive.Reanchor(tx, n.replica, n.clock.Now(), n.identity())
+		done, err = loop.Reanchor(tx, n.replica, n.clock.Now(), n.identity())
 		return err
 	})
 	if err != nil {

@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -58,7 +57,7 @@ const damageQueue = 64 // calls waiting for the loop that repairs
 // repairLoop runs [loop.Repairs].
 func (n *Node) repairLoop(ctx context.Context) error {
 	repairs := loop.Repairs{Host: repairHost{n, ctx}, Node: n.cfg.Name, OnlyCore: n.cfg.Cores == 1}
-	again := time.NewTicker(drive.RepairEvery)
+	again := time.NewTicker(loop.RepairEvery)
 	defer again.Stop()
 	for {
 		select {
@@ -85,7 +84,7 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	err := h.Node.Update(h.ctx, func(tx session.Tx) (err error) {
-		space, err = drive.Remake(tx, h.replica, h.identity(), key, h.feeds.Told)
+		space, err = loop.Remake(tx, h.replica, h.identity(), key, h.feeds.Told)
 		return err
 	})
 	then(space, err)
@@ -155,7 +154,7 @@ func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) 
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, drive.FetchTimeout)
+	ctx, cancel := context.WithTimeout(ctx, loop.FetchTimeout)
 	defer cancel()
 	answer, err := request(ctx, subject, data)
 	if err != nil {
@@ -177,7 +176,7 @@ func (n *Node) AnswerOp(data []byte, reply string, publish func(subject string, 
 	var answer []byte
 	err = n.View(func(r session.Reader) error {
 		var err error
-		answer, err = drive.AnswerOp(r, ask)
+		answer, err = loop.AnswerOp(r, ask)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {

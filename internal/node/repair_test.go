@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -121,7 +120,7 @@ type rewriter struct {
 	n *node.Node
 }
 
-func (r rewriter) Rewrite(what loop.Rewrite, then func(drive.Reissued, error)) {
+func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
 	done, err := r.n.Rewrite(r.t.Context(), what)
 	if err != nil {
 		r.t.Error(err)
@@ -148,7 +147,7 @@ func TestGiveUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := list[0].Head()
-	loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(drive.Reissued) {})
+	loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(loop.Reissued) {})
 	status, err := n.Status(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -160,16 +159,16 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 
 func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
-func (h writeHost) Tried(_ session.Reader, now replica.Now, a *drive.Answer, err error) {
+func (h writeHost) Tried(_ session.Reader, now replica.Now, a *loop.Answer, err error) {
 	if err == nil {
 		h.large.Note(a)
 	}
-	if drive.RunsAhead(h.replica, now) {
+	if loop.RunsAhead(h.replica, now) {
 		h.clock.SetAhead(true)
 	}
 }
 
-func (h writeHost) Written(a *drive.Answer) {
+func (h writeHost) Written(a *loop.Answer) {
 	h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
 	h.feeds.Moved(a.Grown)
 	told := ""

@@ -13,7 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -81,7 +80,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
 	lc := loop.Config{Machine: cfg.Machine, Settings: n.cfg.Sync}
 	if cfg.Refill {
-		lc.Refill = drive.NewRefill(rng())
+		lc.Refill = loop.NewRefill(rng())
 	}
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
@@ -195,7 +194,7 @@ func (s *Sync) Run(ctx context.Context) error {
 		return fmt.Errorf("sync: %w", err)
 	}
 	defer s.timer.Stop()
-	keep := time.NewTicker(drive.KeepEvery)
+	keep := time.NewTicker(loop.KeepEvery)
 	defer keep.Stop()
 	for {
 		inputs := s.inputs
@@ -250,7 +249,7 @@ func (s *Sync) CaughtUp() { s.call((*loop.Uplink).CaughtUp) }
 // Doubt says that this node may lack what its peers hold.
 func (s *Sync) Doubt() { s.call((*loop.Uplink).Doubt) }
 
-// Admits reports whether a node's attach may be granted; see [drive.Refill.Admits].
+// Admits reports whether a node's attach may be granted; see [loop.Refill.Admits].
 func (s *Sync) Admits(node string) (yes bool) {
 	s.call(func(u *loop.Uplink) { yes = u.Admits(node) })
 	return yes

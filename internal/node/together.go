@@ -11,7 +11,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -81,7 +80,7 @@ func (n *Node) together(host writeHost, level service.Durability, do func(loop.W
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
 		return n.admission.WithRoom(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }}, do)
-	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&drive.Answer{}, out.Core, out.Fallback), e })
+	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&loop.Answer{}, out.Core, out.Fallback), e })
 	return a, err
 }
 
@@ -91,7 +90,7 @@ type levelled struct {
 	look func(*session.Command)
 }
 
-func (l levelled) Write(cmd session.Command) (drive.Answer, error) {
+func (l levelled) Write(cmd session.Command) (loop.Answer, error) {
 	a, err := l.Writing.Write(cmd)
 	if err == nil {
 		l.look(&cmd)
@@ -109,9 +108,9 @@ func (g guardedWriting) Get(key []byte) ([]byte, error) {
 	return new(ahead.Set).Guarded(g.Writing, g.node, g.space).Get(key)
 }
 
-func (g guardedWriting) Write(cmd session.Command) (drive.Answer, error) {
+func (g guardedWriting) Write(cmd session.Command) (loop.Answer, error) {
 	if err := new(ahead.Set).Away(g.Writing, g.node, g.space, cmd.Session); err != nil {
-		return drive.Answer{}, err
+		return loop.Answer{}, err
 	}
 	return g.Writing.Write(cmd)
 }

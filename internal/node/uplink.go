@@ -9,7 +9,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -48,7 +47,7 @@ func (h uplinkHost) Told(protocol.EdgeInput) {}
 func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err error) {
 	switch {
 	case err == nil:
-	case drive.EdgeExcuses(in):
+	case loop.EdgeExcuses(in):
 		h.s.node.MessageDropped()
 		h.s.node.cfg.Log.Warn("message refused", slog.Any("error", err))
 	default:
@@ -71,7 +70,7 @@ func (h uplinkHost) Fail(doing string, err error) {
 	}
 }
 
-func (h uplinkHost) Problem(p drive.Problem) { h.s.node.Degrade(p.Name, p.Detail) }
+func (h uplinkHost) Problem(p loop.Problem) { h.s.node.Degrade(p.Name, p.Detail) }
 
 func (h uplinkHost) Solved(name string) { h.s.node.Recover(name) }
 
@@ -142,7 +141,7 @@ func (h uplinkHost) refused(why error) {
 		return
 	}
 	h.s.node.cfg.Log.Warn("frame refused", slog.Any("error", why))
-	if p := drive.ForkProblem(why); p != nil {
+	if p := loop.ForkProblem(why); p != nil {
 		h.Problem(*p)
 	}
 }
@@ -153,7 +152,7 @@ var notDone = [...]string{
 	loop.KindGiveWay: "other content of a feed is not taken over", loop.KindGiveUp: "op not given up",
 }
 
-func (h uplinkHost) Rewrite(r loop.Rewrite, then func(drive.Reissued, error)) {
+func (h uplinkHost) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	h.s.Work(func(ctx context.Context) func() {
 		done, err := h.s.node.Rewrite(ctx, r)
 		feed := []any{slog.String("space", r.At.Space), slog.String("origin", string(r.At.Origin)), slog.Uint64("seq", uint64(r.At.Seq))}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -17,7 +16,7 @@ import (
 const (
 	ShortVersions = "short"
 	LongVersions  = "long"
-	AutoVersions  = "auto" // short, unless [drive.Upgraded]
+	AutoVersions  = "auto" // short, unless [loop.Upgraded]
 )
 
 // CheckVersions refuses what is no value of the setting versions; empty counts as auto.
@@ -35,7 +34,7 @@ func (n *Node) wide() (int, error) {
 	}
 	var upgraded bool
 	err := n.View(func(r session.Reader) (err error) {
-		upgraded, err = drive.Upgraded(r)
+		upgraded, err = loop.Upgraded(r)
 		return err
 	})
 	if upgraded && n.cfg.Versions != ShortVersions {

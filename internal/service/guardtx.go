@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -74,7 +73,7 @@ type guardedWriting struct {
 	now   time.Time
 }
 
-func (g guardedWriting) Write(cmd session.Command) (drive.Answer, error) {
+func (g guardedWriting) Write(cmd session.Command) (loop.Answer, error) {
 	do := cmd.Do
 	if _, expires := do.(session.ExpireSession); expires && g.overdue(&cmd) {
 		// A node would expire the session soon by itself, and then the client could open the next one of the name.
@@ -84,7 +83,7 @@ func (g guardedWriting) Write(cmd session.Command) (drive.Answer, error) {
 		return session.MessageByID(g.store, cmd.Space, cmd.Session, id)
 	}, &cmd)
 	if err != nil {
-		return drive.Answer{}, err
+		return loop.Answer{}, err
 	}
 	cmd.Do = do
 	return g.store.Write(cmd)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -30,9 +30,9 @@ func (*records) Scan(prefix, _ []byte, _ bool) iter.Seq2[session.Entry, error] {
 	}
 }
 
-func (r *records) Write(cmd session.Command) (drive.Answer, error) {
+func (r *records) Write(cmd session.Command) (loop.Answer, error) {
 	r.written = append(r.written, cmd)
-	return drive.Answer{}, nil
+	return loop.Answer{}, nil
 }
 
 func TestGuardedTransaction(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -126,7 +126,7 @@ type Answer struct {
 
 // AnswerOf puts together what the client of a write is told: core says that the core's
 // quorum has it, fallback why it has not though that was asked for.
-func AnswerOf(w *drive.Answer, core bool, fallback string) Answer {
+func AnswerOf(w *loop.Answer, core bool, fallback string) Answer {
 	a := Answer{Version: w.Version, Seal: w.Seal, Durability: Local, Replayed: w.Replayed, Degraded: fallback != "",
 		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if core {

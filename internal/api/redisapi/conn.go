@@ -16,7 +16,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -253,7 +252,7 @@ type noWriting struct {
 	why error
 }
 
-func (n noWriting) Write(session.Command) (drive.Answer, error) { return drive.Answer{}, n.why }
+func (n noWriting) Write(session.Command) (loop.Answer, error) { return loop.Answer{}, n.why }
 
 // begin returns a transaction of the connection; w is nil if it only reads. Commands get the store only behind its guard.
 func (c *conn) begin(r session.Reader, w loop.Writing) *txn { return c.beginIn(c.space, r, w) }

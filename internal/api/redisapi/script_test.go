@@ -19,7 +19,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -198,7 +197,7 @@ func (s slow) Get(key []byte) ([]byte, error) {
 	return s.Writing.Get(key)
 }
 
-func (s slow) Write(cmd session.Command) (drive.Answer, error) {
+func (s slow) Write(cmd session.Command) (loop.Answer, error) {
 	time.Sleep(time.Millisecond)
 	return s.Writing.Write(cmd)
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -61,8 +60,8 @@ type commit struct {
 	m *memory
 }
 
-func (c commit) Write(cmd session.Command) (drive.Answer, error) {
-	return drive.WriteIn(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
+func (c commit) Write(cmd session.Command) (loop.Answer, error) {
+	return loop.WriteIn(c.Tx, c.m.rep, replica.Now{Wall: uint64(c.m.now().UnixMilli())}, cmd)
 }
 
 // serve starts a server, and gives its address. stop ends it, and all connections.

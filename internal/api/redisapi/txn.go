@@ -12,7 +12,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -300,7 +299,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 }
 
 // say gives a command, if the client may.
-func (t *txn) say(id string, do session.Action) (done drive.Answer, err error) {
+func (t *txn) say(id string, do session.Action) (done loop.Answer, err error) {
 	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
 		return done, err
 	}

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -20,9 +19,9 @@ func (p picky) Together(ctx context.Context, space, client string, do func(loop.
 
 type pickyCommit struct{ loop.Writing }
 
-func (p pickyCommit) Write(cmd session.Command) (drive.Answer, error) {
+func (p pickyCommit) Write(cmd session.Command) (loop.Answer, error) {
 	if strings.Contains(fmt.Sprintf("%s", cmd.Do), "refused") {
-		return drive.Answer{}, redisError("ERR no")
+		return loop.Answer{}, redisError("ERR no")
 	}
 	return p.Writing.Write(cmd)
 }

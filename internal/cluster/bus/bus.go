@@ -15,7 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 )
 
 const (
@@ -116,7 +116,7 @@ func newBus(cfg Config) *Bus {
 		lg:             newServerLog(log),
 		system:         newSystem(),
 		ready:          make(chan struct{}),
-		rewindPatience: drive.RewindPatience,
+		rewindPatience: loop.RewindPatience,
 		YieldPatience:  yieldPatience,
 		ids:            make([]StreamID, cfg.Partitions),
 		reported:       make(map[StreamProblem]bool),

@@ -10,8 +10,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // The claim stream holds who got which tool call lately: one message a call,
@@ -26,7 +26,7 @@ const (
 func (b *Bus) claimStreamConfig() jetstream.StreamConfig {
 	return jetstream.StreamConfig{
 		Name:              claimStream,
-		Subjects:          []string{drive.ClaimSlots},
+		Subjects:          []string{loop.ClaimSlots},
 		MaxMsgs:           -1,
 		MaxBytes:          sideStreamBytes(claimBytes, b.cfg.MaxStoreBytes),
 		MaxAge:            claimAge,

@@ -11,7 +11,6 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 const (
@@ -25,10 +24,10 @@ const (
 // ErrStreamRecreated says that a position means nothing in the present stream:
 // it was made again, or lost what was stored. The caller starts at the zero
 // Position; what it has applied already is recognised by feed numbers.
-var ErrStreamRecreated = drive.ErrStreamRecreated
+var ErrStreamRecreated = loop.ErrStreamRecreated
 
 // Position is how far a partition's stream has been applied.
-type Position = drive.Position
+type Position = loop.Position
 
 // Msg is a stored message, or, without a subject, only tells of those that are
 // missing at the end of the stream, up to Seq.
@@ -154,7 +153,7 @@ func (r *reader) read(ctx context.Context) error {
 	defer context.AfterFunc(ctx, it.Stop)()
 	defer context.AfterFunc(hostGone, it.Stop)()
 	for delivery := uint64(1); ; {
-		m, err := it.Next(jetstream.NextMaxWait(drive.EndQuiet))
+		m, err := it.Next(jetstream.NextMaxWait(loop.EndQuiet))
 		if errors.Is(err, nats.ErrTimeout) {
 			if err := r.loop.Quiet(); err != nil {
 				return err

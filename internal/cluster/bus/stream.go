@@ -15,11 +15,11 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 )
 
 // StreamID tells one life of a stream from the next.
-type StreamID = drive.StreamID
+type StreamID = loop.StreamID
 
 func streamID(created time.Time) StreamID { return StreamID(created.UTC().Format(time.RFC3339Nano)) }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // Subjects of the system account. The NATS server itself speaks on them, so core nodes of
@@ -48,7 +48,7 @@ type Watcher interface {
 type watch struct {
 	bus     *Bus
 	watcher Watcher
-	reach   *drive.Reach
+	reach   *loop.Reach
 	elected map[int]bool     // partitions whose new leader was not told of yet
 	look    <-chan time.Time // fires when it is time to look at those; nil: there are none
 }
@@ -65,8 +65,8 @@ func (b *Bus) Watch(ctx context.Context, watcher Watcher) error {
 		return err
 	}
 	defer nc.Close()
-	w := &watch{bus: b, watcher: watcher, reach: drive.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
-	ping := time.NewTicker(drive.ReachEvery)
+	w := &watch{bus: b, watcher: watcher, reach: loop.NewReach(b.cfg.Replicas), elected: make(map[int]bool)}
+	ping := time.NewTicker(loop.ReachEvery)
 	defer ping.Stop()
 	for {
 		select {

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -52,17 +52,17 @@ type Reports struct {
 	cfg Config
 
 	mu    sync.Mutex // guards what follows
-	heard map[string]drive.Heard
+	heard map[string]loop.Heard
 	past  map[string]service.EdgePast // of each edge; what was once written there stays
 	news  map[string]bool             // edges whose report is not written down
 }
 
 // Open reads the reports that were written down.
 func Open(cfg Config) (*Reports, error) {
-	r := &Reports{cfg: cfg, heard: make(map[string]drive.Heard), past: make(map[string]service.EdgePast),
+	r := &Reports{cfg: cfg, heard: make(map[string]loop.Heard), past: make(map[string]service.EdgePast),
 		news: make(map[string]bool)}
 	return r, cfg.Store.View(func(v session.Reader) error {
-		list, err := drive.ReportsKept(v)
+		list, err := loop.ReportsKept(v)
 		for _, h := range list {
 			r.heard[h.Node] = h
 		}
@@ -84,7 +84,7 @@ func (r *Reports) take(subject, _ string, data []byte) {
 	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {
 		return
 	}
-	r.heard[report.Node], r.news[report.Node] = drive.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
+	r.heard[report.Node], r.news[report.Node] = loop.Heard{NodeReport: report, At: uint64(time.Now().UnixMilli())}, true
 }
 
 // left notes that an edge was lost by a core node; data is as at [protocol.LeftSubject].
@@ -126,7 +126,7 @@ func lastOf(list []uint64) []uint64 { return list[max(len(list)-maxPast, 0):] }
 // keep writes down what is new, and forgets edges that are gone for good.
 func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	r.mu.Lock()
-	var list []drive.Heard
+	var list []loop.Heard
 	for name := range r.news {
 		if h, known := r.heard[name]; known { // else it was forgotten when the last try failed
 			list = append(list, h)
@@ -135,7 +135,7 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	clear(r.news)
 	var over []string
 	for name, h := range r.heard {
-		if time.Since(time.UnixMilli(int64(h.At))) > drive.ReportKept || gone(name) {
+		if time.Since(time.UnixMilli(int64(h.At))) > loop.ReportKept || gone(name) {
 			over = append(over, name)
 			delete(r.heard, name)
 			delete(r.past, name)
@@ -146,10 +146,10 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 		return nil
 	}
 	err := r.cfg.Store.Update(ctx, func(tx session.Tx) error {
-		if err := drive.KeepReports(tx, list); err != nil {
+		if err := loop.KeepReports(tx, list); err != nil {
 			return err
 		}
-		return drive.DropReports(tx, over)
+		return loop.DropReports(tx, over)
 	})
 	if err != nil {
 		r.mu.Lock()
@@ -173,7 +173,7 @@ func (r *Reports) Edges() []service.EdgeStatus {
 			Backlog: h.Backlog, Files: h.Files, Sessions: h.Sessions, BytesFree: h.BytesFree, Degraded: []service.EdgeMode{}, Rollouts: h.Rollouts}
 		if e.Attached {
 			e.Heard, e.Core = now.UTC(), self
-		} else if h.Core != self && now.Sub(e.Heard) < drive.ReportAnyway+time.Minute {
+		} else if h.Core != self && now.Sub(e.Heard) < loop.ReportAnyway+time.Minute {
 			e.Core = h.Core
 		}
 		if p, ok := r.past[h.Node]; ok {

@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -81,7 +80,7 @@ type roomWriting struct {
 	refused error
 }
 
-func (r *roomWriting) Write(cmd session.Command) (drive.Answer, error) {
+func (r *roomWriting) Write(cmd session.Command) (loop.Answer, error) {
 	class := ClassOf(cmd.Do)
 	if _, expires := cmd.Do.(session.SetExpiry); expires && cmd.Session == r.opened {
 		class = store.Erase // DEL of Redis clears a session, and lets the empty one expire
@@ -90,7 +89,7 @@ func (r *roomWriting) Write(cmd session.Command) (drive.Answer, error) {
 		r.refused = r.room.RoomFor(class)
 	}
 	if r.refused != nil {
-		return drive.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
+		return loop.Answer{}, fmt.Errorf("session %s: %w", cmd.Session, r.refused)
 	}
 	a, err := r.Writing.Write(cmd)
 	r.opened = ""

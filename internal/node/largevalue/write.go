@@ -18,7 +18,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -212,10 +211,10 @@ func (w *Writer) Packing(tx loop.Writing, x *Reader) loop.Writing {
 	return packedWriting{tx, x, w}
 }
 
-func (p packedWriting) Write(cmd session.Command) (drive.Answer, error) {
+func (p packedWriting) Write(cmd session.Command) (loop.Answer, error) {
 	cmd, err := p.writer.Pack(cmd)
 	if err != nil {
-		return drive.Answer{}, err
+		return loop.Answer{}, err
 	}
 	return p.Writing.Write(cmd)
 }
@@ -237,7 +236,7 @@ func filesOf(op *session.Op) iter.Seq[protocol.File] {
 func (w *Writer) Reset() { clear(w.needed) }
 
 // Note takes the files of a command that was carried out in the commit.
-func (w *Writer) Note(a *drive.Answer) {
+func (w *Writer) Note(a *loop.Answer) {
 	for i := range a.Ops {
 		for f := range filesOf(&a.Ops[i]) {
 			if w.needed == nil {

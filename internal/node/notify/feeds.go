@@ -3,8 +3,8 @@ package notify
 import (
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // Feeds tells each of its readers which feeds have moved. The zero value has no readers.
@@ -35,7 +35,7 @@ func (f *Feeds) Moved(h protocol.FeedHead) {
 	}
 }
 
-// Touch has a feed read again by all readers; see [drive.Moved.Touch].
+// Touch has a feed read again by all readers; see [loop.Moved.Touch].
 func (f *Feeds) Touch(h protocol.FeedHead) {
 	for _, p := range f.all() {
 		p.Touch(h)
@@ -66,10 +66,10 @@ func (f *Feeds) Told(feed protocol.Feed) (head protocol.Head) {
 }
 
 // Progress collects the feeds that moved since it was last read, for one
-// reader, who waits for Changed and then calls Take; see [drive.Moved].
+// reader, who waits for Changed and then calls Take; see [loop.Moved].
 type Progress struct {
 	mu      sync.Mutex // guards moved
-	moved   drive.Moved
+	moved   loop.Moved
 	changed chan struct{}
 }
 
@@ -83,14 +83,14 @@ func (p *Progress) Take() []protocol.FeedHead {
 	return p.moved.Take()
 }
 
-// TakeCore is Take for a core half; see [drive.Moved.TakeCore].
+// TakeCore is Take for a core half; see [loop.Moved.TakeCore].
 func (p *Progress) TakeCore() []protocol.CoreInput {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.moved.TakeCore()
 }
 
-// Seed says that the reader knows these heads; see [drive.Moved.Seed].
+// Seed says that the reader knows these heads; see [loop.Moved.Seed].
 func (p *Progress) Seed(heads []protocol.FeedHead) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -103,7 +103,7 @@ func (p *Progress) head(f protocol.Feed) protocol.Head {
 	return p.moved.Head(f)
 }
 
-// Touch has a feed read again; see [drive.Moved.Touch].
+// Touch has a feed read again; see [loop.Moved.Touch].
 func (p *Progress) Touch(h protocol.FeedHead) {
 	p.mu.Lock()
 	p.moved.Touch(h.Feed, h.Head)

@@ -7,7 +7,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -22,7 +22,7 @@ var kindsKey = []byte("n/kinds")
 // release the markers are wrong too, whereas the second one keeps them true.
 func forgetAfterDowngrade(tx session.Tx, foreign bool) error {
 	if foreign {
-		return errors.Join(drive.LookAgain(tx), tx.Delete(recordKey))
+		return errors.Join(loop.LookAgain(tx), tx.Delete(recordKey))
 	}
 	kinds, err := tx.Get(kindsKey)
 	if kinds != nil || errors.Is(err, session.ErrCorrupt) {
@@ -79,7 +79,7 @@ func decode(value []byte) (numbers []uint64) {
 	return numbers
 }
 
-// markersOnly is a reader whose scans find nothing. Some functions of package drive check a marker and then scan the
+// markersOnly is a reader whose scans find nothing. Some functions of package loop check a marker and then scan the
 // store for work; with this reader they only check the marker.
 type markersOnly struct{ session.Reader }
 

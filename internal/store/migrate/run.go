@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -20,7 +20,7 @@ type Host struct {
 	// RenewTombstones keeps the records that an earlier release deleted from coming back.
 	RenewTombstones func() error
 	// Report shows a finding to the operator, as a degraded mode.
-	Report func(drive.Problem)
+	Report func(loop.Problem)
 }
 
 // AtStart runs the migrations that are due before a node serves clients. foreign says that the first release has written

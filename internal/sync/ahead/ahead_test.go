@@ -16,7 +16,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -48,7 +47,7 @@ func (p *peer) start() {
 	p.t.Helper()
 	p.starts++
 	run, err := loop.Start{
-		Identity: drive.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
+		Identity: loop.Identity{Node: p.name, Cluster: "test", Epoch: func() (string, error) { return fmt.Sprintf("%08d", p.starts), nil }},
 		Update:   p.disk.Update,
 		Migrate:  func() error { return nil },
 	}.Do()
@@ -94,7 +93,7 @@ func (p *peer) write(cmd session.Command) error {
 	cmd.Space = space
 	err := p.disk.Update(func(tx session.Tx) error {
 		return p.set.Write(tx, p.r, p.now(), space, cmd.Session, func(tx session.Tx) error {
-			_, err := drive.WriteIn(tx, p.r, p.now(), cmd)
+			_, err := loop.WriteIn(tx, p.r, p.now(), cmd)
 			return err
 		})
 	})
@@ -220,7 +219,7 @@ func (p *peer) pull(from *peer, ops int) {
 func (p *peer) digest(id string) (sum [32]byte) {
 	p.t.Helper()
 	p.shown(func(r session.Reader) error {
-		d, _, err := drive.Digest(r, protocol.DigestAsk{Space: space, Session: id})
+		d, _, err := loop.Digest(r, protocol.DigestAsk{Space: space, Session: id})
 		sum = d.Sum
 		return err
 	})
@@ -239,7 +238,7 @@ func (p *peer) follow() int {
 		p.stored(func(r session.Reader) error {
 			var list []session.Change
 			var err error
-			list, seen, more, err = drive.Changes(r, space, "", seen, session.Bounds{Count: 3, Bytes: 1 << 20})
+			list, seen, more, err = loop.Changes(r, space, "", seen, session.Bounds{Count: 3, Bytes: 1 << 20})
 			for _, c := range list {
 				if told[c.Dot] {
 					p.t.Fatalf("%s was told twice", c.Dot)

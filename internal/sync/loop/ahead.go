@@ -333,3 +333,21 @@ func (f *fetcher) settle() {
 func (f *fetcher) hides(space string) bool {
 	return f.set.Of(space, "") != nil || f.owed[space] && !f.u.lack.overdue(f.u.host.Now(), space)
 }
+
+// AnswerSession is [ahead.SessionOps] or [ContentsOf] for a question and an answer as they are on the wire.
+func AnswerSession(r session.Reader, question []byte) ([]byte, error) {
+	m, err := protocol.DecodeMessage(question)
+	var told protocol.Message
+	switch ask := m.(type) {
+	case protocol.SessionAsk:
+		told, err = ahead.SessionOps(r, ask)
+	case protocol.ContentsAsk:
+		told, err = ContentsOf(r, ask)
+	default:
+		err = errors.Join(err, protocol.ErrUnexpected)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return protocol.AppendMessage(nil, told)
+}

@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -56,7 +55,7 @@ func (e *newcomer) AskSession(_ string, ask protocol.SessionAsk, then func([]byt
 		question, err := protocol.AppendMessage(nil, ask)
 		var answer []byte
 		if err = errors.Join(err, e.core.View(func(r session.Reader) (err error) {
-			answer, err = drive.AnswerSession(r, question)
+			answer, err = AnswerSession(r, question)
 			return err
 		})); err != nil {
 			e.t.Fatal(err)
@@ -98,7 +97,7 @@ func (e *newcomer) say(text string) {
 	e.update(func(tx session.Tx) error {
 		now := replica.Now{Wall: e.wall}
 		return e.set.Write(tx, e.rep, now, shop, "s", func(tx session.Tx) error {
-			a, err := drive.WriteIn(tx, e.rep, now, session.Command{Space: shop, Session: "s", Do: saying(text)})
+			a, err := WriteIn(tx, e.rep, now, session.Command{Space: shop, Session: "s", Do: saying(text)})
 			e.moved.Note(a.Grown.Feed, a.Grown.Head)
 			return err
 		})
@@ -126,7 +125,7 @@ func (e *newcomer) shows(want ...string) {
 func (e *newcomer) deliver(ops int) {
 	e.t.Helper()
 	m := e.core.message(1, 1, ops)
-	f, err := drive.DecodeFrame(m.Subject, m.Data, 1)
+	f, err := DecodeFrame(m.Subject, m.Data, 1)
 	if err != nil {
 		e.t.Fatal(err)
 	}
@@ -199,7 +198,7 @@ func TestNoAnswerForASession(t *testing.T) {
 	t.Parallel()
 	e := newNewcomer(t)
 	served := e.visit("s")
-	if e.pass(drive.GuestPatience + time.Second); *served != nil {
+	if e.pass(GuestPatience + time.Second); *served != nil {
 		t.Errorf("after its patience: %v", *served)
 	}
 	if e.answer(errors.New("no responders")); *e.visit("s") != nil || len(e.asked) > 0 {
@@ -260,7 +259,7 @@ func TestRewriteDropsSessions(t *testing.T) {
 	e.core.write(shop, "other")
 	served := e.visit("other")
 	e.u.giveWay(protocol.FeedSeq{Feed: protocol.Feed{Space: shop, Origin: e.core.Origin()}})
-	e.rewritten(drive.Reissued{}, nil)
+	e.rewritten(Reissued{}, nil)
 	if e.answer(nil); e.set != nil || *served != nil {
 		t.Errorf("sessions %v are ahead, the request: %v", e.set.All(), *served)
 	}
@@ -290,7 +289,7 @@ func TestOpsUponAnotherCopy(t *testing.T) {
 	e.write(shop, "s")
 	twin.wall++
 	twin.write(shop, "s")
-	f, err := drive.DecodeFrame(twin.message(1, 1, 1).Subject, twin.message(1, 1, 1).Data, 1)
+	f, err := DecodeFrame(twin.message(1, 1, 1).Subject, twin.message(1, 1, 1).Data, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

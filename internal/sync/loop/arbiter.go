@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -54,7 +53,7 @@ func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 	var told *protocol.ClaimTold
 	over := ""
 	err := a.Host.View(func(r session.Reader) (err error) {
-		told, over, err = drive.JudgeClaim(r, ask)
+		told, over, err = JudgeClaim(r, ask)
 		return err
 	})
 	if told != nil || err != nil {
@@ -66,7 +65,7 @@ func (a Arbiter) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, er
 
 // take tries to take the slot of a call. over is the executor whose claim is to be taken over, if the store has that claim.
 func (a Arbiter) take(ask protocol.ClaimAsk, over string, tries int, then func(*protocol.ClaimTold, error)) {
-	subject := drive.ClaimSlot(ask)
+	subject := ClaimSlot(ask)
 	claim, err := protocol.AppendMessage(nil, ask)
 	if err == nil && tries == 0 {
 		err = fmt.Errorf("slot %s is taken again and again", subject)
@@ -80,7 +79,7 @@ func (a Arbiter) take(ask protocol.ClaimAsk, over string, tries int, then func(*
 			then(nil, err)
 			return
 		}
-		if free, told := drive.JudgeSlot(ask, held, over); !free {
+		if free, told := JudgeSlot(ask, held, over); !free {
 			then(told, nil)
 			return
 		}

@@ -4,8 +4,10 @@ import (
 	"hash/fnv"
 	"time"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // checkpointEvery is the least time between two looks for checkpoints that are due.
@@ -41,7 +43,7 @@ func (s *Sweep) Checkpoint(then func()) {
 	var due []session.Command
 	for _, changed := range s.Host.Changed(s.covered) {
 		err := s.Host.View(func(r session.Reader) error {
-			more, err := drive.Checkpoints(r, s.Node, changed, s.Wide, s.Host.Cutoff())
+			more, err := Checkpoints(r, s.Node, changed, s.Wide, s.Host.Cutoff())
 			due = append(due, more...)
 			return err
 		})
@@ -69,4 +71,50 @@ func (s *Sweep) Checkpoint(then func()) {
 		s.covered = covered
 		then()
 	})
+}
+
+// Checkpoints gives the commands for the checkpoints that are due in a space: of the space itself, and of those of its
+// sessions that have changed. See [session.Checkpoints.Due] for wide and now.
+func Checkpoints(r session.Reader, node string, changed Changed, wide int, now uint64) ([]session.Command, error) {
+	held, err := replica.Vector(r, changed.Space)
+	if err != nil || held.Len() < wide { // no session has more origins than its space
+		return nil, err
+	}
+	var due []session.Command
+	known := session.CheckpointsOf(r, changed.Space)
+	look := func(id string, v vclock.Vector) error {
+		x, is, err := known.Due(id, v, wide, now)
+		if is && id == "" {
+			x.Chains, err = chainsOf(r, changed.Space, x.Held)
+		}
+		if is && err == nil {
+			due = append(due, session.Command{Space: changed.Space, Session: session.CheckpointSession, Actor: node, Do: x})
+		}
+		return err
+	}
+	if err := look("", held); err != nil {
+		return nil, err
+	}
+	for _, id := range changed.Sessions {
+		v, err := session.ShownVector(r, changed.Space, id)
+		if err == nil {
+			err = look(id, v)
+		}
+		if err != nil {
+			return due, err
+		}
+	}
+	return due, nil
+}
+
+// chainsOf gives the chains of feeds at the counters of a vector.
+func chainsOf(r session.Reader, space string, v vclock.Vector) (chains [][32]byte, err error) {
+	for origin, seq := range v.All() {
+		chain, _, err := replica.ChainAt(r, protocol.Feed{Space: space, Origin: origin}, seq)
+		if err != nil {
+			return nil, err
+		}
+		chains = append(chains, chain)
+	}
+	return chains, nil
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -35,7 +34,7 @@ type DeliveryHost interface {
 	Stepped(in protocol.CoreInput, out *protocol.CoreOutput, err error)
 	// Read is called with what was read for a node, and Delivering for each message that it
 	// goes into.
-	Read(asked protocol.ReadMissing, got *drive.Missed)
+	Read(asked protocol.ReadMissing, got *Missed)
 	Delivering(to protocol.Delivery)
 	Noticed(f protocol.Fact)
 	// NotAnswered is called when a damaged record is in the way of an answer; who asked
@@ -58,8 +57,8 @@ type Delivery struct {
 	looping  bool
 	ended    bool
 	wake     protocol.Instant
-	attached drive.Attached
-	reads    drive.Reads
+	attached Attached
+	reads    Reads
 }
 
 // NewDelivery makes a loop. Nothing is done before [Delivery.Start]. At most so many ops
@@ -73,7 +72,7 @@ func NewDelivery(host DeliveryHost, cfg protocol.CoreConfig, most int, rng *rand
 func (d *Delivery) Start() error {
 	var held []protocol.CoreInput
 	err := d.host.View(func(r session.Reader) (err error) {
-		held, err = drive.CoreStart(r)
+		held, err = CoreStart(r)
 		return err
 	})
 	if err != nil {
@@ -219,7 +218,7 @@ func (d *Delivery) carryOut(out *protocol.CoreOutput) {
 	}
 	for _, l := range out.Chains {
 		err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
-			found, damage, err := drive.Chains(r, l)
+			found, damage, err := Chains(r, l)
 			d.inputs = append(d.inputs, found)
 			return damage, err
 		})
@@ -239,10 +238,10 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	if d.most > 0 {
 		m.MaxOps = min(m.MaxOps, d.most)
 	}
-	var got drive.Missed
+	var got Missed
 	err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
 		if got, err = d.reads.Missing(r, m); err == nil && m.History > 0 {
-			got, err = drive.Outlined(r, d.store.Node, got, drive.SweepCutoff(d.host.Wall(), m.History))
+			got, err = Outlined(r, d.store.Node, got, SweepCutoff(d.host.Wall(), m.History))
 		}
 		return got.Damage, err
 	})
@@ -258,7 +257,7 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	}
 	for _, to := range out.Deliver {
 		d.host.Delivering(to)
-		d.host.Send(protocol.Send{Place: protocol.ToNode, Name: to.Node, Message: drive.DeliverOf(to, got.Frames)})
+		d.host.Send(protocol.Send{Place: protocol.ToNode, Name: to.Node, Message: DeliverOf(to, got.Frames)})
 	}
 	d.carryOut(&out)
 }

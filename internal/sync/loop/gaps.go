@@ -119,5 +119,5 @@ func (u *Uplink) MayLack(space, id string) bool {
 	return l.of(space) && !f.level[topic{space, id}]
 }
 
-// Refilling reports whether a core node may lack much of what its peers hold; see [drive.Refill.Filling].
+// Refilling reports whether a core node may lack much of what its peers hold; see [Refill.Filling].
 func (u *Uplink) Refilling() bool { return u.refill != nil && u.refill.Filling(u.host.Now()) }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -48,7 +47,7 @@ func (u *Uplink) giveUpLost() bool {
 		}
 		u.begin(KindGiveUp)
 		before := u.host.Origin()
-		Abandon(u.host, ask, u.Known, maps.Clone(u.near.hold(true)), func(moved drive.Reissued) {
+		Abandon(u.host, ask, u.Known, maps.Clone(u.near.hold(true)), func(moved Reissued) {
 			u.near.hold(false)
 			u.goOn(moved.Inputs(before)...) // if it failed, the next repair tells of the op again
 		})
@@ -67,17 +66,17 @@ type Loss struct {
 // Abandon gives up a damaged op of our own; see [replica.Replica.GiveUp]. known and given tell how far core nodes and
 // neighbours may hold our feeds. Abandon calls then with what had to move to a new origin, which as a rule is nothing.
 func Abandon(host Rewriter, ask protocol.OpAsk, known func(protocol.Feed) vclock.Seq, given map[protocol.Feed]vclock.Seq,
-	then func(drive.Reissued),
+	then func(Reissued),
 ) {
 	loss := Loss{Space: ask.Space}
 	r := Rewrite{Kind: KindGiveUp, At: protocol.FeedSeq{Feed: ask.Feed, Seq: ask.Seq}, Why: "an op is damaged, and so is the copy of its hash"}
-	r.Do = func(tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity) (moved drive.Reissued, err error) {
+	r.Do = func(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity) (moved Reissued, err error) {
 		if loss.GivenUp, err = rep.GiveUp(tx, now, r.At, known); err != nil {
 			return moved, err
 		}
 		if broken := loss.Broken; broken != nil {
 			rep.Given = given
-			if moved, err = drive.Reissue(tx, rep, now, id, broken.Feed, broken.Seq-1, known); err != nil {
+			if moved, err = Reissue(tx, rep, now, id, broken.Feed, broken.Seq-1, known); err != nil {
 				return moved, err
 			}
 		}
@@ -85,9 +84,9 @@ func Abandon(host Rewriter, ask protocol.OpAsk, known func(protocol.Feed) vclock
 		loss.Heads = slices.DeleteFunc(heads, func(h protocol.FeedHead) bool { return h.Origin.Node() != id.Node || h.Seq == 0 })
 		return moved, err
 	}
-	host.Rewrite(r, func(moved drive.Reissued, err error) {
+	host.Rewrite(r, func(moved Reissued, err error) {
 		if err != nil {
-			then(drive.Reissued{})
+			then(Reissued{})
 			return
 		}
 		if len(loss.Ops) > 0 { // else the op came back meanwhile
@@ -105,7 +104,7 @@ func (l Loss) Mended(r *Repairs) {
 }
 
 // Problem is the degraded mode that tells the operator of a loss.
-func (l Loss) Problem() drive.Problem {
+func (l Loss) Problem() Problem {
 	op := l.Ops[0]
 	where := "an unknown session"
 	if op.Session != "" {
@@ -122,5 +121,73 @@ func (l Loss) Problem() drive.Problem {
 	if l.Broken != nil {
 		detail += fmt.Sprintf("; the writes after op %d of %s are stored again under a new origin", l.Broken.Seq, l.Broken.Origin)
 	}
-	return drive.Problem{Name: "op_lost", Detail: detail}
+	return Problem{Name: "op_lost", Detail: detail}
+}
+
+// LostOps decides when an op of our own whose record is damaged counts as lost and
+// is given up: when it was asked for GiveUpAfter times, with GiveUpPause between, and
+// nobody had it, while a core node could have said that it has it and no core node is
+// known to. Until then the feed waits before the op, so that as few nodes as possible
+// get a stand-in for an op that still exists.
+type LostOps struct{ tries map[protocol.OpAsk]try }
+
+// Despair is another name of [LostOps].
+//
+// Deprecated: use LostOps.
+type Despair = LostOps
+
+type try struct {
+	count int
+	last  protocol.Instant
+}
+
+// Unanswered notes that nobody gave the op that ask is about, and reports
+// whether it is given up now. Known is how far core nodes are known to hold the
+// feed with our content; told whether they could have said so ([protocol.Edge.Known]).
+func (d *LostOps) Unanswered(at protocol.Instant, ask protocol.OpAsk, known vclock.Seq, told bool) bool {
+	if d.tries == nil {
+		d.tries = make(map[protocol.OpAsk]try)
+	}
+	t, again := d.tries[ask]
+	switch {
+	case known >= ask.Seq:
+		delete(d.tries, ask)
+		return false
+	case !told || again && at < t.last.Later(GiveUpPause):
+		return false
+	}
+	t.count, t.last = t.count+1, at
+	d.tries[ask] = t
+	if t.count < GiveUpAfter {
+		return false
+	}
+	delete(d.tries, ask)
+	return true
+}
+
+// Outdated reports whether a damaged op need not be asked for any more: its record
+// is sound by now, or the feed ends before it.
+func Outdated(r session.Reader, ask protocol.OpAsk) (bool, error) {
+	head, err := replica.HeadOf(r, ask.Feed)
+	damage, err := apart(err)
+	if err != nil || damage == nil && head.Seq < ask.Seq {
+		return err == nil, err
+	}
+	rec, ok, err := session.RecordAt(r, ask.Space, vclock.Dot{Origin: ask.Origin, Seq: ask.Seq})
+	damage, err = apart(err)
+	if err != nil || damage != nil || !ok {
+		return false, err
+	}
+	if fold := rec.Fold; fold != nil { // unless the chain at its end, or before it, is what is asked for
+		if fold.Last == ask.Seq && fold.Chain == [32]byte{} {
+			return false, nil
+		}
+		if fold.First != ask.Seq {
+			return true, nil
+		}
+		wanted, err := replica.FollowsDamage(r, ask.Feed, fold)
+		return !wanted, err
+	}
+	_, malformed := session.DecodeOp(rec.Known())
+	return malformed == nil, nil
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -27,12 +26,12 @@ type loser struct {
 
 func newLoser(t *testing.T, name string) *loser { return &loser{stub: newStub(t, name), epochs: 1} }
 
-func (l *loser) Rewrite(r Rewrite, then func(drive.Reissued, error)) {
-	id := drive.Identity{Node: l.rep.Origin().Node(), Cluster: "main", Epoch: func() (string, error) {
+func (l *loser) Rewrite(r Rewrite, then func(Reissued, error)) {
+	id := Identity{Node: l.rep.Origin().Node(), Cluster: "main", Epoch: func() (string, error) {
 		l.epochs++
 		return fmt.Sprintf("epoch%03d", l.epochs), nil
 	}}
-	var done drive.Reissued
+	var done Reissued
 	l.update(func(tx session.Tx) (err error) {
 		done, err = r.Do(tx, l.rep, replica.Now{Wall: l.wall}, id)
 		return err
@@ -65,7 +64,7 @@ func (l *loser) Fetch(subject string, ask protocol.OpAsk, then func([]byte, erro
 
 func (l *loser) answer(ask protocol.OpAsk) (answer []byte) {
 	l.read(func(r session.Reader) (err error) {
-		answer, err = drive.AnswerOp(r, ask)
+		answer, err = AnswerOp(r, ask)
 		return err
 	})
 	return answer
@@ -121,12 +120,12 @@ func (l *loser) rot(key []byte) {
 }
 
 // lose damages ops of a feed, and gives the first of them up.
-func (l *loser) lose(f protocol.Feed, seqs ...vclock.Seq) (moved drive.Reissued) {
+func (l *loser) lose(f protocol.Feed, seqs ...vclock.Seq) (moved Reissued) {
 	l.t.Helper()
 	for _, seq := range seqs {
 		l.rot(session.OpKey(f.Space, f.Origin, seq))
 	}
-	Abandon(l, protocol.OpAsk{Feed: f, Seq: seqs[0]}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(r drive.Reissued) { moved = r })
+	Abandon(l, protocol.OpAsk{Feed: f, Seq: seqs[0]}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(r Reissued) { moved = r })
 	if len(l.loss.Ops) != len(seqs) {
 		l.t.Fatalf("given up: %+v, want ops %v", l.loss.Ops, seqs)
 	}
@@ -305,9 +304,9 @@ func TestGiveUpBetweenAttachments(t *testing.T) {
 	ask := protocol.OpAsk{Feed: edge.feed(), Seq: 2}
 	edge.rot(session.OpKey(shop, ask.Origin, 2))
 	tries := func() (givenUp bool) {
-		for range drive.GiveUpAfter {
+		for range GiveUpAfter {
 			u.Unanswered(ask)
-			edge.now = edge.now.Later(drive.GiveUpPause)
+			edge.now = edge.now.Later(GiveUpPause)
 		}
 		return len(edge.loss.Ops) > 0
 	}
@@ -386,9 +385,9 @@ func TestGiveUpBehindADamagedOp(t *testing.T) {
 	edge.rot(session.OpKey(shop, ask.Origin, 3))
 	edge.rot(session.OpKey(shop, ask.Origin, 4))
 	edge.update(func(tx session.Tx) error {
-		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), drive.RestoreOp(tx, "edge-1", ask, core.answer(ask)))
+		return errors.Join(replica.KeepReleased(tx, ask.Feed, 3), RestoreOp(tx, "edge-1", ask, core.answer(ask)))
 	})
-	Abandon(edge, protocol.OpAsk{Feed: ask.Feed, Seq: 4}, func(protocol.Feed) vclock.Seq { return 3 }, nil, func(drive.Reissued) {})
+	Abandon(edge, protocol.OpAsk{Feed: ask.Feed, Seq: 4}, func(protocol.Feed) vclock.Seq { return 3 }, nil, func(Reissued) {})
 	core.take(edge)
 	agree(t, "a b d", edge, core)
 }
@@ -402,7 +401,7 @@ func TestGiveUpOfAnOpThatWaits(t *testing.T) {
 	edge.say("s", "b")
 	answer := edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 1})
 	again.update(func(tx session.Tx) error {
-		f, err := drive.DecodeUpload(answer)
+		f, err := DecodeUpload(answer)
 		if err == nil {
 			_, err = again.rep.Ingest(tx, replica.Now{}, f)
 		}
@@ -429,7 +428,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	edge.lose(ask.Feed, 3)
 	neighbour.rot(session.OpKey(shop, ask.Origin, 3))
 	answer := edge.answer(ask)
-	neighbour.update(func(tx session.Tx) error { return drive.RestoreOp(tx, "edge-2", ask, answer) })
+	neighbour.update(func(tx session.Tx) error { return RestoreOp(tx, "edge-2", ask, answer) })
 	agree(t, "a c", edge, neighbour)
 
 	pack := neighbour.keys("h/")[0]
@@ -437,7 +436,7 @@ func TestRepairSwapsOpAndStandIn(t *testing.T) {
 	answer = core.answer(ask)
 	neighbour.update(func(tx session.Tx) error {
 		_, err := replica.RemakePack(tx, pack)
-		return errors.Join(err, drive.RestoreOp(tx, "edge-2", ask, answer))
+		return errors.Join(err, RestoreOp(tx, "edge-2", ask, answer))
 	})
 	agree(t, "a b c", core, neighbour)
 }
@@ -458,19 +457,19 @@ func TestOutlineOfALostOp(t *testing.T) {
 			_, err = session.LeaveOut(tx, shop, "s", all, 1<<40, 9)
 		}
 		if err == nil {
-			ask, err = drive.ContentsQuestion(tx, session.OpKey(shop, edge.rep.Origin(), 3))
+			ask, err = ContentsQuestion(tx, session.OpKey(shop, edge.rep.Origin(), 3))
 		}
 		return err
 	})
 	var answer []byte
 	core.read(func(r session.Reader) error {
-		told, err := drive.ContentsOf(r, ask)
+		told, err := ContentsOf(r, ask)
 		if err == nil {
 			answer, err = protocol.AppendMessage(nil, told)
 		}
 		return err
 	})
-	thin.update(func(tx session.Tx) error { return drive.FillIn(tx, shop, answer, 1) })
+	thin.update(func(tx session.Tx) error { return FillIn(tx, shop, answer, 1) })
 	agree(t, "a c", core, thin)
 }
 
@@ -482,7 +481,7 @@ func TestSeekerTakesOnlyTheLostOp(t *testing.T) {
 	double.talk("s", "forged", "b")
 	edge.lose(edge.feed(), 2)
 	edge.seek(double)
-	own, err := drive.DecodeUpload(edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 2}))
+	own, err := DecodeUpload(edge.answer(protocol.OpAsk{Feed: edge.feed(), Seq: 2}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -35,9 +34,9 @@ type Host interface {
 	// Fail says that the node cannot go on.
 	Fail(doing string, err error)
 	// Problem puts a degraded mode in force, and Solved takes it out of force.
-	Problem(p drive.Problem)
+	Problem(p Problem)
 	Solved(name string)
-	// Filling says what a core node still fetches from another one; see [drive.Refill.Incomplete].
+	// Filling says what a core node still fetches from another one; see [Refill.Incomplete].
 	Filling(from string, feeds, spaces int)
 }
 

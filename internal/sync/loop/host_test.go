@@ -8,7 +8,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -25,7 +24,7 @@ type stub struct {
 	rep   *replica.Replica
 	now   protocol.Instant
 	wall  uint64
-	moved drive.Moved
+	moved Moved
 
 	inputs  []protocol.EdgeInput // that the machine got
 	failing error                // of Ingest and of what is to be made again
@@ -45,15 +44,15 @@ type stub struct {
 	// notRenewed is the error of a new origin.
 	notRenewed error
 	// rewritten answers the last question to give way.
-	rewritten func(drive.Reissued, error)
+	rewritten func(Reissued, error)
 }
 
 func newStub(t *testing.T, name string) *stub {
 	t.Helper()
 	s := &stub{t: t, disk: memstore.New(), wall: 1_000_000, modes: map[string]string{}}
-	id := drive.Identity{Node: name, Cluster: "main", Epoch: func() (string, error) { return "epoch001", nil }}
+	id := Identity{Node: name, Cluster: "main", Epoch: func() (string, error) { return "epoch001", nil }}
 	s.update(func(tx session.Tx) error {
-		origin, err := drive.Adopt(tx, id, false)
+		origin, err := Adopt(tx, id, false)
 		if err == nil {
 			s.rep, err = replica.Open(tx, origin)
 		}
@@ -95,7 +94,7 @@ func (s *stub) do(space, id string, what session.Action) {
 	s.t.Helper()
 	s.wall++
 	s.update(func(tx session.Tx) error {
-		a, err := drive.WriteIn(tx, s.rep, replica.Now{Wall: s.wall}, session.Command{Space: space, Session: id, Do: what})
+		a, err := WriteIn(tx, s.rep, replica.Now{Wall: s.wall}, session.Command{Space: space, Session: id, Do: what})
 		s.moved.Note(a.Grown.Feed, a.Grown.Head)
 		return err
 	})
@@ -120,7 +119,7 @@ func (s *stub) Passing(error) bool             { return s.passing }
 func (s *stub) Origin() vclock.Origin          { return cmp.Or(s.later, s.rep.Origin()) }
 func (s *stub) Told(in protocol.EdgeInput)     { s.inputs = append(s.inputs, in) }
 func (s *stub) Noticed(protocol.Fact)          {}
-func (s *stub) Problem(p drive.Problem)        { s.modes[p.Name] = p.Detail }
+func (s *stub) Problem(p Problem)              { s.modes[p.Name] = p.Detail }
 func (s *stub) Solved(name string)             { delete(s.modes, name) }
 func (s *stub) Filling(string, int, int)       {}
 func (s *stub) Publish(p protocol.Publish)     { s.sent = p }
@@ -181,7 +180,7 @@ func (s *stub) Ingest(frames []*protocol.Frame, then func([]replica.Ingested, []
 	var done []replica.Ingested
 	var refused []error
 	s.update(func(tx session.Tx) (err error) {
-		done, refused, err = drive.IngestIn(tx, s.rep, replica.Now{Wall: s.wall}, frames)
+		done, refused, err = IngestIn(tx, s.rep, replica.Now{Wall: s.wall}, frames)
 		return err
 	})
 	if s.hold {
@@ -191,11 +190,11 @@ func (s *stub) Ingest(frames []*protocol.Frame, then func([]replica.Ingested, []
 	then(done, refused, nil)
 }
 
-func (s *stub) Rewrite(r Rewrite, then func(drive.Reissued, error)) {
+func (s *stub) Rewrite(r Rewrite, then func(Reissued, error)) {
 	switch r.Kind {
 	case KindReissue:
 		s.again = append(s.again, r.At)
-		then(drive.Reissued{}, s.failing)
+		then(Reissued{}, s.failing)
 	case KindGiveWay:
 		s.gaveWay, s.rewritten = append(s.gaveWay, r.At), then
 	case KindRenew:
@@ -203,7 +202,7 @@ func (s *stub) Rewrite(r Rewrite, then func(drive.Reissued, error)) {
 		if s.notRenewed == nil {
 			s.later = "edge-1~epoch002"
 		}
-		then(drive.Reissued{Origin: s.Origin()}, s.notRenewed)
+		then(Reissued{Origin: s.Origin()}, s.notRenewed)
 	default:
 		s.t.Errorf("an op is given up: %v", r.At)
 	}

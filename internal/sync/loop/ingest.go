@@ -3,6 +3,7 @@ package loop
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -68,4 +69,133 @@ func ingestHalves(commit Commit, f *protocol.Frame, beside func(session.Tx) erro
 		whole.Sessions = append(done[0].Sessions, done[1].Sessions...)
 		then([]replica.Ingested{whole}, []error{cmp.Or(refused[0], refused[1])}, nil)
 	})
+}
+
+// IngestIn takes frames of other nodes within one transaction. What the replica
+// refuses is told by index and does not hold up the others; of a refused frame
+// nothing was written. With an error the transaction must not be kept.
+func IngestIn(tx session.Tx, rep *replica.Replica, now replica.Now, frames []*protocol.Frame) (
+	done []replica.Ingested, refused []error, err error,
+) {
+	if err := rep.Settle(tx); err != nil {
+		return nil, nil, err
+	}
+	done, refused = make([]replica.Ingested, len(frames)), make([]error, len(frames))
+	for i, f := range frames {
+		done[i], refused[i] = rep.Ingest(tx, now, f)
+		if refused[i] != nil && !isRefusal(refused[i]) {
+			return nil, nil, refused[i]
+		}
+	}
+	return done, refused, nil
+}
+
+// isRefusal tells the errors of frames that wrote nothing. A damaged record may
+// be met in the middle of a frame, and its error wraps what the decoder said.
+func isRefusal(err error) bool {
+	if errors.Is(err, session.ErrCorrupt) {
+		return false
+	}
+	return errors.Is(err, replica.ErrGap) || errors.Is(err, replica.ErrFork) ||
+		errors.Is(err, replica.ErrForeign) || errors.Is(err, session.ErrMalformed)
+}
+
+// IngestOutcome tells whether a refused frame spoils its delivery. A fork does not: it
+// is for operators (see [ForkProblem]), and the other feeds must go on.
+func IngestOutcome(refused error) error {
+	if errors.Is(refused, replica.ErrFork) {
+		return nil
+	}
+	return refused
+}
+
+// ForkProblem gives the degraded mode that a refused frame puts in force, nil
+// if none.
+func ForkProblem(refused error) *Problem {
+	if !errors.Is(refused, replica.ErrFork) {
+		return nil
+	}
+	return &Problem{Name: "feed_forked", Detail: refused.Error()}
+}
+
+// OpsIn counts the ops of a delivery. As many deliveries as have come, up to
+// MaxEdgeIngestOps, are taken together.
+func OpsIn(in protocol.Ingest) int {
+	n := 0
+	for i := range in.Frames {
+		n += len(in.Frames[i].Entries)
+	}
+	return n
+}
+
+// Deliveries are taken together, and each one's outcome is told.
+type Deliveries struct {
+	batch    []protocol.Ingest
+	outcomes []error
+	forks    []protocol.EdgeInput
+}
+
+// Chunk is what goes into one commit: at most MaxEdgeIngestOps ops, unless a
+// single frame has more.
+type Chunk struct {
+	Frames []*protocol.Frame
+	of     []int // the delivery of each frame
+}
+
+// TakeTogether begins with deliveries in the order in which they came.
+func TakeTogether(batch []protocol.Ingest) *Deliveries {
+	return &Deliveries{batch: batch, outcomes: make([]error, len(batch))}
+}
+
+// Chunks divides the frames into commits, to be made in this order.
+func (d *Deliveries) Chunks() []Chunk {
+	var chunks []Chunk
+	ops := 0
+	for i := range d.batch {
+		for j := range d.batch[i].Frames {
+			f := &d.batch[i].Frames[j]
+			if len(chunks) == 0 || ops+len(f.Entries) > MaxEdgeIngestOps {
+				chunks, ops = append(chunks, Chunk{}), 0
+			}
+			c := &chunks[len(chunks)-1]
+			c.Frames, c.of = append(c.Frames, f), append(c.of, i)
+			ops += len(f.Entries)
+		}
+	}
+	return chunks
+}
+
+// Done notes what became of a chunk: what [IngestIn] refused of it, or the error
+// for which nothing of it was committed.
+func (d *Deliveries) Done(c Chunk, refused []error, err error) {
+	for i, of := range c.of {
+		if err != nil {
+			d.outcomes[of] = err
+			continue
+		}
+		d.outcomes[of] = errors.Join(d.outcomes[of], IngestOutcome(refused[i]))
+		if fork, ok := errors.AsType[*replica.ForkError](refused[i]); ok {
+			d.forks = append(d.forks, protocol.ForkSeen{Attachment: d.batch[of].Attachment, Feed: fork.Feed, At: fork.At})
+		}
+	}
+}
+
+// Inputs gives what the machine is told: the forks that the deliveries show, then what
+// [Deliveries.Ingested] gives.
+func (d *Deliveries) Inputs() []protocol.EdgeInput {
+	ins := slices.Clone(d.forks)
+	for _, in := range d.Ingested() {
+		ins = append(ins, in)
+	}
+	return ins
+}
+
+// Ingested gives the outcomes, in the order of the deliveries. What the
+// commits added is told before, see [Moved].
+func (d *Deliveries) Ingested() []protocol.Ingested {
+	ins := make([]protocol.Ingested, len(d.batch))
+	for i, in := range d.batch {
+		ins[i] = protocol.Ingested{Attachment: in.Attachment, N: in.N, Err: d.outcomes[i], Of: &d.batch[i]}
+	}
+	return ins
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -29,12 +28,12 @@ type NearHost interface {
 }
 
 // near syncs with neighbours, without the core: [peers.Neighbours] decides whom to ask and
-// when, [drive.Near] what is said.
+// when, [Near] what is said.
 type near struct {
 	host    NearHost
 	rng     *rand.Rand
 	who     *peers.Neighbours
-	words   drive.Near
+	words   Near
 	look    bool // there may be somebody to ask
 	due     protocol.Instant
 	waiting []*question
@@ -51,7 +50,7 @@ type question struct {
 }
 
 func newNear(host NearHost, cfg *protocol.EdgeConfig, who *peers.Neighbours, rng *rand.Rand) *near {
-	return &near{host: host, rng: rng, who: who, look: true, given: make(map[protocol.Feed]vclock.Seq), words: drive.Near{
+	return &near{host: host, rng: rng, who: who, look: true, given: make(map[protocol.Feed]vclock.Seq), words: Near{
 		Node: cfg.Node, Instance: cfg.Instance, Cluster: cfg.Cluster, Everything: cfg.Everything,
 		Spaces: slices.Compact(slices.Sorted(slices.Values(cfg.Spaces))),
 	}}
@@ -191,12 +190,12 @@ func (u *Uplink) pull(name string) {
 			done(0, fmt.Errorf("answer of a neighbour: %w: %w", protocol.ErrMalformed, err))
 			return
 		}
-		u.takeNear(drive.TakeTogether([]protocol.Ingest{{Frames: frames}}).Chunks(), 0, done)
+		u.takeNear(TakeTogether([]protocol.Ingest{{Frames: frames}}).Chunks(), 0, done)
 	})
 }
 
 // takeNear commits what a neighbour gave, and has it go up to the core.
-func (u *Uplink) takeNear(chunks []drive.Chunk, ops int, done func(ops int, err error)) {
+func (u *Uplink) takeNear(chunks []Chunk, ops int, done func(ops int, err error)) {
 	if len(chunks) == 0 {
 		done(ops, nil)
 		return
@@ -226,14 +225,14 @@ func (u *Uplink) takeNear(chunks []drive.Chunk, ops int, done func(ops int, err 
 // Hear takes the question of a neighbour, and replies when there is something that the
 // neighbour lacks, or with nil after a while; it replies once, unless leave is called
 // before. alone is what the neighbour says of itself. Without neighbours every question is
-// refused with [drive.ErrStranger].
+// refused with [ErrStranger].
 func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave func(), err error) {
 	n := u.near
 	if n == nil {
-		return nil, drive.ErrStranger
+		return nil, ErrStranger
 	}
 	ask, err := n.words.Heard(data)
-	if errors.Is(err, drive.ErrStranger) {
+	if errors.Is(err, ErrStranger) {
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("question of a neighbour: %w: %w", protocol.ErrMalformed, err)
@@ -276,7 +275,7 @@ func (u *Uplink) answer(q *question, wrote []string) (answered bool, err error) 
 	if err != nil || len(frames) == 0 {
 		return false, err
 	}
-	data, err := drive.AnswerNear(q.ask, frames)
+	data, err := AnswerNear(q.ask, frames)
 	if err != nil {
 		return false, err
 	}

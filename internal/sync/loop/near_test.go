@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -117,10 +116,10 @@ func TestNeighbourWaits(t *testing.T) {
 type rewriter struct {
 	*stub
 	r    Rewrite
-	then func(drive.Reissued, error)
+	then func(Reissued, error)
 }
 
-func (w *rewriter) Rewrite(r Rewrite, then func(drive.Reissued, error)) { w.r, w.then = r, then }
+func (w *rewriter) Rewrite(r Rewrite, then func(Reissued, error)) { w.r, w.then = r, then }
 
 // TestReissueKnowsOfNeighbours: who makes ops again is told what neighbours were given or have shown, and
 // nothing else. They get no more until that is done.
@@ -143,17 +142,17 @@ func TestReissueKnowsOfNeighbours(t *testing.T) {
 	check := func(want vclock.Seq) {
 		t.Helper()
 		before := answers
-		u.reissue(drive.Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: "other", Origin: "edge-1~former00"}}})
+		u.reissue(Reaction{Reissue: &protocol.FeedSeq{Feed: protocol.Feed{Space: "other", Origin: "edge-1~former00"}}})
 		hear()
 		s.update(func(tx session.Tx) error {
-			_, err := w.r.Do(tx, s.rep, replica.Now{Wall: s.wall}, drive.Identity{})
+			_, err := w.r.Do(tx, s.rep, replica.Now{Wall: s.wall}, Identity{})
 			return err
 		})
 		if got := s.rep.Given[own]; got != want || answers != before {
 			t.Errorf("given are %d ops, with %d answers meanwhile; want %d and none", got, answers-before, want)
 		}
 		u.near.waiting = nil
-		w.then(drive.Reissued{}, nil)
+		w.then(Reissued{}, nil)
 	}
 	s.write(shop, "since")
 	check(0)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -21,7 +20,7 @@ type heldStream struct {
 }
 
 func (s *heldStream) Store(subject string, data []byte, then func(uint64, error)) {
-	frames, err := drive.DecodeFrames(subject, data, 1)
+	frames, err := DecodeFrames(subject, data, 1)
 	if err != nil || len(data) > protocol.MaxFrameBytes {
 		s.t.Errorf("pack of %d bytes: %v", len(data), err)
 	}

@@ -6,7 +6,6 @@ import (
 	"maps"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -31,7 +30,7 @@ func (u *Uplink) react() {
 			}
 			u.leftOut, u.toldUntil = false, u.host.Now().Later(grantCounts)
 		}
-		what := drive.OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)
+		what := OnFact(f, u.host.Origin(), u.cfg.Machine.UploadOnly)
 		if what.Problem != nil {
 			u.host.Problem(*what.Problem)
 		}
@@ -47,8 +46,8 @@ func (u *Uplink) react() {
 }
 
 // leftOut says what it means that there was no room for spaces in an attach.
-func leftOut(spaces []string) drive.Problem {
-	return drive.Problem{Name: "spaces_left_out", Detail: fmt.Sprintf(
+func leftOut(spaces []string) Problem {
+	return Problem{Name: "spaces_left_out", Detail: fmt.Sprintf(
 		"%d spaces do not fit into an attach, the first is %s: there is room for %d spaces, and for %d origins beyond their checkpoints; "+
 			"the rest is fetched again each time", len(spaces), spaces[0], protocol.MaxSpacesPerNode, protocol.MaxFeedsPerAttach)}
 }
@@ -76,15 +75,15 @@ func (u *Uplink) goOn(told ...protocol.EdgeInput) {
 
 // reissue makes ops of our own again under a new origin. If a damaged record or a full
 // disk is in the way, it is tried again.
-func (u *Uplink) reissue(what drive.Reaction) {
+func (u *Uplink) reissue(what Reaction) {
 	u.begin(KindReissue)
 	before, at, given := u.host.Origin(), *what.Reissue, maps.Clone(u.near.hold(true))
 	u.host.Rewrite(Rewrite{Kind: KindReissue, At: at, Why: what.Why, Do: func(
-		tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity,
-	) (drive.Reissued, error) {
+		tx session.Tx, rep *replica.Replica, now replica.Now, id Identity,
+	) (Reissued, error) {
 		rep.Given = given
-		return drive.Reissue(tx, rep, now, id, at.Feed, at.Seq, u.Known)
-	}}, func(done drive.Reissued, err error) {
+		return Reissue(tx, rep, now, id, at.Feed, at.Seq, u.Known)
+	}}, func(done Reissued, err error) {
 		u.near.hold(false)
 		if err != nil {
 			u.notReissued(what, err)
@@ -99,8 +98,8 @@ func (u *Uplink) reissue(what drive.Reaction) {
 	})
 }
 
-func (u *Uplink) notReissued(what drive.Reaction, err error) {
-	u.host.Problem(drive.Problem{Name: "ops_not_reissued", Detail: err.Error()})
+func (u *Uplink) notReissued(what Reaction, err error) {
+	u.host.Problem(Problem{Name: "ops_not_reissued", Detail: err.Error()})
 	var told []protocol.EdgeInput
 	passing := u.host.Passing(err)
 	if passing || errors.Is(err, session.ErrCorrupt) {
@@ -133,9 +132,9 @@ type originToLeave struct {
 func (u *Uplink) renew(why string) {
 	u.toLeave = originToLeave{u.host.Origin(), why}
 	u.rewrite(Rewrite{Kind: KindRenew, Why: why, Do: func(
-		tx session.Tx, rep *replica.Replica, _ replica.Now, id drive.Identity,
-	) (done drive.Reissued, err error) {
-		done.Origin, err = drive.Renew(tx, rep, id)
+		tx session.Tx, rep *replica.Replica, _ replica.Now, id Identity,
+	) (done Reissued, err error) {
+		done.Origin, err = Renew(tx, rep, id)
 		return done, err
 	}})
 }
@@ -144,10 +143,10 @@ func (u *Uplink) renew(why string) {
 // finds the fork again when the node attaches the next time.
 func (u *Uplink) giveWay(f protocol.FeedSeq) {
 	u.rewrite(Rewrite{Kind: KindGiveWay, At: f, Do: func(
-		tx session.Tx, _ *replica.Replica, _ replica.Now, _ drive.Identity,
-	) (drive.Reissued, error) {
-		cut, err := drive.GiveWay(tx, f.Feed, f.Seq)
-		return drive.Reissued{Cut: []protocol.FeedHead{cut}}, err
+		tx session.Tx, _ *replica.Replica, _ replica.Now, _ Identity,
+	) (Reissued, error) {
+		cut, err := GiveWay(tx, f.Feed, f.Seq)
+		return Reissued{Cut: []protocol.FeedHead{cut}}, err
 	}})
 }
 
@@ -155,7 +154,7 @@ func (u *Uplink) giveWay(f protocol.FeedSeq) {
 func (u *Uplink) rewrite(r Rewrite) {
 	u.begin(r.Kind)
 	before := u.host.Origin()
-	u.host.Rewrite(r, func(done drive.Reissued, err error) {
+	u.host.Rewrite(r, func(done Reissued, err error) {
 		if err != nil {
 			u.goOn()
 			return
@@ -165,4 +164,63 @@ func (u *Uplink) rewrite(r Rewrite) {
 		}
 		u.goOn(done.Inputs(before)...)
 	})
+}
+
+// Problem is a degraded mode to put in force. Name is stable, Detail for people.
+type Problem struct{ Name, Detail string }
+
+// Reaction is what a node does about a fact of its edge half. The zero Reaction
+// is nothing.
+type Reaction struct {
+	// Reissue makes ops of a feed of our own behind Seq again: see [Reissue].
+	Reissue *protocol.FeedSeq
+	// GiveWay takes what a feed of others has behind Seq out: see [GiveWay].
+	GiveWay *protocol.FeedSeq
+	// Renew takes a new origin: see [Renew]. Beside Reissue only if that fails.
+	Renew   bool
+	Why     string // of the new origin, for people
+	Problem *Problem
+}
+
+// OnFact decides what a fact asks of a node that writes as ours; uploadOnly is
+// that of its machine. For a feed of our own where the core holds other ops,
+// ours are made again under a new origin, so that nothing that was acknowledged
+// here is lost. As long as the place is only bounded it waits: what is written
+// meanwhile under the old origin depends on ops that move, and has to move with
+// them. Without an attachment nobody finds the place.
+func OnFact(f protocol.Fact, ours vclock.Origin, uploadOnly bool) Reaction {
+	switch f := f.(type) {
+	case protocol.Regressed:
+		if f.Origin != ours {
+			return Reaction{}
+		}
+		// What is written until the new origin is kept has a number that the core's
+		// op has, and what is written after that must not depend on it.
+		return Reaction{Renew: true, Reissue: &protocol.FeedSeq{Feed: f.Feed, Seq: f.Ours}, Why: fmt.Sprintf(
+			"the core holds op %d of %s, this node only %d: its storage was restored", f.Theirs, f.Origin, f.Ours)}
+	case protocol.Fenced:
+		return Reaction{Renew: f.Origin == ours, Why: fmt.Sprintf("the core refuses origin %s", f.Origin)}
+	case protocol.Forked:
+		return onFork(f, ours, uploadOnly)
+	default:
+		return Reaction{}
+	}
+}
+
+func onFork(f protocol.Forked, ours vclock.Origin, uploadOnly bool) Reaction {
+	found := f.At <= f.After+1
+	if !f.Own {
+		r := Reaction{Problem: &Problem{"feed_forked",
+			fmt.Sprintf("%s of %s differs from the core's at op %d", f.Origin, f.Space, f.At)}}
+		if found {
+			r.GiveWay = &protocol.FeedSeq{Feed: f.Feed, Seq: f.After}
+		}
+		return r
+	}
+	r := Reaction{Why: fmt.Sprintf("the core holds other content of %s from op %d on", f.Origin, f.At)}
+	if found {
+		r.Reissue = &protocol.FeedSeq{Feed: f.Feed, Seq: f.After}
+	}
+	r.Renew = f.Origin == ours && (found || uploadOnly)
+	return r
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -20,15 +19,15 @@ type operator struct {
 	reissued []protocol.FeedSeq
 }
 
-func (o *operator) Noticed(protocol.Fact)   {}
-func (o *operator) Problem(p drive.Problem) { o.told = append(o.told, p.Name+": "+p.Detail) }
-func (o *operator) Solved(name string)      { o.told = append(o.told, name+" is over") }
-func (o *operator) Origin() vclock.Origin   { return "edge-1~aaaaaaaa" }
-func (o *operator) Now() protocol.Instant   { return o.now }
-func (o *operator) Wake(protocol.Instant)   {}
-func (o *operator) Touch([]protocol.Feed)   {}
+func (o *operator) Noticed(protocol.Fact) {}
+func (o *operator) Problem(p Problem)     { o.told = append(o.told, p.Name+": "+p.Detail) }
+func (o *operator) Solved(name string)    { o.told = append(o.told, name+" is over") }
+func (o *operator) Origin() vclock.Origin { return "edge-1~aaaaaaaa" }
+func (o *operator) Now() protocol.Instant { return o.now }
+func (o *operator) Wake(protocol.Instant) {}
+func (o *operator) Touch([]protocol.Feed) {}
 
-func (o *operator) Rewrite(r Rewrite, _ func(drive.Reissued, error)) {
+func (o *operator) Rewrite(r Rewrite, _ func(Reissued, error)) {
 	o.reissued = append(o.reissued, r.At)
 }
 
@@ -40,7 +39,7 @@ func TestSpacesLeftOut(t *testing.T) {
 		want string
 	}{
 		{Config{}, "2 spaces do not fit into an attach, the first is shop-1"},
-		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(drive.Refill)}, ""},
+		{Config{Machine: protocol.EdgeConfig{Everything: true}, Refill: new(Refill)}, ""},
 	} {
 		o := &operator{}
 		u := &Uplink{host: o, cfg: c.cfg, refill: c.cfg.Refill,
@@ -59,8 +58,8 @@ func TestHeldUpDuringAWrite(t *testing.T) {
 	o := &operator{}
 	u := &Uplink{host: o, started: true, origin: o.Origin(), writing: true}
 	forked := protocol.FeedSeq{Feed: protocol.Feed{Space: "shop", Origin: o.Origin()}, Seq: 7}
-	u.heldUp.Add(o.now, drive.Reaction{Reissue: &forked})
-	o.now = o.now.Later(drive.RepairEvery)
+	u.heldUp.Add(o.now, Reaction{Reissue: &forked})
+	o.now = o.now.Later(RepairEvery)
 	u.Tick()
 	if len(o.reissued) > 0 {
 		t.Fatalf("got %v made again while something is written", o.reissued)
@@ -91,9 +90,9 @@ func TestNotReissued(t *testing.T) {
 		s.write(shop, "b")
 		s.failing, s.passing = c.err, c.passing
 		forked := protocol.FeedSeq{Feed: protocol.Feed{Space: shop, Origin: s.Origin()}, Seq: 1}
-		u.reissue(drive.Reaction{Renew: true, Reissue: &forked})
+		u.reissue(Reaction{Renew: true, Reissue: &forked})
 		renewed := s.renewed
-		s.now = s.now.Later(drive.RepairEvery)
+		s.now = s.now.Later(RepairEvery)
 		u.Tick()
 		if len(s.again) != c.tries || renewed != c.renewed {
 			t.Errorf("%v: got %d tries and %d new origins, want %d and %d", c.err, len(s.again), renewed, c.tries, c.renewed)

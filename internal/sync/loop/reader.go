@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"time"
-
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // ErrLeaderSilent says that the leader of a stream did not answer in time, as during an election.
@@ -13,7 +11,7 @@ var ErrLeaderSilent = errors.New("its leader does not answer")
 
 // StreamInfo is a stream as its leader shows it.
 type StreamInfo struct {
-	ID          drive.StreamID
+	ID          StreamID
 	First, Last uint64 // the numbers of the oldest and the newest message
 	LastStored  int64  // see [Message.Stored]
 }
@@ -31,7 +29,7 @@ type ReaderHost interface {
 	// Followers opens a cursor at each follower that is online, from a message on. done closes them.
 	Followers(from uint64) (cursors []Cursor, done func(), err error)
 	// Put passes the next message on. recovered says that the consumer had left it out.
-	Put(stream drive.StreamID, m *Message, recovered bool) error
+	Put(stream StreamID, m *Message, recovered bool) error
 	// LeftOut tells that a consumer left out the numbers in [from, to), and how many of the last ones no replica has.
 	LeftOut(from, to, missing uint64)
 }
@@ -43,13 +41,13 @@ type ReaderHost interface {
 // The host runs one JetStream consumer at a time, which reads from any replica:
 //
 //  1. It calls [StreamReader.Check], and creates a consumer behind Pos.
-//  2. It calls [StreamReader.Accept] with each message, and [StreamReader.Quiet] after [drive.EndQuiet] without one.
+//  2. It calls [StreamReader.Accept] with each message, and [StreamReader.Quiet] after [EndQuiet] without one.
 //  3. After any error it drops the consumer, waits for [StreamReader.Pause], and begins again. After
-//     [drive.ErrStreamRecreated] it begins with a new reader, at the zero position.
+//     [ErrStreamRecreated] it begins with a new reader, at the zero position.
 type StreamReader struct {
 	Host ReaderHost
-	Pos  drive.Position // of the last message that was passed on
-	// Patience is how long the stream may end before Pos; see [drive.Position.Against].
+	Pos  Position // of the last message that was passed on
+	// Patience is how long the stream may end before Pos; see [Position.Against].
 	Patience time.Duration
 
 	shortSince time.Duration // since when the stream ends before Pos; zero: it does not
@@ -83,7 +81,7 @@ func (r *StreamReader) Check() (StreamInfo, error) {
 		short = now - r.shortSince
 	}
 	if err := r.Pos.Against(info.ID, info.Last, short, r.Patience); err != nil {
-		if r.shortSince == 0 && errors.Is(err, drive.ErrStreamShort) {
+		if r.shortSince == 0 && errors.Is(err, ErrStreamShort) {
 			r.shortSince = now
 		}
 		return info, err
@@ -160,7 +158,7 @@ func (r *StreamReader) Quiet() error {
 // fill passes on what any replica has of the messages between Pos and number end. The stream has rest messages from end on.
 func (r *StreamReader) fill(info StreamInfo, end, rest uint64) (err error) {
 	from := r.Pos.Seq + 1
-	_, ask := drive.MissingBefore(from, info.First, end) // the leader has nothing before ask
+	_, ask := MissingBefore(from, info.First, end) // the leader has nothing before ask
 	others := followerCursors{host: r.Host}
 	defer others.close()
 	for seq := from; seq < end; {

@@ -2,7 +2,6 @@ package loop
 
 import (
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -14,13 +13,13 @@ type Rewrite struct {
 	Why  string           // there is a new origin, for the operator
 	// Do makes the change. It gives the feeds that end earlier, one that has grown, and a new
 	// origin, if any.
-	Do func(tx session.Tx, rep *replica.Replica, now replica.Now, id drive.Identity) (drive.Reissued, error)
+	Do func(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity) (Reissued, error)
 }
 
 // RewriteKind is what a [Rewrite] is for.
 type RewriteKind uint8
 
-// The kinds; see the functions of these names in package drive.
+// The kinds; see [Renew], [Reissue], [GiveWay] and [GiveUp].
 const (
 	KindRenew RewriteKind = iota
 	KindReissue
@@ -32,7 +31,7 @@ const (
 type Rewriter interface {
 	// Rewrite commits r. The host writes under the new origin from then on, and whoever
 	// watches feeds goes on from where they end.
-	Rewrite(r Rewrite, then func(drive.Reissued, error))
+	Rewrite(r Rewrite, then func(Reissued, error))
 	// Lost is called when ops have been given up. Their records are sound again. The host has the feeds and
 	// the sessions of the space read again.
 	Lost(l Loss)

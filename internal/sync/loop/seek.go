@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -118,7 +117,7 @@ func (s *Seeker) ask(then func(more bool)) {
 	s.Host.Fetch(subject, ask, func(answer []byte, err error) {
 		var frame *protocol.Frame
 		if err == nil {
-			frame, err = drive.CheckAnswer(ask, answer)
+			frame, err = CheckAnswer(ask, answer)
 		}
 		if err != nil { // no answer is the usual case
 			later()

@@ -2,7 +2,6 @@ package loop
 
 import (
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // stall is what an edge knows of writes that the core does not store.
@@ -43,7 +42,7 @@ func (u *Uplink) watchStall() {
 	}
 	switch {
 	case u.stall.on:
-		u.host.Problem(drive.Problem{Name: mode, Detail: "the core is reachable, but does not store " +
+		u.host.Problem(Problem{Name: mode, Detail: "the core is reachable, but does not store " +
 			"what is written here in space " + space + "; it is kept and sent again"})
 	case before.on:
 		u.host.Solved(mode)
@@ -71,7 +70,7 @@ func (u *Uplink) notePaused(in protocol.EdgeInput, facts []protocol.Fact) {
 		case protocol.AttachmentLost:
 			if f.Reason == "ingest" && taken.Err != nil && u.atEdge() {
 				u.paused = true
-				u.host.Problem(drive.Problem{Name: IngestPaused,
+				u.host.Problem(Problem{Name: IngestPaused,
 					Detail: "the core is reachable, but what it delivers is not stored here: " + taken.Err.Error()})
 			}
 		}

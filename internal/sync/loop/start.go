@@ -4,15 +4,14 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
 // Start begins a run of a node over what its store holds.
 type Start struct {
-	Identity drive.Identity
-	Found    drive.Opening // by the store, when it was opened
+	Identity Identity
+	Found    Opening // by the store, when it was opened
 	Settings syncconfig.Settings
 	// Update runs a transaction at once. Mended is told of each record that was made anew.
 	Update func(do func(session.Tx) error) error
@@ -25,7 +24,7 @@ type Start struct {
 type Started struct {
 	Replica *replica.Replica // writes under the origin of this run
 	Near    bool             // neighbours are synced with
-	Crowded drive.Problem    // why they are not, if they were to be
+	Crowded Problem          // why they are not, if they were to be
 }
 
 // Do repairs what a start reads and runs the migrations that are due. Then it takes a new origin, before anything else
@@ -42,12 +41,12 @@ func (s Start) Do() (run Started, err error) {
 	}
 	err = s.Update(func(tx session.Tx) (err error) {
 		if s.Settings.Neighbours {
-			if run.Crowded, err = drive.Crowded(tx, drive.MaxNearOrigins); err != nil {
+			if run.Crowded, err = Crowded(tx, MaxNearOrigins); err != nil {
 				return err
 			}
 		}
-		run.Near = s.Settings.Neighbours && run.Crowded == drive.Problem{}
-		origin, err := drive.Adopt(tx, s.Identity, true)
+		run.Near = s.Settings.Neighbours && run.Crowded == Problem{}
+		origin, err := Adopt(tx, s.Identity, true)
 		if err != nil {
 			return err
 		}
@@ -64,7 +63,7 @@ func (s Start) mend() error {
 	for {
 		var key []byte
 		err := s.Update(func(tx session.Tx) (err error) {
-			key, err = drive.MendStart(tx)
+			key, err = MendStart(tx)
 			return err
 		})
 		if err != nil || key == nil {

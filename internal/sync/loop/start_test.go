@@ -6,7 +6,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -18,7 +17,7 @@ func TestEachStartTakesANewOrigin(t *testing.T) {
 		if err := mem.Update(func(tx session.Tx) error { return tx.Put(ticket, []byte("12345678edge-1~cccccccc")) }); err != nil {
 			t.Fatal(err)
 		}
-		id := drive.Identity{Node: "edge-1", Cluster: "c", Epoch: func() (string, error) { return epoch, nil }}
+		id := loop.Identity{Node: "edge-1", Cluster: "c", Epoch: func() (string, error) { return epoch, nil }}
 		run, err := loop.Start{Identity: id, Update: mem.Update, Migrate: func() error { return migrate.AtStart(mem.Update, false) }}.Do()
 		if err != nil {
 			t.Fatal(err)

@@ -1,11 +1,11 @@
 package loop
 
 import (
+	"errors"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -20,12 +20,12 @@ type SweepHost interface {
 	Write(cmd session.Command, then func(error))
 	Forget(cmd session.Command, then func(error))
 
-	// Idle lists sessions that may be due; see [drive.Idle.Due].
+	// Idle lists sessions that may be due; see [Idle.Due].
 	Idle(r session.Reader) ([]session.Due, error)
-	// Changed lists what has changed since the process had run for so long; see [drive.Idle.Since].
-	Changed(since time.Duration) []drive.Changed
+	// Changed lists what has changed since the process had run for so long; see [Idle.Since].
+	Changed(since time.Duration) []Changed
 	// Cutoff is the time before which a session must have expired for this node to write that;
-	// see [drive.SweepCutoff].
+	// see [SweepCutoff].
 	Cutoff() uint64
 	// Holds reports whether enough core stores are known to hold an op.
 	Holds(space string, d vclock.Dot) bool
@@ -54,7 +54,7 @@ type Sweep struct {
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
 
-	idle         drive.IdleSessions
+	idle         IdleSessions
 	nextRound    time.Duration // through all sessions, for History
 	unsure       bool          // this round met ops that too few core stores are known to hold
 	more         bool          // a step of this pass had more to do than it takes at a time
@@ -62,13 +62,13 @@ type Sweep struct {
 	looked       []byte        // up to where ops that wait were looked at
 	checkpointed time.Duration // when it looked for checkpoints last
 	covered      time.Duration // what changed before has the checkpoints that were due
-	forgetting   drive.Forgetting
+	forgetting   Forgetting
 	busy         bool
 }
 
 // Start reads for how long the store was in use before.
 func (s *Sweep) Start() error {
-	s.forgetting = drive.Forgetting{After: s.Settings.Retention, Node: s.Node}
+	s.forgetting = Forgetting{After: s.Settings.Retention, Node: s.Node}
 	if s.Settings.Retention == 0 {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (s *Sweep) Do() {
 const maxPasses = 64
 
 // took notes how many sessions a step was given: after a full batch there may be more.
-func (s *Sweep) took(sessions int) { s.more = s.more || sessions == drive.SweepBatch }
+func (s *Sweep) took(sessions int) { s.more = s.more || sessions == SweepBatch }
 
 func (s *Sweep) putOff(err error) {
 	s.failed = true
@@ -148,7 +148,7 @@ func (s *Sweep) expire(then func()) {
 // was used since it was listed.
 func (s *Sweep) expireOne(d session.Due, then func(error)) {
 	postpone := func() { s.Host.Update(func(tx session.Tx) error { return session.Postpone(tx, d) }, then) }
-	cmd, idle := drive.Expiry(d, s.Node)
+	cmd, idle := Expiry(d, s.Node)
 	if !idle {
 		postpone()
 		return
@@ -158,7 +158,7 @@ func (s *Sweep) expireOne(d session.Due, then func(error)) {
 		return
 	}
 	s.Host.Write(cmd, func(err error) {
-		if drive.Settled(err) {
+		if Settled(err) {
 			postpone()
 			return
 		}
@@ -173,7 +173,7 @@ func (s *Sweep) purge(then func()) {
 		if s.Alone {
 			holds = nil
 		}
-		gone, err = drive.Purgeable(r, holds)
+		gone, err = Purgeable(r, holds)
 		return err
 	})
 	if err != nil {
@@ -182,7 +182,7 @@ func (s *Sweep) purge(then func()) {
 	s.took(len(gone))
 	each(gone, func(g replica.Gone, next func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
-			done, err := drive.Purge(tx, g)
+			done, err := Purge(tx, g)
 			s.Settings.Limits.Note(limits.PurgeBatch, !done && err == nil)
 			return done, err
 		}, next)
@@ -198,7 +198,7 @@ func (s *Sweep) purge(then func()) {
 func (s *Sweep) carry(then func()) {
 	var late []session.LateDot
 	err := s.Host.View(func(r session.Reader) (err error) {
-		late, err = session.LateCleared(r, s.Node, drive.SweepBatch)
+		late, err = session.LateCleared(r, s.Node, SweepBatch)
 		return err
 	})
 	if err != nil {
@@ -210,17 +210,17 @@ func (s *Sweep) carry(then func()) {
 	}, then)
 }
 
-// settle has ops be shown that wait for nothing any more; see [drive.Stranded].
+// settle has ops be shown that wait for nothing any more; see [Stranded].
 func (s *Sweep) settle(then func()) {
-	var due []drive.Repair
+	var due []Repair
 	err := s.Host.View(func(r session.Reader) (err error) {
-		due, s.looked, err = drive.Stranded(r, s.looked)
+		due, s.looked, err = Stranded(r, s.looked)
 		return err
 	})
 	if err != nil {
 		s.putOff(err)
 	}
-	each(due, func(d drive.Repair, next func()) {
+	each(due, func(d Repair, next func()) {
 		s.try(func(then func(error)) {
 			s.Host.Update(func(tx session.Tx) error { return replica.Rebuild(tx, d.Space, d.Session) }, then)
 		}, next)
@@ -286,7 +286,7 @@ func (s *Sweep) notice(fresh []session.Over, ran time.Duration, then func()) {
 func (s *Sweep) forgetOne(o session.Over, then func(error)) {
 	s.Host.Forget(s.forgetting.Forget(o), func(err error) {
 		switch {
-		case drive.Settled(err):
+		case Settled(err):
 			s.Host.Update(func(tx session.Tx) error {
 				return s.forgetting.Notice(tx, []session.Over{o}, s.Host.Ran())
 			}, then)
@@ -296,4 +296,65 @@ func (s *Sweep) forgetOne(o session.Over, then func(error)) {
 		}
 		then(err)
 	})
+}
+
+// SweepCutoff gives the time, in milliseconds since 1970, before which a session
+// must have been due for a node with this grace to look at it. now is the wall
+// clock in the same unit.
+func SweepCutoff(now uint64, grace time.Duration) uint64 {
+	return now - min(now, uint64(grace.Milliseconds()))
+}
+
+// Expiry gives the command that expires a session which is due, unless it was
+// used meanwhile; false if it is not idle: then [session.Postpone] looks at it
+// later. The command is written also in a space that is carried no longer.
+func Expiry(d session.Due, node string) (session.Command, bool) {
+	if !d.Idle {
+		return session.Command{}, false
+	}
+	return session.Command{Space: d.Space, Session: d.Session, Actor: node,
+		IfMatch: &d.Version, Do: session.ExpireSession{}}, true
+}
+
+// Settled reports whether the answer to an expiry means that there is nothing to
+// expire any more, or not yet: then [session.Postpone] looks at it later.
+func Settled(err error) bool {
+	return errors.Is(err, session.ErrSessionExpired) || errors.Is(err, session.ErrSessionErased) ||
+		errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrVersionMoved)
+}
+
+// Purgeable lists erased sessions of which the remains may be removed: those of which the
+// core has the erasure and all that this node knows. Else emptied ops could come to others
+// and the erasure be lost with this node, or what came too late to a session that was
+// forgotten reach the core without what it said. holds tells what the core has, of the
+// node's own ops what enough core stores hold: a frame may be damaged in the stream. A nil
+// one says that there is no core.
+func Purgeable(r session.Reader, holds func(space string, d vclock.Dot) bool) ([]replica.Gone, error) {
+	if holds == nil {
+		return replica.Unpurged(r, SweepBatch, nil)
+	}
+	return replica.Unpurged(r, SweepBatch, func(g replica.Gone) (bool, error) { return mayPurge(r, g, holds) })
+}
+
+func mayPurge(r session.Reader, g replica.Gone, holds func(string, vclock.Dot) bool) (bool, error) {
+	at, err := session.Vector(r, g.Space, g.Session)
+	return err == nil && holdsAll(g.Space, at, holds), err
+}
+
+func holdsAll(space string, version vclock.Vector, holds func(string, vclock.Dot) bool) bool {
+	for o, seq := range version.All() {
+		if !holds(space, vclock.Dot{Origin: o, Seq: seq}) {
+			return false
+		}
+	}
+	return true
+}
+
+// Purge removes a part of what an erased session left behind, the answers kept
+// for retries included, and reports whether there is more.
+func Purge(tx session.Tx, g replica.Gone) (more bool, err error) {
+	if err := dropAnswers(tx, g); err != nil {
+		return false, err
+	}
+	return replica.Purge(tx, g, PurgeBatch)
 }

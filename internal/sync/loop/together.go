@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -18,12 +17,12 @@ type Writing interface {
 	// Write adds what a command says. One that is refused has written nothing; the others
 	// may go on. Claims of tool calls are decided here, without the core. The answer does
 	// not show the session.
-	Write(cmd session.Command) (drive.Answer, error)
+	Write(cmd session.Command) (Answer, error)
 }
 
 // Do has do make the commit, perhaps more than once. With an error of it nothing is written.
 func (t Together) Do(do func(Writing) error, then func(Outcome, error)) {
-	var done []drive.Answer
+	var done []Answer
 	once := func(then func(error)) {
 		t.Host.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) error {
 			w := &writing{Reader: tx, tx: tx, rep: rep, now: now, host: t.Host}
@@ -62,10 +61,10 @@ type writing struct {
 	rep  *replica.Replica
 	now  replica.Now
 	host WriteHost
-	done []drive.Answer
+	done []Answer
 }
 
-func (w *writing) Write(cmd session.Command) (a drive.Answer, err error) {
+func (w *writing) Write(cmd session.Command) (a Answer, err error) {
 	if a.Written, err = w.rep.Write(w.tx, w.now, cmd); err == nil {
 		err = a.Place(w.tx, cmd, w.rep.Origin())
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -18,7 +17,7 @@ type Config struct {
 	Machine  protocol.EdgeConfig
 	Settings syncconfig.Settings
 	// Refill decides which other core nodes a core node visits; nil elsewhere.
-	Refill *drive.Refill
+	Refill *Refill
 	// Near reaches the other edges of the site; nil: they are left alone. Neighbours says
 	// whom to ask.
 	Near       NearHost
@@ -46,9 +45,9 @@ type Uplink struct {
 	// When the machine, refill and guests want to be called next; zero: they do not.
 	wake, visit, carry protocol.Instant
 
-	told    drive.Told
+	told    Told
 	unread  []protocol.Feed // that moved, and whose heads are damaged
-	cursors drive.Cursors
+	cursors Cursors
 	origin  vclock.Origin // that the machine writes under
 	core    string        // see AttachedTo
 	stores  storeHeads
@@ -61,14 +60,14 @@ type Uplink struct {
 	returning  int               // commits under way with ops of this node that it lost: inputs wait
 
 	unanswered []protocol.OpAsk // ops of our own that are damaged and that nobody had
-	lost       drive.LostOps
+	lost       LostOps
 	toldUntil  protocol.Instant // see grantCounts
-	heldUp     drive.HeldUp
+	heldUp     HeldUp
 	toLeave    originToLeave
-	leftOut    bool          // spaces did not fit into the attach that is under way
-	refill     *drive.Refill // nil: no other core nodes
-	guests     *drive.Guests // nil: none are taken
-	near       *near         // nil: no neighbours
+	leftOut    bool    // spaces did not fit into the attach that is under way
+	refill     *Refill // nil: no other core nodes
+	guests     *Guests // nil: none are taken
+	near       *near   // nil: no neighbours
 
 	fetcher  *fetcher // nil: no session comes ahead of its space
 	lack     lack
@@ -103,13 +102,13 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 func (u *Uplink) Start() error {
 	var held []protocol.Persisted
 	err := u.host.View(func(r session.Reader) (err error) {
-		held, err = drive.EdgeStartOf(r, u.cfg.Machine.Node)
+		held, err = EdgeStartOf(r, u.cfg.Machine.Node)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	u.host.Seed(drive.HeadsOf(held))
+	u.host.Seed(HeadsOf(held))
 	for _, p := range held {
 		r := protocol.FeedSeq{Feed: p.Feed, Seq: p.Released}
 		u.host.Released(r)
@@ -186,7 +185,7 @@ func (u *Uplink) noteMoved() {
 		feeds[i] = h.Feed
 	}
 	u.around("read heads", func(r session.Reader) (damage, err error) {
-		heads, left, damage, err := drive.EdgeHeads(r, feeds)
+		heads, left, damage, err := EdgeHeads(r, feeds)
 		if err == nil {
 			err = u.told.Begin(r, heads)
 		}
@@ -268,7 +267,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 // latestCheckpoint is [protocol.EdgeConfig.Checkpoint].
 func (u *Uplink) latestCheckpoint(space string, ops uint64) (c protocol.Checkpoint) {
 	u.around("read a checkpoint", func(r session.Reader) (damage, err error) {
-		c, damage, err = new(drive.CheckpointCache).Latest(r, space, ops)
+		c, damage, err = new(CheckpointCache).Latest(r, space, ops)
 		return damage, err
 	})
 	return c
@@ -282,7 +281,7 @@ func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool)
 	}
 	got := in.(protocol.Received)
 	u.around("expand the answer to an attach", func(r session.Reader) (damage, err error) {
-		got.Message, ok, damage, err = drive.ExpandAttached(r, answer)
+		got.Message, ok, damage, err = ExpandAttached(r, answer)
 		return damage, err
 	})
 	return got, ok
@@ -301,7 +300,7 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 	u.commit()
 	for _, l := range out.Lookup {
 		u.around("look up a chain", func(r session.Reader) (damage, err error) {
-			at, damage, err := drive.Lookup(r, l)
+			at, damage, err := Lookup(r, l)
 			if err == nil {
 				u.inputs = slices.Insert(u.inputs, 0, protocol.EdgeInput(at))
 			}
@@ -327,17 +326,17 @@ func (u *Uplink) commit() {
 		return
 	}
 	u.committing = true
-	count, ops := 1, drive.OpsIn(u.deliveries[0])
-	for count < len(u.deliveries) && ops < drive.MaxEdgeIngestOps {
-		ops += drive.OpsIn(u.deliveries[count])
+	count, ops := 1, OpsIn(u.deliveries[0])
+	for count < len(u.deliveries) && ops < MaxEdgeIngestOps {
+		ops += OpsIn(u.deliveries[count])
 		count++
 	}
-	together := drive.TakeTogether(slices.Clone(u.deliveries[:count]))
+	together := TakeTogether(slices.Clone(u.deliveries[:count]))
 	u.deliveries = u.deliveries[count:]
 	u.commitChunks(together, together.Chunks())
 }
 
-func (u *Uplink) commitChunks(together *drive.Deliveries, chunks []drive.Chunk) {
+func (u *Uplink) commitChunks(together *Deliveries, chunks []Chunk) {
 	if len(chunks) == 0 {
 		for _, in := range together.Inputs() {
 			u.Input(in)
@@ -352,10 +351,10 @@ func (u *Uplink) commitChunks(together *drive.Deliveries, chunks []drive.Chunk) 
 	})
 }
 
-// Tick does what is due from time to time, each [drive.KeepEvery].
+// Tick does what is due from time to time, each [KeepEvery].
 func (u *Uplink) Tick() {
 	if list := u.cursors.Take(); len(list) > 0 { // losing the last ones only costs a question
-		u.host.Keep("outbox cursors", func(tx session.Tx) error { return drive.KeepCursors(tx, list) })
+		u.host.Keep("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
 	}
 	u.keepGuests()
 	if u.fetcher != nil {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -63,7 +62,7 @@ func TestForksInTurn(t *testing.T) {
 		if !slices.Equal(s.gaveWay, forked[:i+1]) {
 			t.Fatalf("got %v to give way, want %v", s.gaveWay, forked[:i+1])
 		}
-		s.rewritten(drive.Reissued{Cut: []protocol.FeedHead{{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}}}}, nil)
+		s.rewritten(Reissued{Cut: []protocol.FeedHead{{Feed: f.Feed, Head: protocol.Head{Seq: f.Seq}}}}, nil)
 	}
 	if want = append(want, protocol.Incoming{}); !slices.Equal(s.inputs, want) {
 		t.Errorf("the machine is told %v, want %v", s.inputs, want)
@@ -197,7 +196,7 @@ func TestDeliveries(t *testing.T) {
 // TestBigDeliveries: deliveries that do not fit into one commit are taken in several.
 func TestBigDeliveries(t *testing.T) {
 	t.Parallel()
-	const half = drive.MaxEdgeIngestOps * 3 / 4
+	const half = MaxEdgeIngestOps * 3 / 4
 	other := newStub(t, "edge-2")
 	for i := range 2 * half {
 		other.write(shop, fmt.Sprint("s", i))

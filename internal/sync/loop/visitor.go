@@ -10,7 +10,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -87,7 +86,7 @@ func (u *Uplink) look(v *visitor) {
 // wait gives until when a request waits as things stand.
 func (u *Uplink) wait(v *visitor) protocol.Instant {
 	at, t := u.host.Now(), topic{v.Space, v.Session}
-	var s drive.Standing
+	var s Standing
 	if v.Guest {
 		s = u.Standing(v.Space)
 	}
@@ -131,7 +130,7 @@ func (u *Uplink) fetch(v *visitor) protocol.Instant {
 	if v.until == 0 {
 		patience := aheadWait
 		if v.Guest || u.unknown(t) {
-			patience = drive.GuestPatience
+			patience = GuestPatience
 		}
 		if u.fetcher.want(t); u.fetcher.asking[t] != nil {
 			v.until = u.host.Now().Later(patience)

@@ -2,7 +2,6 @@ package loop
 
 import (
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -51,7 +50,7 @@ func (u *Uplink) Doubt() {
 	}
 }
 
-// Admits reports whether a node's attach may be granted; see [drive.Refill.Admits].
+// Admits reports whether a node's attach may be granted; see [Refill.Admits].
 func (u *Uplink) Admits(node string) bool { return u.refill == nil || u.refill.Admits(node) }
 
 // Settled reports whether other core nodes were asked since the start.
@@ -70,12 +69,12 @@ func (u *Uplink) tellRefill(in protocol.EdgeInput, facts []protocol.Fact) {
 
 // startGuests begins with the guests that an earlier run had.
 func (u *Uplink) startGuests() error {
-	var kept []drive.GuestRecord
+	var kept []GuestRecord
 	err := u.host.View(func(r session.Reader) (err error) {
-		kept, err = drive.GuestsKept(r)
+		kept, err = GuestsKept(r)
 		return err
 	})
-	u.guests = drive.NewGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept)
+	u.guests = NewGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept)
 	return err
 }
 
@@ -85,12 +84,12 @@ func (u *Uplink) TakesGuests() bool { return u.guests != nil }
 // Carries reports whether a space is carried for a guest.
 func (u *Uplink) Carries(space string) bool { return u.guests != nil && u.guests.Carries(space) }
 
-// Enter has a space carried until [Uplink.Leave], and for a while after that; see [drive.Guests].
+// Enter has a space carried until [Uplink.Leave], and for a while after that; see [Guests].
 func (u *Uplink) Enter(space string) error {
 	var before uint64
 	if !u.guests.Carries(space) {
 		err := u.host.ViewAround(func(r session.Reader) (damage, err error) {
-			before, damage, err = drive.GuestSeen(r, space)
+			before, damage, err = GuestSeen(r, space)
 			return damage, err
 		})
 		if err != nil {
@@ -111,7 +110,7 @@ func (u *Uplink) Leave(space string) {
 }
 
 // Standing is how far a guest has come.
-func (u *Uplink) Standing(space string) drive.Standing {
+func (u *Uplink) Standing(space string) Standing {
 	return u.guests.Standing(u.host.Now(), u.host.Wall(), space)
 }
 
@@ -137,6 +136,6 @@ func (u *Uplink) keepGuests() {
 		return
 	}
 	if list := u.guests.Take(u.host.Now(), u.host.Wall()); len(list) > 0 {
-		u.host.Keep("guest spaces", func(tx session.Tx) error { return drive.KeepGuests(tx, list) })
+		u.host.Keep("guest spaces", func(tx session.Tx) error { return KeepGuests(tx, list) })
 	}
 }

@@ -7,14 +7,13 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 )
 
 // TestVisits: a core node asks the others before it lets edges attach, and again when it may lack something.
 func TestVisits(t *testing.T) {
 	t.Parallel()
 	s := newStub(t, "core-1")
-	u := s.uplink(Config{Refill: drive.NewRefill(rand.New(rand.NewPCG(1, 2)))})
+	u := s.uplink(Config{Refill: NewRefill(rand.New(rand.NewPCG(1, 2)))})
 	s.now = s.now.Later(time.Second)
 	u.Input(protocol.LinkUp{})
 	visits := func(core string) {
@@ -40,7 +39,7 @@ func TestVisits(t *testing.T) {
 	visits("")
 	asked(true)
 	u.Doubt()
-	s.now = s.now.Later(drive.RefillGap + 2*drive.RefillSpread)
+	s.now = s.now.Later(RefillGap + 2*RefillSpread)
 	u.Wake()
 	visits("core-2")
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -34,10 +33,10 @@ func (w *writer) Update(do func(session.Tx, *replica.Replica, replica.Now) error
 
 func (w *writer) Mend(_ *session.CorruptError, then func()) { then() }
 
-func (w *writer) Tried(session.Reader, replica.Now, *drive.Answer, error) {}
-func (w *writer) Written(*drive.Answer)                                   { w.asked = append(w.asked, "written") }
-func (w *writer) Stored()                                                 { w.asked = append(w.asked, "stored") }
-func (w *writer) Goes() bool                                              { return !w.left }
+func (w *writer) Tried(session.Reader, replica.Now, *Answer, error) {}
+func (w *writer) Written(*Answer)                                   { w.asked = append(w.asked, "written") }
+func (w *writer) Stored()                                           { w.asked = append(w.asked, "stored") }
+func (w *writer) Goes() bool                                        { return !w.left }
 
 func (w *writer) Breaker() *Breaker {
 	w.breaker.Host = w

@@ -15,7 +15,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/drive"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -55,7 +54,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 		err := n.Update(t.Context(), func(tx session.Tx) error { // the opening is too small for the value log
 			return tx.Put(session.OpKey(feed.Space, feed.Origin, 1), []byte("no record"))
 		})
-		loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(drive.Reissued) {})
+		loop.Abandon(rewriter{t, n}, protocol.OpAsk{Feed: feed, Seq: 3}, func(protocol.Feed) vclock.Seq { return 0 }, nil, func(loop.Reissued) {})
 		return err
 	})
 
@@ -109,7 +108,7 @@ type rewriter struct {
 	n *node.Node
 }
 
-func (r rewriter) Rewrite(what loop.Rewrite, then func(drive.Reissued, error)) {
+func (r rewriter) Rewrite(what loop.Rewrite, then func(loop.Reissued, error)) {
 	done, err := r.n.Rewrite(r.t.Context(), what)
 	if err != nil {
 		r.t.Error(err)

@@ -26,7 +26,7 @@ var layers = []struct {
 	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
 	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
-	{"programs", []string{"cmd", "examples", "integrations", "sim/live", "internal/tool", "internal/testing"}},
+	{"programs", []string{"cmd", "examples", "integrations", "sim/live", "internal/tool", "internal/testing", "protocol/drive"}},
 }
 
 // apart lists folders of one layer that must not import each other. The APIs reach the node only through the guard of

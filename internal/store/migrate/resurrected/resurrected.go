@@ -10,7 +10,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/causeway-sync/causeway/protocol/drive"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -78,7 +78,7 @@ func Remove(tx session.Tx, suspects []Suspect) (left []Suspect, err error) {
 		case !s.Erases:
 			err = dropIfEmptied(tx, s.Session.Space, s.Dot)
 		case !slices.Contains(waiting, s.Session):
-			more, err = drive.Purge(tx, s.Session)
+			more, err = loop.Purge(tx, s.Session)
 			purged++
 		}
 		if more || err != nil {

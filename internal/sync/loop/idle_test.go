@@ -1,0 +1,141 @@
+package loop
+
+import (
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// TestIdle: a session expires when its node saw no change of it for the idle time, whatever
+// clocks say. What was before the node's start is left to clocks that are vouched for.
+func TestIdle(t *testing.T) {
+	t.Parallel()
+	const ttl = time.Hour
+	p := newPeer(t, "edge-1")
+	p.must("talk", session.OpenSession{TTL: ttl})
+	wrong := replica.Now{Wall: uint64((1000 * ttl).Milliseconds())} // far ahead
+	minutes := func(n int) protocol.Instant { return protocol.Instant(time.Duration(n) * time.Minute) }
+	for _, c := range []struct {
+		what    string
+		changed int // minutes after the start; negative: before
+		at      int
+		trust   clocksync.Trust
+		want    bool
+	}{
+		{"a clock that is ahead at a start", -1, 1, clocksync.Unsynced, false},
+		{"the same after the idle time", -1, 60, clocksync.Unsynced, true},
+		{"a session that was used since", 30, 80, clocksync.Unsynced, false},
+		{"likewise, though the clock is vouched for: its author's was behind", 30, 80, clocksync.Synced, false},
+		{"idle since", 30, 90, clocksync.Unsynced, true},
+		{"an author whose clock nobody vouched for, before the start", -1, 1, clocksync.Synced, false},
+	} {
+		var idle Idle
+		if c.changed >= 0 {
+			idle.Changed(minutes(c.changed), space, "talk")
+		}
+		now := wrong
+		now.Trust = c.trust
+		var due []session.Due
+		p.view(func(r session.Reader) (err error) {
+			due, err = idle.Due(r, minutes(c.at), now, 0)
+			return err
+		})
+		if have := len(due) == 1; have != c.want {
+			t.Errorf("%s: expires %v, want %v", c.what, have, c.want)
+		}
+	}
+}
+
+// TestIdleAfterLateOp: after a start the clocks decide only if a trusted op had seen every op with
+// an untrusted time. Which op arrived last does not matter.
+func TestIdleAfterLateOp(t *testing.T) {
+	t.Parallel()
+	for _, seen := range []bool{false, true} {
+		p, q := newPeer(t, "edge-1"), newPeer(t, "edge-2")
+		p.must("talk", session.OpenSession{TTL: time.Hour})
+		q.ingest(p.all(p.feed())...)
+		p.must("talk", say("by a clock that may be behind"))
+		if seen {
+			q.ingest(p.frame(p.feed(), 2, 1))
+		}
+		q.update(func(tx session.Tx) error {
+			cmd := session.Command{Space: space, Session: "talk", Do: say("by a clock that is right")}
+			_, err := WriteIn(tx, q.rep, replica.Now{Wall: q.wall + 10, Trust: clocksync.Synced}, cmd)
+			return err
+		})
+		p.ingest(q.all(q.feed())...)
+		p.view(func(r session.Reader) error {
+			due, err := new(Idle).Due(r, 1, replica.Now{Wall: 1 << 45, Trust: clocksync.Synced}, 0)
+			if expires := len(due) == 1; expires != seen {
+				t.Errorf("the trusted op had seen the other: %v; the session expires: %v", seen, expires)
+			}
+			return err
+		})
+	}
+}
+
+// TestIdleForgets: when too many sessions have changed to remember them all, those that are
+// forgotten wait for as long as if they had changed then.
+func TestIdleForgets(t *testing.T) {
+	t.Parallel()
+	p := newPeer(t, "edge-1")
+	p.must("talk", session.OpenSession{TTL: time.Hour})
+	var idle Idle
+	many := make([]string, MaxIdleNotes)
+	for i := range many {
+		many[i] = string(rune('a'+i%26)) + time.Duration(i).String()
+	}
+	idle.Changed(1, space, "talk")
+	idle.Changed(protocol.Instant(30*time.Minute), space, many...)
+	idle.Changed(protocol.Instant(50*time.Minute), space, many...)
+	for at, want := range map[time.Duration]int{70 * time.Minute: 0, 2 * time.Hour: 1} {
+		p.view(func(r session.Reader) error {
+			due, err := idle.Due(r, protocol.Instant(at), replica.Now{Wall: 1 << 45}, 0)
+			if len(due) != want {
+				t.Errorf("after %v: %d sessions are due, want %d", at, len(due), want)
+			}
+			return err
+		})
+	}
+}
+
+// TestIdleDeadline: a deadline comes by the clocks if both are vouched for, whatever was written since; else as long
+// after the last change as it was to come after it was set.
+func TestIdleDeadline(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		what       string
+		set, now   clocksync.Trust
+		after      time.Duration // by the clock
+		ran        time.Duration // since the last change
+		wantExpiry bool
+	}{
+		{"both clocks are vouched for", clocksync.Synced, clocksync.Synced, 2 * time.Hour, time.Minute, true},
+		{"it has not come", clocksync.Synced, clocksync.Synced, time.Minute, 2 * time.Hour, false},
+		{"its author's clock may be wrong", clocksync.Unsynced, clocksync.Synced, 2 * time.Hour, time.Minute, false},
+		{"the node's clock may be wrong", clocksync.Synced, clocksync.Unsynced, 2 * time.Hour, time.Minute, false},
+		{"no clock is known to be right, and the time has passed", clocksync.Unsynced, clocksync.Unsynced, 2 * time.Hour, time.Hour, true},
+	} {
+		p := newPeer(t, "edge-1")
+		p.must("talk", session.OpenSession{})
+		cmd := session.Command{Space: space, Session: "talk", Do: session.SetExpiry{In: time.Hour}}
+		p.update(func(tx session.Tx) error {
+			_, err := WriteIn(tx, p.rep, replica.Now{Wall: p.wall, Trust: c.set}, cmd)
+			return err
+		})
+		var idle Idle
+		idle.Changed(0, space, "talk")
+		p.view(func(r session.Reader) error {
+			now := replica.Now{Wall: p.wall + uint64(c.after.Milliseconds()), Trust: c.now}
+			due, err := idle.Due(r, protocol.Instant(c.ran), now, 0)
+			if len(due) == 1 != c.wantExpiry {
+				t.Errorf("%s: expires %v, want %v", c.what, len(due) == 1, c.wantExpiry)
+			}
+			return err
+		})
+	}
+}

@@ -1,0 +1,61 @@
+package loop
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// An edge tells the core what has changed, and says now and then that nothing has.
+func TestReportsDue(t *testing.T) {
+	t.Parallel()
+	idle := protocol.NodeReport{Node: "edge-1", BytesFree: 100 << 30}
+	busy, full := idle, idle
+	busy.Backlog, full.BytesFree = 7, 80<<30
+	var r Reports
+	var at protocol.Instant
+	for i, c := range []struct {
+		after time.Duration
+		core  string
+		now   protocol.NodeReport
+		want  bool
+	}{
+		{0, "core-1", idle, true}, {ReportEvery, "core-1", idle, false}, {ReportEvery, "core-1", busy, true},
+		{ReportEvery, "core-1", idle, true}, {ReportEvery, "core-1", full, true}, {ReportEvery, "core-2", full, true},
+		{ReportAnyway - time.Second, "core-2", full, false}, {time.Second, "core-2", full, true},
+	} {
+		at = at.Later(c.after)
+		if got := r.Due(at, c.core, c.now); got != c.want {
+			t.Errorf("%d: due %v, want %v", i, got, c.want)
+		}
+	}
+	free := idle
+	free.BytesFree -= 1 << 20
+	if alike(idle, busy) || !alike(idle, free) {
+		t.Error("want a backlog to count as a change, and a megabyte of 100 GB not to")
+	}
+}
+
+func TestReportsKept(t *testing.T) {
+	t.Parallel()
+	p := newPeer(t, "core-1")
+	want := []Heard{{protocol.NodeReport{Node: "edge-1", Version: "v1", Degraded: []protocol.Mode{{Name: "disk_low", Since: 5}}}, 7},
+		{protocol.NodeReport{Node: "edge-2"}, 8}}
+	p.update(func(tx session.Tx) error {
+		if err := KeepReports(tx, append(want, Heard{protocol.NodeReport{Node: "edge-3"}, 9})); err != nil {
+			return err
+		}
+		return DropReports(tx, []string{"edge-3"})
+	})
+	p.update(func(tx session.Tx) error { return tx.Put(reportKey("edge-4"), []byte("no report")) })
+	p.view(func(r session.Reader) error {
+		got, err := ReportsKept(r)
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("ReportsKept = %+v, %v, want %+v", got, err, want)
+		}
+		return nil
+	})
+}
