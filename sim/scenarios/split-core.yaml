@@ -7,7 +7,7 @@ workload: {clients: 6, sessions: 3, every: 4s, until: 11m, roam: 10%, same: 40%,
 faults:
   - {at: 2m, for: 2m, split: [[core-1, edge-1, edge-2], [core-2, core-3, edge-3, edge-4]]}
   - {at: 6m, for: 2m, split: [[core-1, edge-1], [core-2, edge-2], [core-3, edge-3, edge-4]]}
-  - {at: 9m, for: 1m, partition: {nodes: core-1, from: core-3, direction: to}}
+  - {at: 9m, for: 1m, partition: {nodes: core-3, from: core-1, direction: to}}
 expect:
   acked: 300
   at_core: 51

@@ -127,9 +127,9 @@ func TestGiveUp(t *testing.T) {
 	}
 }
 
-// TestGiveUpOfAnOpening: what opened a session is made again, so that what was
+// TestStandInForAnOpening: what opened a session is made again, so that what was
 // written in it is shown; a retry under its key finds it.
-func TestGiveUpOfAnOpening(t *testing.T) {
+func TestStandInForAnOpening(t *testing.T) {
 	t.Parallel()
 	p, other := newPeer(t, "edge-1"), newPeer(t, "core-1")
 	open := session.Command{Session: "s", Key: "k", Do: session.OpenSession{Order: session.Chat, TTL: time.Hour,
@@ -157,8 +157,8 @@ func TestGiveUpOfAnOpening(t *testing.T) {
 	}
 }
 
-// TestGiveUpOfAnErasure: an erased session stays erased everywhere.
-func TestGiveUpOfAnErasure(t *testing.T) {
+// TestStandInForAnErasure: an erased session stays erased everywhere.
+func TestStandInForAnErasure(t *testing.T) {
 	t.Parallel()
 	p, other := newPeer(t, "edge-1"), newPeer(t, "core-1")
 	p.talk("s", 2)
