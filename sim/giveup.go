@@ -68,9 +68,9 @@ func (n *node) keepSeeking() {
 	var tick func()
 	tick = func() {
 		seeker.Tick()
-		n.later(loop.SeekEvery, tick)
+		n.later(n.w.plan.Timing.scale(loop.SeekEvery), tick)
 	}
-	n.later(loop.SeekEvery, tick)
+	n.later(n.w.plan.Timing.scale(loop.SeekEvery), tick)
 }
 
 // Recovered implements [loop.SeekHost].

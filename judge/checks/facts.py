@@ -23,7 +23,9 @@ class Facts:
         self.batches = {word: event.value for event in self.of["append"] for word in event.info["words"]}
         self.holders = self.find_holders()
         self.unaware = [
-            (node, loss.start, self.aware_again(loss)) for node in list(self.losses) for loss in self.old_snapshots(node)
+            (node, loss.start, self.aware_again(loss))
+            for node in list(self.losses)
+            for loss in self.old_snapshots(node)
         ]
 
     def old_snapshots(self, node: str) -> list[Event]:

@@ -37,7 +37,9 @@ class Followed:
         self.by_word = dict(group((event for event in got if event.value), lambda event: event.value))
         self.by_session = group(got, lambda event: event.session)
         # The old edges at which the follower was, after a snapshot of them was made.
-        self.restored = {stay.node for stay in stays for loss in facts.old_snapshots(stay.node) if stay.end > loss.start}
+        self.restored = {
+            stay.node for stay in stays for loss in facts.old_snapshots(stay.node) if stay.end > loss.start
+        }
 
     def check_once(self) -> None:
         facts, verdict = self.facts, self.verdict

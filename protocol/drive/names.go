@@ -1,3 +1,5 @@
+//lint:file-ignore SA1019 this file keeps the deprecated names too
+
 package drive
 
 import (
