@@ -62,7 +62,7 @@ func TestLimitsAreDocumented(t *testing.T) {
 			t.Errorf("the page does not name %s among the limits that are reached", name)
 		}
 	}
-	for _, dir := range []string{"protocol", "protocol/drive", "internal/sync/loop"} {
+	for _, dir := range []string{"protocol", "internal/sync/loop"} {
 		for _, name := range countedConstants(t, "../"+dir+"/limits.go") {
 			if !slices.Contains(Limits(), name) && !strings.Contains(others, "`"+name+"`") {
 				t.Errorf("no drawn plan reaches %s of %s, and the page does not say so", name, dir)

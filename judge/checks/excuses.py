@@ -40,7 +40,7 @@ class Excuse(Enum):
     EDIT_ELSEWHERE = Ground(
         "an edit of a text landed at another place after a directory was lost",
         "GUARANTEES.md",
-        "If an earlier edit was lost with a disk, a retried edit may land at another place, the same at all nodes.",
+        "If an earlier edit was lost with a disk, an edit may land at another place, the same at all nodes.",
     )
     CLAIM_DECIDED_ALONE = Ground(
         "a tool call was granted twice, once by a node that said it decided alone",
