@@ -50,7 +50,8 @@ func publish(t *testing.T) func(*testing.T) *user {
 	setup.run(`git clone -q --bare --shared --single-branch "$ROOT" causeway.git
 		export GIT_DIR="$PWD/causeway.git"
 		git -C "$ROOT" --work-tree=. add -A
-		git update-ref HEAD "$(git -c user.name=test -c user.email=test@example.com commit-tree -p HEAD -m test "$(git write-tree)")"`)
+		git update-ref refs/heads/main "$(git -c user.name=test -c user.email=test@example.com commit-tree -p HEAD -m test "$(git write-tree)")"
+		git symbolic-ref HEAD refs/heads/main # go needs a branch, and the checkout may have none`)
 	repository := "file://" + filepath.Join(dir, "causeway.git")
 	// Git takes the local repository for the published one, and may reach no other. Go gets a module cache of its
 	// own, so that the test's commit does not stay in the real one.
