@@ -12,7 +12,8 @@ import (
 // notLive are the shipped scenarios about what real processes cannot be made to
 // suffer, or that need more of them than one machine carries.
 var notLive = []string{
-	"clock-an-hour-ahead", "clock-back-at-restart", "disk-full-at-an-edge", "disk-full-at-two-core-nodes", "fsync-error",
+	"clock-an-hour-ahead", "clock-back-at-restart", "clone-of-an-edge", "offline-after-a-memory-snapshot",
+	"disk-full-at-an-edge", "disk-full-at-two-core-nodes", "fsync-error",
 	"rolling-upgrade", "slow-disk", "stream-made-again", "stream-with-holes",
 	"thousand-edges-reconnect", "thousand-edges-thirty-days",
 }
