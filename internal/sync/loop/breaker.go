@@ -149,7 +149,14 @@ func AwaitCore(h WriteHost, space string, d vclock.Dot, then func(fallback strin
 		files("")
 		return
 	}
-	b.ask(h, func(done func(bool)) { h.AwaitAck(space, d, done) }, files)
+	origin := b.Host.Origin()
+	b.ask(h, func(done func(bool)) { h.AwaitAck(space, d, done) }, func(fallback string) {
+		// A node that heals a fork takes a new origin and moves its ops. What the core holds as d may be another op then.
+		if fallback == "" && b.Host.Origin() != origin {
+			fallback = CoreTimeout
+		}
+		files(fallback)
+	})
 }
 
 // Probe tries the core if the breaker is open. While the node has ops that the core lacks, an answer to a ping proves

@@ -1,0 +1,357 @@
+# A write waits for level core while its edge heals a fork. The core's acknowledgement of the op that took its number
+# was taken for that of the write.
+drawn: true
+name: ""
+shows: ""
+length: 1m21.479186539s
+settle: 4m
+required: 0
+messages: true
+pack_frames: true
+ahead_ops: 1
+wide: 1
+history: 1.91591155s
+rollouts: 4
+timing: {}
+nodes:
+  - {core: core-1, drift: 20.25ppm}
+  - {core: core-2, drift: -8.75ppm}
+  - {core: core-3, drift: 30.75ppm}
+  - {edge: edge-1, spaces: ["*"], drift: -7.25ppm, join: 57.842261918s}
+  - {edge: edge-3, spaces: ["*"], drift: 23ppm, join: 1m4.610010103s}
+  - {edge: edge-4, spaces: ["*"], drift: 23.25ppm}
+  - {edge: edge-5, spaces: ["*"], drift: -39.75ppm, compress: true}
+links:
+  default: {delay: 15.190514ms, jitter: 12.736748ms, loss: 9.33245953531016%, duplicate: 6.287422448371592%, reorder: 12.349500092739554%, reorder_gap: 6}
+calls:
+  - {at: 1ms, client: opener, node: edge-5, open: s0, space: default, keyed: true, order: turns}
+  - {at: 1ms, client: opener, node: edge-5, open: s0, space: store-42, keyed: true, order: turns}
+  - {at: 294.300617ms, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 334.689825ms, client: c3, node: edge-5, insert: s0, space: store-42, target: 6, keyed: true, retries: [{after: 8.28s}, {after: 17.163s}]}
+  - {at: 397.951572ms, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true, if_match: true}
+  - {at: 407.723434ms, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 3, keyed: true, retries: [{after: 7.319s, always: true}, {after: 14.3s}]}
+  - {at: 849.541173ms, client: c1, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 6.033s}]}
+  - {at: 926.883896ms, client: c0, node: edge-5, read: s0, space: default, target: 4, keyed: true}
+  - {at: 1.118176725s, client: c1, node: edge-5, add: s0, space: store-42, target: 6, keyed: true, retries: [{after: 3.035s}]}
+  - {at: 1.304931685s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 7.535s}, {after: 8.403s, node: edge-5}]}
+  - {at: 1.337738371s, client: c2, node: edge-5, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 1.66s}]}
+  - {at: 1.344003784s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 4.323s, always: true}, {after: 8.986s}]}
+  - {at: 1.888209781s, client: c0, node: edge-5, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 856ms}, {after: 1.078s, node: edge-5}]}
+  - {at: 1.894683714s, client: c0, node: edge-5, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 6.309s, always: true}]}
+  - {at: 2.290639897s, client: c3, node: edge-5, remove: s0, space: store-42, target: 1, keyed: true}
+  - {at: 2.318332826s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 8.97s}, {after: 14.214s, always: true}]}
+  - {at: 2.34481006s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 2.546148436s, client: c3, node: edge-5, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 3.241551757s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 1, if_match: true}
+  - {at: 3.322523629s, client: c1, node: edge-5, move: s0, space: store-42, target: 3, keyed: true, to: reopened}
+  - {at: 3.415257282s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 3, core: true, keyed: true}
+  - {at: 3.463918554s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, if_match: true, retries: [{after: 1.081s}, {after: 7.261s, always: true}]}
+  - {at: 3.798765115s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 4.522s, node: edge-5}, {after: 8.65s}]}
+  - {at: 4.299599345s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 3, keyed: true, retries: [{after: 495ms}]}
+  - {at: 4.459958402s, client: c1, node: edge-5, append: s0, space: store-42, target: 6, batch: 2, keyed: true, if_match: true, retries: [{after: 4.737s}]}
+  - {at: 4.47127459s, client: c3, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 4.429s}]}
+  - {at: 4.603863928s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, core: true, keyed: true}
+  - {at: 4.670215732s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true}
+  - {at: 4.755549651s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 4.887097968s, client: c2, node: edge-5, add: s0, space: default, target: 1, keyed: true, retries: [{after: 3.283s, node: edge-5}, {after: 4.035s}]}
+  - {at: 4.903149647s, client: c1, node: edge-5, insert: s0, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 6.28s}]}
+  - {at: 5.298308923s, client: c0, node: edge-5, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 8.006s}, {after: 13.274s, node: edge-5, always: true}]}
+  - {at: 5.365067714s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 5.437591006s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 5.634923569s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 3, keyed: true, retries: [{after: 7.399s, always: true}, {after: 15.874s}]}
+  - {at: 6.427020016s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 3, core: true, keyed: true, retries: [{after: 7.241s}, {after: 10.008s, node: edge-5, always: true}]}
+  - {at: 6.435494159s, client: c1, node: edge-5, patch: s0, space: store-42, target: 4, keyed: true}
+  - {at: 6.563552476s, client: c2, node: edge-5, insert: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 6.712s}]}
+  - {at: 6.652967625s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 5.849s, always: true}]}
+  - {at: 6.67366853s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 3, keyed: true}
+  - {at: 6.979504831s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 966ms}, {after: 7.216s}]}
+  - {at: 7.388728545s, client: c1, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, keyed: true}
+  - {at: 7.520042666s, client: c2, node: edge-5, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 436ms}, {after: 8.052s}]}
+  - {at: 7.589333416s, client: c0, node: edge-5, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 7.593770199s, client: c3, node: edge-5, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 1.915s}, {after: 6.587s, node: edge-5}]}
+  - {at: 7.687333164s, client: c2, node: edge-5, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 7.967177947s, client: c3, node: edge-5, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true}
+  - {at: 8.97040841s, client: c3, node: edge-5, append: s0, space: store-42, target: 6, batch: 2, keyed: true}
+  - {at: 8.97690927s, client: c2, node: edge-5, patch: s0, space: default, target: 5, keyed: true, retries: [{after: 3.914s}, {after: 11.582s, node: edge-5}]}
+  - {at: 9.066209461s, client: c2, node: edge-5, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 9.364648058s, client: c2, node: edge-5, add: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 3.451s, node: edge-5, always: true}]}
+  - {at: 9.539406474s, client: c3, node: edge-5, append: s0, space: store-42, target: 4, batch: 3, keyed: true, if_match: true, retries: [{after: 2.959s, node: edge-5}]}
+  - {at: 9.614247975s, client: c2, node: edge-5, insert: s0, space: default, target: 7, core: true, keyed: true, retries: [{after: 410ms}]}
+  - {at: 9.657954772s, client: c3, node: edge-5, append: s0, space: store-42, target: 6, batch: 3, core: true, keyed: true, if_match: true, retries: [{after: 7.978s, always: true}]}
+  - {at: 9.769197987s, client: c1, node: edge-5, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 10.075704763s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, core: true, keyed: true, retries: [{after: 961ms, node: edge-5}]}
+  - {at: 10.079678995s, client: c3, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true}
+  - {at: 10.211146665s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 5.841s, always: true}, {after: 10.032s, always: true}]}
+  - {at: 10.248704363s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 7.717s, node: edge-5, always: true}, {after: 15.123s, node: edge-5}]}
+  - {at: 10.608882111s, client: c3, node: edge-5, read: s0, space: store-42, target: 4, core: true}
+  - {at: 10.660491506s, client: c2, node: edge-5, read: s0, space: default, target: 7, core: true, keyed: true}
+  - {at: 10.798654338s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 2.363s}, {after: 2.644s, node: edge-5}]}
+  - {at: 11.116883858s, client: c2, node: edge-5, patch: s0, space: default, target: 4, keyed: true}
+  - {at: 11.140310101s, client: c3, node: edge-5, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 6.525s}, {after: 10.535s, always: true}]}
+  - {at: 11.258481283s, client: c2, node: edge-5, append: s0, space: default, target: 3, batch: 3, keyed: true, if_match: true, retries: [{after: 7.593s, node: edge-5}]}
+  - {at: 11.373041452s, client: c2, node: edge-5, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 11.542397366s, client: c0, node: edge-5, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 5.614s}, {after: 13.459s, always: true}]}
+  - {at: 11.944579309s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 2.288s}]}
+  - {at: 12.042503699s, client: c3, node: edge-5, read: s0, space: store-42, keyed: true}
+  - {at: 12.146144637s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 12.773624869s, client: c1, node: edge-5, append: s0, space: store-42, target: 7, batch: 1, keyed: true, if_match: true, retries: [{after: 7.762s}, {after: 11.437s, node: edge-5}]}
+  - {at: 13.043947027s, client: c0, node: edge-5, add: s0, space: default, target: 4, keyed: true, retries: [{after: 7.62s}, {after: 12.665s, node: edge-5, always: true}]}
+  - {at: 13.073832205s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 3, keyed: true, if_match: true}
+  - {at: 13.356242776s, client: c3, node: edge-5, patch: s0, space: store-42, target: 7, keyed: true, retries: [{after: 8.102s}, {after: 8.877s, node: edge-5}]}
+  - {at: 13.570014178s, client: c2, node: edge-5, read: s0, space: default, target: 3, keyed: true}
+  - {at: 13.652563784s, client: c1, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 5.762s}, {after: 9.141s}]}
+  - {at: 13.810927745s, client: c0, node: edge-5, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 6.314s, node: edge-5}, {after: 12.684s}]}
+  - {at: 13.842088717s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 6.329s}, {after: 12.498s, node: edge-5}]}
+  - {at: 14.004935849s, client: c0, node: edge-5, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 4.458s}]}
+  - {at: 14.00781796s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 14.012132234s, client: c2, node: edge-5, add: s0, space: default, target: 7, keyed: true, retries: [{after: 3.212s, node: edge-5}]}
+  - {at: 14.176698901s, client: c2, node: edge-5, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 2.193s, always: true}]}
+  - {at: 14.275195746s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 14.99884539s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 3, core: true, keyed: true, retries: [{after: 4.419s}, {after: 8.934s}]}
+  - {at: 15.170955964s, client: c3, node: edge-5, patch: s0, space: store-42, target: 6, keyed: true, retries: [{after: 6.798s}, {after: 10.811s}]}
+  - {at: 15.55769521s, client: c2, node: edge-5, add: s0, space: default, target: 3, keyed: true, retries: [{after: 3.845s}]}
+  - {at: 15.657672223s, client: c1, node: edge-5, read: s0, space: store-42, target: 4, core: true, keyed: true}
+  - {at: 15.844963652s, client: c2, node: edge-5, patch: s0, space: default, target: 3}
+  - {at: 15.848167765s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 1.711s, always: true}, {after: 10.742s, node: edge-5}]}
+  - {at: 15.925377569s, client: c2, node: edge-5, redact: s0, space: default, target: 1, keyed: true}
+  - {at: 16.085968681s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 8.477s, always: true}, {after: 12.676s}]}
+  - {at: 16.110443194s, client: c3, node: edge-5, read: s0, space: store-42, target: 3}
+  - {at: 16.249459494s, client: c1, node: edge-5, append: s0, space: store-42, target: 6, batch: 2, keyed: true, retries: [{after: 5.146s, node: edge-5}]}
+  - {at: 16.366928142s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true, if_match: true, retries: [{after: 832ms}]}
+  - {at: 16.424308994s, client: c3, node: edge-5, append: s0, space: store-42, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 3.788s, always: true}]}
+  - {at: 16.527232046s, client: c2, node: edge-5, read: s0, space: default, target: 4, keyed: true}
+  - {at: 16.641436s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 2, keyed: true}
+  - {at: 16.798392798s, client: c1, node: edge-5, append: s0, space: store-42, batch: 1, core: true, keyed: true}
+  - {at: 16.883042885s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 16.960875158s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 8.054s, always: true}, {after: 9.573s, node: edge-5}]}
+  - {at: 17.208986713s, client: c1, node: edge-5, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 3.815s, node: edge-5}, {after: 5.895s, always: true}]}
+  - {at: 17.301989391s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 3.127s}, {after: 5.401s, always: true}]}
+  - {at: 17.538570879s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 8.735s}]}
+  - {at: 17.60635146s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 2.676s, node: edge-5}, {after: 10.651s}]}
+  - {at: 17.754153273s, client: c2, node: edge-5, insert: s0, space: default, target: 4, keyed: true, retries: [{after: 2.789s}, {after: 3.129s, node: edge-5}]}
+  - {at: 17.802926737s, client: c2, node: edge-5, insert: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 7.906s, node: edge-5}]}
+  - {at: 17.997854101s, client: c1, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 3.046s, node: edge-5, always: true}, {after: 8.957s, node: edge-5, always: true}]}
+  - {at: 18.119079666s, client: c0, node: edge-5, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 945ms}, {after: 9.71s, node: edge-5}]}
+  - {at: 18.291419493s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 3, keyed: true, retries: [{after: 6.533s}]}
+  - {at: 18.36818514s, client: c3, node: edge-5, add: s0, space: store-42, target: 3, keyed: true}
+  - {at: 18.645529845s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 1, keyed: true}
+  - {at: 18.755673352s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 1, keyed: true, retries: [{after: 4.535s}, {after: 5.77s, node: edge-5, always: true}]}
+  - {at: 19.73484949s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 19.912808182s, client: c3, node: edge-5, patch: s0, space: store-42, target: 5, keyed: true, if_match: true, retries: [{after: 2.663s, node: edge-5}]}
+  - {at: 20.007268825s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 7.988s}]}
+  - {at: 20.007713803s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 2.937s}, {after: 8.505s, node: edge-5}]}
+  - {at: 31.311996542s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 2.11s, node: edge-5}]}
+  - {at: 31.358641802s, client: c2, node: edge-5, patch: s0, space: default, target: 6, core: true, keyed: true, retries: [{after: 1.074s, node: edge-5, always: true}]}
+  - {at: 31.382665385s, client: c0, node: edge-5, add: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 527ms}, {after: 8.971s}]}
+  - {at: 31.521755643s, client: c1, node: edge-5, add: s0, space: store-42, core: true, keyed: true, retries: [{after: 5.448s}]}
+  - {at: 31.63525513s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 32.128124338s, client: c1, node: edge-5, redact: s0, space: store-42, keyed: true, retries: [{after: 3.81s, node: edge-5}, {after: 12.513s}]}
+  - {at: 32.594926207s, client: c2, node: edge-5, read: s0, space: default, target: 5, keyed: true}
+  - {at: 32.63720974s, client: c3, node: edge-5, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 32.757745647s, client: c1, node: edge-5, remove: s0, space: store-42, target: 3, core: true, keyed: true, retries: [{after: 3.473s}, {after: 8.338s, always: true}]}
+  - {at: 32.774392518s, client: c2, node: edge-5, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 3.934s, always: true}, {after: 6.452s}]}
+  - {at: 33.052691323s, client: c0, node: edge-5, patch: s0, space: default, target: 7, keyed: true, retries: [{after: 8.032s}, {after: 10.387s, node: edge-5}]}
+  - {at: 33.322201328s, client: c3, node: edge-5, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 33.369843291s, client: c2, node: edge-5, add: s0, space: default, target: 2}
+  - {at: 33.452523368s, client: c2, node: edge-5, read: s0, space: default, target: 6, keyed: true}
+  - {at: 33.541397441s, client: c3, node: edge-5, remove: s0, space: store-42, target: 1, keyed: true}
+  - {at: 34.420973068s, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 6.792s, always: true}, {after: 10.891s}]}
+  - {at: 34.493832179s, client: c1, node: edge-5, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 34.547514066s, client: c2, node: edge-5, insert: s0, space: default, target: 3, keyed: true, if_match: true}
+  - {at: 34.658249333s, client: c3, node: edge-5, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 34.705961887s, client: c0, node: edge-5, read: s0, space: default, target: 5, keyed: true}
+  - {at: 34.841249995s, client: c2, node: edge-5, move: s0, space: default, target: 2, core: true, keyed: true, to: active, retries: [{after: 6.22s, node: edge-5, always: true}]}
+  - {at: 34.955498378s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, keyed: true, retries: [{after: 2.405s, node: edge-5}]}
+  - {at: 35.006609749s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 2.412s, node: edge-5}]}
+  - {at: 35.094380194s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 3.167s}, {after: 11.492s}]}
+  - {at: 35.266481284s, client: c3, node: edge-5, append: s0, space: store-42, batch: 1, keyed: true}
+  - {at: 35.376817374s, client: c2, node: edge-5, append: s0, space: default, target: 7, batch: 3, core: true}
+  - {at: 35.413536471s, client: c0, node: edge-5, patch: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 8.522s, always: true}, {after: 11.328s, always: true}]}
+  - {at: 35.70559399s, client: c0, node: edge-5, move: s0, space: default, keyed: true, to: paused, retries: [{after: 6.168s, node: edge-5}]}
+  - {at: 35.878491811s, client: c0, node: edge-5, insert: s0, space: default, target: 1, keyed: true, retries: [{after: 1.603s}, {after: 4.382s, node: edge-5}]}
+  - {at: 35.92880179s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.486s, node: edge-5, always: true}]}
+  - {at: 36.059147576s, client: c1, node: edge-5, append: s0, space: store-42, target: 5, batch: 3, keyed: true, if_match: true, retries: [{after: 2.285s, node: edge-5}]}
+  - {at: 36.132427725s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 36.139834617s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, keyed: true, if_match: true, retries: [{after: 241ms, always: true}, {after: 5.925s, always: true}]}
+  - {at: 36.233744808s, client: c1, node: edge-5, append: s0, space: store-42, batch: 1, core: true, if_match: true}
+  - {at: 36.531329257s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 1, keyed: true, if_match: true}
+  - {at: 36.782090154s, client: c1, node: edge-5, patch: s0, space: store-42, target: 1, keyed: true, retries: [{after: 6.194s}, {after: 14.05s, node: edge-5}]}
+  - {at: 37.085098157s, client: c1, node: edge-5, insert: s0, space: store-42, target: 7, keyed: true, retries: [{after: 2.669s}]}
+  - {at: 37.113737809s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, keyed: true}
+  - {at: 37.114480039s, client: c2, node: edge-5, append: s0, space: default, target: 3, batch: 1, keyed: true, if_match: true, retries: [{after: 7.248s, always: true}, {after: 9.063s}]}
+  - {at: 37.234859073s, client: c0, node: edge-5, move: s0, space: default, target: 4, keyed: true, to: reopened, retries: [{after: 7.174s, node: edge-5, always: true}, {after: 8.01s}]}
+  - {at: 37.50438084s, client: c3, node: edge-5, remove: s0, space: store-42, target: 6, core: true, keyed: true}
+  - {at: 37.603200642s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true}
+  - {at: 37.791439808s, client: c3, node: edge-5, append: s0, space: store-42, target: 5, batch: 2, keyed: true}
+  - {at: 37.922454528s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 37.967540213s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, keyed: true}
+  - {at: 38.191090946s, client: c2, node: edge-5, patch: s0, space: default, target: 5, keyed: true, if_match: true, retries: [{after: 674ms}, {after: 4.866s, always: true}]}
+  - {at: 38.428501791s, client: c2, node: edge-5, read: s0, space: default, target: 4, keyed: true}
+  - {at: 38.753391361s, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 109ms, always: true}]}
+  - {at: 38.988568652s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 3, keyed: true}
+  - {at: 39.725615726s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 1.889s}, {after: 6.41s}]}
+  - {at: 39.758385034s, client: c2, node: edge-5, read: s0, space: default, target: 5, keyed: true}
+  - {at: 39.840792652s, client: c3, node: edge-5, insert: s0, space: store-42, target: 7, keyed: true, retries: [{after: 5.211s}]}
+  - {at: 40.173613855s, client: c0, node: edge-5, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 4.864s, always: true}]}
+  - {at: 40.195929166s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 209ms}, {after: 1.794s, always: true}]}
+  - {at: 40.314630051s, client: c2, node: edge-5, remove: s0, space: default, target: 2, keyed: true}
+  - {at: 40.507366502s, client: c2, node: edge-5, append: s0, space: default, target: 7, batch: 3}
+  - {at: 40.563687711s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 40.655031011s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 373ms}, {after: 2.329s}]}
+  - {at: 44.751051661s, client: c3, node: edge-5, append: s0, space: store-42, target: 6, batch: 1, core: true, keyed: true, if_match: true, retries: [{after: 6.126s, node: edge-5}]}
+  - {at: 45.18394551s, client: c3, node: edge-5, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 45.188480031s, client: c1, node: edge-5, patch: s0, space: store-42, target: 4, keyed: true, if_match: true}
+  - {at: 45.335299619s, client: c0, node: edge-5, read: s0, space: default, target: 2, keyed: true}
+  - {at: 45.485331144s, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 3, keyed: true, retries: [{after: 8.905s}]}
+  - {at: 45.568790534s, client: c0, node: edge-5, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 7.876s}, {after: 13.546s, always: true}]}
+  - {at: 45.639062934s, client: c0, node: edge-5, insert: s0, space: default, target: 6, keyed: true}
+  - {at: 45.781700373s, client: c3, node: edge-5, append: s0, space: store-42, target: 2, batch: 1, keyed: true}
+  - {at: 45.937304916s, client: c2, node: edge-5, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, if_match: true}
+  - {at: 46.145351358s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 3.579s, node: edge-5}, {after: 11.556s, always: true}]}
+  - {at: 46.198163292s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 46.212312544s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 3.505s}]}
+  - {at: 46.328834014s, client: c3, node: edge-5, append: s0, space: store-42, batch: 3, keyed: true}
+  - {at: 46.332272284s, client: c0, node: edge-5, read: s0, space: default, target: 4, keyed: true}
+  - {at: 46.894268102s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 47.047651439s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 2}
+  - {at: 47.354716121s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, keyed: true, retries: [{after: 8.425s, node: edge-5, always: true}]}
+  - {at: 47.494706213s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 123ms}]}
+  - {at: 47.703235948s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, keyed: true, if_match: true}
+  - {at: 47.770748571s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 5.122s, always: true}]}
+  - {at: 48.035078059s, client: c3, node: edge-5, patch: s0, space: store-42, target: 1, keyed: true, if_match: true, retries: [{after: 4.097s, node: edge-5, always: true}, {after: 11.305s, always: true}]}
+  - {at: 48.365286226s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 2, keyed: true}
+  - {at: 48.504328912s, client: c1, node: edge-5, patch: s0, space: store-42, core: true, keyed: true, retries: [{after: 983ms}, {after: 5.764s}]}
+  - {at: 48.662289497s, client: c2, node: edge-5, add: s0, space: default, target: 6, keyed: true}
+  - {at: 48.70617536s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 48.71092765s, client: c3, node: edge-5, read: s0, space: store-42, keyed: true}
+  - {at: 49.21129347s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 7.222s, node: edge-5}]}
+  - {at: 49.367871135s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 1}
+  - {at: 49.422972228s, client: c3, node: edge-5, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 50.001171821s, client: c3, node: edge-5, patch: s0, space: store-42, target: 3, keyed: true, retries: [{after: 4.786s}]}
+  - {at: 50.099073323s, client: c0, node: edge-5, append: s0, space: default, batch: 1, keyed: true, if_match: true, retries: [{after: 1.554s}]}
+  - {at: 50.327924501s, client: c3, node: edge-5, patch: s0, space: store-42, target: 5, keyed: true}
+  - {at: 50.340090534s, client: c3, node: edge-5, append: s0, space: store-42, target: 2, batch: 2, keyed: true}
+  - {at: 50.882573052s, client: c3, node: edge-5, patch: s0, space: store-42, target: 2, keyed: true}
+  - {at: 51.100954244s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 3, core: true}
+  - {at: 51.321814644s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true, if_match: true}
+  - {at: 51.454643463s, client: c2, node: edge-5, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 4.901s, node: edge-5}]}
+  - {at: 51.560283449s, client: c3, node: edge-5, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 51.594274578s, client: c3, node: edge-5, read: s0, space: store-42, core: true, keyed: true}
+  - {at: 51.633917368s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 3, keyed: true, retries: [{after: 8.34s}, {after: 9.175s, node: edge-5}]}
+  - {at: 51.810582895s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 2, keyed: true, if_match: true, retries: [{after: 8.99s}, {after: 11.429s}]}
+  - {at: 51.953995989s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 3, keyed: true, retries: [{after: 219ms, always: true}, {after: 3.611s}]}
+  - {at: 52.354900613s, client: c3, node: edge-5, patch: s0, space: store-42, target: 2, keyed: true}
+  - {at: 52.387145028s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true}
+  - {at: 52.846403052s, client: c3, node: edge-5, insert: s0, space: store-42, target: 4, keyed: true, retries: [{after: 914ms, node: edge-5}]}
+  - {at: 52.877110135s, client: c2, node: edge-5, insert: s0, space: default, target: 3, keyed: true}
+  - {at: 52.968410522s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 5.082s, node: edge-5}]}
+  - {at: 53.413718814s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 4.237s, node: edge-5}, {after: 6.872s}]}
+  - {at: 53.74513474s, client: c3, node: edge-5, patch: s0, space: store-42, target: 4, keyed: true, retries: [{after: 7.372s}]}
+  - {at: 54.002287145s, client: c0, node: edge-5, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 4.487s}, {after: 6.229s, always: true}]}
+  - {at: 54.052767572s, client: c2, node: edge-5, add: s0, space: default, target: 7}
+  - {at: 54.198937009s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 6.058s, node: edge-5, always: true}]}
+  - {at: 54.221202857s, client: c2, node: edge-5, append: s0, space: default, target: 6, batch: 2, keyed: true, if_match: true, retries: [{after: 7.655s, always: true}, {after: 12.038s}]}
+  - {at: 54.416018836s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 6.992s}]}
+  - {at: 54.670748341s, client: c0, node: edge-5, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 7.373s, node: edge-5}, {after: 12.256s}]}
+  - {at: 54.769832767s, client: c3, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true, if_match: true}
+  - {at: 54.886111884s, client: c0, node: edge-5, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 54.969774199s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 6.792s}]}
+  - {at: 54.983616109s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 7.391s}, {after: 8.008s, node: edge-5}]}
+  - {at: 54.998832354s, client: c3, node: edge-5, read: s0, space: store-42, target: 5, keyed: true}
+  - {at: 55.102645116s, client: c1, node: edge-5, append: s0, space: store-42, target: 5, batch: 1, keyed: true, if_match: true, retries: [{after: 3.56s}, {after: 10.619s, always: true}]}
+  - {at: 55.242165182s, client: c2, node: edge-5, remove: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 55.271780158s, client: c1, node: edge-5, move: s0, space: store-42, target: 1, keyed: true, to: active, retries: [{after: 1.859s, node: edge-5, always: true}, {after: 6.984s, node: edge-5, always: true}]}
+  - {at: 55.459378079s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 4.898s}]}
+  - {at: 55.509537967s, client: c2, node: edge-5, patch: s0, space: default, core: true, keyed: true, retries: [{after: 2.062s, always: true}]}
+  - {at: 55.568457069s, client: c3, node: edge-5, append: s0, space: store-42, batch: 2, core: true, keyed: true, if_match: true, retries: [{after: 606ms}, {after: 1.443s}]}
+  - {at: 55.66341195s, client: c3, node: edge-5, patch: s0, space: store-42, target: 2}
+  - {at: 55.757947458s, client: c0, node: edge-5, move: s0, space: default, target: 7, keyed: true, to: active, retries: [{after: 4.332s, node: edge-5}]}
+  - {at: 56.140619694s, client: c0, node: edge-5, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 5.162s, node: edge-5, always: true}]}
+  - {at: 56.403095045s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 451ms}, {after: 3.279s}]}
+  - {at: 56.539221532s, client: c3, node: edge-5, append: s0, space: store-42, target: 2, batch: 1, keyed: true, if_match: true}
+  - {at: 56.692687224s, client: c3, node: edge-5, read: s0, space: store-42, target: 1, core: true, keyed: true}
+  - {at: 56.768795388s, client: c3, node: edge-5, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 1.136s}, {after: 2.196s}]}
+  - {at: 56.777560094s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 1, keyed: true, if_match: true}
+  - {at: 56.941396153s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 57.015385477s, client: c0, node: edge-5, read: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 57.054999388s, client: c2, node: edge-5, insert: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 57.472932334s, client: c0, node: edge-5, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 57.582550285s, client: c1, node: edge-5, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 57.745491118s, client: c1, node: edge-5, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 2.89s}, {after: 3.627s}]}
+  - {at: 58.292716671s, client: c3, node: edge-5, append: s0, space: store-42, target: 5, batch: 3, keyed: true}
+  - {at: 58.322795637s, client: c1, node: edge-5, read: s0, space: store-42, target: 5, keyed: true}
+  - {at: 58.440854201s, client: c2, node: edge-5, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 2.402s}, {after: 9.151s}]}
+  - {at: 58.57889737s, client: c2, node: edge-5, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 3.383s}]}
+  - {at: 58.67944027s, client: c1, node: edge-5, read: s0, space: store-42, target: 1, core: true, keyed: true}
+  - {at: 58.791303949s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 2, keyed: true}
+  - {at: 58.825017699s, client: c1, node: edge-5, add: s0, space: store-42, target: 3, keyed: true}
+  - {at: 58.864830827s, client: c0, node: edge-5, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 59.588564644s, client: c1, node: edge-5, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 59.732983304s, client: c2, node: edge-5, add: s0, space: default, target: 1, keyed: true, retries: [{after: 6.155s}, {after: 14.414s}]}
+  - {at: 59.904167385s, client: c3, node: edge-5, patch: s0, space: store-42, target: 7, keyed: true, retries: [{after: 178ms, node: edge-5}, {after: 6.417s}]}
+  - {at: 1m0.104293603s, client: c2, node: edge-5, add: s0, space: default, target: 7}
+  - {at: 1m0.159554738s, client: c0, node: edge-5, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 2.988s, node: edge-5}]}
+  - {at: 1m0.431575658s, client: c0, node: edge-5, add: s0, space: default, target: 4, keyed: true, retries: [{after: 8.442s}, {after: 9.069s}]}
+  - {at: 1m0.523536588s, client: c2, node: edge-5, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 3.842s, node: edge-5, always: true}]}
+  - {at: 1m0.716605267s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 3, core: true, keyed: true, if_match: true, retries: [{after: 2.133s, node: edge-5}]}
+  - {at: 1m0.741234781s, client: c3, node: edge-5, add: s0, space: store-42, core: true, keyed: true, if_match: true, retries: [{after: 4.977s}, {after: 7.053s, node: edge-5}]}
+  - {at: 1m0.773028354s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, core: true, keyed: true}
+  - {at: 1m0.855197632s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 1.768s, node: edge-5}]}
+  - {at: 1m1.0190435s, client: c0, node: edge-5, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 1m1.101308657s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 3, keyed: true}
+  - {at: 1m1.284425556s, client: c0, node: edge-5, append: s0, space: default, target: 7, batch: 2, keyed: true}
+  - {at: 1m1.370420843s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 2, core: true, keyed: true, if_match: true}
+  - {at: 1m1.409747488s, client: c0, node: edge-5, patch: s0, space: default, core: true, keyed: true, retries: [{after: 6.405s, node: edge-5, always: true}, {after: 6.514s}]}
+  - {at: 1m1.485924967s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 6.018s}, {after: 12.487s}]}
+  - {at: 1m1.626677274s, client: c2, node: edge-5, insert: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 767ms, node: edge-5}, {after: 7.749s}]}
+  - {at: 1m1.762065661s, client: c1, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, keyed: true}
+  - {at: 1m1.913232186s, client: c1, node: edge-5, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 1m2.077047693s, client: c0, node: edge-5, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 8.163s, always: true}]}
+  - {at: 1m2.166299507s, client: c1, node: edge-5, move: s0, space: store-42, target: 4, keyed: true, to: paused, retries: [{after: 6.308s, always: true}, {after: 14.774s}]}
+  - {at: 1m2.237821062s, client: c0, node: edge-5, read: s0, space: default, target: 2, keyed: true}
+  - {at: 1m2.339255614s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 3, core: true}
+  - {at: 1m2.818102299s, client: c0, node: edge-5, read: s0, space: default, target: 6, keyed: true}
+  - {at: 1m2.820470291s, client: c3, node: edge-5, read: s0, space: store-42, target: 6, core: true, keyed: true}
+  - {at: 1m2.911653558s, client: c0, node: edge-5, patch: s0, space: default, target: 4, keyed: true, retries: [{after: 3.477s, node: edge-5}]}
+  - {at: 1m3.190956451s, client: c3, node: edge-5, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 1m3.255361727s, client: c3, node: edge-5, append: s0, space: store-42, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 7.372s, node: edge-5}]}
+  - {at: 1m3.384031703s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 3, core: true, keyed: true, retries: [{after: 1.626s}]}
+  - {at: 1m3.774659479s, client: c1, node: edge-5, append: s0, space: store-42, batch: 3, keyed: true, retries: [{after: 6.075s, node: edge-5}, {after: 6.958s, node: edge-5}]}
+  - {at: 1m3.890463685s, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, keyed: true, if_match: true}
+  - {at: 1m3.987250478s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 3.543s}, {after: 5.563s, node: edge-5}]}
+  - {at: 1m4.247307696s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 1m4.495065757s, client: c0, node: edge-5, patch: s0, space: default, target: 2, keyed: true}
+  - {at: 1m4.515449061s, client: c3, node: edge-5, patch: s0, space: store-42, target: 4, core: true, keyed: true, retries: [{after: 4.346s}]}
+  - {at: 1m4.6578904s, client: c3, node: edge-5, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 1m4.747840441s, client: c2, node: edge-5, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 158ms, node: edge-5, always: true}, {after: 8.691s, always: true}]}
+  - {at: 1m5.449916967s, client: c2, node: edge-5, move: s0, space: default, target: 5, keyed: true, to: paused, retries: [{after: 8.744s, node: edge-5}]}
+  - {at: 1m5.973551492s, client: c1, node: edge-5, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 8.315s}]}
+  - {at: 1m6.101539805s, client: c0, node: edge-5, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 1m6.127701351s, client: c0, node: edge-5, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 1m6.325352531s, client: c2, node: edge-5, patch: s0, space: default, target: 2, keyed: true}
+  - {at: 1m6.373536397s, client: c3, node: edge-5, patch: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 1m6.542082369s, client: c1, node: edge-5, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 8.444s, always: true}, {after: 15.859s, node: edge-5, always: true}]}
+  - {at: 1m6.585290669s, client: c3, node: edge-5, append: s0, space: store-42, target: 4, batch: 1, keyed: true, retries: [{after: 4.419s}]}
+  - {at: 1m6.727241057s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 379ms}]}
+  - {at: 1m6.957775686s, client: c0, node: edge-5, insert: s0, space: default, target: 4, keyed: true, if_match: true}
+  - {at: 1m7.076384008s, client: c3, node: edge-5, patch: s0, space: store-42, target: 6, keyed: true, if_match: true}
+  - {at: 1m7.240876797s, client: c0, node: edge-5, append: s0, space: default, target: 5, batch: 3, keyed: true, retries: [{after: 5.462s, always: true}, {after: 12.074s}]}
+  - {at: 1m7.430081077s, client: c0, node: edge-5, patch: s0, space: default, target: 7, if_match: true}
+  - {at: 1m7.798875847s, client: c1, node: edge-5, move: s0, space: store-42, target: 3, keyed: true, to: paused, retries: [{after: 8.84s, always: true}, {after: 14.912s}]}
+  - {at: 1m7.809068921s, client: c3, node: edge-5, append: s0, space: store-42, batch: 2, core: true, if_match: true}
+  - {at: 1m8.019546681s, client: c1, node: edge-5, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 4.686s, always: true}, {after: 12.276s, always: true}]}
+  - {at: 1m8.224753237s, client: c1, node: edge-5, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 2.325s, node: edge-5}, {after: 5.114s}]}
+  - {at: 1m8.236152888s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 7.155s}, {after: 11.833s}]}
+  - {at: 1m8.238305897s, client: c1, node: edge-5, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 8.059s}]}
+faults:
+  - {at: 10.560020498s, for: 12.449807598s, crash: {nodes: [core-2]}}
+  - {at: 15.445783187s, for: 455.546433ms, crash: {nodes: [core-1, core-2, core-3]}}
+  - {at: 28.468534695s, for: 1.835154058s, crash: {nodes: [core-1]}}
+  - {at: 32.451953342s, for: 12.491389835s, crash: {nodes: [core-3]}}
+  - {at: 45.83506176s, for: 8.654934736s, crash: {nodes: [core-1]}}
+  - {at: 47.649561344s, for: 1.15452886s, stream_loss: {nodes: [core-3], count: 90, cut: true}}
+  - {at: 49.121094401s, for: 12.913780097s, pause: {nodes: [edge-5]}}
+  - {at: 53.924284603s, for: 2.906328834s, partition: {nodes: [edge-5]}}
+  - {at: 55.039171142s, for: 36.391355344s, clone: {nodes: [edge-5], ago: 4.296428784s, silent: true, memory: true}}
+  - {at: 55.422814965s, for: 2.170087291s, crash: {nodes: [core-2]}}
+expect: {converge: true}
