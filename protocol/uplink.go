@@ -306,6 +306,9 @@ func (e *Edge) publishFailed(at Instant, in PublishFailed, out *EdgeOutput) {
 	}
 	e.touched = f
 	e.unsettled(at, f, in.Kind, out)
+	if in.Kind == LeftOut && f.own { // the op came from the core, so receipts may end the need to send it
+		out.send(ToAllCores, "", HeadsAsk{Node: e.cfg.Node, Feeds: []Feed{f.Feed}})
+	}
 }
 
 // maxRaces bounds the pause after a publication that came second, to 3 s: the

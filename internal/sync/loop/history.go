@@ -113,7 +113,7 @@ func (u *Uplink) noteCore(facts []protocol.Fact) {
 
 // noteStuck keeps the mode history_needed in force while feeds cannot be sent on, because the core lacks ops whose
 // contents this edge has left there. After each attach that is found out anew: the core may have them again.
-func (u *Uplink) noteStuck(in protocol.EdgeInput, facts []protocol.Fact) {
+func (u *Uplink) noteStuck(in protocol.EdgeInput, out *protocol.EdgeOutput) {
 	const mode = "history_needed"
 	before := len(u.stuck)
 	switch in := in.(type) {
@@ -124,7 +124,10 @@ func (u *Uplink) noteStuck(in protocol.EdgeInput, facts []protocol.Fact) {
 	case protocol.Published:
 		u.stuck = slices.DeleteFunc(u.stuck, func(f protocol.Feed) bool { return f == in.Feed })
 	}
-	for _, f := range facts {
+	for _, r := range out.Released {
+		u.stuck = slices.DeleteFunc(u.stuck, func(f protocol.Feed) bool { return f == r.Feed })
+	}
+	for _, f := range out.Facts {
 		if _, granted := f.(protocol.AttachGranted); granted {
 			u.stuck = nil
 		}

@@ -255,7 +255,7 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	u.wake = out.WakeAt
 	u.noteCore(out.Facts)
 	u.stores.note(in, out.Facts)
-	u.noteStuck(in, out.Facts)
+	u.noteStuck(in, &out)
 	u.notePaused(in, out.Facts)
 	u.tellRefill(in, out.Facts)
 	u.tellGuests(in, &out)
