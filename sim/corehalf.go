@@ -185,8 +185,8 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 		var err error
 		now := n.now()
 		done, refused, err = loop.IngestIn(tx, n.rep, now, frames)
-		n.noteWaits(tx, frames, now)
 		for i := range frames {
+			n.noteWaits(tx, frames[i].Space, now)
 			if err == nil && refused[i] == nil {
 				n.checkTaken(tx, frames[i])
 			}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -51,6 +52,7 @@ func (f *fault) befalls(from, to string) bool {
 type image struct {
 	mem      *memstore.Mem
 	holds    custody
+	waits    map[string]uint64 // see noteWaits
 	identity string
 	taken    time.Duration
 	shown    uint64 // the latest time that the node's clock had shown: stamps go on from there
@@ -77,7 +79,7 @@ func (w *world) await(f *Fault) {
 					continue
 				}
 				images[n] = &image{mem: n.disk.mem.Clone(), holds: n.disk.holds.copied(), identity: n.disk.identity,
-					taken: w.now, shown: n.clock.most}
+					taken: w.now, shown: n.clock.most, waits: maps.Clone(n.waitsSince)}
 				if f.Memory {
 					images[n].process = n.process()
 				}
@@ -318,7 +320,7 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.clock, c.boots = n.clock, n.boots
 	c.clock.most = max(c.clock.most, copied.shown)
 	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
-	c.thawed, c.disk.holds = copied.process, copied.holds
+	c.thawed, c.disk.holds, c.waitsSince = copied.process, copied.holds, maps.Clone(copied.waits)
 	c.rotten = n.rotten
 	c.trouble("record_damaged", c.rotten)
 	w.add(c)

@@ -79,16 +79,14 @@ func (n *node) followSession(space, id string) {
 	(&follower{space: space, session: id, writes: map[keyedWrite]vclock.Dot{}}).read(n)
 }
 
-// noteWaits is called in the transaction that has taken in frames. For each space it keeps since when ops have
+// noteWaits is called in a transaction that has changed the feeds of a space. It keeps since when ops have
 // waited there without a break, by the node's clock.
-func (n *node) noteWaits(r session.Reader, frames []*protocol.Frame, now replica.Now) {
-	for _, f := range frames {
-		totals, err := replica.Count(r, f.Space)
-		if _, noted := n.waitsSince[f.Space]; err == nil && totals.Waiting == 0 {
-			delete(n.waitsSince, f.Space)
-		} else if !noted {
-			n.waitsSince[f.Space] = now.Wall
-		}
+func (n *node) noteWaits(r session.Reader, space string, now replica.Now) {
+	totals, err := replica.Count(r, space)
+	if _, noted := n.waitsSince[space]; err == nil && totals.Waiting == 0 {
+		delete(n.waitsSince, space)
+	} else if !noted {
+		n.waitsSince[space] = now.Wall
 	}
 }
 

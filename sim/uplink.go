@@ -232,7 +232,11 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 		if r.Kind == loop.KindReissue {
 			old = n.ownOps(filledIn{tx, n}, r.At.Space)
 		}
-		done, err = r.Do(tx, n.rep, n.now(), n.identity())
+		now := n.now()
+		done, err = r.Do(tx, n.rep, now, n.identity())
+		if err == nil && r.Kind == loop.KindGiveWay {
+			n.noteWaits(tx, r.At.Space, now)
+		}
 		if err == nil && leaves {
 			n.checkLeft(tx)
 		}

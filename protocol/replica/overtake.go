@@ -30,6 +30,26 @@ func WaitsSince(r session.Reader, f protocol.Feed, id string) (came uint64, wait
 	return 0, false, nil
 }
 
+// DateWaiting notes the present time for the waiting ops of a space that have none; see [WaitsSince]. After [GiveWay] that
+// makes followers wait for the causes that were taken out, as they wait for any cause that is late.
+func DateWaiting(tx session.Tx, space string, now Now) error {
+	var undated [][]byte
+	for e, err := range tx.Scan(session.WaitsPrefix(space), nil, false) {
+		if err != nil {
+			return err
+		}
+		if len(e.Value) == 0 {
+			undated = append(undated, bytes.Clone(e.Key))
+		}
+	}
+	for _, key := range undated {
+		if err := tx.Put(key, binary.AppendUvarint(nil, now.Wall)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Overtakes reports whether an op that is written under an origin could come before an earlier one
 // of it, which waits.
 func Overtakes(r session.Reader, origin vclock.Origin) (bool, error) {

@@ -141,12 +141,30 @@ func (u *Uplink) renew(why string) {
 
 // giveWay takes over what the core holds in a feed of others. If that fails, the machine
 // finds the fork again when the node attaches the next time.
+//
+// What this node wrote on top of the branch that goes has to wait from then on. An origin cannot write behind an op of its
+// own that waits, so the node takes a new origin, and its clients go on.
 func (u *Uplink) giveWay(f protocol.FeedSeq) {
-	u.rewrite(Rewrite{Kind: KindGiveWay, At: f, Do: func(
-		tx session.Tx, _ *replica.Replica, _ replica.Now, _ Identity,
-	) (Reissued, error) {
+	why := fmt.Sprintf("this node wrote on top of ops of %s for which the core holds others", f.Origin)
+	u.rewrite(Rewrite{Kind: KindGiveWay, At: f, Why: why, Do: func(
+		tx session.Tx, rep *replica.Replica, now replica.Now, id Identity,
+	) (done Reissued, err error) {
+		if err := rep.Settle(tx); err != nil {
+			return done, err
+		}
 		cut, err := GiveWay(tx, f.Feed, f.Seq)
-		return Reissued{Cut: []protocol.FeedHead{cut}}, err
+		if err != nil {
+			return done, err
+		}
+		done.Cut = []protocol.FeedHead{cut}
+		if err := replica.DateWaiting(tx, f.Space, now); err != nil {
+			return done, err
+		}
+		waits, err := replica.Waiting(tx, f.Space, "", func(o vclock.Origin) bool { return o == rep.Origin() })
+		if waits {
+			done.Origin, err = Renew(tx, rep, id)
+		}
+		return done, err
 	}})
 }
 
