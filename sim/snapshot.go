@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -44,8 +43,7 @@ func (n *node) checkThawed() {
 	n.w.thawed[n.thawed], n.thawed = true, ""
 }
 
-// memory turns the unnoticed copies of two plans in three into memory snapshots. If such an edge has neighbours, all
-// writes get a key: docs/GUARANTEES.md says that a write without one may apply twice then.
+// memory turns the unnoticed copies of two plans in three into memory snapshots.
 func (d *drawing) memory() {
 	if d.one(3) {
 		return
@@ -53,9 +51,6 @@ func (d *drawing) memory() {
 	for i := range d.plan.Faults {
 		if f := &d.plan.Faults[i]; f.Silent && (f.Kind == Restore || f.Kind == Clone) {
 			f.Memory = true
-			if slices.ContainsFunc(d.plan.Nodes, func(n NodePlan) bool { return n.Site != "" && slices.Contains(f.Nodes, n.Name) }) {
-				d.plan.Workload.Keyed = 1
-			}
 		}
 	}
 }

@@ -164,7 +164,8 @@ func (f foundPlan) mustHold(t *testing.T) {
 func TestOpenFaultsAreSeen(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
-		"twice-after-a-memory-snapshot.yaml": "want at most 1",
+		"twice-after-a-memory-snapshot.yaml":       "want at most 1",
+		"reply-first-after-a-memory-snapshot.yaml": `before it wrote message "v3" (call 4)`,
 	} {
 		data, err := os.ReadFile(filepath.Join("..", "testdata", "open", file))
 		if err != nil {

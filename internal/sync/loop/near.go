@@ -61,11 +61,12 @@ func (n *near) told(at protocol.Instant, in protocol.EdgeInput, facts []protocol
 	if n == nil {
 		return
 	}
-	switch in.(type) {
+	switch in := in.(type) {
 	case protocol.LinkUp, protocol.LinkDown:
 		n.attached(at, false)
 	case protocol.Replaced:
 		n.words.Cut()
+		delete(n.words.contests, in.Feed)
 	}
 	for _, f := range facts {
 		switch f := f.(type) {
@@ -257,6 +258,7 @@ func (u *Uplink) Hear(data []byte, alone bool, reply func(answer []byte)) (leave
 			n.waiting = append(n.waiting, q)
 		}
 	}
+	u.leaveIfOvertaken(ask)
 	u.run()
 	return leave, err
 }

@@ -26,6 +26,7 @@ type Near struct {
 	Spaces                  []string // that are carried, sorted
 
 	left        map[protocol.Feed]bool
+	contests    contests
 	held        replica.HeadCache
 	checkpoints CheckpointCache
 	known       map[string]map[string][]session.CheckpointID // by neighbour and space, as its last question named them
@@ -40,8 +41,7 @@ const knownNeighbours = 256
 const MaxNearOrigins = protocol.MaxFeedsPerAttach * 3 / 4
 
 // Crowded gives the degraded mode of a node whose spaces have more than most origins
-// beyond their checkpoints, none if they have not. In force, the node keeps its origin and leaves its
-// neighbours alone.
+// beyond their checkpoints, none if they have not. In force, the node leaves its neighbours alone.
 func Crowded(r session.Reader, most int) (Problem, error) {
 	spaces, err := replica.Spaces(r)
 	if err != nil {
@@ -63,8 +63,8 @@ func Crowded(r session.Reader, most int) (Problem, error) {
 		return Problem{}, nil
 	}
 	return Problem{"neighbours_off", fmt.Sprintf(
-		"the spaces here have %d origins together beyond their checkpoints, of %d that an edge can sync; neighbours are not synced with, since that takes "+
-			"one at each crash", count, protocol.MaxFeedsPerAttach)}, nil
+		"the spaces here have %d origins together beyond their checkpoints, of %d that an edge can sync; neighbours are not synced with",
+		count, protocol.MaxFeedsPerAttach)}, nil
 }
 
 // Leave excludes a feed from what is taken from neighbours in this run: other
@@ -192,8 +192,8 @@ func (n *Near) Heard(data []byte) (protocol.Attach, error) {
 
 // Lacks reads what the asker lacks of one space, in the order in which it came here.
 // With wrote, spaces in which this node wrote since the question, only that is looked
-// at. A feed in which the asker holds other content is left out. Without frames there
-// is nothing.
+// at. A space in which the asker holds another branch of a fork is left out. Without frames
+// there is nothing.
 func (n *Near) Lacks(r session.Reader, ask protocol.Attach, wrote []string) (
 	frames []*protocol.Frame, damage, err error,
 ) {
@@ -239,28 +239,29 @@ func (n *Near) lacks(r session.Reader, s protocol.SpaceHeads, writes vclock.Orig
 	}
 	var heads []protocol.OriginHead
 	var after []vclock.Dot
+	unsure := false
 	for _, theirs := range differing {
-		if theirs.Origin == writes || own && theirs.Origin.Node() != n.Node {
-			continue
-		}
-		ours, ok, err := goesOn(r, s.Space, theirs)
+		stands, ours, err := n.standingOf(r, s.Space, theirs)
+		n.contest(protocol.Feed{Space: s.Space, Origin: theirs.Origin}, stands)
 		bad, err := apart(err)
-		if err != nil {
-			return nil, nil, err
+		if damage = cmp.Or(damage, bad); err != nil || stands == otherBranch {
+			return nil, damage, err
 		}
-		if damage = cmp.Or(damage, bad); ok && bad == nil {
+		unsure = unsure || stands == mayBeOtherBranch
+		if stands == lacksMore && theirs.Origin != writes && (!own || theirs.Origin.Node() == n.Node) {
 			heads = append(heads, protocol.OriginHead{Origin: theirs.Origin, Head: ours})
 			after = append(after, vclock.Dot{Origin: theirs.Origin, Seq: theirs.Seq})
 		}
 	}
+	heads = slices.DeleteFunc(heads, func(h protocol.OriginHead) bool { return unsure && h.Origin.Node() == n.Node })
 	frames, err = replica.MissingOf(r, s.Space, heads, vclock.Of(after...),
 		replica.Budget{Ops: protocol.MaxDeliverOps, Bytes: protocol.FrameBytesBudget, Frames: protocol.MaxDeliverFrames})
 	bad, err := apart(err)
 	return frames, cmp.Or(damage, bad), err
 }
 
-// differing gives the asker's heads of the feeds of which the store has more, by origin. There are none if the
-// question names a checkpoint that is not here.
+// differing gives the asker's heads of the feeds that the asker wants and that end elsewhere in the store, by origin. There
+// are none if the question names a checkpoint that is not here.
 func (n *Near) differing(r session.Reader, s protocol.SpaceHeads) (theirs []protocol.OriginHead, damage, err error) {
 	held, _, err := n.held.Heads(r, s.Space)
 	if damage, err = apart(err); damage != nil || err != nil {
@@ -278,19 +279,12 @@ func (n *Near) differing(r session.Reader, s protocol.SpaceHeads) (theirs []prot
 			theirs = append(theirs, protocol.OriginHead{Origin: h.Origin, Head: headIn(c.Heads, h.Origin)})
 		}
 	}
-	theirs = slices.DeleteFunc(theirs, func(t protocol.OriginHead) bool { return t.Seq >= headIn(held, t.Origin).Seq })
+	theirs = slices.DeleteFunc(theirs, func(t protocol.OriginHead) bool {
+		ours := headIn(held, t.Origin)
+		return ours.Seq == 0 || t.Head == ours || t.Seq == protocol.MaxSeq
+	})
 	slices.SortFunc(theirs, func(a, b protocol.OriginHead) int { return cmp.Compare(a.Origin, b.Origin) })
 	return theirs, nil, nil
-}
-
-// goesOn gives our head of a feed, and reports whether that goes on from the asker's.
-func goesOn(r session.Reader, space string, theirs protocol.OriginHead) (ours protocol.Head, ok bool, err error) {
-	feed := protocol.Feed{Space: space, Origin: theirs.Origin}
-	if ours, err = replica.HeadOf(r, feed); err != nil || ours.Seq <= theirs.Seq {
-		return ours, false, err
-	}
-	chain, ok, err := replica.ChainAt(r, feed, theirs.Seq)
-	return ours, ok && !chain.Differs(theirs.Chain), err
 }
 
 // WroteIn gives the spaces among those of feeds that moved in which this node wrote.
@@ -338,6 +332,7 @@ func (n *Near) Took(frames []*protocol.Frame, done []replica.Ingested, refused [
 		switch why := refused[i]; {
 		case why == nil && done[i].Added > 0:
 			ops += done[i].Added
+			delete(n.contests, f.Feed) // our copy was a prefix
 			ins = append(ins, protocol.Brought{Feed: f.Feed, From: done[i].Head.Seq + 1 - vclock.Seq(done[i].Added)})
 		case why == nil: // it came on another way
 		case errors.Is(why, replica.ErrFork):

@@ -311,6 +311,10 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 		u.host.Ask(a)
 	}
 	for _, p := range out.Publish {
+		if u.near.yields(u.host.Now(), p.Feed) {
+			u.inputs = append(u.inputs, Failed(p.Feed, p.Attempt, protocol.Unknown))
+			continue
+		}
 		u.host.Publish(p)
 	}
 	for _, m := range out.Send {
@@ -378,7 +382,7 @@ func (u *Uplink) Tick() {
 	if what, ok := u.heldUp.Next(u.host.Now()); ok {
 		u.reissue(what)
 		u.run()
-	} else if u.toLeave.origin == u.host.Origin() { // the last renew failed
+	} else if u.toLeave.origin == u.host.Origin() { // the last renew failed, or had to wait
 		u.renew(u.toLeave.why)
 		u.run()
 	}

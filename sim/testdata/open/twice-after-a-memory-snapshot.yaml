@@ -1,7 +1,7 @@
 # A message is stored twice after a memory snapshot of an edge that has neighbours.
 #
-# F36. The edge forks its feed, starts again, and writes on top of the fork under its new origin. A neighbour takes that
-# write. When the edge heals the fork it stores the write again, and the neighbour's copy reaches the core too.
+# The edge forks its feed, starts again, and writes on top of the fork under its new origin. A neighbour that has missed the other
+# branch takes that write. When the edge heals the fork it stores the write again, and the neighbour's copy reaches the core too.
 length: 60s
 nodes:
   cores: 3
@@ -12,6 +12,7 @@ calls:
   - {at: 23s, node: till-1, append: order}
   - {at: 32s, node: till-1, append: order}
 faults:
+  - {at: 8s, for: 12s, partition: till-2}
   - {at: 18s, for: 32s, partition: {nodes: edges, from: cores}}
   - {at: 18s, for: 10s, partition: till-1}
   - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true}}

@@ -1,0 +1,111 @@
+package loop
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Ops name their causes by numbers, and in a fork one number names two ops. An op that passes from one branch to the
+// other would be applied on top of ops that its author never saw, and its author could not take it back any more. So
+// neighbours keep the branches apart until the core has decided. This file tells from a neighbour's question whether there is a fork.
+
+// standing is how a neighbour's copy of a feed stands to ours.
+type standing uint8
+
+const (
+	nothingLacking standing = iota
+	lacksMore               // our copy continues the neighbour's
+	otherBranch             // the chains differ: the neighbour gets nothing of the space
+	// mayBeOtherBranch says that the neighbour has more of a feed that this node wrote, and that the core has not confirmed
+	// our copy. Our copy is a prefix, which the neighbour's next answer completes, or a branch. Until then the neighbour
+	// gets nothing that this node wrote in the space.
+	mayBeOtherBranch
+)
+
+// standingOf compares a neighbour's head of a feed with the store, and returns our head too.
+func (n *Near) standingOf(r session.Reader, space string, theirs protocol.OriginHead) (standing, protocol.Head, error) {
+	feed := protocol.Feed{Space: space, Origin: theirs.Origin}
+	ours, err := replica.HeadOf(r, feed)
+	if err != nil || theirs.Seq > ours.Seq && theirs.Origin.Node() != n.Node {
+		return nothingLacking, ours, err
+	}
+	if theirs.Seq > ours.Seq {
+		released, err := replica.ReleasedOf(r, feed)
+		if err != nil || released >= ours.Seq {
+			return nothingLacking, ours, err
+		}
+		return mayBeOtherBranch, ours, nil
+	}
+	chain, _, err := replica.ChainAt(r, feed, theirs.Seq)
+	switch {
+	case err != nil:
+		return nothingLacking, ours, err
+	case chain.Differs(theirs.Chain):
+		return otherBranch, ours, nil
+	case theirs.Seq < ours.Seq:
+		return lacksMore, ours, nil
+	default:
+		return nothingLacking, ours, nil
+	}
+}
+
+// leaveIfOvertaken takes a new origin if a neighbour holds more of a feed than this node, which writes the feed. The process
+// was then resumed from a snapshot. If the node has not written since, the new origin prevents the fork.
+func (u *Uplink) leaveIfOvertaken(ask protocol.Attach) {
+	origin := u.host.Origin()
+	for _, s := range ask.Spaces {
+		theirs := headIn(s.Feeds, origin).Seq
+		if theirs == 0 || theirs == protocol.MaxSeq || u.toLeave.origin == origin {
+			continue
+		}
+		u.around("compare a feed with a neighbour's", func(r session.Reader) (damage, err error) {
+			ours, err := replica.HeadOf(r, protocol.Feed{Space: s.Space, Origin: origin})
+			if err == nil && ours.Seq < theirs {
+				u.toLeave = originToLeave{origin, fmt.Sprintf(
+					"%s holds op %d of %s, this node only %d: it was resumed from a snapshot", ask.Node, theirs, origin, ours.Seq)}
+			}
+			return apart(err)
+		})
+	}
+	if u.toLeave.origin == origin && u.started && !u.Busy() { // else the next tick does it
+		u.renew(u.toLeave.why)
+	}
+}
+
+// yieldFor is how long an edge lets its neighbours send their branch of its feed first. They reconnect within half of it.
+const yieldFor = time.Minute
+
+// contests holds the feeds of this node of which a neighbour has, or may have, another branch. The value is the
+// moment until which the feed is held back; it is zero until the feed could first have been sent.
+//
+// The core keeps the branch that comes first. That should be the neighbours' branch: this node can store its own ops
+// again, but nobody stores again what the node has forgotten, nor what the neighbours wrote on top of that.
+type contests map[protocol.Feed]protocol.Instant
+
+// contest notes a feed of this node that stands so to a neighbour's copy.
+func (n *Near) contest(f protocol.Feed, stands standing) {
+	if _, known := n.contests[f]; known || f.Origin.Node() != n.Node || stands != otherBranch && stands != mayBeOtherBranch {
+		return
+	}
+	if n.contests == nil {
+		n.contests = contests{}
+	}
+	n.contests[f] = 0
+}
+
+// yields reports whether a feed that is about to be sent has to wait for the neighbours' branch.
+func (n *near) yields(at protocol.Instant, f protocol.Feed) bool {
+	if n == nil {
+		return false
+	}
+	until, contested := n.words.contests[f]
+	if contested && until == 0 {
+		until = at.Later(yieldFor)
+		n.words.contests[f] = until
+	}
+	return at < until
+}
