@@ -1,0 +1,14 @@
+# A memory snapshot has an addition in its outbox, which the core gets before the snapshot is put back. An edge that
+# stores its whole outbox again, instead of finding the first op that differs, adds twice.
+length: 50s
+nodes: {cores: 1, edges: [till]}
+calls:
+  - {at: 2s, node: till, open: order}
+  - {at: 7s, node: till, add: order}
+  - {at: 22s, node: till, append: order}
+  - {at: 33s, node: till, append: order}
+faults:
+  - {at: 5s, for: 7s, partition: till}
+  - {at: 28s, for: 10s, partition: till}
+  - {at: 30s, for: 1s, restore: {nodes: till, ago: 20s, memory: true}}
+expect: {facts: [ops_reissued]}
