@@ -7,6 +7,7 @@ import (
 	"iter"
 	"log/slog"
 	"slices"
+	"sync"
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
@@ -180,9 +181,10 @@ func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Wri
 			err = fmt.Errorf("badger panicked: %v", cause)
 		}
 	}()
+	room := txnRooms.Get().(*txnRoom)
 	txn := s.db.NewTransaction(true)
 	defer txn.Discard()
-	entries, buf := make([]badger.Entry, 0, size.Entries), make([]byte, 0, size.Payload)
+	entries, buf := slices.Grow(room.entries[:0], size.Entries), slices.Grow(room.buf[:0], size.Payload)
 	for w := range writes {
 		at := len(buf)
 		buf = append(buf, w.Key...)
@@ -203,8 +205,24 @@ func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Wri
 			return fmt.Errorf("write %q: %w", w.Key, err)
 		}
 	}
-	return txn.Commit()
+	if err := txn.Commit(); err != nil {
+		return err
+	}
+	if size.Payload <= tableEdgeBytes {
+		clear(entries)
+		room.entries, room.buf = entries, buf
+		txnRooms.Put(room)
+	}
+	return nil
 }
+
+// txnRoom is the memory for the entries of a transaction. Badger has copied the entries when the commit has succeeded.
+type txnRoom struct {
+	entries []badger.Entry
+	buf     []byte
+}
+
+var txnRooms = sync.Pool{New: func() any { return new(txnRoom) }}
 
 // settle has Badger take what it does not have yet, if there is room: the next start reads the rest
 // from the journal. It is false if Badger does not end in time.
