@@ -20,8 +20,8 @@
 // If the disk changes a table after that, Badger takes the keys of
 // the damaged block for absent until the next scrub.
 //
-// Group commit: all waiting writes go into one transaction. The committer lingers at most a tenth of the last
-// commit for the writers that it has just answered. While a group is committed the next one runs on top of what
-// that one wrote; if the commit fails, all are told so and the next group runs again without it. A write that
-// fails is rolled back alone.
+// Group commit: all waiting writes go into one transaction. The committer lingers at most twice as long as the last
+// commit took for the writers that it has just answered, and is woken for several of them at a time. While a group is
+// committed the next one runs on top of what that one wrote; if the commit fails, all are told so and the next group
+// runs again without it. A write that fails is rolled back alone.
 package store

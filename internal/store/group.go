@@ -16,6 +16,8 @@ type group struct {
 	stale bool // it read what was not written
 
 	patience *time.Timer // for further requests; nil until it has waited
+	late     bool        // its patience has ended
+	gathered int         // so many requests of the queue came in time, and are still to run
 
 	done chan struct{} // closed when it is committed and its requests are answered; guards what follows
 	err  error         // nothing of it was written, or the store has failed
@@ -52,7 +54,7 @@ func (s *Store) begin() *group {
 		g.snap = s.share(s.flight.snap)
 		g.batch = kv.NewBatch(s.flight.batch, s.limits.threshold)
 	}
-	g.batch.Expect(min(s.pace.entries, s.limits.entries))
+	g.batch.Expect(min(s.pace.entries+s.pace.entries/8, s.limits.entries))
 	return g
 }
 
@@ -107,7 +109,11 @@ func (s *Store) land(g *group) bool {
 func (s *Store) next(g *group) *request {
 	for !g.full && !g.stale && len(g.ran) < s.opt.MaxGroupOps {
 		free := s.land(g)
-		if free && len(g.ran) > 0 && s.pace.took > 0 && !time.Now().Before(s.pace.until) {
+		if g.gathered > 0 {
+			g.gathered--
+			return <-s.queue
+		}
+		if g.late || free && len(g.ran) > 0 && s.pace.took > 0 && !time.Now().Before(s.pace.until) {
 			return nil
 		}
 		if len(s.waiting) > 0 {
@@ -120,33 +126,57 @@ func (s *Store) next(g *group) *request {
 			return r
 		default:
 		}
-		if free {
-			return s.await(g)
+		missing := min(s.pace.expected, s.opt.MaxGroupOps) - len(g.ran)
+		if free && missing <= 0 {
+			return nil
 		}
-		select {
-		case r := <-s.queue:
-			return r
-		case <-s.flight.done:
-		}
+		s.gather(g, max(1, min(missing/2, gatherMax)))
 	}
 	return nil
 }
 
-const waitMax = 5 * time.Millisecond
+const (
+	waitMax   = 5 * time.Millisecond
+	gatherMax = 32
+)
 
-// await waits for one more request, unless there are as many as are to be expected.
-func (s *Store) await(g *group) *request {
-	if len(g.ran) >= min(s.pace.expected, s.opt.MaxGroupOps) {
-		return nil
+// gather waits until n requests are queued. It returns earlier when the commit under way ends, or, if there is none,
+// the patience of g.
+//
+// Requests that run in a row find their code and data in the processor's caches, and share one wake-up. The caller
+// asks for at most half of the requests that g still expects, so that little is left to run when the last one comes.
+func (s *Store) gather(g *group, n int) {
+	var landed <-chan struct{}
+	var late <-chan time.Time
+	if s.flight != nil {
+		landed = s.flight.done
+	} else {
+		if g.patience == nil {
+			g.patience = time.NewTimer(time.Until(s.pace.until))
+		}
+		late = g.patience.C
 	}
-	if g.patience == nil {
-		g.patience = time.NewTimer(time.Until(s.pace.until))
+	s.wanted.Store(int64(n))
+	for waits := true; waits && len(s.queue) < n; {
+		select {
+		case <-s.gathered:
+		case <-landed:
+			waits = false
+		case <-late:
+			waits, g.late = false, true
+		}
 	}
-	select {
-	case r := <-s.queue:
-		return r
-	case <-g.patience.C:
-		return nil
+	s.wanted.Store(0)
+	g.gathered = min(n, len(s.queue))
+}
+
+// wake is called after a request was queued. It ends [Store.gather] if the queue is long enough.
+func (s *Store) wake() {
+	if n := s.wanted.Load(); n > 0 && int64(len(s.queue)) >= n {
+		select {
+		case s.gathered <- struct{}{}:
+		default:
+		}
 	}
 }
 

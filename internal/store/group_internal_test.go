@@ -6,6 +6,8 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/session"
@@ -57,5 +59,39 @@ func TestRunsAgainWithoutWhatWasNotWritten(t *testing.T) {
 	stop()
 	if err := <-ended; err != nil {
 		t.Error(err)
+	}
+}
+
+// TestGathering: the committer is woken when the writers that it expects have come, and does not wait beyond its
+// patience for writers that stay away.
+func TestGathering(t *testing.T) {
+	t.Parallel()
+	const expected = 64
+	for _, writers := range []int{1, 3, expected - 1, expected} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			s := &Store{
+				opt: Options{MaxGroupOps: 512}, queue: make(chan *request, expected), gathered: make(chan struct{}, 1),
+				pace: pace{took: waitMax, expected: expected, until: began.Add(waitMax)},
+			}
+			go func() {
+				for range writers {
+					time.Sleep(time.Microsecond)
+					s.queue <- &request{}
+					s.wake()
+				}
+			}()
+			g, moments := &group{}, map[time.Duration]bool{}
+			for r := s.next(g); r != nil; r = s.next(g) {
+				g.ran, moments[time.Since(began)] = append(g.ran, r), true
+			}
+			want := waitMax
+			if writers == expected {
+				want = expected * time.Microsecond
+			}
+			if took := time.Since(began); len(g.ran) != writers || took != want || len(moments) > 8 {
+				t.Errorf("%d of %d writes ran at %d moments in %v, want all at 8 or fewer in %v", len(g.ran), writers, len(moments), took, want)
+			}
+		})
 	}
 }

@@ -56,7 +56,10 @@ type Store struct {
 	limits limits
 	ready  func() error // [badgerdb.DB.Ready], unless a test holds up a commit with it
 
-	queue   chan *request // closed by nobody; readers are Run alone
+	queue    chan *request // closed by nobody; readers are Run alone
+	wanted   atomic.Int64  // the length of the queue at which to wake the committer; 0 unless it is in gather
+	gathered chan struct{} // wakes the committer then; holds one, closed by nobody
+
 	running atomic.Bool
 	stopped chan struct{} // closed by work when it takes no more requests
 	ended   chan struct{} // closed by Run
@@ -151,7 +154,7 @@ func open(o Options) (*Store, error) {
 	}
 	s := &Store{
 		opt: o, log: log, lock: lock, space: newGauge(o),
-		queue: make(chan *request, kv.MaxWaiting), stopped: make(chan struct{}),
+		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
 	}
 	if err := s.open(); err != nil {

@@ -58,6 +58,7 @@ func (s *Store) submit(ctx context.Context, bulk bool, fn func(tx session.Tx) er
 	if err := s.enqueue(ctx, r); err != nil {
 		return err
 	}
+	s.wake()
 	select {
 	case err := <-r.done:
 		return err
