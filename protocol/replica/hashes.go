@@ -46,6 +46,9 @@ func readHashes(r session.Reader, key []byte) (first int, hashes []byte, err err
 // keepHash stores the hash of the op at the end of a feed.
 func keepHash(tx session.Tx, f protocol.Feed, seq vclock.Seq, h protocol.Hash) error {
 	key, place := hashesKey(f, seq)
+	if place == 0 { // the op begins a record, and a look-up of an absent key would search all tables
+		return tx.Put(key, append([]byte{0}, h[:]...))
+	}
 	first, hashes, err := readHashes(tx, key)
 	if err != nil {
 		return err
@@ -54,7 +57,7 @@ func keepHash(tx session.Tx, f protocol.Feed, seq vclock.Seq, h protocol.Hash) e
 	if before < 0 || before > len(hashes) { // the record does not lead up to this op
 		first, before = place, 0
 	}
-	b := append(make([]byte, 0, 1+before+hashBytes), byte(first))
+	b := append(valueBuffer(tx, 1+before+hashBytes), byte(first))
 	return tx.Put(key, append(append(b, hashes[:before]...), h[:]...))
 }
 

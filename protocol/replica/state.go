@@ -84,8 +84,16 @@ func loadSpace(r session.Reader, space string) (spaceState, error) {
 	}, nil
 }
 
+// valueBuffer gives an empty buffer for the value of the next Put: the transaction's own, or a new one of that size.
+func valueBuffer(tx session.Tx, size int) []byte {
+	if lender, ok := tx.(interface{ AvailableBuffer() []byte }); ok {
+		return lender.AvailableBuffer()
+	}
+	return make([]byte, 0, size)
+}
+
 func (s spaceState) save(tx session.Tx, space string) error {
-	b := binary.BigEndian.AppendUint64(make([]byte, 0, 24), s.arrivals)
+	b := binary.BigEndian.AppendUint64(valueBuffer(tx, 24), s.arrivals)
 	b = binary.BigEndian.AppendUint64(b, s.waiting)
 	return tx.Put(spaceKey(space), binary.BigEndian.AppendUint64(b, s.sessions))
 }
@@ -158,7 +166,7 @@ func decodeHead(key, b []byte) (protocol.Head, error) {
 }
 
 func saveHead(tx session.Tx, f protocol.Feed, h protocol.Head) error {
-	b := binary.BigEndian.AppendUint64(make([]byte, 0, 8+len(h.Chain)), uint64(h.Seq))
+	b := binary.BigEndian.AppendUint64(valueBuffer(tx, 8+len(h.Chain)), uint64(h.Seq))
 	return tx.Put(feedKey(f), append(b, h.Chain[:]...))
 }
 
