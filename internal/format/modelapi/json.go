@@ -13,6 +13,9 @@ import (
 // anything else.
 func Members(object []byte) iter.Seq2[string, json.RawMessage] {
 	return func(yield func(string, json.RawMessage) bool) {
+		if len(object) == 0 { // most messages have no further members
+			return
+		}
 		d := json.NewDecoder(bytes.NewReader(object))
 		if t, err := d.Token(); err != nil || t != json.Delim('{') {
 			return

@@ -16,6 +16,9 @@ const (
 
 // AppendString appends s as a JSON string.
 func AppendString(b []byte, s string) []byte {
+	if isPlainName(s) {
+		return append(append(append(b, '"'), s...), '"')
+	}
 	if !utf8.ValidString(s) || strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
 		return appendEncoded(b, s)
 	}
@@ -71,6 +74,19 @@ func String(raw []byte) (s string, ok bool) {
 func decoded(raw []byte) (s string, ok bool) {
 	err := json.Unmarshal(raw, &s)
 	return s, err == nil
+}
+
+// isPlainName reports whether s is short ASCII that needs no escape, as ids and roles are.
+func isPlainName(s string) bool {
+	if len(s) > 64 {
+		return false
+	}
+	for _, c := range []byte(s) {
+		if c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' {
+			return false
+		}
+	}
+	return true
 }
 
 // AppendCompact appends a JSON value without its whitespace. It returns an error if value is not JSON.
