@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"iter"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
@@ -156,6 +157,18 @@ func slotOf(r Reader, space, session string, dot vclock.Dot) (uint64, bool, erro
 		return 0, false, &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: err, Hint: repairHint}
 	}
 	return rec.Slot, op.Session == session && rec.Slot != 0, nil
+}
+
+// MessagesOf gives the [Change.Message] of each op that has one.
+func MessagesOf(ops []Op) (messages []Message) {
+	for i := range ops {
+		if _, puts := ops[i].Body.(Put); puts {
+			messages = append(slices.Grow(messages, len(ops)-i), messageOf(&ops[i]))
+		} else if m := ChangeOf(&ops[i]).Message; m != nil {
+			messages = append(messages, *m)
+		}
+	}
+	return messages
 }
 
 // ChangeOf describes an op as its author wrote it. Version is the session's

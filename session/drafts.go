@@ -48,7 +48,7 @@ func (do *Append) check() error {
 	total := 0
 	for i := range do.Messages {
 		d := &do.Messages[i]
-		if err := d.check(fmt.Sprintf("messages[%d]", i)); err != nil {
+		if err := d.check("messages[" + strconv.Itoa(i) + "]"); err != nil {
 			return err
 		}
 		put := d.put("")

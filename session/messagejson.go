@@ -3,34 +3,48 @@ package session
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
 )
 
 // MarshalJSON gives the message with its further members beside its own.
-func (m Message) MarshalJSON() (b []byte, err error) {
-	if m.annotated() {
+func (m Message) MarshalJSON() ([]byte, error) { return AppendMessageJSON(nil, &m) }
+
+// AppendMessageJSON appends what [Message.MarshalJSON] gives to b.
+func AppendMessageJSON(b []byte, m *Message) (_ []byte, err error) {
+	var own []byte
+	switch {
+	case m.annotated():
 		type plain Message
-		b, err = encodeJSON(plain(m))
-	} else {
-		b, err = m.encodeUsual()
+		own, err = encodeJSON(plain(*m))
+	case len(m.More) > 0:
+		own, err = m.appendUsual(nil)
+	default:
+		return m.appendUsual(b)
 	}
-	if err != nil || len(m.More) == 0 {
-		return b, err
+	if err != nil {
+		return nil, err
 	}
-	return modelapi.Joined(b, further(m.More)), nil
+	if len(m.More) > 0 {
+		own = modelapi.Joined(own, further(m.More))
+	}
+	if b == nil {
+		return own, nil
+	}
+	return append(b, own...), nil
 }
 
-// annotated reports whether the message has members that encodeUsual does not write.
+// annotated reports whether the message has members that appendUsual does not write.
 func (m *Message) annotated() bool {
 	return m.EditedAt != nil || m.Redacted || m.Overtaken || m.Depth != 0 || m.Placing != nil || m.Synthetic != "" ||
 		m.Open || len(m.MissingFiles)+len(m.Children)+len(m.Others) > 0
 }
 
-// encodeUsual writes the same bytes as encoding/json, without reflection.
-func (m *Message) encodeUsual() (b []byte, err error) {
-	b = make([]byte, 0, 256+len(m.Content)+len(m.ToolCalls)+len(m.Metadata)+len(m.Version))
+// appendUsual writes the same bytes as encoding/json, without reflection.
+func (m *Message) appendUsual(b []byte) (_ []byte, err error) {
+	b = slices.Grow(b, 256+len(m.Content)+len(m.ToolCalls)+len(m.Metadata)+len(m.Version))
 	text := func(member, s string) { b = rawjson.AppendString(append(b, member...), s) }
 	optional := func(member, s string) {
 		if s != "" {

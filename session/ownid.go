@@ -11,6 +11,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
+
 // OwnID is the id that a node gives to the message of an op of its own: the op's dot and
 // a check of when and what it says. Two copies of one node's storage give the same
 // number to different messages, and each of them has its own id all the same. It is
@@ -27,7 +29,9 @@ func OwnID(op *Op) string {
 		h.Write(binary.AppendUvarint(b[:0], uint64(len(part))))
 		h.Write(part)
 	}
-	id := op.Dot.String() + ownMark + strings.ToLower(base32.StdEncoding.EncodeToString(h.Sum(b[:0])[:5]))[:ownCheck]
+	var check [8]byte
+	lowerBase32.Encode(check[:], h.Sum(b[:0])[:5])
+	id := op.Dot.String() + ownMark + string(check[:ownCheck])
 	if !ValidName(id) {
 		return ""
 	}

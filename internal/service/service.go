@@ -141,11 +141,9 @@ func AnswerOf(w *loop.Answer, core bool, fallback string) Answer {
 	if a.Imported != nil {
 		return a
 	}
-	for i := range w.Ops {
-		if m := session.ChangeOf(&w.Ops[i]).Message; m != nil {
-			m.Durability = string(a.Durability)
-			a.Messages = append(a.Messages, *m)
-		}
+	a.Messages = session.MessagesOf(w.Ops)
+	for i := range a.Messages {
+		a.Messages[i].Durability = string(a.Durability)
 	}
 	return a
 }
