@@ -19,7 +19,7 @@ func (n *Node) level(cmd *session.Command, asked service.Durability) service.Dur
 	if asked != "" {
 		return asked
 	}
-	if n.live.Load().policy.Level(nil, cmd.Space, rolesOf(cmd)...) == intake.Core {
+	if policy := n.live.Load().policy; len(policy) > 0 && policy.Level(nil, cmd.Space, rolesOf(cmd)...) == intake.Core {
 		return service.Core
 	}
 	return service.Local

@@ -16,7 +16,7 @@ import (
 
 // ackHost is a write whose wait for the core ends at once, as held says.
 type ackHost struct {
-	writeHost
+	*writeHost
 	held func() bool
 }
 

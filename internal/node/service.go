@@ -119,16 +119,16 @@ type writeHost struct {
 	large     *largevalue.Writer
 }
 
-func (n *Node) writing(ctx context.Context, class store.Class, space, id string) writeHost {
-	return writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
+func (n *Node) writing(ctx context.Context, class store.Class, space, id string) *writeHost {
+	return &writeHost{Node: n, space: space, id: id, ctx: ctx, class: class, begun: n.traces.Now(), large: largevalue.NewWriter(n.files)}
 }
 
 // View outlives the request's context: a write that is committed must not fail while its answer is read.
-func (h writeHost) View(read func(session.Reader) error) error {
+func (h *writeHost) View(read func(session.Reader) error) error {
 	return h.show(context.WithoutCancel(h.ctx), read)
 }
 
-func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
+func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set
 	err := h.large.Commit(h.ctx, h.id, func(ready func() error) error {
 		return h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
@@ -157,9 +157,9 @@ func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) err
 	then(h.seen(err))
 }
 
-func (h writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
+func (h *writeHost) Mend(c *session.CorruptError, then func()) { h.mend(h.ctx, c, then) }
 
-func (h writeHost) Tried(_ session.Reader, now replica.Now, a *loop.Answer, err error) {
+func (h *writeHost) Tried(_ session.Reader, now replica.Now, a *loop.Answer, err error) {
 	if err == nil {
 		h.large.Note(a)
 	}
@@ -168,8 +168,10 @@ func (h writeHost) Tried(_ session.Reader, now replica.Now, a *loop.Answer, err 
 	}
 }
 
-func (h writeHost) Written(a *loop.Answer) {
-	h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
+func (h *writeHost) Written(a *loop.Answer) {
+	if h.traces != nil {
+		h.traces.Wrote(telemetry.CallOf(h.ctx), h.begun, a.Ops)
+	}
 	h.feeds.Moved(a.Grown)
 	told := ""
 	for i := range a.Ops { // those of one session stand together
@@ -181,21 +183,21 @@ func (h writeHost) Written(a *loop.Answer) {
 	h.tidyIfFull(a.Ops)
 }
 
-func (h writeHost) Stored() { service.Committed(h.ctx) }
+func (h *writeHost) Stored() { service.Committed(h.ctx) }
 
-func (h writeHost) Goes() bool { return h.ctx.Err() == nil }
+func (h *writeHost) Goes() bool { return h.ctx.Err() == nil }
 
-func (h writeHost) Breaker() *loop.Breaker { return &h.breaker }
+func (h *writeHost) Breaker() *loop.Breaker { return &h.breaker }
 
-func (h writeHost) AwaitAck(space string, d vclock.Dot, then func(held bool)) {
+func (h *writeHost) AwaitAck(space string, d vclock.Dot, then func(held bool)) {
 	then(h.awaitCore(h.ctx, space, d))
 }
 
-func (h writeHost) AwaitFiles(then func(stored bool)) {
+func (h *writeHost) AwaitFiles(then func(stored bool)) {
 	then(h.large.AwaitCore(h.ctx, h.cfg.CoreTimeout))
 }
 
-func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold)) {
+func (h *writeHost) AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold)) {
 	then(h.askClaim(h.ctx, ask))
 }
 

@@ -63,12 +63,12 @@ func (n *Node) Together(ctx context.Context, space string, level service.Durabil
 
 // writingTogether returns the host of a commit with several commands. The store admits the commit as it would an
 // erasure; admission judges each command.
-func (n *Node) writingTogether(ctx context.Context, space string) writeHost {
+func (n *Node) writingTogether(ctx context.Context, space string) *writeHost {
 	return n.writing(ctx, store.Erase, space, "")
 }
 
 // together is [Node.Together] for commands that are packed already.
-func (n *Node) together(host writeHost, level service.Durability, do func(loop.Writing) error) (a service.Answer, err error) {
+func (n *Node) together(host *writeHost, level service.Durability, do func(loop.Writing) error) (a service.Answer, err error) {
 	space := host.space
 	if err := n.writable(space); err != nil {
 		return a, err

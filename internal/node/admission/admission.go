@@ -98,7 +98,8 @@ func (a *Controller) Admit(ctx context.Context, space, client string, class inta
 	case verdict == intake.Shed, verdict == intake.Waits && !a.await(ctx, ticket, called):
 		return nil, took.Standings, fmt.Errorf("%s request: %w", class, refusal.ErrOverloaded)
 	}
-	return sync.OnceFunc(a.leave), took.Standings, nil
+	var left sync.Once
+	return func() { left.Do(a.leave) }, took.Standings, nil
 }
 
 // reserve says what a shortage means for a request whose body has not been read. A live request may be an erasure, so a

@@ -304,7 +304,7 @@ func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id strin
 	if refused, ok := errors.AsType[*session.ToolError](failed); ok {
 		tool = &refused.Tool
 	}
-	if service.Brief(ctx) {
+	if a.Document != nil && service.Brief(ctx) {
 		a.Document = nil
 	}
 	each := func(texts []*json.RawMessage, mayLack bool) (missing []string, err error) {

@@ -45,7 +45,10 @@ func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
 	if rollout.Is(cmd.Session) {
 		return cmd, nil // nodes read the versions of a rollout straight from the store
 	}
-	p := packing{Writer: w, cmd: &cmd}
+	p := packing{Writer: w, request: cmd.Request}
+	if cmd.Key != "" {
+		p.key = max(cmd.Key, cmd.KeyToo)
+	}
 	switch do := cmd.Do.(type) {
 	case session.OpenSession:
 		p.patch("context", &do.Context)
@@ -60,6 +63,9 @@ func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
 		}
 		cmd.Do = do
 	case session.Append:
+		if !needPacking(do.Messages) {
+			break
+		}
 		do.Messages = slices.Clone(do.Messages)
 		for i := range do.Messages {
 			p.draft(&do.Messages[i])
@@ -89,14 +95,18 @@ func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
 // packing packs the parts of one command, and keeps the first error.
 type packing struct {
 	*Writer
-	cmd *session.Command
-	err error
+	key     string // the idempotency key, in the same spelling at every node; may be empty
+	request session.Digest
+	err     error
 }
+
+// smallBytes of JSON fit into an op even if each string is quoted.
+const smallBytes = session.MaxMessageBytes / 4
 
 // admits checks the size of what goes into one op, and chooses the salt if the op needs a file. With an idempotency
 // key every node makes the same file, so a repeat at another node makes the same op.
 func (p *packing) admits(what string, size int) bool {
-	if size <= session.MaxMessageBytes/4 { // it fits even if each of its strings is quoted
+	if size <= smallBytes {
 		return true
 	}
 	if most := max(int(p.files.Largest()), session.MaxOpBytes); size > most && p.err == nil {
@@ -106,8 +116,8 @@ func (p *packing) admits(what string, size int) bool {
 		p.nonce = rand.Text()
 	}
 	seed := p.nonce
-	if p.cmd.Key != "" {
-		seed = max(p.cmd.Key, p.cmd.KeyToo) + string(p.cmd.Request[:])
+	if p.key != "" {
+		seed = p.key + string(p.request[:])
 	}
 	p.packer.Salt = fmt.Appendf(nil, "causeway values %x\n", sha256.Sum256([]byte(seed)))
 	return p.err == nil
@@ -133,6 +143,20 @@ func (p *packing) patch(what string, patch *[]byte) {
 		p.packer.FitPatch(session.MaxMessageBytes, patch)
 	}
 }
+
+// needPacking is false if all messages go into ops as they are: they are small, and have nothing to be quoted.
+func needPacking(drafts []session.Draft) bool {
+	for i := range drafts {
+		d := &drafts[i]
+		size := len(d.Role) + len(d.Name) + len(d.ToolCallID) + len(d.Content) + len(d.ToolCalls) + len(d.Metadata) + len(d.More)
+		if size > smallBytes || anyMarked(d.Content, d.ToolCalls, d.Metadata, d.More) {
+			return true
+		}
+	}
+	return false
+}
+
+func anyMarked(texts ...[]byte) bool { return slices.ContainsFunc(texts, large.Marked) }
 
 func (p *packing) draft(d *session.Draft) {
 	// The id counts at its longest, so that a message is cut in the same way when it is imported under another one.
@@ -238,6 +262,9 @@ func (w *Writer) Reset() { clear(w.needed) }
 // Note takes the files of a command that was carried out in the commit.
 func (w *Writer) Note(a *loop.Answer) {
 	for i := range a.Ops {
+		if put, ok := a.Ops[i].Body.(session.Put); ok && !anyMarked(put.Content, put.ToolCalls, put.Metadata, put.More) {
+			continue
+		}
 		for f := range filesOf(&a.Ops[i]) {
 			if w.needed == nil {
 				w.needed = map[protocol.File]bool{}
