@@ -127,6 +127,7 @@ type encoder struct {
 
 var encoders = sync.Pool{New: func() any {
 	e := &encoder{}
+	e.buf.Grow(4 << 10) // most messages are encoded in place
 	e.enc = json.NewEncoder(&e.buf)
 	e.enc.SetEscapeHTML(false) // clients get back the bytes that they wrote
 	return e
@@ -158,14 +159,18 @@ func reply(w http.ResponseWriter, status int, v any) error {
 
 // encode writes v to the buffer. It does not check the output of a MarshalJSON again, as json.Encoder would.
 func (e *encoder) encode(v any) error {
-	if l, ok := v.(listing); ok {
-		return e.encodeListing(l)
-	}
-	m, ok := v.(json.Marshaler)
-	if !ok {
+	var b []byte
+	var err error
+	switch v := v.(type) {
+	case listing:
+		return e.encodeListing(v)
+	case *session.Message:
+		b, err = session.AppendMessageJSON(e.buf.AvailableBuffer(), v)
+	case json.Marshaler:
+		b, err = v.MarshalJSON()
+	default:
 		return e.enc.Encode(v)
 	}
-	b, err := m.MarshalJSON()
 	if err != nil {
 		return err
 	}
@@ -191,12 +196,12 @@ func (e *encoder) encodeListing(l listing) error {
 	e.buf.Reset()
 	e.buf.WriteString(`{"messages":[`)
 	for i := range l.messages {
-		b, err := l.messages[i].MarshalJSON()
-		if err != nil {
-			return err
-		}
 		if i > 0 {
 			e.buf.WriteByte(',')
+		}
+		b, err := session.AppendMessageJSON(e.buf.AvailableBuffer(), &l.messages[i])
+		if err != nil {
+			return err
 		}
 		e.buf.Write(b)
 	}
@@ -208,9 +213,8 @@ func (e *encoder) encodeListing(l listing) error {
 // there is nobody left to tell.
 func send(w http.ResponseWriter, status int, media string, body []byte) {
 	h := w.Header()
-	h["Content-Type"] = []string{media}
-	h["Content-Length"] = []string{strconv.Itoa(len(body))}
-	h["X-Content-Type-Options"] = []string{"nosniff"}
+	values := []string{media, strconv.Itoa(len(body)), "nosniff"} // one allocation for all
+	h["Content-Type"], h["Content-Length"], h["X-Content-Type-Options"] = values[0:1:1], values[1:2:2], values[2:]
 	w.WriteHeader(status)
 	_, _ = w.Write(body)
 }
@@ -256,9 +260,12 @@ func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error 
 		return fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
 	}
 	_, status = writeStatus(w, ans, status)
-	m := messageAnswer{ans.Messages[0], ans.Degraded, ans.Fallback}
+	m := &ans.Messages[0]
 	m.Durability = string(ans.Durability)
-	return reply(w, status, &m)
+	if !ans.Degraded && ans.Fallback == "" {
+		return reply(w, status, m)
+	}
+	return reply(w, status, &messageAnswer{*m, ans.Degraded, ans.Fallback})
 }
 
 func replyBatch(w http.ResponseWriter, ans *service.Answer) error {

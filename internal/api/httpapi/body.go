@@ -202,6 +202,9 @@ func readAppend(b []byte) (a session.Append, batch bool, err error) {
 
 // isBatch reports whether the body has a member "messages".
 func isBatch(b []byte, rd reader) bool {
+	if !bytes.Contains(b, []byte(`"messages"`)) && !bytes.Contains(b, []byte(`\u`)) { // a name may have escaped letters
+		return false
+	}
 	batch := false
 	if err := rd.members(b, "", func(name string, _ []byte) error {
 		batch = batch || name == "messages"

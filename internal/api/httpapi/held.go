@@ -18,8 +18,11 @@ const endGrace = time.Second
 // watch returns a context that ends when the token of the request is revoked or expires. ok is false, and there is
 // nothing to stop, if the request has no token.
 func (a *api) watch(ctx context.Context, r *http.Request) (watched context.Context, stop func(), ok bool) {
+	if a.tokens == nil {
+		return ctx, func() {}, false
+	}
 	text, ok := bearer(r)
-	if a.tokens == nil || !ok {
+	if !ok {
 		return ctx, func() {}, false
 	}
 	watched, stop = tokenwatch.Context(ctx, func() error {

@@ -171,8 +171,12 @@ func (a *api) guarded() http.Handler {
 // Clients with a token may use any name: before they show the token they ask, by the same name,
 // whose node this is.
 func (a *api) rightHost(r *http.Request) error {
-	_, known := bearer(r)
-	if a.tokens != nil && (known || a.entry == Holders || r.URL.Path == identityPath) || !ForeignHost(r, a.hosts) {
+	if a.tokens != nil {
+		if _, known := bearer(r); known || a.entry == Holders || r.URL.Path == identityPath {
+			return nil
+		}
+	}
+	if !ForeignHost(r, a.hosts) {
 		return nil
 	}
 	return problem("wrong_host", "%.80q does not name this machine", r.Host).at("Host")
