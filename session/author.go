@@ -54,8 +54,8 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	}
 	written, known, partly, err := replay(tx, &cmd)
 	if known && err == nil {
-		if err = replayText(tx, &cmd, &written); err == nil {
-			err = written.seal(tx, &cmd)
+		if err = replayText(tx, &cmd, m, &written); err == nil {
+			err = written.seal(tx, &cmd, m)
 		}
 	}
 	if known || err != nil {
@@ -100,7 +100,7 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if err := w.settle(); err != nil {
 		return written, err
 	}
-	return written, written.seal(tx, &cmd)
+	return written, written.seal(tx, &cmd, m)
 }
 
 // check is what can be said of a command without looking at the session. It gives the object
@@ -298,11 +298,12 @@ type author struct {
 
 	listing listing // which dependencies the ops list
 
-	texts  *Texts
-	origin vclock.Origin
-	edited *openedText // with the edits, until they are emitted
-	others []text.Edit
-	found  vclock.Dot // what is there already and needs not be written
+	texts   *Texts
+	origin  vclock.Origin
+	edited  *openedText  // with the edits, until they are emitted
+	follows []vclock.Dot // what the edits must list, see [openedText.needed]
+	others  []text.Edit
+	found   vclock.Dot // what is there already and needs not be written
 }
 
 func (w *author) bodies() ([]Body, error) {

@@ -13,7 +13,7 @@ import (
 // An op depends on all ops of its session that its author had seen. In a session of many origins it lists only some:
 //
 //   - the tips, on which no other op depends. A node applies an op after those that it lists, and so after all.
-//   - the ops that [Apply] asks about: the parent of a message, the values that a write replaces, and so on.
+//   - the ops that [Apply] asks about: the parent of a message, the values that a write replaces, the heads of a text, and so on.
 //   - the origins that have written since the session's last checkpoint, which the op names. Only views need these: the
 //     checkpoint and the list together are the version of the op.
 //
@@ -169,7 +169,7 @@ func (w *author) needed(body Body) (dots []vclock.Dot, err error) {
 	case Put:
 		return w.neededByPut(&x)
 	case TextEdit:
-		return w.textWriters(x.Name)
+		return w.follows, nil
 	case Claim:
 		return []vclock.Dot{x.Over}, nil
 	case Complete:
@@ -228,26 +228,6 @@ func (w *author) replies(parent string) ([]string, error) {
 		return nil, err
 	}
 	return rd.children(slot)
-}
-
-// textWriters gives an op of each origin that has edited a text.
-func (w *author) textWriters(name string) (dots []vclock.Dot, err error) {
-	if w.edited != nil {
-		for o := range w.edited.counts { // in any order: they become a vector
-			dots = append(dots, vclock.Dot{Origin: o})
-		}
-		return dots, nil
-	}
-	key := textKey{w.cmd.Space, w.cmd.Session, name}
-	h, err := textHeadAt(w.tx, key)
-	if err != nil {
-		return nil, err
-	}
-	list, err := listed(w.tx, key, 0, h)
-	for _, e := range list {
-		dots = append(dots, e.dot)
-	}
-	return dots, err
 }
 
 // itemsIn gives the ops whose items lie in a cell.

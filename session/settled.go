@@ -39,12 +39,16 @@ type settled struct {
 	origins []vclock.Origin // of vector, in its order
 	firsts  []uint64        // slot of the first op of each
 	tips    vclock.Vector   // see [meta.tips]
+	chains  chainSum        // at vector, for seals
 }
 
 func (s *settled) append(b []byte) []byte {
 	b = s.tips.AppendBinary(s.vector.AppendBinary(b))
 	for _, slot := range s.firsts {
 		b = binary.AppendUvarint(b, slot)
+	}
+	if s.chains != (chainSum{}) {
+		b = packText(binary.AppendUvarint(b, s.chains.sum), s.chains.except)
 	}
 	return b
 }
@@ -73,6 +77,9 @@ func (m *meta) loadSettled(r Reader, space, session string) error {
 		for i := range s.firsts {
 			s.firsts[i] = p.uint()
 		}
+		if len(p.rest) > 0 {
+			s.chains = chainSum{p.uint(), vclock.Origin(p.text())}
+		}
 		if s.name(b); s.id != m.wide.id {
 			p.fail()
 		}
@@ -94,7 +101,11 @@ func (m *meta) settle(tx Tx, op *Op) error {
 	if m.erased || len(m.firsts)+m.wide.followed.Len() <= most {
 		return nil
 	}
-	s := &settled{tips: m.tips().Beyond(op.Deps)}
+	chains, err := m.settledChains(tx, op)
+	if err != nil {
+		return err
+	}
+	s := &settled{tips: m.tips().Beyond(op.Deps), chains: chains}
 	s.vector, s.firsts = m.allOrigins(vclock.Vector{})
 	b := s.append(nil)
 	s.name(b)

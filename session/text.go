@@ -38,8 +38,8 @@ const (
 )
 
 // TextEdit edits a named text. The edits were made one after the other on the
-// text as it is when the ops that Deps covers, and no others, are applied; so
-// they need no position in the text's history beside Deps.
+// text as it is when the ops that Deps covers and those before them, and no others,
+// are applied; so they need no position in the text's history beside Deps.
 //
 // An op whose edits do not fit that text is kept and has no effect. That is the
 // same at every replica, because nothing but the op's past decides it.
@@ -157,7 +157,10 @@ func (w *author) editText(do *EditText) ([]Body, error) {
 	if !w.m.vector.Includes(base) {
 		return nil, fmt.Errorf("version %v: %w", base, ErrBaseUnknown)
 	}
-	if err := do.unsealed(w.tx, w.cmd.Space); err != nil {
+	if err := do.unsealed(w.tx, w.cmd.Space, w.m); err != nil {
+		return nil, err
+	}
+	if w.follows, err = o.needed(); err != nil {
 		return nil, err
 	}
 	x := TextEdit{Name: do.Name}
@@ -226,12 +229,12 @@ func (w *author) settle() error {
 
 // replayText finds again what a command under a known key was answered: the
 // others' edits that its author had besides the command's base.
-func replayText(r Reader, cmd *Command, done *Written) error {
+func replayText(r Reader, cmd *Command, m *meta, done *Written) error {
 	do, ok := cmd.Do.(EditText)
 	if !ok || do.Base == nil && !do.Undo || len(done.Ops) == 0 {
 		return nil
 	}
-	if err := do.unsealed(r, cmd.Space); err != nil {
+	if err := do.unsealed(r, cmd.Space, m); err != nil {
 		return err
 	}
 	op := &done.Ops[0]

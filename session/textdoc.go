@@ -28,8 +28,9 @@ type openedText struct {
 	ops    uint64 // of the list, taken in
 	chain  textChain
 	counts map[vclock.Origin][]textCount   // ascending
-	all    vclock.Vector                   // events, as the document counts them
-	seen   map[vclock.Origin]vclock.Vector // events that the last event of an origin had seen, itself included
+	last   vclock.Vector                   // the last op of each origin in counts
+	events int                             // of the document
+	seen   map[vclock.Origin]vclock.Vector // some events that the last event of an origin had seen; saves work only
 	groups []repeatGroup
 	gone   map[vclock.Dot]vclock.Dot // by repeated op: the last event that withdraws it
 	limit  int                       // of steps that one call may take
@@ -97,39 +98,6 @@ func cachedText(r Reader, texts *Texts, k textKey, h textHead) (*openedText, err
 		return nil, err
 	}
 	return o, nil
-}
-
-// openTextAt gives a text with the ops that a version of the session covers.
-func openTextAt(r Reader, k textKey, at vclock.Vector) (*openedText, error) {
-	h, err := textHeadAt(r, k)
-	if err != nil {
-		return nil, err
-	}
-	o, err := loadText(r, k, h)
-	if err != nil {
-		return nil, err
-	}
-	if !o.within(at) {
-		o = newOpenedText(k)
-	}
-	if err := o.learnRepeats(r, h); err != nil {
-		return nil, err
-	}
-	list, err := listed(r, k, o.ops, h)
-	if err != nil {
-		return nil, err
-	}
-	return o, o.takeAll(r, slices.DeleteFunc(list, func(e textEntry) bool { return !at.Covers(e.dot) }))
-}
-
-// within reports whether a version covers all ops that were taken in.
-func (o *openedText) within(at vclock.Vector) bool {
-	for origin, list := range o.counts {
-		if n := len(list); n > 0 && !at.Covers(vclock.Dot{Origin: origin, Seq: list[n-1].seq}) {
-			return false
-		}
-	}
-	return true
 }
 
 // catchUp takes in what the list has more.
@@ -237,11 +205,17 @@ func refusedRun(err error) bool {
 func (o *openedText) note(dot vclock.Dot, made vclock.Seq, seen vclock.Vector) {
 	before := o.total(dot.Origin)
 	o.counts[dot.Origin] = append(o.counts[dot.Origin], textCount{dot.Seq, made})
+	o.last, o.events = o.last.With(dot), o.events+int(made-before)
 	if made > before {
-		own := vclock.Dot{Origin: dot.Origin, Seq: made}
-		o.all, o.seen[dot.Origin] = o.all.With(own), seen.With(own)
+		if _, known := o.seen[dot.Origin]; !known && len(o.seen) >= maxSeenOrigins {
+			clear(o.seen)
+		}
+		o.seen[dot.Origin] = seen
 	}
 }
+
+// maxSeenOrigins bounds [openedText.seen], which would otherwise keep a vector for each ended origin.
+const maxSeenOrigins = 1024
 
 // total is the number of events of an origin so far.
 func (o *openedText) total(origin vclock.Origin) vclock.Seq {
@@ -268,20 +242,25 @@ func (o *openedText) count(dot vclock.Dot) (events vclock.Seq, taken bool) {
 
 // at gives the events of the ops that a version of the session covers.
 func (o *openedText) at(version vclock.Vector) vclock.Vector {
-	dots := make([]vclock.Dot, 0, len(o.counts))
+	dots := make([]vclock.Dot, 0, min(len(o.counts), version.Len()))
 	for origin, seq := range version.All() {
 		if n, _ := o.count(vclock.Dot{Origin: origin, Seq: seq}); n > 0 {
 			dots = append(dots, vclock.Dot{Origin: origin, Seq: n})
 		}
 	}
+	return vclock.Of(append(dots, o.withdrawals(version)...)...)
+}
+
+// withdrawals gives the last event of each withdrawal that a version of the session has.
+func (o *openedText) withdrawals(version vclock.Vector) (events []vclock.Dot) {
 	for _, g := range o.groups {
 		for _, dot := range o.lost(g, version.Covers) {
 			if last, ok := o.gone[dot]; ok {
-				dots = append(dots, last)
+				events = append(events, last)
 			}
 		}
 	}
-	return vclock.Of(dots...)
+	return events
 }
 
 // lost gives the ops of a group that do not count, among those that are taken
@@ -327,9 +306,6 @@ func (o *openedText) runs(op *Op, x *TextEdit, seen vclock.Vector) ([]text.Run, 
 // parents gives the version that holds what an op had seen. Whatever the last
 // event of its origin had seen cannot be a head beside that event.
 func (o *openedText) parents(origin vclock.Origin, seen vclock.Vector) (text.Version, error) {
-	if seen.Compare(o.all) == vclock.Equal {
-		return o.doc.Version(), nil
-	}
 	var before vclock.Vector
 	if last := o.total(origin); last > 0 && seen.At(origin) == last {
 		before = o.seen[origin]
@@ -387,7 +363,7 @@ func (o *openedText) withdraw(dot vclock.Dot, edits []text.Edit) error {
 		return fmt.Errorf("withdraw op %v: %w", dot, err)
 	}
 	next.Seq--
-	o.gone[dot], o.all = next, o.all.With(next)
+	o.gone[dot], o.events = next, o.events+int(next.Seq)
 	return nil
 }
 
@@ -402,7 +378,7 @@ const withdrawerPrefix = "!"
 
 // editAt makes edits as origin that were written on the text of a version.
 func (o *openedText) editAt(origin vclock.Origin, base vclock.Vector, edits []text.Edit) (text.Merged, error) {
-	version, err := o.version(o.at(base))
+	version, err := o.version(base)
 	if err != nil {
 		return text.Merged{}, err
 	}
@@ -428,19 +404,25 @@ func refusedEdit(err error) error {
 	return err
 }
 
-// version names the state of the text that has exactly these events.
-func (o *openedText) version(events vclock.Vector) (text.Version, error) {
-	if events.Compare(o.all) == vclock.Equal {
-		return o.doc.Version(), nil
-	}
+// version names the state of the text at a version of the session.
+func (o *openedText) version(base vclock.Vector) (text.Version, error) {
+	var lacking []vclock.Dot // of each agent, the first event that base lacks
 	behind := vclock.Seq(0)
-	for agent, n := range o.all.All() {
-		behind += n - min(n, events.At(agent))
+	for origin := range o.last.Beyond(base).All() {
+		if n, _ := o.count(vclock.Dot{Origin: origin, Seq: base.At(origin)}); n < o.total(origin) {
+			lacking, behind = append(lacking, vclock.Dot{Origin: origin, Seq: n + 1}), behind+o.total(origin)-n
+		}
+	}
+	withdrawn := vclock.Of(o.withdrawals(base)...)
+	for _, last := range o.gone { // in any order
+		if !withdrawn.Covers(last) {
+			lacking, behind = append(lacking, vclock.Dot{Origin: last.Origin, Seq: 1}), behind+last.Seq
+		}
 	}
 	if behind > MaxTextBehind {
 		return nil, &LimitError{Err: ErrBaseTooOld, What: "changes since base", Got: int(behind), Max: MaxTextBehind}
 	}
-	v, err := o.doc.Heads(events)
+	v, err := o.doc.Without(lacking)
 	if errors.Is(err, text.ErrUnknownVersion) {
 		err = fmt.Errorf("base is no version of the text: %w", ErrBaseUnknown)
 	}
@@ -462,6 +444,6 @@ func (o *openedText) written(r Reader) error {
 		panic(fmt.Sprintf("session: want one op of text %s, have %d", o.key.name, len(list)))
 	}
 	o.ops, o.chain = h.ops, h.chain
-	o.note(dot, o.doc.Vector().At(dot.Origin), o.all)
+	o.note(dot, o.doc.Count(dot.Origin), vclock.Vector{})
 	return nil
 }

@@ -77,9 +77,11 @@ func loadText(r Reader, k textKey, h textHead) (*openedText, error) {
 		p.fail()
 	}
 	copy(o.chain[:], p.take(uint64(len(o.chain))))
+	var last []vclock.Dot
 	for range p.count() {
-		p.counts(o)
+		last = append(last, p.counts(o))
 	}
+	o.last = vclock.Of(last...)
 	for range p.count() {
 		dot, last := p.dot(), p.dot()
 		o.gone[dot] = last
@@ -89,12 +91,11 @@ func loadText(r Reader, k textKey, h textHead) (*openedText, error) {
 		if o.doc, err = shownDoc(r, k, h, history); err != nil {
 			return nil, err
 		}
-		_, p.err = o.doc.Events() // reads the history
+		o.events, p.err = o.doc.Events() // reads the history
 	}
 	if err := p.end(key); err != nil {
 		return nil, err
 	}
-	o.all = o.doc.Vector()
 	return o, nil
 }
 
@@ -120,7 +121,8 @@ func shownDoc(r Reader, k textKey, h textHead, history []byte) (*text.Doc, error
 	return doc, p.end(key)
 }
 
-func (p *packed) counts(o *openedText) {
+// counts reads the counts of one origin, and gives its last op.
+func (p *packed) counts(o *openedText) vclock.Dot {
 	origin := vclock.Origin(p.text())
 	list := make([]textCount, 0, p.count())
 	var c textCount
@@ -130,6 +132,7 @@ func (p *packed) counts(o *openedText) {
 		list = append(list, c)
 	}
 	o.counts[origin] = list
+	return vclock.Dot{Origin: origin, Seq: c.seq}
 }
 
 // savedText gives the text of the saved document, if that holds all ops and can have no hidden characters.
@@ -216,10 +219,4 @@ func (t *Texts) put(o *openedText) {
 	}
 }
 
-func (o *openedText) size() int {
-	n := 0
-	for _, seq := range o.all.All() {
-		n += int(seq)
-	}
-	return n
-}
+func (o *openedText) size() int { return o.events }

@@ -3,6 +3,8 @@ package session
 import (
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/binary"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -21,19 +23,86 @@ type Seal string
 // sealBytes of the hash are in a seal. Nobody gains by forging one.
 const sealBytes = 6
 
+// mostHashed is the number of origins up to which a seal is the hash of the chains. The seal of a wider version is their
+// sum, which follows from the sum of the settled origins and the few chains that differ.
+const mostHashed = 256
+
 // SealOf gives the seal of a version of a session. It costs a read for each
 // origin. A version that names ops that are not held is a damaged record.
 func SealOf(r Reader, space string, at vclock.Vector) (Seal, error) {
-	seal, lacks, err := sealAt(r, space, at)
+	return new(meta).seal(r, space, at)
+}
+
+// seal is [SealOf] without the reads for settled origins.
+func (m *meta) seal(r Reader, space string, at vclock.Vector) (Seal, error) {
+	seal, lacks, err := m.sealAt(r, space, at)
 	if err == nil && lacks != (vclock.Dot{}) {
 		err = missing(OpKey(space, lacks.Origin, lacks.Seq))
 	}
 	return seal, err
 }
 
-// sealAt is SealOf for a version that a client gave. It names an op of it that
+// sealAt is seal for a version that a client gave. It names an op of it that
 // is not held, if there is one.
-func sealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
+func (m *meta) sealAt(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
+	if at.Len() <= mostHashed {
+		return hashChains(r, space, at)
+	}
+	sum, lacks, err := m.sumChains(r, space, at, "")
+	if err != nil || lacks != (vclock.Dot{}) {
+		return "", lacks, err
+	}
+	return Seal(base64.RawURLEncoding.EncodeToString(binary.LittleEndian.AppendUint64(nil, sum)[:sealBytes])), lacks, nil
+}
+
+// chainSum is the XOR of the first bytes of the chains at a vector. The zero value says that the sum is not known.
+type chainSum struct {
+	sum    uint64
+	except vclock.Origin // left out: the record of its op was not stored yet
+}
+
+// settledChains gives the sum for the session's vector while an op is applied.
+func (m *meta) settledChains(r Reader, op *Op) (chainSum, error) {
+	sum, lacks, err := m.sumChains(r, op.Space, m.vector, op.Dot.Origin)
+	if err != nil && !errors.Is(err, ErrCorrupt) {
+		return chainSum{}, err
+	}
+	if lacks != (vclock.Dot{}) { // the op does not need that record; the next seal reads it, and has it repaired
+		return chainSum{}, nil
+	}
+	return chainSum{sum, op.Dot.Origin}, nil
+}
+
+// sumChains gives the sum of the chains at a version, without that of one origin; or an op that it cannot read.
+func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock.Origin) (sum uint64, lacks vclock.Dot, err error) {
+	var from settled
+	if m != nil && m.wide.is() && m.wide.settled.chains != (chainSum{}) {
+		from = *m.wide.settled
+	}
+	differing := at.Beyond(from.vector).Merge(from.vector.Beyond(at)).
+		With(vclock.Dot{Origin: except, Seq: 1}).With(vclock.Dot{Origin: from.chains.except, Seq: 1})
+	var dots []vclock.Dot // whose chains go out of the sum, or into it
+	for o := range differing.All() {
+		if seq := from.vector.At(o); seq > 0 && o != from.chains.except {
+			dots = append(dots, vclock.Dot{Origin: o, Seq: seq})
+		}
+		if seq := at.At(o); seq > 0 && o != except {
+			dots = append(dots, vclock.Dot{Origin: o, Seq: seq})
+		}
+	}
+	sum = from.chains.sum
+	for _, dot := range dots {
+		rec, ok, err := RecordAt(r, space, dot)
+		if err != nil || !ok {
+			return 0, dot, err
+		}
+		sum ^= binary.LittleEndian.Uint64(rec.Chain[:])
+	}
+	return sum, vclock.Dot{}, nil
+}
+
+// hashChains is sealAt for a version of few origins. Releases up to 0d759e8 seal all versions this way.
+func hashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
 	h := sha256.New()
 	for origin, seq := range at.All() {
 		dot := vclock.Dot{Origin: origin, Seq: seq}
@@ -70,11 +139,14 @@ func ParseSealed(token string) (vclock.Vector, Seal, error) {
 
 // unsealed refuses a base that names other ops than those that this node holds
 // under their names.
-func (do *EditText) unsealed(r Reader, space string) error {
+func (do *EditText) unsealed(r Reader, space string, m *meta) error {
 	if do.Base == nil || do.Seal == "" {
 		return nil
 	}
-	seal, _, err := sealAt(r, space, *do.Base)
+	seal, _, err := m.sealAt(r, space, *do.Base)
+	if err == nil && seal != do.Seal && do.Base.Len() > mostHashed { // perhaps from an earlier release
+		seal, _, err = hashChains(r, space, *do.Base)
+	}
 	if err == nil && seal != do.Seal {
 		err = fmt.Errorf("ops of version %v have other content here: %w", *do.Base, ErrBaseUnknown)
 	}
@@ -82,9 +154,9 @@ func (do *EditText) unsealed(r Reader, space string) error {
 }
 
 // seal seals the version of an answer that may come back as a base.
-func (w *Written) seal(r Reader, cmd *Command) (err error) {
+func (w *Written) seal(r Reader, cmd *Command, m *meta) (err error) {
 	if _, ok := cmd.Do.(EditText); ok {
-		w.Seal, err = SealOf(r, cmd.Space, w.Version)
+		w.Seal, err = m.seal(r, cmd.Space, w.Version)
 	}
 	return err
 }

@@ -101,7 +101,7 @@ func (o *openedText) made(dot vclock.Dot) (s text.Span, taken bool) {
 
 // since gives the edits that turn the text that readers got at a version into the document's present text.
 func (o *openedText) since(base vclock.Vector) ([]text.Edit, error) {
-	version, err := o.version(o.at(base))
+	version, err := o.version(base)
 	if err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ func ReadText(r Reader, texts *Texts, space, session, name string) (Text, error)
 	if err != nil {
 		return Text{}, err
 	}
-	seal, err := SealOf(r, space, m.vector)
+	seal, err := m.seal(r, space, m.vector)
 	return Text{Name: name, Text: shown, Version: SealedVersion(m.vector, seal)}, err
 }
 

@@ -140,17 +140,18 @@ func (d *Doc) room(agent vclock.Origin, edits ...Edit) error {
 		events += edits[i].Del + len(edits[i].Ins)
 		bytes += len(edits[i].Ins)
 	}
-	return d.fits(events, bytes, d.g.agent(agent) == none)
+	if len(d.g.heads) > MaxParents {
+		return fmt.Errorf("%d concurrent branches: %w", len(d.g.heads), ErrTooLarge)
+	}
+	return d.fits(events, bytes)
 }
 
-func (d *Doc) fits(events, bytes int, newAgent bool) error {
+func (d *Doc) fits(events, bytes int) error {
 	switch {
 	case int(d.g.size())+events > MaxEvents:
 		return fmt.Errorf("%d events and %d more: %w", d.g.size(), events, ErrTooLarge)
 	case len(d.o.text)+bytes > MaxTextBytes:
 		return fmt.Errorf("%d bytes and %d more: %w", len(d.o.text), bytes, ErrTooLarge)
-	case newAgent && len(d.g.agents) >= MaxAgents:
-		return fmt.Errorf("%d agents: %w", len(d.g.agents), ErrTooLarge)
 	}
 	return nil
 }

@@ -196,7 +196,7 @@ func (d *Doc) decode(history []byte) error {
 	if err != nil {
 		return err
 	}
-	for range in.uvarint(MaxAgents) {
+	for range in.uvarint(MaxEvents) {
 		name := vclock.Origin(in.string(vclock.MaxOriginBytes))
 		in.want(name != "" && d.g.agent(name) == none)
 		if in.err != nil {
@@ -224,7 +224,7 @@ func (d *Doc) decode(history []byte) error {
 }
 
 func (d *Doc) decodeEntry(in *reader) error {
-	head := in.uvarint(MaxAgents * 2)
+	head := in.uvarint(MaxEvents * 2)
 	n := in.uvarint(MaxEvents)
 	from := d.g.size()
 	in.want(n > 0 && int(from)+int(n) <= MaxEvents && head>>1 < uint64(len(d.g.agents)))
@@ -326,9 +326,9 @@ func Open(snapshot []byte, history func() ([]byte, error)) (*Doc, error) {
 	}
 	s := &savedState{history: history}
 	s.events = lv(in.uvarint(MaxEvents))
-	s.heads = in.version()
+	s.heads = in.version(MaxEvents)
 	if in.err == nil {
-		s.vector, in.b, err = vclock.Decode(in.b)
+		s.vector, in.b, err = vclock.DecodeRecord(in.b)
 		in.want(err == nil)
 	}
 	text := in.string(MaxTextBytes)

@@ -21,13 +21,14 @@ const (
 	MaxRunEvents = 1 << 20
 	// MaxRunBytes bounds the text of one run.
 	MaxRunBytes = 1 << 20
-	// MaxParents bounds the parents of one run. Each agent has at most one
-	// head, so a document within MaxAgents can always be merged.
-	MaxParents = MaxAgents
+	// MaxParents bounds the parents of one run. A document with more heads
+	// can be read, but takes no local edit.
+	MaxParents = vclock.MaxWidth
 	// MaxPos bounds positions.
 	MaxPos = 1 << 28
 
-	// MaxAgents bounds the agents of one document.
+	// MaxAgents is the number of agents up to which every release reads a
+	// document. This release takes any number.
 	MaxAgents = vclock.MaxWidth
 	// MaxEvents bounds the events of one document, and with them what a
 	// replay can take: about 16 bytes of memory an event.
@@ -65,8 +66,8 @@ var (
 	ErrMissing = errors.New("text: parents are missing")
 	// ErrUnknownVersion is returned for a version that names events not held.
 	ErrUnknownVersion = errors.New("text: unknown version")
-	// ErrTooLarge is returned when a document would exceed MaxAgents,
-	// MaxEvents or MaxTextBytes.
+	// ErrTooLarge is returned when a document would exceed MaxEvents or
+	// MaxTextBytes, or a local edit MaxParents.
 	ErrTooLarge = errors.New("text: document too large")
 	// ErrReplay is returned when a call reaches [Doc.ReplayLimit]. It is no
 	// verdict on the run: apply it again, which goes on from there.

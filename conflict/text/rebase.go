@@ -141,9 +141,9 @@ func (d *Doc) Heads(v vclock.Vector) (Version, error) {
 	return d.name(heads), nil
 }
 
-// Frontier is [Doc.Heads] for a vector that is known to be closed: whatever
-// precedes an event that it covers is covered too. It costs what its heads are
-// apart, and not the whole history.
+// Frontier returns the version that holds what v covers and all that precedes
+// it. For a closed vector that is [Doc.Heads]. It costs what the last events of
+// v are apart, and not the whole history.
 func (d *Doc) Frontier(v vclock.Vector) (Version, error) {
 	heads, err := d.frontier(v)
 	if err != nil {
@@ -163,6 +163,9 @@ func (d *Doc) frontier(v vclock.Vector) ([]lv, error) {
 			return nil, fmt.Errorf("event %d of %.80q: %w", seq, origin, ErrUnknownVersion)
 		}
 		last = append(last, at)
+	}
+	if len(last) >= len(d.g.heads) && !slices.ContainsFunc(d.g.heads, func(h lv) bool { return !v.Covers(d.g.dot(h)) }) {
+		return slices.Clone(d.g.heads), nil
 	}
 	return d.g.maximal(last), nil
 }

@@ -139,7 +139,7 @@ func (d *Doc) follow(r *Run) bool {
 		return false
 	}
 	n := r.Len()
-	if d.fits(n, len(r.Ins), false) != nil {
+	if d.fits(n, len(r.Ins)) != nil {
 		return false
 	}
 	s := d.g.grow(int32(n))
@@ -181,7 +181,7 @@ func (d *Doc) take(r *Run) error {
 	if known >= n {
 		return nil
 	}
-	if err := d.fits(n-known, len(r.Ins), a == none); err != nil {
+	if err := d.fits(n-known, len(r.Ins)); err != nil {
 		return err
 	}
 	if known > 0 {

@@ -72,7 +72,7 @@ func DecodeRun(b []byte, envelope vclock.Origin) (Run, []byte, error) {
 		in.want(r.ID.Seq > 1)
 		r.Parents = Version{before}
 	} else {
-		r.Parents = in.version()
+		r.Parents = in.version(MaxParents)
 		in.want(len(r.Parents) != 1 || r.Parents[0] != before)
 	}
 	r.Pos = int(in.uvarint(MaxPos))
@@ -124,7 +124,7 @@ func (v Version) AppendBinary(b []byte) []byte { return appendVersion(b, v) }
 // returns ErrCorrupt for bytes that [Version.AppendBinary] cannot have written.
 func DecodeVersion(b []byte) (Version, []byte, error) {
 	in := reader{b: b}
-	v := in.version()
+	v := in.version(MaxParents)
 	if in.err != nil {
 		return nil, nil, fmt.Errorf("decode version: %w", in.err)
 	}
@@ -175,8 +175,8 @@ func (in *reader) uvarint(most uint64) uint64 {
 
 func (in *reader) string(most int) string { return string(in.take(int(in.uvarint(uint64(most))))) }
 
-func (in *reader) version() Version {
-	n := in.uvarint(MaxParents)
+func (in *reader) version(most uint64) Version {
+	n := in.uvarint(most)
 	in.want(n <= uint64(len(in.b)/3))
 	if in.err != nil || n == 0 {
 		return nil

@@ -66,7 +66,7 @@ func sessionLimits() []limit {
 			size(session.ContextValueBytes) + " more, and one in a file with a sixteenth of its size", tooLarge + " for writes that add to it"},
 		{"elements of a set; additions to a counter", count(session.MaxSetElements) + "; " + count(session.MaxAdditions), tooLarge},
 		{"shared texts", count(session.MaxTexts), tooLarge},
-		{"origins that ever edited a text", count(text.MaxAgents), "`text_full`"},
+		{"origins that edit a text without seeing each other", count(text.MaxParents), "`text_full`"},
 		{"characters ever inserted and deleted in a text", count(session.MaxTextEvents), "`text_full`"},
 		{"a page of messages or sessions", count(service.MaxPage) + " items, about " + size(httpapi.MaxPageBytes),
 			"[ends early](#pages), with `next`"},

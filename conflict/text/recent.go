@@ -1,0 +1,73 @@
+package text
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Most agents of an old document have stopped writing. The calls in this file cost nothing for those agents.
+
+// Count returns how many events of an agent are held.
+func (d *Doc) Count(agent vclock.Origin) vclock.Seq {
+	if d.saved != nil {
+		return d.saved.vector.At(agent)
+	}
+	return d.g.count(d.g.agent(agent))
+}
+
+// RecentAgents returns the agents of the last turns, the latest first and each once. A turn is a sequence of events
+// of one agent that arrived with no other event in between.
+func (d *Doc) RecentAgents(turns int) ([]vclock.Origin, error) {
+	if err := d.load(); err != nil {
+		return nil, err
+	}
+	var agents []vclock.Origin
+	for i := len(d.g.entries) - 1; i >= 0 && turns > 0; i, turns = i-1, turns-1 {
+		if name := d.g.agents[d.g.entries[i].agent]; !slices.Contains(agents, name) {
+			agents = append(agents, name)
+		}
+	}
+	return agents, nil
+}
+
+// Without returns the version that lacks the given events and the later events of their agents, and has all others.
+// Its cost follows what has arrived since the first of those events. It returns ErrUnknownVersion if an event is not
+// held, or precedes an event that stays.
+func (d *Doc) Without(events []vclock.Dot) (Version, error) {
+	if len(events) == 0 {
+		return d.Version(), nil
+	}
+	if err := d.load(); err != nil {
+		return nil, err
+	}
+	g := d.g
+	cuts, oldest := make(map[int32]lv, len(events)), g.size() // by agent, the first event that is left out
+	for _, dot := range events {
+		v, ok := g.lookup(dot)
+		if !ok {
+			return nil, fmt.Errorf("event %.80v: %w", dot, ErrUnknownVersion)
+		}
+		agent := g.agent(dot.Origin)
+		if cut, ok := cuts[agent]; !ok || v < cut {
+			cuts[agent], oldest = v, min(oldest, v)
+		}
+	}
+	leftOut := func(v lv) bool {
+		cut, ok := cuts[g.entries[g.entryOf(v)].agent]
+		return ok && v >= cut
+	}
+	heads := slices.Clone(g.heads) // and the parents of all events that are left out
+	for i := g.entryOf(oldest); i < len(g.entries); i++ {
+		switch e := &g.entries[i]; {
+		case leftOut(e.from):
+			heads = append(heads, g.parentsAt(e)...)
+		case slices.ContainsFunc(g.parentsAt(e), leftOut):
+			return nil, fmt.Errorf("event %.80v follows one that is left out: %w", g.dot(e.from), ErrUnknownVersion)
+		case leftOut(e.to - 1):
+			heads = append(heads, cuts[e.agent]-1)
+		}
+	}
+	return d.name(g.maximal(slices.DeleteFunc(heads, leftOut))), nil
+}
