@@ -57,7 +57,7 @@ func (x Checkpoint) appendChains(b []byte) []byte {
 }
 
 // total is the sum of the counters of all that the checkpoint covers.
-func (x Checkpoint) total() uint64 { return cmp.Or(x.Total, sumOf(x.Held)) }
+func (x Checkpoint) total() uint64 { return cmp.Or(x.Total, x.Held.Sum()) }
 
 func (x Checkpoint) validate() error {
 	switch {
@@ -98,14 +98,6 @@ func checkpointsPrefix(space string, of uint64) []byte {
 // listedKey sorts checkpoints by their sum, the greatest first.
 func listedKey(space string, of, sum uint64) []byte {
 	return binary.BigEndian.AppendUint64(checkpointsPrefix(space, of), ^sum)
-}
-
-// sumOf adds the counters of a vector. A vector that includes another one has at least its sum.
-func sumOf(v vclock.Vector) (sum uint64) {
-	for _, seq := range v.All() {
-		sum += uint64(seq)
-	}
-	return sum
 }
 
 func (x Checkpoint) apply(a *applier) error {
@@ -150,11 +142,23 @@ func (c *Checkpoints) at(id CheckpointID) (found checkpoint, err error) {
 		for i := range found.parts {
 			found.held = found.held.Merge(found.parts[i].Held)
 		}
+		found.held = found.held.Shared()
 		decodedWholes.put(name, found.held, found.held.Len())
 	}
 	found.id = id
 	c.whole[id] = found
 	return found, nil
+}
+
+// against is at for a checkpoint that will be compared with v, and with the next versions of the same session.
+func (c *Checkpoints) against(id CheckpointID, v vclock.Vector) (checkpoint, error) {
+	found, err := c.at(id)
+	if err == nil {
+		found.held = found.held.Against(v)
+		c.whole[id] = found
+		decodedWholes.put(checkpointName{c.space, id}, found.held, found.held.Len())
+	}
+	return found, err
 }
 
 // partAt reads a checkpoint without its base. Its At is set in any case.
@@ -250,13 +254,13 @@ func (c *Checkpoints) listed(of, most uint64, count int) (ids []CheckpointID, er
 // within gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
 // value if it finds none.
 func (c *Checkpoints) within(of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
-	ids, err := c.listed(of, sumOf(v), tries)
+	ids, err := c.listed(of, v.Sum(), tries)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var parts []Checkpoint
 		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
 			err = nil
 		} else if err == nil && parts[0].At <= until && v.Includes(parts[0].Held) {
-			if found, err := c.at(ids[i]); err != nil || v.Includes(found.held) {
+			if found, err := c.against(ids[i], v); err != nil || v.Includes(found.held) {
 				return found, err
 			}
 		}
@@ -323,7 +327,7 @@ func (x Checkpoint) withBase(last checkpoint) (_ Checkpoint, parts int) {
 	for !fitsCheckpoint(x.Held) {
 		x.Held = firstHalf(x.Held)
 	}
-	total, bases := sumOf(last.held.Merge(x.Held)), last.parts
+	total, bases := last.held.Merge(x.Held).Sum(), last.parts
 	for x.Base = last.id; len(bases) > 0 && bases[0].Held.Len() <= x.Held.Len(); bases = bases[1:] {
 		both := bases[0].Held.Merge(x.Held)
 		if !fitsCheckpoint(both) {

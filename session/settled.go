@@ -72,7 +72,7 @@ func (m *meta) loadSettled(r Reader, space, session string) error {
 			return fmt.Errorf("read origins of session %s: %w", session, err)
 		}
 		p := packed{rest: b}
-		s = &settled{vector: p.vector(), tips: p.vector()}
+		s = &settled{vector: p.vector().Shared(), tips: p.vector()}
 		s.firsts = make([]uint64, s.vector.Len())
 		for i := range s.firsts {
 			s.firsts[i] = p.uint()
@@ -88,7 +88,7 @@ func (m *meta) loadSettled(r Reader, space, session string) error {
 		}
 		decodedSettled.put(sessionName{space, session}, s, len(s.origins))
 	}
-	m.wide.settled, m.vector = s, s.vector.Merge(m.wide.recent)
+	m.wide.settled, m.vector = s, s.vector.Advanced(m.wide.recent)
 	return nil
 }
 
@@ -178,9 +178,9 @@ func (m *meta) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
 	if m.wide.is() {
 		rest = *m.wide.settled
 	}
-	all := m.vector.Merge(more)
-	dots, firsts := make([]vclock.Dot, 0, all.Len()), make([]uint64, 0, all.Len())
-	for o, seq := range all.All() {
+	all := m.vector.Merge(more).Shared()
+	firsts := make([]uint64, 0, all.Len())
+	for o := range all.All() {
 		var first uint64
 		if len(rest.origins) > 0 && rest.origins[0] == o {
 			first, rest.origins, rest.firsts = rest.firsts[0], rest.origins[1:], rest.firsts[1:]
@@ -189,9 +189,9 @@ func (m *meta) allOrigins(more vclock.Vector) (vclock.Vector, []uint64) {
 		} else {
 			first = m.slots
 		}
-		dots, firsts = append(dots, vclock.Dot{Origin: o, Seq: seq}), append(firsts, first)
+		firsts = append(firsts, first)
 	}
-	return vclock.Of(dots...), firsts
+	return all, firsts
 }
 
 // first is the slot of the first op of o.

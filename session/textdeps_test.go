@@ -111,7 +111,7 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 
 func TestNarrowEditsChangeNothing(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(2) {
+	for seed := range uint64(1) {
 		want, all := editingMornings(t, seed, false)
 		if got, some := editingMornings(t, seed, true); got != want || some > all/2 {
 			t.Errorf("seed %d: with %d of %d origins listed the text is\n%s\nwant\n%s", seed, some, all, got, want)

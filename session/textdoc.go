@@ -408,6 +408,7 @@ func refusedEdit(err error) error {
 func (o *openedText) version(base vclock.Vector) (text.Version, error) {
 	var lacking []vclock.Dot // of each agent, the first event that base lacks
 	behind := vclock.Seq(0)
+	o.last = o.last.Against(base)
 	for origin := range o.last.Beyond(base).All() {
 		if n, _ := o.count(vclock.Dot{Origin: origin, Seq: base.At(origin)}); n < o.total(origin) {
 			lacking, behind = append(lacking, vclock.Dot{Origin: origin, Seq: n + 1}), behind+o.total(origin)-n

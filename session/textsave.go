@@ -81,7 +81,7 @@ func loadText(r Reader, k textKey, h textHead) (*openedText, error) {
 	for range p.count() {
 		last = append(last, p.counts(o))
 	}
-	o.last = vclock.Of(last...)
+	o.last = vclock.Of(last...).Shared()
 	for range p.count() {
 		dot, last := p.dot(), p.dot()
 		o.gone[dot] = last

@@ -28,6 +28,9 @@ func TestWideVectorsAreLikeMaps(t *testing.T) {
 	for step := range 600 {
 		i, j, k := rng.IntN(6), rng.IntN(6), rng.IntN(6)
 		v, w, want, beyond, ahead := vectors[i], vectors[j], counters{}, counters{}, false
+		if step%2 == 0 {
+			v = v.Against(w)
+		}
 		maps.Copy(want, models[i])
 		for o, seq := range models[i] {
 			if seq > models[j][o] {
@@ -40,7 +43,14 @@ func TestWideVectorsAreLikeMaps(t *testing.T) {
 		if v.Includes(w) == ahead || v.Compare(w) != plain(models[i]).Compare(plain(models[j])) {
 			t.Fatalf("step %d: Includes = %v, Compare = %v", step, v.Includes(w), v.Compare(w))
 		}
-		switch rng.IntN(8) {
+		switch rng.IntN(10) {
+		case 8:
+			v = v.Shared()
+		case 9:
+			v = v.Advanced(w.Beyond(v))
+			for o, seq := range models[j] {
+				want[o] = max(want[o], seq)
+			}
 		case 0:
 			v, want = v.Beyond(w), beyond
 		case 1:
@@ -61,6 +71,9 @@ func TestWideVectorsAreLikeMaps(t *testing.T) {
 		o := draw().Origin
 		if v.String() != plain(want).String() || v.Len() != len(want) || v.At(o) != want[o] || v.IsEmpty() != (len(want) == 0) {
 			t.Fatalf("step %d: the vector has %d origins and the map %d, or their counters differ", step, v.Len(), len(want))
+		}
+		if v.Sum() != plain(want).Sum() {
+			t.Fatalf("step %d: Sum = %d, want %d", step, v.Sum(), plain(want).Sum())
 		}
 		vectors[k], models[k] = v, want
 	}

@@ -21,7 +21,7 @@ const MaxWidth = 4096
 // vectors that no node can decode.
 type Vector struct {
 	entries []Dot
-	base    *[]Dot // nil, or the entries of a wide vector, beyond which all entries go; see layers.go
+	base    *base // nil, or the entries of a wide vector, beyond which all entries go; see layers.go
 }
 
 // Of gives the vector that holds exactly the highest of the given dots per
@@ -67,13 +67,24 @@ func (v Vector) Len() int {
 	if v.base == nil {
 		return len(v.entries)
 	}
-	n := len(*v.base)
+	n := len(v.base.entries)
 	for _, d := range v.entries {
 		if v.lower().At(d.Origin) == 0 {
 			n++
 		}
 	}
 	return n
+}
+
+// Sum adds all counters. A vector that includes another one has at least its sum.
+func (v Vector) Sum() (sum uint64) {
+	if v.base != nil {
+		sum = v.base.total()
+	}
+	for _, d := range v.entries {
+		sum += uint64(d.Seq - v.lower().At(d.Origin))
+	}
+	return sum
 }
 
 // All yields origins and counters in the order of the origins.
