@@ -53,6 +53,7 @@ func hset(t *txn, args [][]byte) (any, error) {
 				names[stored] = valueOf(some[i])
 			}
 			r.value, r.filed = encode(setAfter(some[i+1], r.added)), nil
+			r.added = r.added.on(r.value)
 			hash[stored], rows = r.value, append(rows, r)
 		}
 		change := map[string]any{"hash": hash}
@@ -151,20 +152,24 @@ func (t *txn) dropFields(key []byte, all table, fields [][]byte) (int, error) {
 			}
 			change[member].(map[string]any)[field] = nil
 		}
-		var rows []row
+		var former, rows []row
 		for _, name := range some {
 			r, there := all.find(string(name))
 			if !there || dropped[r.name] {
 				continue
 			}
 			stored := storedField(at, r.name)
-			if drop("hash", stored); len(r.added) > 0 {
+			if drop("hash", stored); r.added != nil {
 				drop("sums", stored)
 			}
 			if stored != r.name {
 				drop("names", stored)
 			}
+			former = append(former, r)
 			dropped[r.name], rows = true, append(rows, row{order: r.order, name: r.name})
+		}
+		if err := t.dropTallies(at, nil, former); err != nil {
+			return 0, err
 		}
 		if len(rows) > 0 {
 			if err := t.patch(key, change, func(p *part) { p.Hash = p.Hash.with(rows) }); err != nil {
@@ -201,12 +206,13 @@ func hincrby(t *txn, args [][]byte) (any, error) {
 		_, err := hset(t, [][]byte{key, args[1], strconv.AppendInt(nil, n, 10)})
 		return n, err
 	}
-	added := tallies{t.origin: r.added[t.origin] + tally(by)}
-	change := map[string]any{"sums": map[string]tallies{stored: added}}
+	mine, _ := r.added.of(t.origin)
+	mine += tally(by)
+	change := map[string]any{"sums": map[string]tallies{stored: {t.origin: mine}}}
 	if stored != r.name {
 		change["names"] = map[string]any{stored: valueOf(args[1])}
 	}
-	r.added = merged(r.added, added)
+	r.added = r.added.with(r.value, t.origin, mine)
 	return n, t.patch(key, change, func(p *part) { p.Hash = p.Hash.with([]row{r}) })
 }
 

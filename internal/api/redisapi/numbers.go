@@ -34,28 +34,24 @@ type tallies map[vclock.Origin]tally
 const since = "since"
 
 // setAfter is how a string stands in the context that is set after additions.
-func setAfter(b []byte, added tallies) any {
-	if len(added) == 0 {
+func setAfter(b []byte, added *counter) any {
+	if added == nil {
 		return compactValueOf(b)
 	}
-	return []any{since, compactValueOf(b), added}
+	return []any{since, compactValueOf(b), added.all()}
 }
 
 // sum is a string with what was added since it was set; nil if there is neither.
-func sum(v json.RawMessage, added tallies) []byte {
-	seen := tallies{}
-	var list []json.RawMessage
-	if json.Unmarshal(v, &list) == nil && len(list) == 3 && string(list[0]) == strconv.Quote(since) &&
-		json.Unmarshal(list[2], &seen) == nil {
-		v = list[1]
-	}
+func sum(v json.RawMessage, added *counter) []byte {
 	more := tally(0)
-	for origin, n := range added {
-		more += n - seen[origin]
+	if added = added.on(v); added != nil {
+		v, more = added.plain, added.more
+	} else {
+		v, _ = cutSince(v)
 	}
 	n := int64(0)
 	switch {
-	case v == nil && len(added) == 0:
+	case v == nil && added == nil:
 		return nil
 	case v != nil:
 		text := bytesOf(v)
@@ -68,7 +64,7 @@ func sum(v json.RawMessage, added tallies) []byte {
 }
 
 // total is a number after an addition.
-func total(v json.RawMessage, added tallies, by int64) (int64, error) {
+func total(v json.RawMessage, added *counter, by int64) (int64, error) {
 	now := sum(v, added)
 	if now == nil {
 		return by, nil

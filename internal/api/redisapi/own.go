@@ -253,7 +253,7 @@ func (t *txn) stateOf(key string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return h.id + " " + h.version + " " + kind, nil
+	return h.id + " " + h.version.String() + " " + kind, nil
 }
 
 // about answers what clients ask of the server when they connect, and from time to time.

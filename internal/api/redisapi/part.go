@@ -19,7 +19,7 @@ const root = "redis"
 type part struct {
 	Key       string
 	String    json.RawMessage
-	Added     tallies // to the string
+	Added     *counter // to the string
 	Hash, Set table
 	List      bool  // elements were pushed through this key
 	Apart     bool  // the key has held a value beside the session's messages, so it does not stand for them
@@ -47,7 +47,7 @@ func partsOf(name string, context json.RawMessage) map[string]*part {
 	_ = json.Unmarshal(context, &stored) // what people wrote there by hand is none of ours
 	all := make(map[string]*part, len(stored))
 	for member, s := range stored {
-		p := &part{Key: s.Key, String: s.String, Added: s.Added, List: s.List, Apart: s.Apart, Until: int64(s.Until)}
+		p := &part{Key: s.Key, String: s.String, Added: newCounter(s.String, s.Added), List: s.List, Apart: s.Apart, Until: int64(s.Until)}
 		if s.Bytes != nil {
 			p.Key = string(bytesOf(s.Bytes))
 		} else if member == own && p.Key == "" {
@@ -60,7 +60,8 @@ func partsOf(name string, context json.RawMessage) map[string]*part {
 				if long := s.Names[stored]; long != nil {
 					field = string(bytesOf(long))
 				}
-				fields = append(fields, row{order: orderOf(field), name: field, value: s.Hash[stored], added: s.Sums[stored]})
+				value := s.Hash[stored]
+				fields = append(fields, row{order: orderOf(field), name: field, value: value, added: newCounter(value, s.Sums[stored])})
 			}
 		}
 		for _, v := range s.Set {
@@ -92,7 +93,7 @@ func (p *part) kind() string {
 	switch {
 	case p == nil:
 		return kindNone
-	case p.String != nil || len(p.Added) > 0:
+	case p.String != nil || p.Added != nil:
 		return kindString
 	case p.Hash.len() > 0:
 		return kindHash

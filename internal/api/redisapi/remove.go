@@ -1,6 +1,7 @@
 package redisapi
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -101,6 +102,7 @@ func (t *txn) wipe(name, member string) error {
 		return err
 	}
 	p := h.parts[member]
+	var left []row
 	if p.Hash.len() > partArgs/2 { // more than one write may remove
 		var fields [][]byte
 		for r := range p.Hash.from(0) {
@@ -109,6 +111,11 @@ func (t *txn) wipe(name, member string) error {
 		if _, err := t.dropFields([]byte(p.Key), p.Hash, fields); err != nil {
 			return err
 		}
+	} else {
+		left = slices.Collect(p.Hash.from(0))
+	}
+	if err := t.dropTallies(place{session: name, part: member}, p.Added, left); err != nil {
+		return err
 	}
 	if err := t.write(name, session.PatchContext{Patch: encode(map[string]any{root: map[string]any{member: nil}})}, nil); err != nil {
 		return err

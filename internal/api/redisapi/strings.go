@@ -110,7 +110,7 @@ func (t *txn) put(key, value []byte) error {
 		return err
 	}
 	stored := encode(setAfter(value, p.Added))
-	return t.patch(key, map[string]any{"string": stored}, func(p *part) { p.String = stored })
+	return t.patch(key, map[string]any{"string": stored}, func(p *part) { p.String, p.Added = stored, p.Added.on(stored) })
 }
 
 // setting is what SET or GETEX was asked for beside the value.
@@ -378,7 +378,9 @@ func add(sign int64, by bool) command {
 		if err != nil {
 			return nil, err
 		}
-		added := tallies{t.origin: p.Added[t.origin] + tally(sign*n)}
-		return total, t.patch(args[0], map[string]any{"added": added}, func(p *part) { p.Added = merged(p.Added, added) })
+		mine, _ := p.Added.of(t.origin)
+		mine += tally(sign * n)
+		change := map[string]any{"added": tallies{t.origin: mine}}
+		return total, t.patch(args[0], change, func(p *part) { p.Added = p.Added.with(p.String, t.origin, mine) })
 	}
 }

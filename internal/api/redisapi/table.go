@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"iter"
+	"sync"
 
 	"github.com/google/btree"
 )
@@ -14,7 +15,10 @@ import (
 //
 // Rows are ordered by a hash of their names. That number is the cursor of HSCAN and SSCAN, and is the
 // same at every node.
-type table struct{ tree *btree.BTreeG[row] }
+type table struct {
+	tree    *btree.BTreeG[row]
+	cloning *sync.Mutex // Clone writes to the tree that it copies
+}
 
 // row is a field of a hash, or a member of a set.
 type row struct {
@@ -22,7 +26,7 @@ type row struct {
 	name  string          // as clients call it
 	value json.RawMessage // as the context has it
 	filed json.RawMessage // the value with its references, if it lies in a file and was not read; see [txn.loaded]
-	added tallies         // to the value of a field
+	added *counter        // to the value of a field
 }
 
 // orderOf is never 0, which ends a scan. It has 52 bits, because clients in JavaScript keep cursors as floats.
@@ -58,16 +62,18 @@ func (t table) from(cursor uint64) iter.Seq[row] {
 	}
 }
 
-// with returns a copy in which the rows are replaced. A row that holds nothing is removed. Only a
-// transaction that writes may copy a table that others hold: the store runs those one at a time.
+// with returns a copy in which the rows are replaced. A row that holds nothing is removed.
 func (t table) with(rows []row) table {
 	if t.tree == nil {
+		t.cloning = new(sync.Mutex)
 		t.tree = btree.NewG(8, func(a, b row) bool { return a.order < b.order || a.order == b.order && a.name < b.name })
 	} else {
+		t.cloning.Lock()
 		t.tree = t.tree.Clone()
+		t.cloning.Unlock()
 	}
 	for _, r := range rows {
-		if r.value == nil && len(r.added) == 0 {
+		if r.value == nil && r.added == nil {
 			t.tree.Delete(r)
 		} else {
 			t.tree.ReplaceOrInsert(r)

@@ -57,10 +57,10 @@ type txn struct {
 // held is a session as it stands.
 type held struct {
 	id       string // under which it is stored
-	version  string
-	readAt   string // the version that was read from the store; later ones were made from it in memory
-	there    bool   // and its deadline has not come
-	unknown  bool   // the store has no such session, not even one that is over
+	version  vclock.Vector
+	readAt   *time.Time // when the store was read; versions that were made from that reading share the pointer
+	there    bool       // and its deadline has not come
+	unknown  bool       // the store has no such session, not even one that is over
 	expires  *time.Time
 	idle     bool             // the deadline comes from the idle time that the session was opened with
 	messages int              // those that were taken away included
@@ -99,9 +99,12 @@ func (t *txn) hold(name string) (*held, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, err := t.recall(id, at.String())
+	h, err := t.recall(id, at)
 	if err == nil && h == nil {
-		if h, err = t.look(name, id, at.String()); err == nil {
+		if h, err = t.withAdditions(id, at); err == nil && h == nil {
+			h, err = t.look(name, id, at)
+		}
+		if err == nil {
 			err = t.note(h)
 		}
 	}
@@ -150,11 +153,11 @@ func (t *txn) keep(name string, h *held) {
 }
 
 // look reads a session.
-func (t *txn) look(name, id, version string) (*held, error) {
-	h := &held{id: id, version: version, readAt: version, parts: map[string]*part{}}
+func (t *txn) look(name, id string, version vclock.Vector) (*held, error) {
+	h := &held{id: id, version: version, readAt: new(t.now), parts: map[string]*part{}}
 	doc, err := session.Overview(t, t.space, id)
 	switch {
-	case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrSessionErased), errors.Is(err, session.ErrSessionExpired):
+	case isOver(err):
 		h.unknown = errors.Is(err, session.ErrNoSession)
 		return h, nil
 	case err != nil:
@@ -289,7 +292,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 			return nil
 		}
 	}
-	next.id, next.version = done.Session, done.Version.String()
+	next.id, next.version = done.Session, done.Version
 	if after(&next); next.size > maxViewBytes*3/4 { // more than a context holds: most of it was written over
 		return nil
 	}

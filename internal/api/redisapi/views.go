@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // views remember sessions as clients of Redis see them, so that a command need not read all of a
@@ -29,11 +30,12 @@ const (
 	maxVersions  = 8 // of one session
 )
 
-func (v *views) find(name, version string) *noted {
+// find returns the view of a session that was noted last among those whose version fits.
+func (v *views) find(name string, fits func(vclock.Vector) bool) *noted {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, n := range slices.Backward(v.known[name]) {
-		if n.version == version {
+		if fits(n.version) {
 			return n
 		}
 	}
@@ -48,7 +50,7 @@ func (v *views) note(name string, n *noted) {
 	}
 	list := v.known[name]
 	v.size -= sizeOfVersions(list)
-	drop := slices.IndexFunc(list, func(o *noted) bool { return o.version == n.version })
+	drop := slices.IndexFunc(list, func(o *noted) bool { return o.version.Compare(n.version) == vclock.Equal })
 	if drop < 0 && len(list) == maxVersions {
 		drop = 0
 	}
@@ -70,8 +72,12 @@ func sizeOfVersions(list []*noted) (size int) {
 }
 
 // recall finds a session as it was noted at a version.
-func (t *txn) recall(id, version string) (*held, error) {
-	n := t.views.find(t.space+"/"+id, version)
+func (t *txn) recall(id string, version vclock.Vector) (*held, error) {
+	return t.usable(t.views.find(t.space+"/"+id, func(v vclock.Vector) bool { return v.Compare(version) == vclock.Equal }))
+}
+
+// usable returns a copy of a view if the present command may go by it, else nil.
+func (t *txn) usable(n *noted) (*held, error) {
 	if n == nil || n.blank && !t.blind() {
 		return nil, nil
 	}

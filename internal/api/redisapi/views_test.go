@@ -20,8 +20,12 @@ func (h *held) sight() string {
 		if p.kind() == kindNone && !p.List && !p.Apart && p.Until == 0 { // empty is as good as absent
 			continue
 		}
-		parts[name] = fmt.Sprintf("%q %s %v %v %v %v %v %v",
-			p.Key, p.String, p.Added, slices.Collect(p.Hash.from(0)), slices.Collect(p.Set.from(0)), p.List, p.Apart, p.Until)
+		var fields []string
+		for r := range p.Hash.from(0) {
+			fields = append(fields, fmt.Sprintf("%d %q %s %s %v %q", r.order, r.name, r.value, r.filed, r.added, r.text()))
+		}
+		parts[name] = fmt.Sprintf("%q %s %v %q %v %v %v %v %v",
+			p.Key, p.String, p.Added, sum(p.String, p.Added), fields, slices.Collect(p.Set.from(0)), p.List, p.Apart, p.Until)
 	}
 	return fmt.Sprintf("%s %s %v %v %d %v %v %+v", h.id, h.version, h.there, h.expires, h.messages, h.others, h.idle, parts)
 }
