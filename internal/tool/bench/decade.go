@@ -137,7 +137,7 @@ func (s site) caughtUp(ctx context.Context, edges ...*process) error {
 	var want uint64 // ops that the core was last seen to hold
 	var took time.Duration
 	err := until(ctx, 2*catchUpLimit, func() (bool, error) {
-		time.Sleep(min(max(100*time.Millisecond, 5*took), 500*time.Millisecond)) // a status reads all heads: asking must not be the load
+		time.Sleep(min(max(100*time.Millisecond, 20*took), 5*time.Second)) // a status reads all heads: asking must not be the load
 		defer func(began time.Time) { took = time.Since(began) }(time.Now())
 		var held []uint64
 		for _, edge := range edges {

@@ -46,8 +46,10 @@ func (b *bench) originsOfSpace(ctx context.Context) error {
 				return nil, err
 			}
 			joined := time.Since(began)
+			busy, unknown := edge.processor()
 			versions, err := versionFigures(ctx, edge)
-			return append([]sample{duration("a new edge has all", joined)}, versions...), err
+			return append([]sample{duration("a new edge has all", joined), duration("its processor time", busy)}, versions...),
+				errors.Join(unknown, err)
 		})
 	})
 }
