@@ -26,9 +26,10 @@ import (
 )
 
 // simGCPercent lets the heap of a simulation grow further between collections:
-// it makes little that lasts. simMemory bounds that.
+// it makes little that lasts. With a still larger heap, page faults cost more
+// than the collections that are saved. simMemory bounds the heap.
 const (
-	simGCPercent = 2000
+	simGCPercent = 800
 	simMemory    = 3 << 30
 )
 

@@ -68,8 +68,11 @@ func ParseVia(subject string) (node, rest string, err error) {
 
 // Inbox is what the subjects begin with at which a node hears answers, without the last dot.
 func Inbox(node string) string {
-	return "_INBOX." + strings.NewReplacer(".", "%2E", "*", "%2A", ">", "%3E").Replace(node)
+	return "_INBOX." + inboxEscaper.Replace(node)
 }
+
+// inboxEscaper makes a name one token of a subject.
+var inboxEscaper = strings.NewReplacer(".", "%2E", "*", "%2A", ">", "%3E")
 
 // Hears reports whether a subject is one at which the node hears answers.
 func (i Identity) Hears(reply string) bool { return strings.HasPrefix(reply, Inbox(i.Name)+".") }
