@@ -12,7 +12,8 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// This file has every reason for which the checkers accept a missing write or skip a read.
+// This file has every reason for which the checkers accept a missing write, skip a read, or accept that something
+// happens twice.
 //
 // The ground for an excuse is always a fault or a call of the plan, held against the ledger. What a store holds is
 // never a ground. A look into the stores can only refuse an excuse: an op that may wait must be there and wait.
@@ -35,11 +36,14 @@ var (
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
 	readInFork     = Excuse{"read_in_fork", "The read came from an edge that had forked after a memory snapshot and did not know it yet."}
 	readOfRemains  = Excuse{"read_of_remains", "The read came from a node that had emptied changes of an erased session, but not yet the erasure."}
+	retryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
+	slotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was gone and the first claim had not reached a core node."}
 )
 
-// Excuses returns all reasons for which a write or a read is not judged.
+// Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
-	return []Excuse{diskLost, nodeGone, followsLost, forkLost, followsFork, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains}
+	return []Excuse{diskLost, nodeGone, followsLost, forkLost, followsFork, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
+		retryOfGivenUp, slotLapsed}
 }
 
 // CoreDestroyed returns the last moment from which on the plan destroys data on a majority of the core nodes, in their
@@ -82,7 +86,7 @@ func (w *world) excuse() {
 	h := &w.history
 	clear(h.Excused)
 	clear(h.ExcusedCalls)
-	h.CoreDestroyed, w.excused = w.plan.CoreDestroyed(), maps.Clone(w.excusedReads)
+	h.CoreDestroyed, w.excused = w.plan.CoreDestroyed(), maps.Clone(w.excusedInRun)
 	disputed := w.ledger.disputed()
 	left := w.remaining(disputed)
 	hidden := w.hidden(left, disputed)
@@ -267,6 +271,59 @@ func (w *world) excuseLost(n *node, key string) {
 	}
 }
 
+// excuseRetry reports whether a follower that got an op may get the op's retry as a new change, and counts that. The
+// plan must have damaged the op, and its author must have given it up.
+func (w *world) excuseRetry(space string, first vclock.Dot) bool {
+	if !w.gaveUp(space, first) || w.damagedOps[string(session.OpKey(space, first.Origin, first.Seq))] == nil {
+		return false
+	}
+	w.excusedInRun[retryOfGivenUp.Name]++
+	return true
+}
+
+// excuseGrant reports whether the core may grant an executor what it has granted to others, and counts that. The slot
+// must have expired or been lost between the grants, and the executor must have asked a core node that could not know.
+func (w *world) excuseGrant(by string, others []string) bool {
+	x := &w.executing
+	if !x.unknown[by] || slices.ContainsFunc(others, func(other string) bool { return x.lapses[other] == x.lapses[by] }) {
+		return false
+	}
+	w.facts["claim_after_its_slot"]++
+	w.excusedInRun[slotLapsed.Name]++
+	return true
+}
+
+// noteUnknown notes for excuseGrant that a core node is asked to which the network has brought no competing claim.
+// The excuse is refused if the node's store shows such a claim all the same.
+func (n *node) noteUnknown(ask protocol.ClaimAsk) {
+	if !n.core.caughtUp() || n.disk.holds.hasRival(ask) {
+		return
+	}
+	n.look(func(r session.Reader) error {
+		t, err := session.ToolAt(r, ask.Space, ask.Session, ask.Key)
+		if err == nil && (t.Claim == nil || t.Claim.ID == ask.Over) {
+			n.w.executing.unknown[ask.By] = true
+		}
+		return err
+	})
+}
+
+// hasRival reports whether a disk has a claim that competes with a question, and all ops that the claim follows.
+func (c custody) hasRival(ask protocol.ClaimAsk) bool {
+	var held vclock.Vector
+	var rivals []*loggedOp
+	for _, op := range slices.Concat(c.wrote, c.received) {
+		if op.Space != ask.Space || op.Session != ask.Session {
+			continue
+		}
+		held = held.With(op.Dot)
+		if claim, ok := op.Body.(session.Claim); ok && claim.Key == ask.Key && (ask.Over == "" || claim.Over.String() == ask.Over) {
+			rivals = append(rivals, op)
+		}
+	}
+	return slices.ContainsFunc(rivals, func(op *loggedOp) bool { return held.Includes(op.Deps) })
+}
+
 // excuseRead withholds the answer to a read from the checkers, if the read has an excuse.
 func (w *world) excuseRead(n *node, c *check.Call) {
 	var why Excuse
@@ -279,7 +336,7 @@ func (w *world) excuseRead(n *node, c *check.Call) {
 		return
 	}
 	w.facts[why.Name]++
-	w.excusedReads[why.Name]++
+	w.excusedInRun[why.Name]++
 	c.Outcome, c.Seen = check.NoAnswer, nil
 }
 

@@ -164,7 +164,7 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 		n.w.problem(followedOnce, n.lane, "op %v of %s/%s is told as a repeat of %s, which was not told", op.Dot, f.space, op.Session, c.Repeats)
 	case repeat:
 		n.w.facts["repeat_told"]++
-	case !got, n.w.gaveUp(f.space, first): // with a lost op the nodes have lost its key
+	case !got, n.w.excuseRetry(f.space, first):
 		f.writes[name] = op.Dot
 	default:
 		_, held, err := session.RecordAt(r, f.space, first)

@@ -50,7 +50,7 @@ type Result struct {
 	History   check.History
 	Verdicts  []check.Verdict   // of the checkers, and of the world's own invariants
 	Facts     map[string]int    // how often each was noticed
-	Excused   map[string]int    // acknowledged writes and answered reads that are not judged, by the name of their [Excuse]
+	Excused   map[string]int    // how often each [Excuse] was used, by its name
 	Limits    map[string]int    // how often each of [Limits] was reached
 	Rates     []Rate            // what correlated chances really came to
 	Problems  []check.Violation // all violations, in order of time
@@ -110,7 +110,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	w := &world{plan: p, seed: seed, keep: opt.Trace, stop: opt.Stop, first: opt.First, byLane: map[string]*node{},
 		byName: map[string][]*node{}, clients: NewClients(), talks: map[string]string{},
 		log: newTraceLog(opt.Trace), facts: map[string]int{}, seen: map[string]bool{},
-		callOf: map[string]int{}, limits: limitsOf(p), ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedReads: map[string]int{},
+		callOf: map[string]int{}, limits: limitsOf(p), ledger: newLedger(), thawed: map[vclock.Origin]bool{}, excusedInRun: map[string]int{},
 		said: map[string][]string{}, erases: map[string]bool{},
 		rotted:     map[rottedOp]protocol.Chain{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},

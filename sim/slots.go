@@ -28,7 +28,7 @@ type slot struct {
 	seq    uint64 // zero: the slot is empty
 	at     time.Duration
 	stream loop.StreamID
-	lapsed bool // a claim in it has expired or was lost
+	lapses int // how often a claim in it has expired or was lost
 }
 
 // slotOf returns the slot of a subject as it is now.
@@ -39,7 +39,7 @@ func (w *world) slotOf(subject string) *slot {
 		s = &slot{}
 		w.slots.bySubject[subject] = s
 	case s.seq != 0 && (w.now-s.at > slotAge || s.stream != w.bus.streams[0].id):
-		*s = slot{lapsed: true}
+		*s = slot{lapses: s.lapses + 1}
 	}
 	return s
 }
@@ -73,8 +73,8 @@ func (n *node) answerClaim(data []byte, reply func([]byte)) {
 		n.w.facts["message_dropped"]++
 		return
 	}
-	n.noteLedger(ask)
-	loop.Arbiter{Host: arbiterHost{n}, Node: n.name}.Answer(ask, func(answer []byte, err error) {
+	n.noteUnknown(ask)
+	loop.Arbiter{Host: arbiterHost{n, ask.By}, Node: n.name}.Answer(ask, func(answer []byte, err error) {
 		if err != nil {
 			n.w.facts["claim_undecided"]++
 		} else if answer != nil {
@@ -84,7 +84,10 @@ func (n *node) answerClaim(data []byte, reply func([]byte)) {
 }
 
 // arbiterHost implements [loop.ArbiterHost].
-type arbiterHost struct{ n *node }
+type arbiterHost struct {
+	n  *node
+	by string // the executor that asks
+}
 
 func (h arbiterHost) View(read func(session.Reader) error) error { return h.n.view(read) }
 
@@ -108,6 +111,7 @@ func (h arbiterHost) TakeSlot(subject string, claim []byte, expect uint64, then 
 	h.atLeader(true, func() {
 		if s := w.slotOf(subject); s.seq == expect {
 			w.slots.last++
+			w.executing.lapses[h.by] = s.lapses
 			s.claim, s.seq, s.at, s.stream, took = claim, w.slots.last, w.now, w.bus.streams[0].id, true
 		}
 	}, func(err error) { then(took && err == nil) })

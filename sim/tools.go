@@ -4,11 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -23,15 +23,17 @@ const oneRuns = "of connected executors one runs a tool call"
 type executing struct {
 	rng   *rand.Rand
 	count int
-	// unknown has the executors whose question reached a core node that did not have the competing claim in its store.
+	// unknown has the executors whose question reached a core node before any competing claim did.
 	unknown map[string]bool
+	// lapses says for each executor how often the slot had lapsed when the executor took it.
+	lapses map[string]int
 }
 
 // toolCall is a call that several executors want to run.
 type toolCall struct {
 	tool      string
-	abandoned bool                  // its first executor never completes it, and others take it over
-	runs      map[vclock.Dot]string // who runs it by the core's decision, by the claim that was taken over (zero: none)
+	abandoned bool                    // its first executor never completes it, and others take it over
+	runs      map[vclock.Dot][]string // who runs it by the core's decision, by the claim that was taken over (zero: none)
 }
 
 // executorGaps are the times between the executors of one call: they race for the slot, or meet the first claim in
@@ -41,10 +43,10 @@ var executorGaps = [...]time.Duration{0, 0, 0, 20 * time.Millisecond, time.Secon
 // toolCalls plans the calls. Two to four executors at drawn nodes claim each of them.
 func (w *world) toolCalls() {
 	rng := split(w.seed, "tools")
-	w.executing = executing{rng: rng, unknown: map[string]bool{}}
+	w.executing = executing{rng: rng, unknown: map[string]bool{}, lapses: map[string]int{}}
 	w.slots.bySubject = map[string]*slot{}
 	for i := range w.plan.ToolCalls {
-		c := &toolCall{tool: fmt.Sprint("tool-", i), abandoned: rng.IntN(3) == 0, runs: map[vclock.Dot]string{}}
+		c := &toolCall{tool: fmt.Sprint("tool-", i), abandoned: rng.IntN(3) == 0, runs: map[vclock.Dot][]string{}}
 		at := time.Duration(rng.Int64N(int64(max(w.plan.Length, 1))))
 		for range 2 + rng.IntN(3) {
 			w.execute(c, at, nil)
@@ -96,7 +98,7 @@ func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err 
 		}
 	default:
 		w.facts["claim_granted"]++
-		n.judgeGrant(c, do, out.Tool.Key)
+		n.judgeGrant(c, do)
 	}
 	claim := out.Ops[0].Dot
 	if c.abandoned && out.Fallback == "" {
@@ -110,35 +112,16 @@ func (n *node) claimed(c *toolCall, do session.ClaimTool, out loop.Outcome, err 
 	}
 }
 
-// judgeGrant is an oracle: the core lets one executor run a call, and one take over a claim. The exception is an
-// executor who asked when the slot was gone and the other claim had not reached a core node's store: then the other
-// executor's site was apart from that node for as long as a slot lasts, or the core has lost its streams.
-func (n *node) judgeGrant(c *toolCall, do session.ClaimTool, key string) {
-	w := n.w
-	slot := w.slots.bySubject[loop.ClaimSlot(protocol.ClaimAsk{Space: "default", Session: toolsName, Key: key})]
-	if slot != nil && slot.lapsed && w.executing.unknown[do.By] {
-		w.facts["claim_after_its_slot"]++
-		return
-	}
+// judgeGrant is an oracle: the core lets one executor run a call, and one take over a claim.
+func (n *node) judgeGrant(c *toolCall, do session.ClaimTool) {
 	var over vclock.Dot
 	if do.Over != nil {
 		over = *do.Over
 	}
-	if other := c.runs[over]; other != "" {
-		w.problem(oneRuns, n.lane, "%s runs %s, which the core has given to %s too", do.By, c.tool, other)
+	if others := c.runs[over]; len(others) > 0 && !n.w.excuseGrant(do.By, others) {
+		n.w.problem(oneRuns, n.lane, "%s runs %s, which the core has given to %s too", do.By, c.tool, strings.Join(others, " and "))
 	}
-	c.runs[over] = do.By
-}
-
-// noteLedger notes for judgeGrant whether a core node that is asked has a competing claim in its store.
-func (n *node) noteLedger(ask protocol.ClaimAsk) {
-	n.look(func(r session.Reader) error {
-		t, err := session.ToolAt(r, ask.Space, ask.Session, ask.Key)
-		if err == nil && n.core.caughtUp() && (t.Claim == nil || t.Claim.ID == ask.Over) {
-			n.w.executing.unknown[ask.By] = true
-		}
-		return err
-	})
+	c.runs[over] = append(c.runs[over], do.By)
 }
 
 // toolCalls draws how many tool calls are claimed.

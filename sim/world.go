@@ -46,7 +46,7 @@ type world struct {
 	ledger       ledger
 	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back
 	excused      map[string]int         // see [Result.Excused]
-	excusedReads map[string]int         // the part of it that is counted during the run
+	excusedInRun map[string]int         // the part of it that is counted during the run
 
 	log        traceLog
 	facts      map[string]int

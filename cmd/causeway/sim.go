@@ -214,7 +214,7 @@ func printVerdicts(w io.Writer, r *sim.Result) {
 	}
 }
 
-// printExcused prints how many writes and reads were not judged, for each reason.
+// printExcused prints how often each excuse was used.
 func printExcused(w io.Writer, counts map[string]int) {
 	if len(counts) == 0 {
 		fmt.Fprintln(w, "excused: nothing")
