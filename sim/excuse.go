@@ -254,6 +254,7 @@ func (w *world) excuseLost(n *node, key string) {
 	}
 	if write := w.ledger.writeOf(lost); write != nil {
 		write.given = &givenUp
+		w.history.KeyLost = append(w.history.KeyLost, write.calls...)
 	}
 	below := map[string]bool{session.MessageID(lost): true}
 	delete(below, "")
@@ -264,8 +265,11 @@ func (w *world) excuseLost(n *node, key string) {
 				continue
 			}
 			op.write.given = cmp.Or(op.write.given, &followsGivenUp)
-			if id := session.MessageID(&op.Op); id != "" {
+			if id := session.MessageID(&op.Op); id != "" && !below[id] {
 				below[id] = true
+				if aboutMessage(&op.Op) == session.MessageID(lost) {
+					w.history.Uprooted = append(w.history.Uprooted, valuesOf(&op.Op)...)
+				}
 			}
 		}
 	}

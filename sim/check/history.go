@@ -18,6 +18,11 @@ type History struct {
 	// GivenUp are the ops whose records were damaged, and which their authors gave up. A node may list a stand-in
 	// without content in the place of such an op.
 	GivenUp []GivenUp
+	// Uprooted are the values of the messages that reply to a message that was given up. Where such a reply is shown
+	// without a parent, it has moved to the root of the conversation with all that is below it.
+	Uprooted []string
+	// KeyLost are the calls, by ID, of which an op was given up. A retry may find no key, and make its ops again.
+	KeyLost []int
 	// Resets are the moments at which what a node shows may fall back: its storage
 	// was wiped, an older copy of it was put back, commits were lost, or it made
 	// its ops again under another origin after a fork. Ascending by At.

@@ -92,6 +92,7 @@ type request struct {
 	core        bool
 	possible    bool   // not every call was refused
 	sole        bool   // at most one op can have come of each of its writes
+	keyLost     bool   // see [History.KeyLost]
 	maker       string // the node that made it, if it is sole
 	clashing    bool   // another request has its key
 	excused     bool
@@ -338,6 +339,7 @@ func (s *session) judge(r *request) {
 			continue
 		}
 		r.possible = true
+		r.keyLost = r.keyLost || slices.Contains(s.ix.h.KeyLost, int(i))
 		if !begun {
 			r.begin, begun = c.Begin, true
 		}
@@ -366,6 +368,7 @@ func (s *session) judge(r *request) {
 		} else if m.calls > 1 {
 			m.again = true // after the reset the key may have been unknown
 		}
+		m.again = m.again || r.keyLost && m.calls > 1
 		r.places = append(r.places, p)
 	}
 	if len(nodes) == 1 && !makers[nodes[0]].again {

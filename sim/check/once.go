@@ -116,6 +116,9 @@ func (ix *index) opsAtMost(r *request) int {
 	most := 0
 	for node, n := range calls {
 		resets := 0
+		if r.keyLost { // as after a reset
+			resets++
+		}
 		for _, at := range ix.resets[node] {
 			if at >= r.begin {
 				resets++

@@ -140,7 +140,7 @@ func (q *sequence) anchors(v *view) {
 				break
 			}
 			path = append(path, at)
-			if w := v.puts[at]; w < 0 || q.s.movable(w) {
+			if w := v.puts[at]; w < 0 || q.s.movable(w) || q.uprooted(&v.seen.Messages[at], w) {
 				anchor = v.messages[at]
 				break
 			}
@@ -158,6 +158,13 @@ func (q *sequence) anchors(v *view) {
 			q.anchor[w] = found[i]
 		}
 	}
+}
+
+// uprooted reports whether the message of a write stands at the root because its parent was given up.
+func (q *sequence) uprooted(m *Message, w int32) bool {
+	return m.Parent == "" && slices.ContainsFunc(q.s.writes[w].values, func(v Value) bool {
+		return slices.Contains(q.s.ix.h.Uprooted, v.Value)
+	})
 }
 
 // furthest is the last message so far of those with one anchor.

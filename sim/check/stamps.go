@@ -282,6 +282,9 @@ func (t *stampTable) judgeProcess(j *judge, s *session, p int32, list []int32) {
 	stamps := t.stamps[s]
 	latest := int32(-1)
 	learn := func(x int32) {
+		if r := s.writes[x].req; r.keyLost && !r.sole {
+			return // the stamp that is left may be that of the retry
+		}
 		if stamps[x].ops > 0 && (latest < 0 || stamps[x].least.compare(stamps[latest].least) > 0) {
 			latest = x
 		}
