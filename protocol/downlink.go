@@ -290,13 +290,15 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 }
 
 // untold sends up feeds in spaces for which there was no room in an attach or its answer,
-// unless the stream has them: the core may have lost them.
+// unless the stream has them: the core may have lost them. That includes the unconfirmed feeds
+// of released spaces, whose erased sessions would else never be purged.
 func (e *Edge) untold(at Instant, m Attached, out *EdgeOutput) {
+	crowded := e.down.untold || m.Unlisted > 0
 	for _, f := range e.order {
 		_, told := slices.BinarySearchFunc(m.Spaces, f.Space, func(s SpaceState, name string) int {
 			return strings.Compare(s.Space, name)
 		})
-		if !told && (f.own || e.carries(f.Space)) {
+		if !told && (f.own || e.carries(f.Space) || crowded && e.unconfirmed(f)) {
 			e.lacking(at, f, 0, out)
 		}
 	}

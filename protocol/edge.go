@@ -287,6 +287,7 @@ type Edge struct {
 	order    []*upFeed           // all of them, by feed
 	formers  []*upFeed           // of our own, of earlier origins and not settled
 	ahead    map[Feed]vclock.Seq // of our own that cores hold and we do not
+	coreHas  map[Feed]vclock.Seq // of other nodes, at an edge with neighbours: how far the core is known to hold them
 	renewals int                 // new origins since the start
 	busy     []*upFeed           // those with something to send or to be released, by feed
 	turn     int                 // which of them begins
@@ -317,6 +318,7 @@ func NewEdge(cfg EdgeConfig, rng *rand.Rand) (*Edge, error) {
 		rng:      rng,
 		feeds:    map[Feed]*upFeed{},
 		ahead:    map[Feed]vclock.Seq{},
+		coreHas:  map[Feed]vclock.Seq{},
 		required: cfg.StoresRequired,
 		frame:    FirstFrameBytes,
 		stores:   map[string]*storeSeen{},

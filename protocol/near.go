@@ -59,6 +59,9 @@ func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
 	switch {
 	case seq >= f.carry:
 		f.carry, f.stall = 0, 0
+		if !e.carries(f.Space) { // no delivery will tell
+			e.atCore(f.Feed, min(seq, f.head.Seq), out)
+		}
 	case f.waiting() && at >= f.moved.Later(carriedPatience*e.stallAfter(f)):
 		f.moved, f.stall = at, f.stall+1
 		e.resend(at, f, seq+1, "stalled", out)
@@ -70,7 +73,13 @@ func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
 func (e *Edge) atCore(f Feed, seq vclock.Seq, out *EdgeOutput) {
 	if e.cfg.Near && seq > 0 && f.Origin.Node() != e.cfg.Node {
 		out.Acked = append(out.Acked, FeedSeq{f, seq})
+		e.coreHas[f] = max(e.coreHas[f], seq)
 	}
+}
+
+// unconfirmed reports whether an edge with neighbours holds more of another node's feed than [Edge.atCore] has told.
+func (e *Edge) unconfirmed(f *upFeed) bool {
+	return e.cfg.Near && !f.own && e.coreHas[f.Feed] < f.head.Seq
 }
 
 // withUnconfirmed adds spaces to an attach, as far as there is room, that an edge with neighbours has released
@@ -82,7 +91,8 @@ func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHea
 		if !e.cfg.Near || len(spaces) == MaxSpacesPerNode {
 			break
 		}
-		if _, wrote := slices.BinarySearch(written, f.Space); !wrote && f.Space != last && !e.carries(f.Space) && f.shown < f.head.Seq {
+		_, wrote := slices.BinarySearch(written, f.Space)
+		if !wrote && f.Space != last && !e.carries(f.Space) && (f.shown < f.head.Seq || e.unconfirmed(f)) {
 			spaces, last = append(spaces, SpaceHeads{Space: f.Space, Left: true}), f.Space
 		}
 	}
