@@ -149,7 +149,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 		Stores: c.cfg.Stores, StoresRequired: c.cfg.StoresRequired, Partitions: c.cfg.Partitions,
 		Quiet: a.quiet, Packs: c.cfg.Packs,
 	}
-	room, feeds := MaxMessageBytes-4<<10, 2*MaxFeedsPerAttach
+	room, feeds := MaxMessageBytes-4<<10, 2*c.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
 	for _, s := range m.Spaces {
 		for _, f := range s.Feeds {
 			if feed := (Feed{s.Space, f.Origin}); f.Origin.Node() != m.Node {

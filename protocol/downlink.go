@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -189,15 +190,15 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 			others = append(others, f.Space)
 		}
 	}
-	room := MaxFeedsPerAttach
+	room := e.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
 	var left []string
 	for _, name := range slices.Concat(e.cfg.Spaces, sortedNames(others)) { // those carried come first if room is short
-		if len(a.Spaces) == MaxSpacesPerNode {
+		if e.cfg.Limits.Note(limits.SpacesPerNode, len(a.Spaces) == MaxSpacesPerNode) {
 			left = append(left, name)
 			continue
 		}
 		s, whole := e.show(name, room)
-		if !whole {
+		if e.cfg.Limits.Note(limits.FeedsPerAttach, !whole) {
 			left = append(left, name)
 		}
 		if whole || !s.Left {

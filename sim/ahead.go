@@ -22,7 +22,7 @@ func (h *uplink) AskSession(core string, ask protocol.SessionAsk, then func(answ
 func (n *node) answerSession(question []byte, reply func([]byte)) {
 	var answer []byte
 	err := n.view(func(r session.Reader) (err error) {
-		answer, err = loop.AnswerSession(r, question)
+		answer, err = loop.AnswerSessionWithin(r, question, n.w.limits)
 		return err
 	})
 	if err == nil {

@@ -234,7 +234,7 @@ func (h writeHost) Written(a *loop.Answer) {
 	h.checkFirstStamp(*a)
 	h.noteStamp(*a)
 	h.noteAhead(a)
-	h.w.limits.Note(answerRecords, a.Large)
+	h.w.measureAnswer(a)
 	h.w.noteTimes(a.Ops)
 	h.committed("write", []protocol.FeedHead{a.Grown})
 	h.moved(a.Grown)

@@ -106,7 +106,7 @@ func (c *Clients) Decide(w *Want, seen *check.Seen) bool {
 		}
 	case CallPatch:
 		w.Target = LeafPath(call.Target)
-		w.Values = []check.Value{{ID: w.Target, Value: c.fresh()}}
+		w.Values = []check.Value{{ID: w.Target, Value: c.fresh() + strings.Repeat(".", call.Bytes)}}
 	case CallAdd:
 		w.Target = fmt.Sprintf("/n%d", call.Target)
 		at := w.place() + w.Target

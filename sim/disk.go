@@ -198,12 +198,12 @@ func (n *node) trouble(code string, on bool) {
 	}
 }
 
-// pick chooses a record of a class: "op", "unsent", "hashes", "session", "feed", "stream", or any.
+// pick chooses a record of a class: "op", "run", "unsent", "hashes", "session", "feed", "stream", or any.
 func (d *disk) pick(class string, rng *rand.Rand) []byte {
 	if class == "unsent" {
 		return d.n.w.pickUnsent(d.n)
 	}
-	prefix, ok := map[string]string{"op": "o/", "hashes": "c/", "session": "s/", "feed": "f/", "stream": "n/stream/"}[class]
+	prefix, ok := map[string]string{"op": "o/", "run": "o/", "hashes": "c/", "session": "s/", "feed": "f/", "stream": "n/stream/"}[class]
 	if !ok { // of any kind, those with few records as often as the others
 		kinds := [...]string{"o/", "s/", "f/", "p/", "u/", "w/", "a/", "x/", "y/", "g/", "z/", "n/", "h/", "v/", "e/", "i/"}
 		prefix = kinds[rng.IntN(len(kinds))]

@@ -346,6 +346,33 @@ func (w *world) flipBit(f *fault, n *node) {
 		w.idle(f, n, fmt.Sprintf("the record that was drawn, %q, could not be mended", key))
 		return
 	}
+	w.rot(n, key)
+	if f.Class == "run" {
+		w.rotBefore(n, key)
+	}
+}
+
+// runOps is how many ops in a row the class "run" damages at most.
+const runOps = 5
+
+// rotBefore damages the ops of a feed that lie before the op under a key, as long as they can be repaired.
+func (w *world) rotBefore(n *node, key []byte) {
+	what, err := loop.RepairOf(key)
+	if err != nil || what.Op == nil {
+		w.problem("no step fails", n.lane, "%q is not the key of an op: %v", key, err)
+		return
+	}
+	for back := vclock.Seq(1); back < min(runOps, what.Op.Seq); back++ {
+		before := session.OpKey(what.Op.Space, what.Op.Origin, what.Op.Seq-back)
+		if n.disk.mem.Pick(before, w.chance.disk) == nil || !w.mendable(n, before) {
+			return
+		}
+		w.rot(n, before)
+	}
+}
+
+// rot flips a bit of the record under a key.
+func (w *world) rot(n *node, key []byte) {
 	n.rotten = true
 	n.trouble("record_damaged", true)
 	w.rememberDamaged(n, key)

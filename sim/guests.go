@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -31,7 +32,7 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 	leave = u.Visit(loop.Visit{Space: c.Space, Session: id, Guest: guest, Serve: func(seen uint64, err error) {
 		switch {
 		case errors.Is(err, loop.ErrManyGuests):
-			n.w.problem("there is room for guests", n.lane, "%v", err) // nobody uses so many spaces
+			n.checkNoRoom(err)
 		case errors.Is(err, refusal.ErrSpaceAway):
 			n.w.facts["guest_turned_away"]++
 		case seen != 0:
@@ -46,6 +47,19 @@ func (n *node) visit(c *Call, serve func(stale bool, err error)) {
 	}})
 	if served {
 		leave()
+	}
+}
+
+// checkNoRoom is an oracle: a guest is refused for lack of room only by an edge that carries as many as it may.
+func (n *node) checkNoRoom(refused error) {
+	carried := 0
+	for _, space := range n.w.spaces() {
+		if n.half.loop.Carries(space) {
+			carried++
+		}
+	}
+	if carried < n.w.limits.Of(limits.Guests, loop.MaxGuests) {
+		n.w.problem("there is room for guests", n.lane, "%d are carried: %v", carried, refused)
 	}
 }
 

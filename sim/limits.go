@@ -18,11 +18,13 @@ import (
 var smallLimits = map[limits.Name]int{
 	limits.CreditBytes: 256, limits.Claims: 1, limits.FeedsPerAsk: 1, limits.IdleNotes: 2, limits.InFlight: 2,
 	limits.Marks: 4, limits.ReadsInFlight: 1, limits.Receipts: 1, limits.Retired: 2, limits.Wants: 1,
+	limits.FeedsPerAttach: 6, limits.FetchTries: 1, limits.GuestBurst: 1, limits.Guests: 2, limits.OpsPerAsk: 2, limits.SessionOps: 2,
 }
 
 // The limits that the simulator sees reached in what nodes send and commit.
 const (
 	attachments      limits.Name = "MaxAttachments"
+	answerBytes      limits.Name = "MaxAnswerBytes"
 	answerRecords    limits.Name = "MaxAnswerRecords"
 	compressAbove    limits.Name = "CompressAbove"
 	coreIngestOps    limits.Name = "MaxCoreIngestOps"
@@ -32,15 +34,17 @@ const (
 	firstFrameBytes  limits.Name = "FirstFrameBytes"
 	frameBytesBudget limits.Name = "FrameBytesBudget"
 	frameOps         limits.Name = "MaxFrameOps"
-	spacesPerNode    limits.Name = "MaxSpacesPerNode"
+	giveUpAfter      limits.Name = "GiveUpAfter"
+	moveAfter        limits.Name = "MoveAfter"
 )
 
 // Limits returns the names of the limits that drawn plans reach, sorted. They are the keys of [Result.Limits].
 func Limits() []string {
 	var list []string
 	for _, name := range slices.AppendSeq([]limits.Name{
-		attachments, answerRecords, compressAbove, coreIngestOps, deliverFrames, deliverOps, edgeIngestOps, firstFrameBytes,
-		frameBytesBudget, frameOps, spacesPerNode, limits.CreditWindow, limits.FirstWindow, limits.PurgeBatch, limits.SweepBatch,
+		attachments, answerBytes, answerRecords, compressAbove, coreIngestOps, deliverFrames, deliverOps, edgeIngestOps, firstFrameBytes,
+		frameBytesBudget, frameOps, giveUpAfter, moveAfter,
+		limits.SpacesPerNode, limits.CreditWindow, limits.FirstWindow, limits.PurgeBatch, limits.SweepBatch,
 	}, maps.Keys(smallLimits)) {
 		list = append(list, string(name))
 	}
@@ -79,12 +83,16 @@ func (p *Plan) fewAttachments() int {
 
 // measureFact counts the limits that a fact tells of.
 func (w *world) measureFact(f protocol.Fact) {
-	switch f := f.(type) {
-	case protocol.AttachDenied:
+	if f, ok := f.(protocol.AttachDenied); ok {
 		w.limits.Note(attachments, f.Code == protocol.CodeOverloaded)
-	case protocol.SpacesLeftOut:
-		w.limits.Note(spacesPerNode, true)
 	}
+}
+
+// measureAnswer counts an answer that is too large to be made in its commit, or to be kept for a retry.
+func (w *world) measureAnswer(a *loop.Answer) {
+	w.limits.Note(answerRecords, a.Large)
+	keyed := len(a.Ops) > 0 && a.Ops[0].Key != ""
+	w.limits.Note(answerBytes, keyed && !a.Large && a.Document != nil && len(a.Document.Context) > loop.MaxAnswerBytes)
 }
 
 // measurePublished counts the limit at which a frame on its way to the core has ended.
@@ -138,12 +146,32 @@ func (d *drawing) limits(seed uint64) {
 	}
 	p.SmallLimits = d.one(8)
 	if !d.one(50) {
+		if p.SmallLimits {
+			d.crowd()
+		}
 		return
 	}
 	// With tiny frames, windows or links the pile would not get through in time.
 	p.SmallLimits, p.Budget, p.Window, p.CommitOps, p.Links = false, 0, 0, 0, nil
 	piles[d.rng.IntN(len(piles))](d, d.pileUp())
 	slices.SortStableFunc(p.Calls, func(a, b Call) int { return int(a.At - b.At) })
+}
+
+// crowd adds what some small limits need: more spaces than an edge has room for as guests, and damaged ops in a row.
+func (d *drawing) crowd() {
+	p := &d.plan
+	if l := p.Workload; slices.ContainsFunc(p.Nodes, func(n NodePlan) bool { return n.Guests > 0 }) {
+		l.Spaces = append(l.Spaces, "store-43", "store-44")
+		l.Clients = max(l.Clients, len(l.Spaces))
+	}
+	for i := range p.Faults {
+		if f := &p.Faults[i]; f.Kind == BitFlip && f.Class == "op" {
+			f.Class = "run"
+			if p.Messages { // some answers are forged then
+				p.Net.Corrupt.P = max(p.Net.Corrupt.P, 0.001)
+			}
+		}
+	}
 }
 
 // piles add calls to a plan. Each is given a call with the time and place at which the pile begins.
@@ -207,12 +235,15 @@ func (d *drawing) manyOps(first Call) {
 	})
 }
 
-// manyBytes writes more bytes than fit into a frame, and more counters than an answer shows at once.
+// manyBytes writes more bytes than fit into a frame, and more counters than an answer shows at once. It also retries a
+// patch whose answer is too large to be kept.
 func (d *drawing) manyBytes(first Call) {
 	d.plan.SmallLimits = true // for the bytes that wait for credit
 	d.pile(first, 200, func(i int, c *Call) {
 		switch {
 		case i == 0:
+		case i == 1:
+			c.Kind, c.Bytes, c.Retries = CallPatch, loop.MaxAnswerBytes, []Retry{{After: time.Second, Always: true}}
 		case i%5 == 0:
 			c.Kind, c.Bytes = CallAppend, 32<<10
 		default:

@@ -16,7 +16,7 @@ import (
 // Drawn plans reach every limit that [Limits] names. TestSwarmDrawsManySpaces has the plans for the one that costs most.
 func TestDrawnPlansReachTheLimits(t *testing.T) {
 	t.Parallel()
-	missing := slices.DeleteFunc(Limits(), func(name string) bool { return name == string(spacesPerNode) })
+	missing := slices.DeleteFunc(Limits(), func(name string) bool { return name == string(limits.SpacesPerNode) })
 	run := func(p *Plan, seed uint64) {
 		r, err := Run(p, seed, Options{})
 		if err != nil {
@@ -34,6 +34,7 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 		pile(&d, d.pileUp())
 		run(&d.plan, uint64(i))
 	}
+	run(crowdedPlan(), 1)
 	shrunk := func(name string) bool {
 		return smallLimits[limits.Name(name)] > 0 || name == string(attachments) || name == string(limits.CreditWindow)
 	}
@@ -46,6 +47,26 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 	if len(missing) > 0 {
 		t.Errorf("no plan reached %v", missing)
 	}
+}
+
+// crowdedPlan has together what few drawn plans with small limits have: guests, damaged ops in a row, and a give-up.
+func crowdedPlan() *Plan {
+	d := drawing{rng: split(1, "crowd"), shape: Shape{Cores: 3, Edges: 2}}
+	d.plan = Plan{Length: 40 * time.Second, Settle: settleTime, SmallLimits: true, Messages: true, AheadOps: 1,
+		Net: Quality{Delay: 20 * time.Millisecond}, Expect: Expect{Converge: true},
+		Workload: &Workload{Every: time.Second, Roam: 0.5, Spaces: []string{"default", "store-42"}}}
+	d.nodes()
+	for i := range d.plan.Nodes {
+		if n := &d.plan.Nodes[i]; !n.Core {
+			n.Spaces, n.Join, n.Guests = nil, 0, 5*time.Second
+			for _, at := range []time.Duration{5, 10, 15} {
+				d.plan.Faults = append(d.plan.Faults, Fault{Kind: BitFlip, At: at * time.Second, Class: "op", Nodes: []string{n.Name}})
+			}
+		}
+	}
+	d.crowd()
+	d.damageUnsent()
+	return &d.plan
 }
 
 // The manual says of every limit of sync whether drawn plans reach it. Times are no such limits.

@@ -132,7 +132,7 @@ func (n *node) start() {
 	n.booted = n.clock.mono(n.w.now)
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = loop.Acks{}, loop.Mover{}
-	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1}
+	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1, Limits: n.w.limits}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide

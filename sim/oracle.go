@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -427,7 +428,11 @@ func (n *node) checkRedacted(space, id string, seen *check.Seen) {
 // is sound in itself; only the chain of the feed tells. After the faults there are
 // too few to use up the tries of a repair, since the run must then go on in time.
 func (w *world) forged(answer []byte) []byte {
-	if !w.plan.Messages || w.plan.Net.Corrupt.P == 0 || w.chance.lie.IntN(4) > 0 {
+	lies := 1 // of four answers
+	if w.plan.SmallLimits {
+		lies = 3
+	}
+	if !w.plan.Messages || w.plan.Net.Corrupt.P == 0 || w.chance.lie.IntN(4) >= lies {
 		return answer
 	}
 	m, err := protocol.DecodeMessage(answer)
@@ -441,7 +446,7 @@ func (w *world) forged(answer []byte) []byte {
 		return answer
 	}
 	if w.phase != safety {
-		if w.forgedLate++; w.forgedLate >= loop.FetchTries {
+		if w.forgedLate++; w.forgedLate >= w.limits.Of(limits.FetchTries, loop.FetchTries) {
 			return answer
 		}
 	}

@@ -209,7 +209,7 @@ type Fault struct {
 	Ago       time.Duration // Restore, Clone: age of the copy
 	PPM       float64       // ClockDrift
 	Count     int           // LoseSynced, StreamLoss
-	Class     string        // BitFlip: "op", "unsent", "hashes", "session", "feed", "stream", "any"
+	Class     string        // BitFlip: "op", "run", "unsent", "hashes", "session", "feed", "stream", "any"
 	Suspend   bool          // Pause: the monotonic clock stops too
 	Silent    bool          // Restore, Clone: the storage cannot tell that it is a copy, as with a snapshot of the disk
 	Memory    bool          // Restore, Clone: the copy includes the running process, which goes on under its origin; implies Silent
@@ -259,7 +259,7 @@ type Call struct {
 	Kind    CallKind
 	Target  int    // which message, path, counter, set or text, as far as there are so many
 	Batch   int    // messages of an append; zero means one
-	Bytes   int    // of padding in each message of an append
+	Bytes   int    // of padding in each message of an append, or in the value of a patch
 	Core    bool   // level "core"
 	Keyed   bool   // with an idempotency key
 	Reuse   bool   // with the key of another request that the node answered to this client: to be refused

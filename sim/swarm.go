@@ -81,6 +81,8 @@ func Draw(seed uint64, shape Shape) *Plan {
 	d.memory()
 	d.rng = split(seed, "plan", "limits")
 	d.limits(seed)
+	d.rng = split(seed, "plan", "unsent")
+	d.giveUps(seed)
 	if p.Budget > 0 { // a few ops for each round trip: what is written must get through in the end
 		p.Window = 0
 		each := 4 * (p.Net.Delay + p.Net.Jitter + 50*time.Millisecond)

@@ -170,6 +170,7 @@ func (h *uplink) Noticed(f protocol.Fact) {
 		h.behind = &protocol.FeedSeq{Feed: r.Feed, Seq: r.Ours}
 	}
 	if failed, ok := f.(protocol.AttachFailed); ok && n.core == nil && n.mover.Move(n.instant(), failed) {
+		n.w.limits.Note(moveAfter, true)
 		n.later(0, func() { n.link.moveOn(nil) })
 	}
 	if _, ok := f.(protocol.CoreCutOff); ok && n.core == nil && n.mover.Leave(n.instant()) {

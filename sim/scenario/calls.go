@@ -28,7 +28,7 @@ var fitting = map[string][]sim.CallKind{
 	"order":    {sim.CallOpen},
 	"ttl":      {sim.CallOpen},
 	"batch":    {sim.CallAppend},
-	"bytes":    {sim.CallAppend},
+	"bytes":    {sim.CallAppend, sim.CallPatch},
 	"core":     writes,
 	"keyed":    writes,
 	"reuse":    {sim.CallAppend, sim.CallPatch},

@@ -61,7 +61,7 @@ var bodyKeys = append([]string{
 	"nodes", "from", "to", "direction", "up", "down", "by", "ago", "ppm", "count", "class", "suspend", "silent", "memory", "cut",
 }, qualityKeys...)
 
-var classes = []string{"op", "unsent", "hashes", "session", "feed", "stream", "any"}
+var classes = []string{"op", "run", "unsent", "hashes", "session", "feed", "stream", "any"}
 
 // defaultAgo is how old a copy is that does not say.
 const defaultAgo = 2 * time.Second

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -13,7 +14,12 @@ import (
 
 // SessionOps answers a node that wants a session ahead of the rest of its space. A name
 // stands for the latest session that was opened under it.
-func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.SessionOps, err error) {
+func SessionOps(r session.Reader, ask protocol.SessionAsk) (protocol.SessionOps, error) {
+	return SessionOpsWithin(r, ask, nil)
+}
+
+// SessionOpsWithin is [SessionOps] with the limits of a simulated cluster.
+func SessionOpsWithin(r session.Reader, ask protocol.SessionAsk, l *limits.Set) (told protocol.SessionOps, err error) {
 	told = protocol.SessionOps{Space: ask.Space}
 	if told.Session, err = session.Locate(r, ask.Space, ask.Session); err != nil {
 		return told, err
@@ -28,7 +34,7 @@ func SessionOps(r session.Reader, ask protocol.SessionAsk) (told protocol.Sessio
 		if err != nil {
 			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
 		}
-		if size >= cmp.Or(ask.Bytes, protocol.FirstFrameBytes) || len(told.Ops) == protocol.MaxSessionOps {
+		if size >= cmp.Or(ask.Bytes, protocol.FirstFrameBytes) || l.Full(limits.SessionOps, len(told.Ops), protocol.MaxSessionOps) {
 			told.More = true
 			break
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -336,11 +337,16 @@ func (f *fetcher) hides(space string) bool {
 
 // AnswerSession is [ahead.SessionOps] or [ContentsOf] for a question and an answer as they are on the wire.
 func AnswerSession(r session.Reader, question []byte) ([]byte, error) {
+	return AnswerSessionWithin(r, question, nil)
+}
+
+// AnswerSessionWithin is [AnswerSession] with the limits of a simulated cluster.
+func AnswerSessionWithin(r session.Reader, question []byte, l *limits.Set) ([]byte, error) {
 	m, err := protocol.DecodeMessage(question)
 	var told protocol.Message
 	switch ask := m.(type) {
 	case protocol.SessionAsk:
-		told, err = ahead.SessionOps(r, ask)
+		told, err = ahead.SessionOpsWithin(r, ask, l)
 	case protocol.ContentsAsk:
 		told, err = ContentsOf(r, ask)
 	default:

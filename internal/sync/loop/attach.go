@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -66,13 +67,14 @@ func (k *Reads) AttachAsked(r session.Reader, ask protocol.Attach, ready bool) (
 
 // addShort adds the short form of a state to an attach, if it has one.
 func (k *Reads) addShort(r session.Reader, in *protocol.AttachAsked, state protocol.SpaceState, c protocol.Checkpoint) (damage, err error) {
-	if len(c.Heads) == 0 && len(state.Feeds) <= protocol.MaxFeedsPerAttach {
+	room := k.limits.Of(limits.FeedsPerAttach, protocol.MaxFeedsPerAttach)
+	if len(c.Heads) == 0 && len(state.Feeds) <= room {
 		return nil, nil
 	}
 	if _, carried := asksFor(&in.Attach, state.Space); !carried { // the node has not shown what it has of others
 		return nil, nil
 	}
-	short, partial, damage, err := k.checkpoints.shortState(r, in.Attach.Node, state, c)
+	short, partial, damage, err := k.checkpoints.shortState(r, in.Attach.Node, state, c, room)
 	if in.Short == nil {
 		in.Short = make(map[string]protocol.SpaceState)
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -67,6 +68,7 @@ type Reads struct {
 	// These outlast an input.
 	arrivals    replica.Arrivals
 	checkpoints CheckpointCache
+	limits      *limits.Set
 }
 
 // readsKept bounds the answers that [Reads] keeps.

@@ -65,7 +65,7 @@ type Delivery struct {
 // are read in one go; zero: as many as the machine says.
 func NewDelivery(host DeliveryHost, cfg protocol.CoreConfig, most int, rng *rand.Rand) (*Delivery, error) {
 	m, err := protocol.NewCore(cfg, rng)
-	return &Delivery{host: host, machine: m, store: cfg, most: most}, err
+	return &Delivery{host: host, machine: m, store: cfg, most: most, reads: Reads{limits: cfg.Limits}}, err
 }
 
 // Start takes in what the store holds. Nothing else is done before the first call after it.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -41,6 +42,7 @@ type Guests struct {
 
 	attached bool
 	apart    protocol.Instant // when the last attachment ended
+	limits   *limits.Set
 }
 
 // outbox is how far a feed of our own goes, and how far enough core stores hold it.
@@ -67,8 +69,13 @@ type guest struct {
 // NewGuests begins with the guests that an earlier run had. own are the spaces that
 // the machine takes in any case. Guests that nobody uses are released after idle.
 func NewGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord) *Guests {
+	return newGuests(at, node, idle, own, kept, nil)
+}
+
+func newGuests(at protocol.Instant, node string, idle time.Duration, own []string, kept []GuestRecord, l *limits.Set) *Guests {
 	g := &Guests{
-		node: node, idle: idle, own: own, sent: make(map[protocol.Feed]outbox), most: min(MaxGuests, protocol.MaxSpacesPerNode-len(own)),
+		node: node, idle: idle, own: own, sent: make(map[protocol.Feed]outbox),
+		limits: l, most: min(l.Of(limits.Guests, MaxGuests), protocol.MaxSpacesPerNode-len(own)),
 		list: make(map[string]*guest), left: make(map[string]*guest), apart: at,
 	}
 	for _, r := range kept {
@@ -117,7 +124,7 @@ func (g *Guests) Leave(at protocol.Instant, space string) {
 // as many as there may be; one in which there is nothing goes first.
 func (g *Guests) makeRoom(at protocol.Instant) bool {
 	staying := g.staying()
-	if len(staying) < g.most {
+	if !g.limits.Note(limits.Guests, len(staying) >= g.most) {
 		return true
 	}
 	var oldest *guest
@@ -336,7 +343,9 @@ func (g *Guests) Turn(at protocol.Instant) (*protocol.Carry, protocol.Instant) {
 	if slices.Equal(want, g.given) {
 		return nil, wake
 	}
-	if due := max(g.next, g.pace-protocol.Instant((GuestBurst-1)*GuestEvery)); at < due {
+	paced := g.pace - protocol.Instant(time.Duration(g.limits.Of(limits.GuestBurst, GuestBurst)-1)*GuestEvery)
+	if due := max(g.next, paced); at < due {
+		g.limits.Note(limits.GuestBurst, at >= g.next)
 		if wake == 0 || due < wake {
 			wake = due
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -47,6 +48,7 @@ type Repairs struct {
 	Node string // our name
 	// OnlyCore says that this node is the cluster's one core node.
 	OnlyCore bool
+	Limits   *limits.Set // for the simulator; nil everywhere else
 
 	open  map[string]*session.CorruptError // met and not repaired, by key
 	waits map[string][]func()              // for the end of a try, by key
@@ -298,7 +300,7 @@ func (r *Repairs) askEverybody(ask protocol.OpAsk, then func(error)) {
 		r.fetch(protocol.OpAskSubject, ask, func(err error) {
 			tries++
 			last = err
-			more(tries < FetchTries && errors.Is(err, ErrBadAnswer))
+			more(errors.Is(err, ErrBadAnswer) && !r.Limits.Full(limits.FetchTries, tries, FetchTries))
 		})
 	}, func() {
 		if last != nil {
@@ -310,7 +312,7 @@ func (r *Repairs) askEverybody(ask protocol.OpAsk, then func(error)) {
 
 func (r *Repairs) fetch(subject string, ask protocol.OpAsk, then func(error)) {
 	err := r.Host.View(func(v session.Reader) (err error) {
-		ask, err = Question(v, ask)
+		ask, err = questionWithin(v, ask, r.Limits)
 		return err
 	})
 	if err != nil {
@@ -384,8 +386,13 @@ func RepairOf(key []byte) (Repair, error) {
 // Question gives what is asked for a damaged op: with it the damaged ones behind it,
 // up to a sound one, since that proves them all.
 func Question(r session.Reader, ask protocol.OpAsk) (protocol.OpAsk, error) {
-	last, err := replica.DamagedThrough(r, ask.Feed, ask.Seq, protocol.MaxOpsPerAsk)
+	return questionWithin(r, ask, nil)
+}
+
+func questionWithin(r session.Reader, ask protocol.OpAsk, l *limits.Set) (protocol.OpAsk, error) {
+	last, err := replica.DamagedThrough(r, ask.Feed, ask.Seq, l.Of(limits.OpsPerAsk, protocol.MaxOpsPerAsk))
 	if last > ask.Seq {
+		l.Full(limits.OpsPerAsk, int(last-ask.Seq)+1, protocol.MaxOpsPerAsk)
 		ask.Through = last
 	}
 	return ask, err

@@ -143,14 +143,14 @@ func sameChains(r session.Reader, space string, heads []protocol.OriginHead) (sa
 	return same, nil
 }
 
-// shortState gives what a core store answers of a space: its state, shortened by the checkpoint c. Where that is too
-// much for an answer, it leaves out feeds of other nodes that have ended and of which the node has nothing. The node
+// shortState gives what a core store answers of a space: its state, shortened by the checkpoint c. Where that has more
+// than room feeds, it leaves out feeds of other nodes that have ended and of which the node has nothing. The node
 // would only learn that these are to come, and they come before the checkpoint that says that they have ended.
-func (k *CheckpointCache) shortState(r session.Reader, node string, state protocol.SpaceState, c protocol.Checkpoint) (
+func (k *CheckpointCache) shortState(r session.Reader, node string, state protocol.SpaceState, c protocol.Checkpoint, room int) (
 	short protocol.SpaceState, partial bool, damage, err error,
 ) {
 	short = protocol.SpaceState{Space: state.Space, Feeds: c.ShortenStates(state.Feeds), Checkpoint: c.ID}
-	excess := len(short.Feeds) - protocol.MaxFeedsPerAttach
+	excess := len(short.Feeds) - room
 	if excess <= 0 {
 		return short, false, nil, nil
 	}

@@ -74,7 +74,7 @@ func (u *Uplink) startGuests() error {
 		kept, err = GuestsKept(r)
 		return err
 	})
-	u.guests = NewGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept)
+	u.guests = newGuests(u.host.Now(), u.cfg.Machine.Node, u.cfg.Settings.GuestIdle, u.cfg.Machine.Spaces, kept, u.cfg.Settings.Limits)
 	return err
 }
 
