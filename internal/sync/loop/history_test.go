@@ -23,21 +23,23 @@ func TestHistoryNeeded(t *testing.T) {
 	o := &operator{}
 	u := Uplink{host: o}
 	for i, step := range []struct {
-		in    protocol.EdgeInput
-		facts []protocol.Fact
-		want  string // in what the operator is told; empty: nothing is
+		in   protocol.EdgeInput
+		out  protocol.EdgeOutput
+		want string // in what the operator is told; empty: nothing is
 	}{
-		{protocol.PublishFailed{Feed: a, Kind: protocol.Unreadable}, nil, ""},
-		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, nil, "space a "},
-		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, nil, ""},
-		{protocol.PublishFailed{Feed: b, Kind: protocol.LeftOut}, nil, "1 more"},
-		{protocol.Published{Feed: a}, nil, "space b "},
-		{protocol.Published{Feed: b}, nil, "is over"},
-		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, nil, "space a "},
-		{protocol.Wake{}, []protocol.Fact{protocol.AttachGranted{}}, "is over"},
+		{protocol.PublishFailed{Feed: a, Kind: protocol.Unreadable}, protocol.EdgeOutput{}, ""},
+		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, protocol.EdgeOutput{}, "space a "},
+		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, protocol.EdgeOutput{}, ""},
+		{protocol.PublishFailed{Feed: b, Kind: protocol.LeftOut}, protocol.EdgeOutput{}, "1 more"},
+		{protocol.Published{Feed: a}, protocol.EdgeOutput{}, "space b "},
+		{protocol.Published{Feed: b}, protocol.EdgeOutput{}, "is over"},
+		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, protocol.EdgeOutput{}, "space a "},
+		{protocol.Wake{}, protocol.EdgeOutput{Facts: []protocol.Fact{protocol.AttachGranted{}}}, "is over"},
+		{protocol.PublishFailed{Feed: a, Kind: protocol.LeftOut}, protocol.EdgeOutput{}, "space a "},
+		{protocol.Wake{}, protocol.EdgeOutput{Released: []protocol.FeedSeq{{Feed: a, Seq: 1}}}, "is over"},
 	} {
 		o.told = nil
-		u.noteStuck(step.in, step.facts)
+		u.noteStuck(step.in, &step.out)
 		if got := strings.Join(o.told, "\n"); !strings.Contains(got, step.want) || (got == "") != (step.want == "") {
 			t.Errorf("step %d: told %q, want %q", i, got, step.want)
 		}
