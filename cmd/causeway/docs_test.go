@@ -165,8 +165,9 @@ func commandHere(t *testing.T, dir string) (path string) {
 	return path
 }
 
-// exampleMax is how long the examples of a page, or a program, may take: clients go on trying while no node answers.
-const exampleMax = 3 * time.Minute
+// exampleMax ends the examples of a page, or a program, that hang: clients go on trying while no node answers.
+// The simulator's examples need several minutes under the race detector on a busy machine.
+const exampleMax = 10 * time.Minute
 
 // preamble has a script end at the first command that fails, calls that are refused included.
 const preamble = `set -euo pipefail

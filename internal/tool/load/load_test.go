@@ -101,6 +101,14 @@ func TestWaitingCounts(t *testing.T) {
 	}
 }
 
+func TestTurnLongerThanTheMeasurement(t *testing.T) {
+	t.Parallel()
+	r := run(t, &keeper{slow: 1300 * time.Millisecond}, Config{Clients: 1, Rates: []float64{0}, Span: time.Second})
+	if s := r.Steps[0]; s.Turn.P50 < 1300 {
+		t.Errorf("p50 %.0f ms, want the 1,300 ms of the only turn", s.Turn.P50)
+	}
+}
+
 func TestBend(t *testing.T) {
 	t.Parallel()
 	step := func(asked, done, p99 float64) Step { return Step{Asked: asked, Done: done, Turn: Times{P99: p99}} }

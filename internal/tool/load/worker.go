@@ -74,7 +74,7 @@ func (w *worker) run(ctx context.Context, due time.Time, gap time.Duration, from
 			case <-ctx.Done():
 			}
 		}
-		if due.Before(from) {
+		if due.Before(from) && time.Now().Before(until) { // a turn of the warm-up counts if it outlasts the measurement
 			continue
 		}
 		w.note(time.Since(due), err)
