@@ -30,7 +30,7 @@ var (
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
 	followsLost    = Excuse{"follows_lost", "The write is stored but hidden, because it follows a write of which no copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
-	followsFork    = Excuse{"follows_fork", "The write follows one whose place the core gave to another write after a memory snapshot."}
+	followsFork    = Excuse{"follows_fork", "A neighbour passed the write on, and after a memory snapshot the core refused a write before it."}
 	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
 	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
@@ -203,8 +203,9 @@ func (op *loggedOp) beyond(ends map[protocol.Feed]vclock.Seq) bool {
 
 // followsOwnFork reports whether an edge wrote the op under a newer origin, on top of a disputed op of its own, and
 // the op has reached the core. Such an op cannot be stored again, and names a number that has another content there.
+// Only a neighbour can bring such an op to the core: the edge itself holds it back.
 func (w *world) followsOwnFork(op *loggedOp, disputed map[*loggedOp]bool) bool {
-	if len(disputed) == 0 || !op.atCore || op.by.node == nil {
+	if len(disputed) == 0 || !op.atCore || op.by.node == nil || !op.by.node.hasSite() {
 		return false
 	}
 	for origin, seq := range op.Deps.All() {

@@ -25,12 +25,12 @@ func (w *world) checkMayFork(lane, sign string) {
 
 // checkForkFacts applies [world.checkMayFork] to what the nodes have reported during the run.
 func (w *world) checkForkFacts() {
-	if w.facts["op_lost"] > 0 { // a give-up rewrites the chain
-		return
-	}
 	signs := []string{"equivocation", "fork_refused", "gave_way"}
 	if w.facts["session_forgotten"] == 0 { // else an edge may be unable to compare its feed with the core's, and assume a fork
-		signs = append(signs, "forked", "ops_reissued")
+		signs = append(signs, "forked")
+		if w.facts["op_lost"] == 0 { // a give-up without the op's hash stores the later ops again
+			signs = append(signs, "ops_reissued")
+		}
 	}
 	for _, fact := range signs {
 		if w.facts[fact] > 0 {
