@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/session"
@@ -190,8 +191,12 @@ func (t *txn) dropTallies(at place, ofString *counter, fields []row) error {
 
 // dropCounter removes the tallies below a path in the context, by as many writes as that takes.
 func (t *txn) dropCounter(id string, c *counter, path ...string) error {
-	const each = session.MaxOpBytes / session.MaxPathBytes / 2
-	for some := range slices.Chunk(slices.Sorted(maps.Keys(c.all())), each) {
+	origins, longest := slices.Sorted(maps.Keys(c.all())), 0
+	for _, origin := range origins {
+		longest = max(longest, len(origin))
+	}
+	pathBytes := 2 * (len(strings.Join(path, "/")) + 1 + longest) // escaping doubles a path at most
+	for some := range slices.Chunk(origins, min(session.MaxLeaves, session.MaxOpBytes/2/min(pathBytes, session.MaxPathBytes))) {
 		patch := map[string]any{}
 		for _, origin := range some {
 			patch[string(origin)] = nil
