@@ -24,11 +24,13 @@ func (o *openedText) needed() ([]vclock.Dot, error) {
 		return nil, fmt.Errorf("text %s: %w", o.key.name, err)
 	}
 	agents := map[vclock.Origin]bool{}
-	for _, agent := range recent {
-		agents[agent] = true
-	}
 	for _, head := range o.doc.Version() {
 		agents[head.Origin] = true
+	}
+	for _, agent := range recent {
+		if len(agents) < vclock.MaxWidth/2 { // the precaution must not make the edit too wide
+			agents[agent] = true
+		}
 	}
 	var dots []vclock.Dot
 	for agent := range agents {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -111,7 +112,7 @@ func editingMornings(t *testing.T, seed uint64, checkpoints bool) (shown string,
 
 func TestNarrowEditsChangeNothing(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(1) {
+	for _, seed := range []uint64{0, seedtest.Seed(t)} {
 		want, all := editingMornings(t, seed, false)
 		if got, some := editingMornings(t, seed, true); got != want || some > all/2 {
 			t.Errorf("seed %d: with %d of %d origins listed the text is\n%s\nwant\n%s", seed, some, all, got, want)
@@ -138,6 +139,31 @@ func TestNarrowEditListsOldHeads(t *testing.T) {
 	a.pullAll(hub)
 	if got, want := a.text("s", "doc"), hub.text("s", "doc"); got != want || w.Ops[0].Deps.Len() > 2*listedTurns {
 		t.Errorf("the edit lists %d origins, and gives %q elsewhere, want %q", w.Ops[0].Deps.Len(), got, want)
+	}
+}
+
+// An edit still follows an old branch if the edit that merged the branch is given up.
+func TestNarrowEditAfterALostMerge(t *testing.T) {
+	t.Parallel()
+	hub, a, busy := newReplica(t, "hub"), newReplica(t, "a"), newReplica(t, "busy")
+	hub.do("s", OpenSession{})
+	syncAll(hub, a, busy)
+	a.do("s", insert("doc", 0, strings.Repeat("A", 200)))
+	hub.pullAll(a)
+	dailyEdits(busy, 0, 70)
+	hub.pullAll(busy)
+	hub.do(CheckpointSession, Checkpoint{Of: CheckpointOf("s"), Held: Vec(t, hub)})
+	lost := hub.do("s", insert("doc", 270, "!")).Ops[0]
+	hub.do("s", insert("doc", 150, "kept"))
+	lost.Body = Erased{}
+	standIn, err := lost.Append(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	hub.feeds[lost.Dot.Origin][lost.Dot.Seq-1] = standIn
+	late := newReplica(t, "late")
+	if late.pullAll(hub); !strings.Contains(late.text("s", "doc"), "kept") {
+		t.Errorf("the later edit is missing in %q", late.text("s", "doc"))
 	}
 }
 

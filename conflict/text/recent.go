@@ -17,7 +17,7 @@ func (d *Doc) Count(agent vclock.Origin) vclock.Seq {
 	return d.g.count(d.g.agent(agent))
 }
 
-// RecentAgents returns the agents of the last turns, the latest first and each once. A turn is a sequence of events
+// RecentAgents returns the agents of the last turns and of their parents, each once. A turn is a sequence of events
 // of one agent that arrived with no other event in between.
 func (d *Doc) RecentAgents(turns int) ([]vclock.Origin, error) {
 	if err := d.load(); err != nil {
@@ -25,11 +25,14 @@ func (d *Doc) RecentAgents(turns int) ([]vclock.Origin, error) {
 	}
 	var agents []vclock.Origin
 	for i := len(d.g.entries) - 1; i >= 0 && turns > 0; i, turns = i-1, turns-1 {
-		if name := d.g.agents[d.g.entries[i].agent]; !slices.Contains(agents, name) {
-			agents = append(agents, name)
+		e := &d.g.entries[i]
+		agents = append(agents, d.g.agents[e.agent])
+		for _, parent := range d.g.parentsAt(e) {
+			agents = append(agents, d.g.dot(parent).Origin)
 		}
 	}
-	return agents, nil
+	slices.Sort(agents)
+	return slices.Compact(agents), nil
 }
 
 // Without returns the version that lacks the given events and the later events of their agents, and has all others.
