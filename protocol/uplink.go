@@ -388,6 +388,16 @@ func (e *Edge) Known(feed Feed) (through vclock.Seq, told bool) {
 	}
 }
 
+// Obtainable is [Edge.Known] for a node that wants an op back. What only the stream has shown does not count once the
+// stores have stalled before it: the stream's copy may be damaged or gone.
+func (e *Edge) Obtainable(feed Feed) vclock.Seq {
+	if f := e.feeds[feed]; f != nil && f.search == nil && f.stall > 0 {
+		return max(f.released, f.stored)
+	}
+	through, _ := e.Known(feed)
+	return through
+}
+
 // confirmed goes on from where the stream is, after its chain proved ours.
 func (e *Edge) confirmed(f *upFeed, c claim, out *EdgeOutput) {
 	if f.own {

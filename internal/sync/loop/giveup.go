@@ -39,15 +39,15 @@ func (u *Uplink) giveUpLost() bool {
 	for len(u.unanswered) > 0 {
 		ask := u.unanswered[0]
 		u.unanswered = u.unanswered[1:]
-		known, told := u.machine.Known(ask.Feed)
+		_, told := u.machine.Known(ask.Feed)
 		// An attachment ends when a delivery meets the damaged op. Its grant has told what the core holds all the same.
 		told = told || u.Settled() || u.host.Now() < u.toldUntil
-		if !u.lost.Unanswered(u.host.Now(), ask, known, told) {
+		if !u.lost.Unanswered(u.host.Now(), ask, u.machine.Obtainable(ask.Feed), told) {
 			continue
 		}
 		u.begin(KindGiveUp)
 		before := u.host.Origin()
-		Abandon(u.host, ask, u.Known, maps.Clone(u.near.hold(true)), func(moved Reissued) {
+		Abandon(u.host, ask, u.machine.Obtainable, maps.Clone(u.near.hold(true)), func(moved Reissued) {
 			u.near.hold(false)
 			u.goOn(moved.Inputs(before)...) // if it failed, the next repair tells of the op again
 		})
