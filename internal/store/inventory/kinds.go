@@ -56,7 +56,7 @@ var Kinds = []Kind{
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
 	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},
 	// What the node has written under, which neighbours and guests it has, and what its applications said of rollouts.
-	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/guest/", "n/rollout/"}},
+	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/contests", "n/guest/", "n/rollout/"}},
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},

@@ -40,6 +40,8 @@ type near struct {
 
 	given map[protocol.Feed]vclock.Seq // see [replica.Replica.Given]
 	mute  bool                         // a transaction relies on given
+
+	keptContests []protocol.Feed // as the store has them
 }
 
 // question is one of a neighbour that waits for what this node writes.

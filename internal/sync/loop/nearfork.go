@@ -1,7 +1,10 @@
 package loop
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -10,8 +13,9 @@ import (
 )
 
 // Ops name their causes by numbers, and in a fork one number names two ops. An op that passes from one branch to the
-// other would be applied on top of ops that its author never saw, and its author could not take it back any more. So
-// neighbours keep the branches apart until the core has decided. This file tells from a neighbour's question whether there is a fork.
+// other would be applied on top of ops that its author never saw, and its author could not take it back any more. So a
+// node that sees a fork in a neighbour's question gives that neighbour nothing until the core has decided. A node with
+// the shorter copy of another node's feed cannot see the fork, and goes on giving.
 
 // standing is how a neighbour's copy of a feed stands to ours.
 type standing uint8
@@ -108,4 +112,46 @@ func (n *near) yields(at protocol.Instant, f protocol.Feed) bool {
 		n.words.contests[f] = until
 	}
 	return at < until
+}
+
+// contestsKey lists the feeds that still have to wait. After a start, the core often answers before any neighbour asks.
+var contestsKey = []byte("n/contests")
+
+// keepContests stores the list if it has changed.
+func (n *near) keepContests(at protocol.Instant, host Store) {
+	var feeds []protocol.Feed
+	for f, until := range n.words.contests {
+		if until == 0 || at < until {
+			feeds = append(feeds, f)
+		}
+	}
+	if slices.SortFunc(feeds, protocol.Feed.Compare); slices.Equal(feeds, n.keptContests) {
+		return
+	}
+	n.keptContests = feeds
+	host.Keep("the feeds that wait for a neighbour's branch", func(tx session.Tx) error {
+		if len(feeds) == 0 {
+			return tx.Delete(contestsKey)
+		}
+		b, err := json.Marshal(feeds)
+		if err != nil {
+			return err
+		}
+		return tx.Put(contestsKey, b)
+	})
+}
+
+// loadContests reads the list at a start. If the record is damaged, all feeds with an outbox wait.
+func (n *near) loadContests(r session.Reader, held []protocol.Persisted) error {
+	b, err := r.Get(contestsKey)
+	if err != nil && !errors.Is(err, session.ErrCorrupt) {
+		return fmt.Errorf("read the contested feeds: %w", err)
+	}
+	damaged := err != nil || b != nil && json.Unmarshal(b, &n.keptContests) != nil
+	for _, p := range held {
+		if p.Released < p.Seq && (damaged || slices.Contains(n.keptContests, p.Feed)) {
+			n.words.contest(p.Feed, mayBeOtherBranch)
+		}
+	}
+	return nil
 }

@@ -56,6 +56,7 @@ var remakes = []struct {
 	{"n/report/", 1, dropIt},     // the edge tells it again
 	{"n/rollout/", 1, dropIt},    // applications say again what they think of a version
 	{"n/part", 1, dropIt},        // the core tells it again
+	{"n/contests", 1, dropIt},    // the neighbours' questions tell it again
 	{"n/vote/", 1, dropIt},       // the store grants no run of the origin until it was asked again
 	{"n/ticket", 1, dropIt},      // the next start takes a new origin
 	{"n/names", 1, dropIt},       // the names are noted again

@@ -80,7 +80,7 @@ func everyKind(t *testing.T) *peer {
 		if err := (&rollout.Own{Version: "v"}).Keep(tx, space, rollout.Prefix+"prompt"); err != nil {
 			return err
 		}
-		for _, key := range []string{"n/part", "n/migrations", "n/foreign"} {
+		for _, key := range []string{"n/part", "n/contests", "n/migrations", "n/foreign"} {
 			if err := tx.Put([]byte(key), []byte{1}); err != nil {
 				return err
 			}

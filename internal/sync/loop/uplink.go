@@ -103,6 +103,9 @@ func (u *Uplink) Start() error {
 	var held []protocol.Persisted
 	err := u.host.View(func(r session.Reader) (err error) {
 		held, err = EdgeStartOf(r, u.cfg.Machine.Node)
+		if err == nil && u.near != nil {
+			err = u.near.loadContests(r, held)
+		}
 		return err
 	})
 	if err != nil {
@@ -368,6 +371,7 @@ func (u *Uplink) Tick() {
 	u.watchStall()
 	if u.near != nil {
 		u.near.look = true // others may have come
+		u.near.keepContests(u.host.Now(), u.host)
 	}
 	u.askStores()
 	u.host.Touch(u.unread)
