@@ -37,13 +37,14 @@ var (
 	readInFork     = Excuse{"read_in_fork", "The read came from an edge that had forked after a memory snapshot and did not know it yet."}
 	readOfRemains  = Excuse{"read_of_remains", "The read came from a node that had emptied changes of an erased session, but not yet the erasure."}
 	retryOfGivenUp = Excuse{"retry_given_up", "A follower got the retry of a write as a new change, because the write was given up with its key."}
+	retryBehind    = Excuse{"retry_behind", "A follower got the retry of a write as a new change, from a node that the first try had not reached."}
 	slotLapsed     = Excuse{"slot_lapsed", "The core granted a tool call again, because its slot was gone and the first claim had not reached a core node."}
 )
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
 	return []Excuse{diskLost, nodeGone, followsLost, forkLost, followsFork, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
-		retryOfGivenUp, slotLapsed}
+		retryOfGivenUp, retryBehind, slotLapsed}
 }
 
 // CoreDestroyed returns the last moment from which on the plan destroys data on a majority of the core nodes, in their
@@ -213,7 +214,7 @@ func (w *world) followsOwnFork(op *loggedOp, disputed map[*loggedOp]bool) bool {
 			continue
 		}
 		for _, cause := range w.ledger.at[opName{protocol.Feed{Space: op.Space, Origin: origin}, seq}] {
-			if disputed[cause] && own(op.by.node.name, origin) && cause.write.at <= op.write.at && cause.Session == op.Session {
+			if disputed[cause] && own(op.by.node.name, origin) && cause.Session == op.Session && op.before.has(cause) {
 				return true
 			}
 		}
@@ -283,6 +284,17 @@ func (w *world) excuseRetry(space string, first vclock.Dot) bool {
 		return false
 	}
 	w.excusedInRun[retryOfGivenUp.Name]++
+	return true
+}
+
+// excuseBehind reports whether a node may give a follower the retry of an op as a new change, and counts that. The
+// network must not have brought the op to the node's disk, unless a memory snapshot may have taken the op's place.
+func (w *world) excuseBehind(n *node, space string, first vclock.Dot) bool {
+	place := opName{protocol.Feed{Space: space, Origin: first.Origin}, first.Seq}
+	if len(w.thawed) == 0 && slices.ContainsFunc(w.ledger.at[place], n.disk.holds.has) {
+		return false
+	}
+	w.excusedInRun[retryBehind.Name]++
 	return true
 }
 

@@ -171,7 +171,7 @@ func (f *follower) judgeOnce(r session.Reader, n *node, c *session.Change, op *s
 		if err != nil {
 			return err
 		}
-		if !held {
+		if !held && n.w.excuseBehind(n, f.space, first) {
 			n.w.facts["told_again_behind"]++
 			return nil
 		}

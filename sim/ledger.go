@@ -35,6 +35,7 @@ type loggedOp struct {
 	hash   protocol.Hash
 	write  *loggedWrite
 	by     process // zero for an op that was stored again
+	before custody // of its author's disk when the op was written
 	atCore bool    // a core node has confirmed it at some time
 }
 
@@ -59,6 +60,10 @@ type custody struct{ wrote, received []*loggedOp }
 
 // copied returns a custody that does not change when c grows.
 func (c custody) copied() custody { return custody{slices.Clip(c.wrote), slices.Clip(c.received)} }
+
+func (c custody) has(op *loggedOp) bool {
+	return slices.Contains(c.wrote, op) || slices.Contains(c.received, op)
+}
 
 func newLedger() ledger {
 	return ledger{byName: map[string]*loggedWrite{}, byHash: map[protocol.Hash]*loggedOp{}, at: map[opName][]*loggedOp{}}
@@ -116,6 +121,7 @@ func (d *disk) noteWritten() {
 		if known := w.ledger.byHash[op.hash]; known != nil { // two copies of a process wrote the same bytes
 			op = known
 		} else {
+			op.before = d.holds.copied()
 			w.ledger.add(op, &loggedWrite{author: d.n, at: w.now})
 		}
 		op.atCore = op.atCore || d.n.core != nil
