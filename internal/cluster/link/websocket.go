@@ -125,21 +125,33 @@ func (s *stream) start(socket *gws.Conn) {
 			if r := recover(); r != nil { // the library panics on a frame whose length has its top bit set
 				s.why = fmt.Errorf("malformed WebSocket frame: %v", r)
 			}
-			s.received.CloseWithError(s.why)
+			s.received.Close()
 			close(s.ended)
 		}()
 		socket.ReadLoop()
 	}()
 }
 
-func (s *stream) Read(b []byte) (int, error) { return s.in.Read(b) }
+// reason says why the connection below was closed. The read loop knows, but may be waiting for a reader that never comes.
+func (s *stream) reason() error {
+	s.received.Close()
+	<-s.ended
+	return s.why
+}
+
+func (s *stream) Read(b []byte) (int, error) {
+	n, err := s.in.Read(b)
+	if errors.Is(err, io.EOF) {
+		err = s.reason()
+	}
+	return n, err
+}
 
 func (s *stream) Write(b []byte) (n int, err error) {
 	for piece := range slices.Chunk(b, writePiece) {
 		if err := s.socket.WriteMessage(gws.OpcodeBinary, piece); err != nil {
 			if !s.writeFailed.Swap(true) && errors.Is(err, net.ErrClosed) {
-				<-s.ended // the read loop has closed the connection, or Close has, and the loop knows the reason
-				err = s.why
+				err = s.reason()
 			}
 			return n, err
 		}
@@ -165,7 +177,7 @@ func streamOf(socket *gws.Conn) *stream {
 func (streamEvents) OnMessage(socket *gws.Conn, m *gws.Message) {
 	defer m.Close()
 	if m.Data.Len() > 0 {
-		_, _ = streamOf(socket).received.Write(m.Bytes()) // fails only after Close, which ends the read loop too
+		_, _ = streamOf(socket).received.Write(m.Bytes()) // fails only when the connection is closed, which ends the read loop too
 	}
 }
 
