@@ -10,7 +10,7 @@ from judge.history import Event, now
 from judge.system import PATIENCE, NoVerdictError, until
 from judge.world import LASTING, TOOLS, World
 
-BRIEF_WORD = re.compile(rb"c\d+\.\d+\.(briefc\d+x\d+)")  # a word that was written to a brief session
+BRIEF_WORD = re.compile(rb"c\d+\.\d+\.(briefc\d+x\d+z)")  # a word that was written to a brief session
 
 
 class Reader:

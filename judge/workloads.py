@@ -139,7 +139,7 @@ def fetch_file(client: Client) -> bool:
 
 
 def open_brief(client: Client) -> bool:
-    session = f"default/brief{client.name}x{next(client.numbers)}"
+    session = f"default/brief{client.name}x{next(client.numbers)}z"  # z: no name is the start of another
     opened = client.open(session)
     if opened:
         client.world.brief.append(session)
