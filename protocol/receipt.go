@@ -50,6 +50,9 @@ type storeSeen struct {
 // receipts counts what a store says that it holds.
 func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 	for _, r := range m.Receipts {
+		if e.stores[r.Store] != nil { // a receipt for any feed shows that a store was replaced
+			e.present(r.Store, r.Incarnation, out)
+		}
 		f := e.feeds[r.Feed]
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)

@@ -45,7 +45,7 @@ func (w *world) checkBetween(n *node, f protocol.Feed, cut vclock.Seq, again vcl
 	n.look(func(r session.Reader) error {
 		return w.eachOp(r, f.Space, func(op *session.Op) {
 			newer := own(n.name, op.Dot.Origin) && op.Dot.Origin != f.Origin && op.Dot.Origin != again
-			if again == "" || !newer || op.Deps.At(f.Origin) <= cut || n.half.stayed[op.Dot] {
+			if again == "" || !newer || op.Deps.At(f.Origin) <= cut || n.half.stayed[op.Dot] || n.followsOtherBranch(op) {
 				return
 			}
 			if n.half.loop.Known(protocol.Feed{Space: f.Space, Origin: op.Dot.Origin}) < op.Dot.Seq {
@@ -98,7 +98,7 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 			w.problem(promise, n.lane, "%s of %s is taken out behind %d, and others have it up to %d", cut.Origin, cut.Space, cut.Seq, others)
 		}
 	}
-	n.half.stayed = n.stayed(before, done.Cut)
+	n.half.stayed = n.stayed(slices.DeleteFunc(slices.Clone(before), func(op session.Op) bool { return n.followsOtherBranch(&op) }), done.Cut)
 	left := slices.DeleteFunc(before, func(op session.Op) bool { return !isCut(done.Cut, op.Dot) && !n.half.stayed[op.Dot] })
 	if int(done.Grown.Seq) != len(left) {
 		w.problem(promise, n.lane, "%d ops of %s for %d", done.Grown.Seq, done.Grown.Origin, len(left))
@@ -129,6 +129,11 @@ func (w *world) checkAgain(n *node, tx session.Reader, before []session.Op, done
 		}
 		w.checkCauses(n, done, moved, &old, &op)
 	}
+}
+
+// followsOtherBranch reports whether an op follows more ops of the forked feed than the node's branch had.
+func (n *node) followsOtherBranch(op *session.Op) bool {
+	return op.Deps.At(n.half.branch.Origin) > n.half.branch.Seq
 }
 
 // isCut reports whether an op is behind one of the cuts.

@@ -35,6 +35,9 @@ func TestDrawnPlansReachTheLimits(t *testing.T) {
 		run(&d.plan, uint64(i))
 	}
 	run(crowdedPlan(), 1)
+	for seed := uint64(1); seed <= 20 && slices.Contains(missing, string(limits.FetchTries)); seed++ {
+		run(forgingPlan(), seed)
+	}
 	shrunk := func(name string) bool {
 		return smallLimits[limits.Name(name)] > 0 || name == string(attachments) || name == string(limits.CreditWindow)
 	}
@@ -67,6 +70,18 @@ func crowdedPlan() *Plan {
 	d.crowd()
 	d.damageUnsent()
 	return &d.plan
+}
+
+// forgingPlan damages ops at all nodes, on a network where answers are forged.
+func forgingPlan() *Plan {
+	p := crowdedPlan()
+	p.Net.Corrupt.P, p.Faults = 0.001, nil
+	for i, n := range p.Nodes {
+		for at := 5 + i; at < 35; at += 10 {
+			p.Faults = append(p.Faults, Fault{Kind: BitFlip, At: time.Duration(at) * time.Second, Class: "op", Nodes: []string{n.Name}})
+		}
+	}
+	return p
 }
 
 // The manual says of every limit of sync whether drawn plans reach it. Times are no such limits.

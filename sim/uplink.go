@@ -31,6 +31,7 @@ type uplink struct {
 	again  map[protocol.Feed]resent
 	kept   map[protocol.Feed]bool // that forked and stay as they are
 	stayed map[vclock.Dot]bool    // that the last reissue made again and left in their place
+	branch vclock.Dot             // the last op of the branch that was stored again last
 	behind *protocol.FeedSeq      // since the core knows more of what the node writes: where that ended then
 }
 
@@ -232,6 +233,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	n.update(bulk, func(tx session.Tx) (err error) {
 		if r.Kind == loop.KindReissue {
 			old = n.ownOps(filledIn{tx, n}, r.At.Space)
+			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: lengthOf(tx, r.At.Feed)}
 		}
 		now := n.now()
 		done, err = r.Do(tx, n.rep, now, n.identity())

@@ -18,6 +18,10 @@ type Ingested struct {
 	Sessions []string      // sessions to which something was applied, in order of application, without repetition
 
 	Conflicts int // values that were written at several places at once; see [session.Applied]
+
+	// Overtaken is the origin that this replica writes under, if an op follows more ops of it than are stored. Another
+	// copy of the process has written those.
+	Overtaken vclock.Origin
 }
 
 // Ingest takes a frame whose inner chain has been verified. It returns a
@@ -58,7 +62,26 @@ func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, e
 		return Ingested{}, err
 	}
 	done.Head, done.Conflicts = a.head, a.conflicts
+	if a.space.waiting > 0 {
+		if done.Overtaken, err = r.overtakenBy(tx, f.Space, ops); err != nil {
+			return Ingested{}, err
+		}
+	}
 	return done, r.saveBound(tx)
+}
+
+// overtakenBy gives [Ingested.Overtaken].
+func (r *Replica) overtakenBy(tx session.Tx, space string, ops []session.Op) (vclock.Origin, error) {
+	ours, err := HeadOf(tx, protocol.Feed{Space: space, Origin: r.origin})
+	if errors.Is(err, session.ErrCorrupt) { // nothing can be written to that feed until its head is repaired
+		return "", nil
+	}
+	for i := range ops {
+		if err == nil && ops[i].Deps.At(r.origin) > ours.Seq {
+			return r.origin, nil
+		}
+	}
+	return "", err
 }
 
 // overlap returns how many of the frame's ops are held already, after making

@@ -83,6 +83,8 @@ type cutting struct {
 	ops     map[vclock.Origin][]session.Op
 	count   int
 	stay    []vclock.Origin
+
+	branchEnd vclock.Seq // the head of the feed that forked
 }
 
 func newCutting(tx session.Tx, space string) *cutting {
@@ -111,6 +113,9 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 	})
 	if err != nil {
 		return err
+	}
+	if len(c.origins) == 0 {
+		c.branchEnd = head.Seq
 	}
 	c.count += len(list) - len(c.ops[o])
 	if _, known := c.after[o]; !known {
@@ -189,6 +194,9 @@ func (c *cutting) firstDependent(h protocol.FeedHead) (vclock.Seq, error) {
 		}
 		if err != nil {
 			return 0, err
+		}
+		if op.Deps.At(c.origins[0]) > c.branchEnd { // it follows the other branch, and came back from another node
+			return 0, nil
 		}
 		for _, o := range c.origins {
 			if c.takes(vclock.Dot{Origin: o, Seq: op.Deps.At(o)}) {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Ops name their causes by numbers, and in a fork one number names two ops. An op that passes from one branch to the
@@ -60,23 +61,33 @@ func (n *Near) standingOf(r session.Reader, space string, theirs protocol.Origin
 // leaveIfOvertaken takes a new origin if a neighbour holds more of a feed than this node, which writes the feed. The process
 // was then resumed from a snapshot. If the node has not written since, the new origin prevents the fork.
 func (u *Uplink) leaveIfOvertaken(ask protocol.Attach) {
-	origin := u.host.Origin()
+	origin, why := u.host.Origin(), ""
 	for _, s := range ask.Spaces {
 		theirs := headIn(s.Feeds, origin).Seq
-		if theirs == 0 || theirs == protocol.MaxSeq || u.toLeave.origin == origin {
+		if theirs == 0 || theirs == protocol.MaxSeq || why != "" {
 			continue
 		}
 		u.around("compare a feed with a neighbour's", func(r session.Reader) (damage, err error) {
 			ours, err := replica.HeadOf(r, protocol.Feed{Space: s.Space, Origin: origin})
 			if err == nil && ours.Seq < theirs {
-				u.toLeave = originToLeave{origin, fmt.Sprintf(
-					"%s holds op %d of %s, this node only %d: it was resumed from a snapshot", ask.Node, theirs, origin, ours.Seq)}
+				why = fmt.Sprintf("%s holds op %d of %s, this node only %d: it was resumed from a snapshot", ask.Node, theirs, origin, ours.Seq)
 			}
 			return apart(err)
 		})
 	}
-	if u.toLeave.origin == origin && u.started && !u.Busy() { // else the next tick does it
-		u.renew(u.toLeave.why)
+	if why != "" {
+		u.leave(origin, why)
+	}
+}
+
+// leave takes a new origin if the node still writes under the given one.
+func (u *Uplink) leave(origin vclock.Origin, why string) {
+	if origin != u.host.Origin() {
+		return
+	}
+	u.toLeave = originToLeave{origin, why}
+	if u.started && !u.Busy() { // else the next tick does it
+		u.renew(why)
 	}
 }
 

@@ -220,6 +220,11 @@ func (u *Uplink) ingest(frames []*protocol.Frame, then func(done []replica.Inges
 	u.returning += back
 	u.host.Ingest(frames, func(done []replica.Ingested, refused []error, err error) {
 		u.returning -= back
+		for i := range done {
+			if origin := done[i].Overtaken; origin != "" {
+				u.leave(origin, "another node has seen more ops of "+string(origin)+" than this node wrote: it was resumed from a snapshot")
+			}
+		}
 		then(done, refused, err)
 		if back > 0 {
 			u.run()
