@@ -33,7 +33,7 @@ func configure(cfg Config, log *slog.Logger) (*Core, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool),
+	c := &Core{cfg: cfg, log: log, attached: make(map[string]bool), through: func(addr string) string { return addr },
 		quotas: relay.NewQuotas(cfg.Limits.EdgeRate, int(cfg.Limits.EdgeBytes)), leaderless: time.Now(), started: time.Now()}
 	if err := c.identify(); err != nil {
 		return nil, err

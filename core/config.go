@@ -222,7 +222,7 @@ func (c Config) alone(own *credentials.Set) error {
 	if c.Nodes() > 1 {
 		return nil
 	}
-	if joined := own != nil && own.Settings.Invitation != ""; !joined && !bus.RanInCluster(filepath.Join(c.Data, "streams")) {
+	if joined := own != nil && own.Settings.Invitation != "" && own.Settings.Begins == ""; !joined && !bus.RanInCluster(filepath.Join(c.Data, "streams")) {
 		return nil
 	}
 	return &config.FieldError{Path: "nodes", Got: "1", Rule: "how many core nodes there are: this one is not the only one"}

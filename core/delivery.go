@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"sync"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
@@ -18,22 +19,25 @@ import (
 // delivery runs a [loop.Delivery] in a goroutine of its own, and does the work that it asks
 // for.
 type delivery struct {
-	node     *node.Node
-	bus      *bus.Bus
-	log      *slog.Logger
-	loop     *loop.Delivery
-	progress *notify.Progress
-	inputs   chan protocol.CoreInput // closed by nobody
-	ready    func(node string) bool  // a node's attach may be granted
-	onFact   func(protocol.Fact)
-	onWant   func(context.Context, protocol.Want) // another core node lacks something
-	onDoubt  func()                               // the streams hid frames, or were made again
-	doubt    chan struct{}                        // has a value when the stream hid frames; closed by nobody
-	encoder  protocol.Encoder
-	started  time.Time
-	timer    *time.Timer
-	ending   func() bool // the node is to stop
-	failed   error       // why the node cannot go on
+	node        *node.Node
+	bus         *bus.Bus
+	log         *slog.Logger
+	loop        *loop.Delivery
+	progress    *notify.Progress
+	inputs      chan protocol.CoreInput // closed by nobody
+	ready       func(node string) bool  // a node's attach may be granted
+	onFact      func(protocol.Fact)
+	onWant      func(context.Context, protocol.Want) // another core node lacks something
+	onDoubt     func()                               // the streams hid frames, or were made again
+	doubt       chan struct{}                        // has a value when the stream hid frames; closed by nobody
+	onOverruled func(protocol.FeedSeq)               // see [loop.StreamHost]
+	dropping    sync.Map                             // names of the nodes whose attachments are to end
+	drops       chan struct{}                        // has a value when there are some; closed by nobody
+	encoder     protocol.Encoder
+	started     time.Time
+	timer       *time.Timer
+	ending      func() bool // the node is to stop
+	failed      error       // why the node cannot go on
 }
 
 func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Logger, ready func(node string) bool) (
@@ -43,7 +47,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, loop.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
-		timer: time.NewTimer(time.Hour),
+		timer: time.NewTimer(time.Hour), drops: make(chan struct{}, 1),
 	}
 	var err error
 	d.loop, err = loop.NewDelivery(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -146,6 +150,11 @@ func (d *delivery) Run(ctx context.Context) error {
 			d.loop.Input(d.waiting(in)...)
 		case <-d.timer.C:
 			d.loop.Wake()
+		case <-d.drops:
+			for name := range d.dropping.Range {
+				d.dropping.Delete(name)
+				d.loop.Drop(name.(string))
+			}
 		case <-d.doubt:
 			d.loop.GreetAgain()
 		case <-d.progress.Changed():
@@ -162,6 +171,15 @@ func (d *delivery) waiting(in protocol.CoreInput) []protocol.CoreInput {
 		ins = append(ins, <-d.inputs)
 	}
 	return ins
+}
+
+// drop calls [loop.Delivery.Drop] soon.
+func (d *delivery) drop(node string) {
+	d.dropping.Store(node, nil)
+	select {
+	case d.drops <- struct{}{}:
+	default:
+	}
 }
 
 // greetAgain calls [loop.Delivery.GreetAgain] soon.

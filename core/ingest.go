@@ -192,6 +192,8 @@ func (g *ingest) Applied(through Position) { g.applied.Store(through.Seq) }
 
 func (g *ingest) Seen(f protocol.FrameSeen) { g.delivery.input(g.ctx, f) }
 
+func (g *ingest) Overruled(after protocol.FeedSeq) { g.delivery.onOverruled(after) }
+
 func (g *ingest) Gone(messages uint64) {
 	g.log.Error("messages are gone from the stream; what they held is asked of who is attached",
 		slog.Int("partition", g.partition), slog.Uint64("missing", messages), slog.Uint64("before", g.applied.Load()))

@@ -24,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
+	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/cluster/reports"
 	"github.com/causeway-sync/causeway/internal/cluster/wsbridge"
@@ -31,6 +32,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -56,11 +58,14 @@ type Core struct {
 	sockets  net.Listener // for edges that come by WebSocket; nil: none
 	access   *front.Access
 	own      *credentials.Set // nil: the cluster has no identities
-	ledger   *ledger.Ledger   // nil likewise, as are the next four
+	ledger   *ledger.Ledger   // nil likewise, as are the next five
 	seen     *gate.Sightings
 	gate     *gate.Gate
 	admin    *admin.Service
 	relay    *relay.Relay
+	regions  *regions.Service
+	through  func(addr string) string // see [Core.Through]
+	claims   *claims.Judge
 	quotas   *relay.Quotas    // of edges
 	reports  *reports.Reports // likewise
 	secrets  *secret.Reader
@@ -136,9 +141,11 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.Rollouts().DecideBy(c.reports.Edges)
 	c.node.ForgetWhen(c.level)
 	c.node.Files().EnoughCores(filekeeper.AllCores)
+	c.claims = &claims.Judge{Node: c.node, Bus: c.bus, Ready: c.caughtUp, Log: c.log}
 	var admits bus.Gate // nil: everybody may connect
 	if c.own != nil {
 		admits = c.gate
+		c.openRegions()
 		c.openAdministration()
 	}
 	if err := c.bus.Start(ctx, admits); err != nil {
@@ -168,7 +175,7 @@ func (c *Core) openGossip(ctx context.Context) (err error) {
 	if !gc.Enabled() {
 		return nil
 	}
-	gc.Secrets = c.secrets
+	gc.Secrets, gc.Card.Cluster = c.secrets, region.Qualified(c.cfg.ClusterName, c.region())
 	gc.Log, gc.Card.API, gc.Card.NATS = c.log, c.Addr(), strings.TrimPrefix(c.NATS(), "nats://")
 	c.ring, err = gossip.Start(ctx, gc)
 	return err
@@ -176,7 +183,7 @@ func (c *Core) openGossip(ctx context.Context) (err error) {
 
 func (c *Core) busConfig() bus.Config {
 	bc := bus.DefaultConfig()
-	bc.Name, bc.Cluster, bc.Dir = c.cfg.Node, c.cfg.ClusterName, filepath.Join(c.cfg.Data, "streams")
+	bc.Name, bc.Cluster, bc.Dir = c.cfg.Node, region.Qualified(c.cfg.ClusterName, c.region()), filepath.Join(c.cfg.Data, "streams")
 	bc.Listen, bc.Log, bc.Credentials = c.cfg.NATS, c.log, c.own
 	bc.Replicas, bc.Partitions = c.cfg.Nodes(), c.cfg.Partitions
 	bc.MaxStoreBytes, bc.MaxAge = int64(c.cfg.StreamBytes), time.Duration(c.cfg.StreamAge)
@@ -230,6 +237,7 @@ func (c *Core) openSync() error {
 	if err == nil && c.hasPeers() {
 		c.delivery.onDoubt = c.sync.Doubt
 	}
+	c.delivery.onOverruled = c.sync.Overruled
 	c.node.LacksWhile(func() bool { return !c.caughtUp() })
 	c.delivery.onWant = func(ctx context.Context, w protocol.Want) { c.sync.Input(ctx, protocol.Received{Message: w}) }
 	return err
@@ -292,7 +300,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "delivery", Run: c.delivery.Run},
 		{Name: "link", Run: c.runLink},
 		{Name: "sync", Run: c.sync.Run},
-		{Name: "claims", Run: (&claims.Judge{Node: c.node, Bus: c.bus, Ready: c.caughtUp, Log: c.log}).Run},
+		{Name: "claims", Run: c.claims.Run},
 		{Name: "signals", Run: c.signals.Run},
 		{Name: "readiness", Run: c.tellReady},
 		{Name: "disk", Run: c.watchDisk},
@@ -305,7 +313,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 	if c.own != nil {
 		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.relay.Run},
 			lifecycle.Part{Name: "identities", Run: c.admin.Run}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
-			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes})
+			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes}, lifecycle.Part{Name: "regions", Run: c.regions.Run})
 	}
 	if c.sockets != nil {
 		parts = append(parts, lifecycle.Part{Name: "websocket", Run: c.serveWebSocket})

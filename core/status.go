@@ -130,6 +130,9 @@ func (c *Core) report(st *service.Status) {
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "plain_nodes", Since: c.started.UTC(),
 			Detail: "nodes without a certificate are let in; have them join, then run causeway cluster secure"})
 	}
+	if c.regions != nil {
+		c.regions.Report(st)
+	}
 	c.reportVault(st)
 	c.reportQuorum(st, since)
 }

@@ -43,7 +43,7 @@ func (c *Core) identify() error {
 // openGate reads the trust records, and makes the gate that judges connections by them. It writes nothing.
 func (c *Core) openGate() (err error) {
 	c.ledger, err = ledger.Open(ledger.Config{Data: c.cfg.Data, Own: c.own, Bus: c.bus, Cores: c.cfg.Nodes(),
-		Addresses: c.addresses, Changed: c.recordsMoved, Log: c.log})
+		Addresses: c.addresses, API: c.publicURL, Changed: c.recordsMoved, Log: c.log})
 	if err != nil {
 		return err
 	}
@@ -56,8 +56,8 @@ func (c *Core) openGate() (err error) {
 func (c *Core) openAdministration() {
 	c.admin = admin.New(admin.Config{Own: c.own, Data: c.cfg.Data, ClusterName: c.cfg.ClusterName, Cores: c.cfg.Nodes(),
 		Bus: c.bus, Ledger: c.ledger, Seen: c.seen, Connected: c.gate.Connected, Addresses: c.addresses, RootKey: c.rootKey,
-		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
-	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node,
+		Regions: c.regions.Status, Unfilled: c.regions.Unfilled, Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
+	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
 		Revocation: c.access.Revocation, Retired: c.admin.Retired, Dropped: c.node.MessageDropped, Audit: c.access.Audit(), Log: c.log}
 	c.access.ShareRevocations(c.ledger.ShareRevocation)
 	c.access.ExchangeTrust(c.ledger)
@@ -75,7 +75,10 @@ func (c *Core) addresses() []string {
 
 // recordsMoved acts on new records: who is out is cut, and the edges are told to ask.
 func (c *Core) recordsMoved() {
-	c.gate.RecordsMoved()
+	for _, name := range c.gate.RecordsMoved() {
+		c.delivery.drop(name)
+	}
+	c.regions.RecordsMoved()
 	c.access.RecordsMoved()
 	if err := c.bus.Publish(trust.NewsSubject, nil); err != nil {
 		c.log.Debug("edges are not told of news", slog.Any("error", err)) // they ask now and then

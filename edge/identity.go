@@ -52,15 +52,16 @@ func (e *Edge) identify() error {
 			e.cfg.Spaces = append(e.cfg.Spaces, g.Space)
 		}
 	}
+	e.regions = newRegions(e)
 	return within(own.Who, e.cfg.Spaces)
 }
 
-// knownCores gives the URLs of the invitation and of all core nodes that the edge has heard of. The
+// knownCores gives the URLs of the invitation and of the core nodes of its region. The
 // invitation's stay, because they may be the only way to the core: a public address, or a server in
 // front of it.
 func (e *Edge) knownCores() []string {
 	var told, urls []string
-	e.news.records.Read(func(b *trust.Ledger) { told, _ = b.Cores() })
+	e.news.records.Read(func(b *trust.Ledger) { told = b.Addresses(e.own.Who.Region) })
 	for _, addr := range slices.Concat(e.own.Settings.Cores, told) {
 		if url := link.URL(addr); !slices.Contains(urls, url) {
 			urls = append(urls, url)
@@ -69,12 +70,30 @@ func (e *Edge) knownCores() []string {
 	return urls
 }
 
-// followCores gives the link the core nodes that were added since the edge started. An edge whose
-// configuration names core nodes dials only these.
-func (e *Edge) followCores() {
-	if e.learnsCores && e.pilot != nil {
-		e.pilot.SetFixed(e.knownCores())
+// coresOf gives the URLs of a region. In the region that invited it, an edge whose configuration names core nodes dials only these.
+func (e *Edge) coresOf(name string) (urls []string) {
+	switch {
+	case name == e.own.Who.Region && e.learnsCores:
+		return e.knownCores()
+	case name == e.own.Who.Region:
+		return e.cfg.Core
 	}
+	e.news.records.Read(func(b *trust.Ledger) { urls = b.Addresses(name) })
+	for i, addr := range urls {
+		if e.pilot.Through != nil {
+			addr = e.pilot.Through(addr)
+		}
+		urls[i] = link.URL(addr)
+	}
+	return urls
+}
+
+// followCores gives the link the core nodes that the region in use has by now.
+func (e *Edge) followCores() {
+	if e.pilot != nil {
+		e.pilot.SetFixed(e.coresOf(e.regions.at()))
+	}
+	e.regions.changed()
 }
 
 // within checks that the certificate names all spaces that are to be carried.
@@ -128,6 +147,7 @@ func (e *Edge) certified(certificate, issuer []byte) {
 		return
 	}
 	who := e.own.Rights()
+	e.regions.changed()
 	e.log.Info("the node may use more spaces", slog.String("spaces", trust.FormatGrants(who.Spaces)))
 	e.link.Renew() // first: on the connection of before it may not listen to what is new
 	for _, g := range who.Spaces {

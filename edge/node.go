@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -44,6 +45,7 @@ type Edge struct {
 	access      *front.Access
 	own         *credentials.Set             // nil: the cluster has no identities
 	news        *news                        // nil likewise
+	regions     *regions                     // nil likewise
 	dismissal   atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
 	follows     bool                         // the edge carries what its certificate names
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
@@ -130,6 +132,9 @@ func (e *Edge) openWays(ctx context.Context) (err error) {
 	}
 	if gc := e.cfg.gossip(); gc.Enabled() {
 		gc.Log, gc.Card.API, gc.Secrets = e.log, e.Addr(), e.secrets
+		if e.own != nil {
+			gc.Card.Cluster = region.Qualified(e.cfg.ClusterName, e.own.Who.Region)
+		}
 		if e.ring, err = gossip.Start(ctx, gc); err != nil {
 			return err
 		}
@@ -142,10 +147,15 @@ func (e *Edge) openWays(ctx context.Context) (err error) {
 	} else {
 		e.link.SetServers(e.cfg.Core)
 	}
+	if e.own != nil {
+		e.node.UseRegions(e.regions)
+		e.regions.follow(ctx)
+		e.followCores()
+	}
 	return nil
 }
 
-// Through says how core nodes are reached that gossip tells of: at the address,
+// Through says how core nodes are reached that gossip tells of, or of other regions: at the address,
 // HOST:PORT, that f gives for the one at which they say they listen. It is called
 // before Run.
 func (e *Edge) Through(f func(addr string) string) {
@@ -172,8 +182,11 @@ func (e *Edge) attachedCores() []string {
 }
 
 func (e *Edge) fileWay() filekeeper.Way {
-	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }}
+	return filekeeper.Way{Ask: e.link.Ask, Core: e.attachedTo, Busy: func() bool { return e.sync.Publishing() }, Takes: e.reaches}
 }
+
+// reaches reports whether the region that the edge uses now takes a space.
+func (e *Edge) reaches(space string) bool { return e.regions == nil || e.regions.Reaches(space) }
 
 func (e *Edge) openLink() error {
 	lc := link.DefaultConfig()
@@ -183,7 +196,7 @@ func (e *Edge) openLink() error {
 	lc.Proxy = e.proxy
 	lc.OnUp, lc.OnDown = e.linkUp, e.linkDown
 	if e.own != nil {
-		lc.TLS = e.own.ToCore()
+		lc.TLS = e.own.ToRegion(e.regions.at)
 	}
 	var err error
 	if e.link, err = link.New(lc); err != nil {
@@ -251,7 +264,8 @@ func (e *Edge) Run(ctx context.Context) error {
 	}
 	if e.news != nil && e.link != nil {
 		parts = append(parts, lifecycle.Part{Name: "news", Run: e.news.Run}, lifecycle.Part{Name: "web certificate", Run: e.runWeb},
-			lifecycle.Part{Name: "retirement", Run: e.runRetired}, lifecycle.Part{Name: "dismissal", Run: e.runDismissal})
+			lifecycle.Part{Name: "retirement", Run: e.runRetired}, lifecycle.Part{Name: "dismissal", Run: e.runDismissal},
+			lifecycle.Part{Name: "regions", Run: e.regions.Run})
 	}
 	if e.cfg.Settings != "" {
 		parts = append(parts, lifecycle.Part{Name: "settings", Run: func(ctx context.Context) error { return e.node.FollowSettings(ctx, e.cfg.Settings) }})
@@ -492,6 +506,9 @@ func (e *Edge) report(st *service.Status) {
 		state.Failure = e.link.Failure()
 	}
 	st.Link = &state
+	if e.regions != nil {
+		e.regions.report(st)
+	}
 	e.shared.Report(st, time.Now())
 	if e.ring != nil {
 		membership.ReportMembers(st, e.ring, e.pilot.Trips())

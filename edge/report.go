@@ -3,6 +3,7 @@ package edge
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,7 +45,8 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *loop.Report
 		return err
 	}
 	report := reportOf(&st, e.cfg.Site)
-	report.Core, report.Rollouts = core, e.node.Rollouts().InUse()
+	report.Core = core
+	report.Rollouts = slices.DeleteFunc(e.node.Rollouts().InUse(), func(u protocol.RolloutUse) bool { return !e.reaches(u.Space) })
 	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
 		return nil
 	}

@@ -18,6 +18,7 @@ type ClaimAsk struct {
 	By      string // the executor
 	Over    string // id of the claim to be taken over; may be empty
 	At      uint64 // when the asker asked, in milliseconds since 1970
+	Strict  bool   // the asker refuses a grant that is [ClaimTold.Regional]
 }
 
 // ClaimOutcome is what the core says to a [ClaimAsk]. Numbers are on the wire
@@ -31,7 +32,7 @@ const (
 	ClaimDone ClaimOutcome = 3 // it is done: there is a result
 )
 
-// ClaimTold answers a ClaimAsk. Of a claim that was won only Core is set.
+// ClaimTold answers a ClaimAsk. Of a claim that was won only Core and Regional are set.
 type ClaimTold struct {
 	Core    string
 	Outcome ClaimOutcome
@@ -41,6 +42,8 @@ type ClaimTold struct {
 	At      uint64 // in milliseconds since 1970
 	Result  []byte // of ClaimDone: JSON
 	Failed  bool   // the result is an error
+	// Regional says that only the executors of one region are kept from the call, because the home of the space did not decide.
+	Regional bool
 }
 
 // ClaimSubject is where a node asks the core nodes for a claim.

@@ -105,7 +105,7 @@ func (c EdgeConfig) Validate() error {
 // EdgeInput is the closed set of what can happen to an [Edge]: [LinkUp],
 // [LinkDown], [NewOrigin], [Carry], [Persisted], [Brought], [Replaced], [NotRemade],
 // [Received], [Incoming], [Published], [PublishFailed], [Early], [SubjectHead],
-// [ChainAt], [ForkSeen], [Ingested], [Room], [Elected], and [Wake].
+// [ChainAt], [ForkSeen], [Ingested], [Room], [Elected], [InRegion] and [Wake].
 type EdgeInput interface{ isEdgeInput() }
 
 type (
@@ -304,6 +304,7 @@ type Edge struct {
 
 	down    downlink
 	doubles doubles
+	region  regional
 }
 
 // NewEdge gives an edge half with nothing persisted and the link down. Each
@@ -366,6 +367,8 @@ func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
 		e.down.heard = at
 	case NewOrigin:
 		e.newOrigin(at, in.Origin, out)
+	case InRegion:
+		e.inRegion(at, in, out)
 	case Carry:
 		return e.carry(at, in, out)
 	case Persisted:
@@ -435,7 +438,7 @@ func (e *Edge) nextWake(at Instant) Instant {
 		e.down.deadlines(&w, e)
 		for _, f := range e.busy {
 			f.deadlines(at, &w)
-			if e.down.state == joined && f.search.open() {
+			if e.down.state == joined && f.search.open() && e.admitted(f.Space) {
 				w.add(f.search.next)
 			}
 		}

@@ -344,6 +344,7 @@ func (m *ClaimAsk) fields(c *wire.Codec) {
 	wire.Text(c, 5, &m.By, session.MaxActorBytes)
 	wire.Text(c, 6, &m.Over, maxDotBytes)
 	wire.Uint(c, 7, &m.At, math.MaxUint64)
+	c.Bool(8, &m.Strict)
 }
 
 func (m *ClaimTold) fields(c *wire.Codec) {
@@ -355,6 +356,7 @@ func (m *ClaimTold) fields(c *wire.Codec) {
 	wire.Uint(c, 6, &m.At, math.MaxUint64)
 	c.Bytes(7, &m.Result, MaxMessageBytes)
 	c.Bool(8, &m.Failed)
+	c.Bool(9, &m.Regional)
 }
 
 func (m *Signal) fields(c *wire.Codec) {

@@ -196,7 +196,7 @@ func (e *Edge) askChains(at Instant, out *EdgeOutput) {
 	}
 	for _, f := range e.busy {
 		s := f.search
-		if !s.open() || at < s.next {
+		if !s.open() || at < s.next || !e.admitted(f.Space) {
 			continue
 		}
 		s.next = at.Later(e.cfg.AttachTimeout)

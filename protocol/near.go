@@ -56,6 +56,7 @@ const carriedPatience = 4
 
 // arrived takes into account how far a core store holds a feed that we carry, or released ops that a store lacked.
 func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
+	e.paid(f.Feed, seq)
 	switch {
 	case seq >= f.carry:
 		f.carry, f.stall = 0, 0
@@ -92,7 +93,7 @@ func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHea
 			break
 		}
 		_, wrote := slices.BinarySearch(written, f.Space)
-		if !wrote && f.Space != last && !e.carries(f.Space) && (f.shown < f.head.Seq || e.unconfirmed(f)) {
+		if !wrote && f.Space != last && e.admitted(f.Space) && !e.carries(f.Space) && (f.shown < f.head.Seq || e.unconfirmed(f)) {
 			spaces, last = append(spaces, SpaceHeads{Space: f.Space, Left: true}), f.Space
 		}
 	}

@@ -39,4 +39,4 @@ func (e *Edge) acked(f *upFeed, head Head, out *EdgeOutput) {
 }
 
 // acksOnReceipt reports whether level core needs the receipt of a store, because the stream may hold what no store takes.
-func (e *Edge) acksOnReceipt() bool { return e.packs || e.cfg.Unchecked }
+func (e *Edge) acksOnReceipt() bool { return e.packs || e.cfg.Unchecked || e.region.Name != "" }

@@ -302,7 +302,7 @@ func (e *Edge) Unstored() (list []FeedSeq) {
 }
 
 func (e *Edge) needsReceipts() bool {
-	return slices.ContainsFunc(e.busy, func(f *upFeed) bool { return f.waiting() || f.resending() })
+	return !e.region.fresh && slices.ContainsFunc(e.busy, func(f *upFeed) bool { return (f.waiting() || f.resending()) && e.admitted(f.Space) })
 }
 
 // askHeads asks all core nodes for their heads of feeds whose receipts are late, or whose resend takes long.
@@ -313,6 +313,9 @@ func (e *Edge) askHeads(at Instant, out *EdgeOutput) {
 	e.nextAsk = at.Later(e.cfg.AskEvery)
 	var late []Feed
 	for _, f := range e.busy {
+		if !e.admitted(f.Space) {
+			continue
+		}
 		if f.waiting() && (at >= f.moved.Later(e.cfg.AskEvery) || slices.Contains(e.formers, f)) ||
 			f.resending() && at >= f.rewound.Later(e.cfg.AskEvery) {
 			late = append(late, f.Feed)

@@ -89,6 +89,7 @@ func (e *Edge) replaced(at Instant, in Replaced, out *EdgeOutput) error {
 	f.released, f.next = min(f.released, in.Seq), min(f.next, in.Seq+1)
 	f.goal, f.forced, f.renewed, f.agreed, f.stored, f.shown, f.carry = min(f.goal, in.Seq), 0, 0, 0, 0, 0, 0
 	f.back = 0
+	e.paid(f.Feed, MaxSeq)
 	f.marks, f.claims, f.counts = nil, nil, nil
 	f.halted, f.search, f.moved, f.passed = false, nil, at, false
 	e.watchFormer(at, f)
@@ -100,7 +101,7 @@ func (e *Edge) replaced(at Instant, in Replaced, out *EdgeOutput) error {
 
 // pumpFeeds begins what is due: a question or a publish per feed, in turns.
 func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
-	if !e.link {
+	if !e.link || e.region.fresh {
 		return
 	}
 	inFlight := 0
@@ -131,7 +132,7 @@ func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
 			break
 		}
 		f := e.busy[(e.turn+i)%len(e.busy)]
-		if f.phase == idle && f.pending() && at >= f.hold && !e.waitsForFormer(f, awaited) {
+		if f.phase == idle && f.pending() && at >= f.hold && e.admitted(f.Space) && !e.waitsForFormer(f, awaited) {
 			e.begin(at, f, out)
 			inFlight++
 		}
@@ -464,9 +465,10 @@ func (e *Edge) beginResend(at Instant, f *upFeed) {
 
 // lacking sends up what an attached core lacks, unless the stream has it.
 func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput) {
-	if f.halted || theirs >= f.head.Seq {
+	if f.halted || theirs >= f.head.Seq || !e.admitted(f.Space) {
 		return
 	}
+	defer e.owe(f)
 	if f.own && theirs < f.released { // the outbox does not wait for these receipts again
 		f.carry, f.moved = f.released, at
 	}

@@ -57,7 +57,7 @@ func (w *world) found() {
 		n.member.ledger, n.member.ended = trust.NewLedger(o.root), map[string]int{}
 		if n.core != nil && err == nil {
 			var c *x509.Certificate
-			c, err = trust.NewIssuer(rand.Reader, founded, trust.Signer{Certificate: o.root, Key: o.key}, n.name, o.key.Public())
+			c, err = trust.NewIssuer(rand.Reader, founded, trust.Signer{Certificate: o.root, Key: o.key}, n.name, "", o.key.Public())
 			o.issuers[n] = trust.Signer{Certificate: c, Key: o.key}
 		}
 	}

@@ -36,6 +36,8 @@ func runCluster(ctx context.Context, args []string, std streams) error {
 		{"grant", "give a node more spaces", clusterGrant},
 		{"revoke", "take a node out of the cluster, at once", clusterRevoke},
 		{"retire", "take a node out of the cluster when the core has what was written there", clusterRetire},
+		{"place", "say which regions hold a space, or move it", clusterPlace},
+		{"regions", "list the regions and how far each is behind, or remove one that is lost", clusterRegions},
 		{"root", "show the cluster's root certificate, or take its key away", clusterRoot},
 		{"secure", "let in no node without a certificate any more, when all have joined", clusterSecure},
 		{"remove", "take a core node out that is gone for good, when another one is there in its place", clusterRemove},
@@ -63,6 +65,7 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster found", "[flags] CLUSTER", std)
 	data := bindData(fs, core.DefaultConfig().Data)
 	name := fs.String("name", "", "name of the core node; the host's if none is given")
+	in := fs.String("region", "", "name of the first region; main if none is given")
 	file := fs.String("config", "", "YAML file of the core node: its data directory and name, and where the root key is; flags win over it")
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
@@ -79,8 +82,11 @@ func clusterFound(ctx context.Context, args []string, std streams) error {
 		return usageError{err}
 	}
 	cfg.Data, cfg.Node = *data, *name
-	settings := credentials.Settings{ClusterName: names[0]}
+	settings := credentials.Settings{ClusterName: names[0], Begins: *in}
 	if _, err := os.Stat(filepath.Join(*data, "store")); err == nil { // a cluster that runs goes on under its name
+		if *in != "" {
+			return usageError{errors.New("--region is for a new cluster; the core of one that has run is the region main")}
+		}
 		settings = credentials.Settings{Plain: true}
 	}
 	own, err := found(ctx, cfg, names[0], settings, std)
@@ -160,6 +166,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	data := bindData(fs, core.DefaultConfig().Data)
 	spaces := fs.String("spaces", "default", "spaces that the node writes, with commas; SPACE:read only reads, * is every space")
 	isCore := fs.Bool("core", false, "invite a core node")
+	in := fs.String("region", "", "with --core: its region, which may be a new one; this node's if none is given")
 	uses := fs.Int("uses", 1, "how many nodes may join with the line; NAME is a pattern then, such as desk-*")
 	within := config.Duration(time.Hour)
 	fs.TextVar(&within, "for", within, "how long the line holds")
@@ -169,7 +176,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	i := trust.Invited{Role: peers.Edge, Uses: *uses, Until: time.Now().Add(time.Duration(within)), Approve: *approve}
+	i := trust.Invited{Role: peers.Edge, Uses: *uses, Until: time.Now().Add(time.Duration(within)), Approve: *approve, Region: *in}
 	if *isCore {
 		i.Role = peers.Core
 	} else if i.Spaces, err = trust.ParseGrants(*spaces); err != nil {
@@ -209,6 +216,9 @@ func clusterJoin(ctx context.Context, args []string, std streams) error {
 	key, more := own.Chain[0], ""
 	if own.Who.Role == peers.Core { // what was let in is its issuer
 		key, more = own.Chain[1], ", with --nodes and --join like the others"
+	}
+	if own.Settings.Begins != "" {
+		more = ". It begins region " + own.Who.Region + "; add --nodes and --join if that is to have more nodes"
 	}
 	_, err = fmt.Fprintf(std.out, "joined %s as %s, key %s. %sStart it: causeway %s --data %s%s\n",
 		own.Who.Cluster, own.Who.Name, trust.KeyID(key), uses(own.Who), own.Who.Role, *data, more)
@@ -302,6 +312,9 @@ func clusterNodes(ctx context.Context, args []string, std streams) error {
 		seen := "-"
 		if !n.Seen.IsZero() {
 			seen = howLong(time.Since(n.Seen))
+		}
+		if n.Region != "" {
+			n.Role += " of " + n.Region
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", n.Name, n.Role, n.Key, n.Spaces, seen, n.State)
 	}

@@ -40,7 +40,7 @@ func (w *writeFlags) bind(fs *flag.FlagSet) {
 	w.bindSpace(fs)
 	fs.StringVar(&w.key, "key", "", "idempotency key: the same command under the same key writes once")
 	fs.StringVar(&w.actor, "actor", "", "who writes")
-	fs.StringVar(&w.durability, "durability", "", "local or core (default local)")
+	fs.StringVar(&w.durability, "durability", "", "local, core or remote (default local)")
 	fs.BoolVar(&w.asJSON, "json", false, "print the node's answer as JSON")
 }
 

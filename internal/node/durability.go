@@ -19,8 +19,8 @@ func (n *Node) level(cmd *session.Command, asked service.Durability) service.Dur
 	if asked != "" {
 		return asked
 	}
-	if policy := n.live.Load().policy; len(policy) > 0 && policy.Level(nil, cmd.Space, rolesOf(cmd)...) == intake.Core {
-		return service.Core
+	if policy := n.live.Load().policy; len(policy) > 0 {
+		return service.Durability(policy.Level(nil, cmd.Space, rolesOf(cmd)...).String())
 	}
 	return service.Local
 }

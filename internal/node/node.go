@@ -121,6 +121,7 @@ type Node struct {
 	remove     func(ctx context.Context, name string) error // a core node; nil at an edge
 	wire       service.Wire                                 // to the signals of other nodes; nil without a link
 
+	regions   Regions
 	inventory inventory.Inventory
 	root      string // names the cluster's root in backups; empty without certificates
 	diskUse   diskUse
@@ -155,8 +156,8 @@ func Open(cfg Config) (*Node, error) {
 	}
 	n := &Node{
 		cfg: cfg, store: recent.Watch(s), hasDefault: cfg.Rights == nil || cfg.Rights().Reads("default"), slots: newReadSlots(),
-		damage: make(chan func(*loop.Repairs), damageQueue),
-		acked:  loop.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
+		damage: make(chan func(*loop.Repairs), damageQueue), regions: oneRegion{},
+		acked: loop.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
 	n.modes = degraded.New(n.Wall, cfg.Log)
 	if n.clock, err = n.openClock(); err != nil {
@@ -511,6 +512,9 @@ func (n *Node) renewed(origin vclock.Origin, why string) {
 	n.mu.Lock()
 	n.origin = origin
 	n.mu.Unlock()
+	if why == "" { // the storage is not in doubt
+		return
+	}
 	n.modes.Set("origin_renewed", why)
 	n.cfg.Log.Warn("writes continue under a new origin", slog.String("why", why), slog.String("origin", string(origin)))
 	if err := n.store.AdoptIdentity(); err != nil {

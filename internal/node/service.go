@@ -43,6 +43,9 @@ func (n *Node) carried(space string) error {
 	if !n.mayRead(space) {
 		return fmt.Errorf("space %q: %w", space, refusal.ErrSpaceNotAllowed)
 	}
+	if err := n.regions.Serves(space); err != nil {
+		return err
+	}
 	if n.Carries(space) {
 		return nil
 	}
@@ -79,10 +82,11 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	if cmd, err = host.large.Pack(cmd); err != nil {
 		return a, err
 	}
-	w := loop.Write{Host: host, Cmd: cmd, Core: n.level(&cmd, level) == service.Core, Brief: service.Brief(ctx)}
+	level = n.level(&cmd, level)
+	w := loop.Write{Host: host, Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
 	id := cmd.Session
 	w.Do(func(out loop.Outcome, e error) {
-		a, id, err = service.AnswerOf(&out.Answer, out.Core, out.Fallback), cmp.Or(out.Session, id), e
+		a, id, err = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback), cmp.Or(out.Session, id), e
 	})
 	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, id, &a, err)
 	return a, err

@@ -36,7 +36,7 @@ func (n *Node) WriteAll(ctx context.Context, cmds []session.Command, level servi
 				return fmt.Errorf("write %d: %w", i, err)
 			}
 			opened[cmds[i].Session] = a.Session
-			answers = append(answers, service.AnswerOf(&a, false, ""))
+			answers = append(answers, service.AnswerOf(&a, service.Local, ""))
 		}
 		return nil
 	})
@@ -73,14 +73,19 @@ func (n *Node) together(host *writeHost, level service.Durability, do func(loop.
 	if err := n.writable(space); err != nil {
 		return a, err
 	}
-	core, hides := false, n.mayHide(space)
-	t := loop.Together{Host: host, Core: func() bool { return core }}
+	core, remote, hides := false, false, n.mayHide(space)
+	t := loop.Together{Host: host, Core: func() bool { return core }, Remote: func() bool { return remote }}
 	t.Do(func(w loop.Writing) error {
-		if core = level == service.Core; hides {
+		if core, remote = false, false; hides {
 			w = guardedWriting{w, n.cfg.Name, space}
 		}
-		return n.admission.WithRoom(levelled{w, func(cmd *session.Command) { core = core || n.level(cmd, level) == service.Core }}, do)
-	}, func(out loop.Outcome, e error) { a, err = service.AnswerOf(&loop.Answer{}, out.Core, out.Fallback), e })
+		return n.admission.WithRoom(levelled{w, func(cmd *session.Command) {
+			wanted := n.level(cmd, level)
+			core, remote = core || wanted != service.Local, remote || wanted == service.Remote
+		}}, do)
+	}, func(out loop.Outcome, e error) {
+		a, err = service.AnswerOf(&loop.Answer{}, service.LevelOf(&out), out.Fallback), e
+	})
 	return a, err
 }
 

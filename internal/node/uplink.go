@@ -150,6 +150,7 @@ func (h uplinkHost) refused(why error) {
 var notDone = [...]string{
 	loop.KindRenew: "no new origin", loop.KindReissue: "ops not made again under the new origin",
 	loop.KindGiveWay: "other content of a feed is not taken over", loop.KindGiveUp: "op not given up",
+	loop.KindDelete: "space not deleted",
 }
 
 func (h uplinkHost) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {

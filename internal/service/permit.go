@@ -91,7 +91,7 @@ func inScope(who *token.Claims, action Action) error {
 	switch a := action.(type) {
 	case Enter:
 		if who.Scope.Enters(a.Right, a.Space) {
-			return nil
+			return who.Outsider.Bars(a.Space)
 		}
 		return lacks(who, place(a.Right, a.Space, ""))
 	case Reach:
@@ -114,13 +114,13 @@ func inScope(who *token.Claims, action Action) error {
 		return need(who, token.Read, a.Space, nameOf(a.Session))
 	case ReadStatus:
 		if who.Scope.MayStatus() {
-			return nil
+			return who.Outsider.Bars("")
 		}
 		return lacks(who, "status")
 	case Administer:
 		switch {
 		case who.Scope.Admin:
-			return nil
+			return who.Outsider.Bars("")
 		case who.Subject == "":
 			return fmt.Errorf("this is for administrators: %w", token.ErrNeeded)
 		}
@@ -232,7 +232,7 @@ func removal(do session.Action) string {
 
 func need(who *token.Claims, right token.Right, space, name string) error {
 	if who.Scope.Allows(right, space, name) {
-		return nil
+		return who.Outsider.Bars(space)
 	}
 	return lacks(who, place(right, space, name))
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -101,8 +102,9 @@ type Durability string
 
 // The levels.
 const (
-	Local Durability = "local" // fsynced at this node
-	Core  Durability = "core"  // stored by the core's quorum
+	Local  Durability = "local"  // fsynced at this node
+	Core   Durability = "core"   // stored by the core's quorum
+	Remote Durability = "remote" // and by a second region
 )
 
 // Answer is the outcome of a write.
@@ -111,27 +113,34 @@ type Answer struct {
 	Seal       session.Seal // for EditText: of Version
 	Last       vclock.Dot   // the last op of the write; zero if it changed nothing
 	Durability Durability
-	Degraded   bool // Core was asked for and could not be had in time
+	Degraded   bool // a higher level was asked for and could not be had in time
 	Replayed   bool // the idempotency key was known: this is the first answer again
 	Document   *session.Document
 	Messages   []session.Message // for Append, EditMessage and RedactMessage
 	Edits      []text.Edit       // for EditText: the others' edits since its base
 	Tool       *session.Tool     // for ClaimTool and CompleteTool
 	Imported   *session.Imported // for Import
-	// Fallback says why the answer is Degraded: core_timeout, core_unreachable or no_core.
+	// Fallback says why the answer is Degraded; see [loop.Outcome].
 	Fallback string
 
 	Token string // Version and Seal as the client gets them
 }
 
-// AnswerOf puts together what the client of a write is told: core says that the core's
-// quorum has it, fallback why it has not though that was asked for.
-func AnswerOf(w *loop.Answer, core bool, fallback string) Answer {
-	a := Answer{Version: w.Version, Seal: w.Seal, Durability: Local, Replayed: w.Replayed, Degraded: fallback != "",
-		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
-	if core {
-		a.Durability = Core
+// LevelOf returns the level that a write has reached.
+func LevelOf(out *loop.Outcome) Durability {
+	switch {
+	case out.Remote:
+		return Remote
+	case out.Core:
+		return Core
 	}
+	return Local
+}
+
+// AnswerOf puts together what the client of a write is told. fallback says why the level is lower than was asked for.
+func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
+	a := Answer{Version: w.Version, Seal: w.Seal, Durability: level, Replayed: w.Replayed, Degraded: fallback != "",
+		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if len(w.Ops) > 0 {
 		a.Last = w.Ops[len(w.Ops)-1].Dot
 	}
@@ -265,8 +274,19 @@ type Status struct {
 	Files     FilesStatus      `json:"files" doc:"that too few core nodes are known to have"`
 	Retention *RetentionStatus `json:"retention,omitempty"`
 
+	Region  string          `json:"region,omitempty" doc:"of a core node, or the one that an edge uses now; absent if the cluster never had a second one"`
+	Regions []region.Status `json:"regions,omitempty" doc:"at core nodes"`
+	Crossed *CrossedStatus  `json:"crossed,omitempty" doc:"what this core node has pulled from other regions since its start"`
+
 	Inventory []Stock           `json:"inventory" doc:"what the node holds of each kind of data that other nodes hold too"`
 	Disk      map[string]uint64 `json:"disk_bytes" doc:"what each kind of stored data takes on the disk"`
+}
+
+// CrossedStatus counts what came over region links.
+type CrossedStatus struct {
+	Received  uint64 `json:"ops"`
+	Twice     uint64 `json:"ops_twice" doc:"that were here already"`
+	Overruled uint64 `json:"forks_overruled" doc:"feeds in which the other region's content replaced that of this region"`
 }
 
 // TrustStatus says who the node is in a founded cluster, and what it knows of others.

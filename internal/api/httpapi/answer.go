@@ -26,12 +26,12 @@ type (
 		session.Document
 		Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
 		Degraded   bool               `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
-		Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+		Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable, no_core, remote_timeout, region_away or one_region"`
 	}
 	messageAnswer struct {
 		session.Message
 		Degraded bool   `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
-		Fallback string `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+		Fallback string `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable, no_core, remote_timeout, region_away or one_region"`
 	}
 	batchAnswer struct {
 		Messages   []session.Message  `json:"messages"`

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/session"
@@ -30,7 +31,8 @@ type Problem struct {
 	Legal  []string `json:"legal,omitempty" doc:"legal moves"`
 	Hint   string   `json:"hint,omitempty" doc:"what the operator can do"`
 
-	Tool *session.Tool `json:"tool,omitempty" doc:"who has claimed the tool call"`
+	Tool    *session.Tool    `json:"tool,omitempty" doc:"who has claimed the tool call"`
+	Regions []region.Address `json:"regions,omitempty" doc:"that serve the space"`
 
 	allow string
 	wait  time.Duration // for Retry-After
@@ -114,6 +116,7 @@ var kinds = []problemKind{
 	{413, "too_many_files", "session takes no more files or uploads"},
 	{413, "text_full", "text takes no more edits"},
 	{415, "unsupported_media_type", "body must be JSON"},
+	{421, "space_elsewhere", "the space is placed in other regions"},
 	{422, "bad_name", "not a valid name"},
 	{422, "unknown_field", "body has an unknown member"},
 	{422, "invalid_body", "body is not valid"},
@@ -207,6 +210,9 @@ func asProblem(err error) *Problem {
 	}
 	if l, ok := errors.AsType[*service.RateError](err); ok {
 		p.wait = l.Wait
+	}
+	if e, ok := errors.AsType[*region.ElsewhereError](err); ok {
+		p.Regions = e.Regions
 	}
 	if t, ok := errors.AsType[*session.ToolError](err); ok {
 		p.Tool = &t.Tool

@@ -206,8 +206,10 @@ func durability(r *http.Request) (service.Durability, error) {
 		return service.Local, nil
 	case string(service.Core):
 		return service.Core, nil
+	case string(service.Remote):
+		return service.Remote, nil
 	default:
-		return "", problem("bad_header", "%s is %.40q, want local or core", headerDurability, v).at(headerDurability)
+		return "", problem("bad_header", "%s is %.40q, want local, core or remote", headerDurability, v).at(headerDurability)
 	}
 }
 

@@ -20,7 +20,7 @@ type textAnswer struct {
 	Edits      []text.Edit        `json:"edits" doc:"to be made after yours: the others' since base, and what an undo does"`
 	Durability service.Durability `json:"durability"`
 	Degraded   bool               `json:"degraded,omitempty" doc:"core was asked for and could not be had in time"`
-	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable, no_core, remote_timeout, region_away or one_region"`
 }
 
 // The types below only describe bodies.

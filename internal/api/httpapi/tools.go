@@ -16,7 +16,7 @@ type toolAnswer struct {
 	Version    string             `json:"version,omitempty"`
 	Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
 	Degraded   bool               `json:"degraded,omitempty" doc:"the core did not decide, or does not hold it"`
-	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable or no_core"`
+	Fallback   string             `json:"fallback,omitempty" doc:"why: core_timeout, core_unreachable, no_core, remote_timeout, region_away or one_region"`
 }
 
 // The types below only describe bodies.

@@ -79,6 +79,9 @@ type Target struct {
 	Key     string    `json:"key,omitempty"` // fingerprint
 	Uses    int       `json:"uses,omitempty"`
 	Approve bool      `json:"approve,omitempty"`
+	Regions string    `json:"regions,omitempty"`
+	Pin     bool      `json:"pin,omitempty"`
+	Unpin   bool      `json:"unpin,omitempty"`
 	Expires time.Time `json:"expires_at,omitzero"`
 }
 

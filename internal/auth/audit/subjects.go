@@ -1,6 +1,8 @@
 package audit
 
 import (
+	"strings"
+
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -22,7 +24,7 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 	case ask.Invite != nil:
 		i := ask.Invite
 		return "invite-node", &Target{Name: i.Node, Role: i.Role, Spaces: trust.FormatGrants(i.Spaces), Uses: i.Uses,
-			Approve: i.Approve, Expires: i.Until.UTC()}
+			Approve: i.Approve, Regions: i.Region, Expires: i.Until.UTC()}
 	case ask.Approve != nil:
 		return "approve-node", &Target{Name: ask.Approve.Node, Key: ask.Approve.Key}
 	case ask.Grant != nil:
@@ -31,6 +33,13 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 		return "revoke-node", &Target{Name: ask.Revoke}
 	case ask.Retire != "":
 		return "retire-node", &Target{Name: ask.Retire}
+	case ask.Place != nil:
+		p := ask.Place
+		return "place-spaces", &Target{Spaces: p.Pattern, Regions: strings.Join(p.Regions, ","), Pin: p.Pin, Unpin: p.Unpin}
+	case ask.RemoveRegion != "":
+		return "remove-region", &Target{Regions: ask.RemoveRegion}
+	case ask.Regions:
+		return "list-regions", nil
 	case ask.Secure:
 		return "secure-cluster", nil
 	}

@@ -27,6 +27,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/provider"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -71,7 +72,7 @@ type Tokens struct {
 	mu         sync.Mutex // guards what follows
 	known      map[[sha256.Size]byte]knownToken
 	knownBytes int
-	trusted    []crypto.PublicKey // see keys; nil: to be looked up
+	trusted    map[string][]crypto.PublicKey // see keys; nil: to be looked up
 	kept       keptTokens
 	revoked    token.Revoked // by the whole cluster, and by this node alone
 	time       token.Vouched
@@ -82,6 +83,7 @@ type Tokens struct {
 type knownToken struct {
 	claims *token.Claims
 	bytes  int
+	placed *region.Map // under which it was checked
 }
 
 // keptTokens is what outlives a restart.
@@ -238,16 +240,34 @@ func sameRevocation(a, b token.Revocation) bool {
 	return a.ID == b.ID && a.Subject == b.Subject && a.Before.Equal(b.Before) && a.Until.Equal(b.Until)
 }
 
-// keys are those whose tokens hold here: of the issuers, whose certificates are checked for that,
+// keys are, by region, those whose tokens hold here: of the issuers, whose certificates are checked for that,
 // and of this node. The caller holds the lock.
-func (t *Tokens) keys() []crypto.PublicKey {
+func (t *Tokens) keys() map[string][]crypto.PublicKey {
 	if t.trusted == nil {
-		t.trusted = []crypto.PublicKey{t.own.Key.Public()}
+		t.trusted = map[string][]crypto.PublicKey{t.own.Rights().Region: {t.own.Key.Public()}}
 		for _, issuer := range t.own.Issuers() {
-			t.trusted = append(t.trusted, issuer.PublicKey)
+			by := trust.RegionOf(issuer)
+			t.trusted[by] = append(t.trusted[by], issuer.PublicKey)
 		}
 	}
 	return t.trusted
+}
+
+// checkOwn checks a token that a node of the cluster has made, and finds out in which region that was.
+func (t *Tokens) checkOwn(text string, keys map[string][]crypto.PublicKey, placed *region.Map, now token.Clock) (token.Claims, error) {
+	var insiders []crypto.PublicKey
+	for by, list := range keys {
+		if !placed.Guards(t.own.Rights().Region, by) {
+			insiders = append(insiders, list...)
+			continue
+		}
+		c, err := token.Check(text, list, t.own.Who.Cluster, now)
+		if !errors.Is(err, token.ErrInvalid) {
+			c.Outsider = &token.Outsider{Region: by, Map: placed}
+			return c, err
+		}
+	}
+	return token.Check(text, insiders, t.own.Who.Cluster, now)
 }
 
 // forget has tokens checked again: the issuers may be others. The caller holds the lock.
@@ -277,7 +297,11 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	name := sha256.Sum256([]byte(text))
 	t.mu.Lock()
 	c, now := t.known[name].claims, t.clock()
-	var keys []crypto.PublicKey
+	placed := t.own.Map()
+	if t.known[name].placed != placed {
+		c = nil
+	}
+	var keys map[string][]crypto.PublicKey
 	if c == nil {
 		keys = t.keys()
 	}
@@ -288,7 +312,7 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 		if p, foreign := t.providers.Of(text); foreign {
 			read, err = p.Check(text, t.own.Who.Cluster, now)
 		} else {
-			read, err = token.Check(text, keys, t.own.Who.Cluster, now)
+			read, err = t.checkOwn(text, keys, placed, now)
 		}
 		if err != nil {
 			return nil, err
@@ -303,7 +327,7 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	if t.revoked.Hits(c) {
 		return nil, fmt.Errorf("of %q: %w", c.Subject, token.ErrRevoked)
 	}
-	t.remember(name, knownToken{c, len(text)})
+	t.remember(name, knownToken{c, len(text), placed})
 	return c, nil
 }
 

@@ -1,6 +1,7 @@
 package credentials
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/x509"
 	"errors"
@@ -24,7 +25,7 @@ func Enroll(from, data string, who trust.Identity) error {
 	if err != nil {
 		return err
 	}
-	who.Cluster = own.Who.Cluster
+	who.Cluster, who.Region = own.Who.Cluster, cmp.Or(who.Region, own.Who.Region)
 	i := trust.Invitation{Core: who.Role == peers.Core}
 	if _, err := rand.Read(i.ID[:]); err != nil {
 		return err
@@ -38,7 +39,7 @@ func Enroll(from, data string, who trust.Identity) error {
 	if i.Core {
 		var root trust.Signer
 		if root, err = RootKey(from); err == nil {
-			certificate, err = trust.NewIssuer(rand.Reader, now, root, who.Name, j.key.Public())
+			certificate, err = trust.NewIssuer(rand.Reader, now, root, who.Name, who.Region, j.key.Public())
 		}
 	} else {
 		certificate, err = trust.NewNode(rand.Reader, now, own.Issuer, who, j.key.Public())
@@ -53,7 +54,9 @@ func Enroll(from, data string, who trust.Identity) error {
 		return err
 	}
 	_, failed := records.Add(record)
-	_, err = j.Take(trust.JoinTold{Certificate: certificate.Raw, Issuer: own.Issuer.Certificate.Raw, Name: who.Name,
-		Issuers: [][]byte{own.Issuer.Certificate.Raw}, ClusterName: own.Settings.ClusterName, Plain: own.Settings.Plain})
+	told := trust.JoinTold{Certificate: certificate.Raw, Issuer: own.Issuer.Certificate.Raw, Name: who.Name,
+		Issuers: [][]byte{own.Issuer.Certificate.Raw}, ClusterName: own.Settings.ClusterName, Plain: own.Settings.Plain}
+	records.Read(func(b *trust.Ledger) { b.Welcome(&told, who, own.Who.Region) })
+	_, err = j.Take(told)
 	return errors.Join(failed, err)
 }

@@ -55,6 +55,8 @@ type Settings struct {
 	Cores       []string `json:"cores,omitempty"`        // HOST:PORT of core nodes
 	Invitation  string   `json:"invitation,omitempty"`   // id of that with which the node joined
 	Plain       bool     `json:"plain,omitempty"`        // of a core node: takes nodes without a certificate too
+	// Begins names the region that this core node has begun, if it was given a name. Such a node may run alone.
+	Begins string `json:"begins,omitempty"`
 }
 
 func (s Settings) encode() ([]byte, error) {
@@ -74,6 +76,7 @@ type Set struct {
 	renewed atomic.Pointer[holding] // see [Set.Renew]; nil: none
 	issuers []*x509.Certificate     // as written at the start
 	records *Records                // nil until [Set.OpenRecords]
+	told    []trust.Record          // at the join, to be written with the credentials
 
 	impostors atomic.Uint64 // see [Set.Impostors]
 }
@@ -233,14 +236,14 @@ func found(data, cluster, core string, settings Settings, root trust.Signer, kep
 	if err != nil {
 		return nil, err
 	}
-	if issuer.Certificate, err = trust.NewIssuer(rand.Reader, now, root, core, issuer.Key.Public()); err != nil {
+	if issuer.Certificate, err = trust.NewIssuer(rand.Reader, now, root, core, settings.Begins, issuer.Key.Public()); err != nil {
 		return nil, err
 	}
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
 		return nil, err
 	}
-	who := trust.Identity{Cluster: cluster, Role: peers.Core, Name: core}
+	who := trust.Identity{Cluster: cluster, Role: peers.Core, Name: core, Region: trust.RegionOf(issuer.Certificate)}
 	node, err := trust.NewNode(rand.Reader, now, issuer, who, key.Public())
 	if err != nil {
 		return nil, err
@@ -358,6 +361,13 @@ func (s *Set) fill(place string, rootKey crypto.Signer) error {
 	files := map[string][]byte{
 		rootFile: encodeCertificates(s.Root), nodeFile: encodeCertificates(s.Chain...),
 		issuersFile: encodeCertificates(s.issuers...), settingsFile: settings,
+	}
+	for _, r := range s.told {
+		line, err := json.Marshal(r)
+		if err != nil {
+			return err
+		}
+		files[recordsFile] = slices.Concat(files[recordsFile], []byte{'\n'}, line)
 	}
 	keys := map[string]crypto.Signer{nodeKeyFile: s.Key, rootKeyFile: rootKey}
 	if s.Issuer.Key != nil {

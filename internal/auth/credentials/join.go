@@ -158,6 +158,9 @@ func (j *Joining) Take(told trust.JoinTold) (*Set, error) {
 	if !containsCertificate(s.issuers, s.Chain[1]) {
 		s.issuers = append(s.issuers, s.Chain[1])
 	}
+	if s.told = told.Records; told.First {
+		s.Settings.Begins = s.Who.Region
+	}
 	if j.before != nil {
 		if s.Who.Name != j.before.Who.Name {
 			return nil, fmt.Errorf("it is for %s, and %s is the directory of %s: %w", s.Who.Name, j.data, j.before.Who.Name, trust.ErrName)

@@ -50,7 +50,7 @@ func TestTake(t *testing.T) {
 		}
 		c, err := trust.NewNode(rand.Reader, time.Now(), core.Issuer, who, key)
 		if who.Role == peers.Core {
-			c, err = trust.NewIssuer(rand.Reader, time.Now(), root, who.Name, key)
+			c, err = trust.NewIssuer(rand.Reader, time.Now(), root, who.Name, "", key)
 		}
 		if err != nil {
 			t.Fatal(err)

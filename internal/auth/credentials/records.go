@@ -9,8 +9,10 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 )
 
 // recordsFile has a line for each record that the node knows.
@@ -19,7 +21,8 @@ const recordsFile = "records"
 // Records is what the node knows of the others: see [trust.Ledger]. Its methods may be called
 // from any goroutine.
 type Records struct {
-	path string
+	path   string
+	placed atomic.Pointer[region.Map] // that of book
 
 	mu   sync.Mutex // guards what follows
 	book *trust.Ledger
@@ -44,6 +47,7 @@ func (s *Set) OpenRecords(data string, damaged func(error)) (*Records, error) {
 			damaged(fmt.Errorf("%s: %w", r.path, err))
 		}
 	}
+	r.placed.Store(r.book.Map())
 	s.records = r
 	return r, nil
 }
@@ -131,6 +135,7 @@ func (r *Records) Add(records ...trust.Record) (added int, err error) {
 		lines.WriteByte('\n') // the line before may be half written
 		lines.Write(text)
 	}
+	r.placed.Store(r.book.Map())
 	if added == 0 {
 		return 0, refused
 	}

@@ -86,6 +86,9 @@ func (s *Set) Neighbour(state *tls.ConnectionState) (trust.Identity, error) {
 	if err == nil && who.Role != peers.Edge {
 		err = fmt.Errorf("%s is no edge", who.Name)
 	}
+	if own := s.Rights().Region; err == nil && who.Region != own {
+		err = fmt.Errorf("%s was invited by region %s, this edge by %s", who.Name, who.Region, own)
+	}
 	if err == nil {
 		err = s.inForce(who, state.PeerCertificates)
 	}
@@ -104,9 +107,9 @@ func (s *Set) ForEdges() *tls.Config {
 	}
 }
 
-// AmongCores is for connections between core nodes, at both ends.
+// AmongCores is for connections between the core nodes of a region, at both ends.
 func (s *Set) AmongCores() *tls.Config {
-	c := s.ToCore()
+	c := s.ToRegion(func() string { return s.Who.Region })
 	c.ClientAuth = tls.RequireAnyClientCert
 	return c
 }

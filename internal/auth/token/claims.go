@@ -9,6 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -34,6 +35,27 @@ type Claims struct {
 	Provider string
 	// Lineage has the tokens from which this one was made, the oldest first. It ends with any of them that is revoked.
 	Lineage []Ancestor
+	// Outsider is set if the node that has checked the token holds pinned spaces for which the token does not count.
+	Outsider *Outsider
+}
+
+// Outsider says which region has made a token, and which spaces are pinned against that region.
+type Outsider struct {
+	Region string
+	Map    *region.Map
+}
+
+// Bars returns [ErrMore] for a space that is pinned to other regions. The empty name stands for the whole node. o may be nil.
+func (o *Outsider) Bars(space string) error {
+	switch {
+	case o == nil:
+		return nil
+	case space == "":
+		return fmt.Errorf("this node has pinned spaces, and the token was made in region %s; use one of this region: %w", o.Region, ErrMore)
+	case !o.Map.Entitles(o.Region, space):
+		return fmt.Errorf("the space is pinned, and the token was made in region %s: %w", o.Region, ErrMore)
+	}
+	return nil
 }
 
 // Errors of checks, wrapped with what was found.
@@ -105,6 +127,8 @@ func (c *Claims) Narrower(want *Claims) error {
 		return fmt.Errorf(format+": %w", append(args, ErrMore)...)
 	}
 	switch {
+	case c.Outsider != nil: // the new token would count as one of this region
+		return c.Outsider.Bars("")
 	case c.Scope.Admin:
 		return nil
 	case !c.Scope.Covers(want.Scope):

@@ -3,6 +3,7 @@ package trust
 import (
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -15,9 +16,12 @@ type AdminAsk struct {
 	Grant   *Granting  `json:"grant,omitempty"`
 	Revoke  string     `json:"revoke,omitempty"`
 	// Unknown has Revoke take out an edge of which the core has no record.
-	Unknown bool   `json:"unknown,omitempty"`
-	Retire  string `json:"retire,omitempty"` // revoke it when the core has what it wrote
-	Secure  bool   `json:"secure,omitempty"` // let in no node without a certificate any more
+	Unknown      bool            `json:"unknown,omitempty"`
+	Retire       string          `json:"retire,omitempty"` // revoke it when the core has what it wrote
+	Secure       bool            `json:"secure,omitempty"` // let in no node without a certificate any more
+	Place        *region.Placing `json:"place,omitempty"`
+	Regions      bool            `json:"regions,omitempty"` // list them
+	RemoveRegion string          `json:"remove_region,omitempty"`
 	// Unseen shortens the list to nodes that nobody has seen for so long.
 	Unseen time.Duration `json:"unseen,omitempty"`
 	// By is the account that ran the command, for the audit log. Nothing proves it.
@@ -30,6 +34,10 @@ type AdminTold struct {
 	Invitations []string    `json:"invitations,omitempty"`
 	Nodes       []AdminNode `json:"nodes,omitempty"`
 	Known       Known       `json:"known"` // not of Invite
+
+	Regions []region.Status `json:"regions,omitempty"`
+	Map     *region.Map     `json:"map,omitempty"`
+	Waits   string          `json:"waits,omitempty"` // what a placing waits for
 }
 
 // Known says how many core nodes have heard of something.
@@ -44,7 +52,8 @@ type AdminNode struct {
 	Role   string    `json:"role"`
 	Key    string    `json:"key,omitempty"`
 	Spaces string    `json:"spaces,omitempty"`
-	State  string    `json:"state,omitempty" doc:"connected, away, waiting (for approval), retired, revoked, or plain: it has no certificate"`
+	Region string    `json:"region,omitempty" doc:"to which it belongs; absent in a cluster that never had a second region"`
+	State  string    `json:"state,omitempty" doc:"connected, away, waiting (for approval), retired, revoked, elsewhere (of another region), or plain (no certificate)"`
 	Joined time.Time `json:"joined_at,omitzero"`
 	Seen   time.Time `json:"seen_at,omitzero" doc:"when it was connected last; absent: not known"`
 }
@@ -52,7 +61,7 @@ type AdminNode struct {
 // Unseen reports whether nobody has seen the node since a time, and it has not joined since
 // either. One that was revoked is no more to be looked for.
 func (n AdminNode) Unseen(since time.Time) bool {
-	return n.State != "revoked" && n.State != "waiting" && n.Seen.Before(since) && n.Joined.Before(since)
+	return n.State != "revoked" && n.State != "waiting" && n.State != "elsewhere" && n.Seen.Before(since) && n.Joined.Before(since)
 }
 
 // AdminSubject is where a core node hears who administers it: whoever can show its own

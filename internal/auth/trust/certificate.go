@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -48,8 +49,8 @@ func NewRoot(rand io.Reader, now time.Time, cluster string, key crypto.Signer) (
 	return create(rand, t, t, key.Public(), key)
 }
 
-// NewIssuer lets the core node of this name make certificates with its issuer key.
-func NewIssuer(rand io.Reader, now time.Time, root Signer, core string, key crypto.PublicKey) (*x509.Certificate, error) {
+// NewIssuer lets the core node of this name, in a region, make certificates with its issuer key. An empty region is [region.Main].
+func NewIssuer(rand io.Reader, now time.Time, root Signer, core, in string, key crypto.PublicKey) (*x509.Certificate, error) {
 	cluster, err := ClusterOf(root.Certificate)
 	if err != nil {
 		return nil, err
@@ -59,6 +60,12 @@ func NewIssuer(rand io.Reader, now time.Time, root Signer, core string, key cryp
 	}
 	t := authority(now, cluster, scheme+cluster+issuerName+core)
 	t.MaxPathLenZero = true
+	if in != "" && in != region.Main {
+		if err := region.CheckName(in); err != nil {
+			return nil, fmt.Errorf("%w: %w", err, ErrInvalid)
+		}
+		t.Subject.OrganizationalUnit = []string{in}
+	}
 	return create(rand, t, root.Certificate, key, root.Key)
 }
 
@@ -169,6 +176,7 @@ func Verify(root *x509.Certificate, chain []*x509.Certificate) (Identity, error)
 	case leaf.IsCA || who.Cluster != cluster, who.Role == peers.Core && who.Name != core: // an issuer makes no other core nodes
 		return Identity{}, fmt.Errorf("%.80q by the issuer of %s: %w", leaf.Subject.CommonName, core, ErrCertificate)
 	}
+	who.Region = RegionOf(issuer)
 	return who, nil
 }
 

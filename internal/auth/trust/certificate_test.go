@@ -52,7 +52,7 @@ func found(t testing.TB, cluster string) founded {
 func (f founded) newIssuer(t testing.TB, core string) trust.Signer {
 	t.Helper()
 	key := newKey(t)
-	c, err := trust.NewIssuer(rand.Reader, day, f.root, core, key.Public())
+	c, err := trust.NewIssuer(rand.Reader, day, f.root, core, "", key.Public())
 	if err != nil {
 		t.Fatal(err)
 	}

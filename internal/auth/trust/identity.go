@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -42,6 +43,10 @@ type Identity struct {
 	Role    string // [peers.Core] or [peers.Edge]
 	Name    string
 	Spaces  []Grant // ascending, one a space; of a core node none: it holds all
+	Region  string  // of the core node that has issued the certificate
+
+	placed *region.Map // see [Identity.In]
+	at     string
 }
 
 // Reads reports whether the node may have what is in a space.
@@ -51,7 +56,7 @@ func (i Identity) Reads(space string) bool { return i.may(space, false) }
 func (i Identity) Writes(space string) bool { return i.may(space, true) }
 
 func (i Identity) may(space string, write bool) bool {
-	return i.Role == peers.Core || slices.ContainsFunc(i.Spaces, func(g Grant) bool {
+	return i.Role == peers.Core || i.admitted(space) && slices.ContainsFunc(i.Spaces, func(g Grant) bool {
 		return (g.Space == space || g.Space == Every) && (g.Write || !write)
 	})
 }

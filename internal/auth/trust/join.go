@@ -47,6 +47,7 @@ type Invited struct {
 	Until   time.Time `json:"until"`
 	Secret  []byte    `json:"secret"`
 	Approve bool      `json:"approve,omitempty"` // each node waits until its key is approved
+	Region  string    `json:"region,omitempty"`  // of a core node; empty: that of the node which invites
 }
 
 // Check says what is wrong with an invitation that somebody asks for.
@@ -90,8 +91,10 @@ type JoinTold struct {
 	Issuers     [][]byte `json:"issuers,omitempty"`     // of all core nodes
 	Name        string   `json:"name,omitempty"`        // of the node
 	ClusterName string   `json:"cluster_name,omitempty"`
-	Cores       []string `json:"cores,omitempty"` // HOST:PORT
-	Plain       bool     `json:"plain,omitempty"` // for a core node: nodes without a certificate are let in
+	Cores       []string `json:"cores,omitempty"`   // HOST:PORT
+	Plain       bool     `json:"plain,omitempty"`   // for a core node: nodes without a certificate are let in
+	First       bool     `json:"first,omitempty"`   // for a core node: it begins a new region
+	Records     []Record `json:"records,omitempty"` // for a core node: see [Ledger.Welcome]
 }
 
 // joinCodes are stable, and those of the API.
@@ -162,7 +165,7 @@ func RequestedKey(request []byte) (crypto.PublicKey, error) {
 
 // Identity is who a node becomes that joins under a name.
 func (i Invited) Identity(cluster, name string) Identity {
-	return Identity{Cluster: cluster, Role: i.Role, Name: name, Spaces: i.Spaces}
+	return Identity{Cluster: cluster, Role: i.Role, Name: name, Spaces: i.Spaces, Region: i.Region}
 }
 
 // JoinSubject is where a node with an invitation asks a core node, and JoinInbox the prefix

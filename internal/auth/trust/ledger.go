@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -48,6 +49,9 @@ type Coring struct {
 	Node   []byte   `json:"node"`
 	Cores  []string `json:"cores"` // HOST:PORT for edges
 	Turn   int      `json:"turn"`  // see [Ledger.Turn]
+	// Regional stands in the place of Cores outside the region main. Edges of earlier versions dial all that Cores has.
+	Regional []string `json:"regional,omitempty"`
+	API      string   `json:"api,omitempty"` // URL for clients that came to the wrong region
 }
 
 // Node is a node of the cluster, for people.
@@ -78,6 +82,12 @@ type Ledger struct {
 
 	revokedBefore map[string]time.Time // by name of the node; see [Revoked.Before]
 	retiredBefore map[string]time.Time // likewise
+
+	order     []string // names of the records, as they were added
+	placed    *region.Map
+	mapName   string              // of its record
+	coreNames []string            // of all nodes that were ever core nodes, sorted
+	namedBy   map[string][]string // regions, by the names that they have given to nodes
 }
 
 type joined struct {
@@ -95,7 +105,7 @@ func NewLedger(root *x509.Certificate) *Ledger {
 		joined: make(map[string]joined), last: make(map[string]joined), since: make(map[string]joined),
 		cores: make(map[string]Coring), revoked: make(map[string]Revoked),
 		retired: make(map[string]Revoked), asked: make(map[string]Asked),
-		shown: make(map[string]joined), shownBy: make(map[string][]joined),
+		shown: make(map[string]joined), shownBy: make(map[string][]joined), namedBy: make(map[string][]string),
 		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time)}
 }
 
@@ -131,13 +141,15 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		err = addOut(l.retired, l.retiredBefore, rest, r.Body)
 	case shownRecord:
 		err = l.addShown(r.Body)
+	case mapRecord:
+		err = l.addMap(r)
 	case askedRecord:
 		err = take(l.asked, rest, r.Body)
 	} // what a later version writes is kept
 	if err != nil {
 		return false, fmt.Errorf("record %.80q: %w: %w", r.Name, ErrRecord, err)
 	}
-	l.records[r.Name] = r
+	l.records[r.Name], l.order = r, append(l.order, r.Name)
 	return true, nil
 }
 
@@ -155,15 +167,21 @@ func (l *Ledger) addNode(r Record, j Joined) error {
 	if err != nil {
 		return err
 	}
+	issuer, err := x509.ParseCertificate(r.Issuer)
+	if err != nil {
+		return err
+	}
 	who, err := parseNames(namesOf(c))
+	who.Region = RegionOf(issuer)
 	if core, not := IssuerOf(l.root, c); not == nil { // a core node has joined, and makes its own certificate
-		who, err = Identity{Role: peers.Core, Name: core}, nil
+		who, err = Identity{Role: peers.Core, Name: core, Region: RegionOf(c)}, nil
 	}
 	if err != nil {
 		return err
 	}
 	n := joined{Node: Node{Identity: who, Certificate: c}, turn: j.Turn, granted: strings.HasPrefix(r.Name, grantRecord), issuer: r.Issuer}
 	l.joined[r.Name], l.since[hashOf(c)] = n, n
+	l.noteName(who)
 	if now, ok := l.last[who.Name]; !ok || now.before(n) {
 		l.last[who.Name] = n
 	}
@@ -188,10 +206,7 @@ func (l *Ledger) Records() []Record {
 // ForBackup gives the records that belong in a backup, by name. Invitations do not: they hold secrets, and one that was used
 // after the backup could be used again after a restore.
 func (l *Ledger) ForBackup() []Record {
-	return slices.DeleteFunc(l.Records(), func(r Record) bool {
-		kind, _, _ := strings.Cut(r.Name, ".")
-		return slices.Contains([]string{invitationRecord, askedRecord, approvedRecord}, kind+".")
-	})
+	return slices.DeleteFunc(l.Records(), func(r Record) bool { return staysInRegion(r.Name) })
 }
 
 // Has reports whether there is a record of this name.
@@ -273,14 +288,14 @@ func (l *Ledger) Introduced(name string, me Coring) bool {
 	last := l.Core(name).Turn
 	for record, c := range l.cores {
 		core, _, _ := strings.Cut(record, ".")
-		if core == name && c.Turn == last && (!bytes.Equal(c.Node, me.Node) || !slices.Equal(c.Cores, me.Cores)) {
+		if core == name && c.Turn == last && !bytes.Equal(c.content(), me.content()) {
 			return false
 		}
 	}
 	return last > 0
 }
 
-// Cores gives the addresses of core nodes for edges, and the issuers' certificates.
+// Cores gives the addresses of the core nodes in the region main, and the issuers' certificates of all regions.
 func (l *Ledger) Cores() (addrs []string, issuers [][]byte) {
 	for _, n := range l.Nodes() {
 		if c := l.Core(n.Name); n.Role == peers.Core && !n.Revoked && c.Turn > 0 {
@@ -348,6 +363,9 @@ func (i Invited) Invite(id string) (record string, err error) {
 // CoreRecord gives the name of the record in which a core node tells of itself. The name ends with a hash of the content,
 // because a restored core node uses a turn again that edges may know with other addresses.
 func CoreRecord(core string, c Coring) string {
-	content := slices.Concat(c.Node, []byte(strings.Join(c.Cores, ",")))
-	return coreRecord + core + "." + strconv.Itoa(c.Turn) + "." + hashOfDER(content)[:8]
+	return coreRecord + core + "." + strconv.Itoa(c.Turn) + "." + hashOfDER(c.content())[:8]
+}
+
+func (c Coring) content() []byte {
+	return slices.Concat(c.Node, []byte(strings.Join(slices.Concat(c.Cores, c.Regional), ",")+c.API))
 }

@@ -23,6 +23,8 @@ type NewsAsk struct {
 	Sent  bool   `json:"sent,omitempty"`  // the edge was retired, and the core has all that it wrote
 	// Secured says that the edge has the [SecuredRecord]. That record is not part of Sum, which earlier versions calculate without it.
 	Secured bool `json:"secured,omitempty"`
+	// Map names the record of the newest map that the edge has. Maps are not part of Sum either.
+	Map string `json:"map,omitempty"`
 	// Records are those that the edge has and the core lacks; see [NewsTold.Wants]. The answer to them is empty.
 	Records []Record `json:"records,omitempty"`
 }
@@ -32,6 +34,7 @@ type NewsTold struct {
 	Records []Record `json:"records,omitempty"`
 	More    bool     `json:"more,omitempty"`    // there are some with later names
 	Secured *Record  `json:"secured,omitempty"` // the [SecuredRecord], if there is one
+	Map     *Record  `json:"map,omitempty"`     // the newest map, if the edge has named another one
 	// Wants says that the two sides differ, and that the answers list all that the core has. The edge then sends what the core
 	// lacks: the core may have been restored from a backup.
 	Wants bool `json:"wants,omitempty"`
@@ -60,11 +63,14 @@ func (l *Ledger) Sum() []byte {
 }
 
 // Ask returns the question with which an edge begins.
-func (l *Ledger) Ask() NewsAsk { return NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord)} }
+func (l *Ledger) Ask() NewsAsk {
+	return NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord), Map: l.mapName}
+}
 
 // News answers an edge.
 func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
 	secured, isSecured := l.records[SecuredRecord]
+	told.Map = l.MapBeside(ask.Map)
 	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured
 	if isSecured && (told.Wants || !ask.Secured) {
 		told.Secured = &secured
@@ -91,10 +97,13 @@ func firstPage(records []Record) []Record {
 
 // All returns the records in an answer.
 func (t NewsTold) All() []Record {
-	if t.Secured == nil {
-		return t.Records
+	all := slices.Clone(t.Records)
+	for _, r := range []*Record{t.Secured, t.Map} {
+		if r != nil {
+			all = append(all, *r)
+		}
 	}
-	return append(slices.Clone(t.Records), *t.Secured)
+	return all
 }
 
 // Lacking returns the messages with which an edge sends back its records, apart from those that the core has listed.

@@ -87,8 +87,8 @@ func (i Identity) Subscribes() []string {
 	if i.Everything() {
 		return append(subjects, "cw.sig.>", OpAskSubject(Every))
 	}
-	for _, g := range i.Spaces {
-		subjects = append(subjects, "cw.sig.*."+protocol.Token(g.Space)+".*", OpAskSubject(g.Space))
+	for _, space := range slices.DeleteFunc(i.Named(), func(space string) bool { return !i.Reads(space) }) {
+		subjects = append(subjects, "cw.sig.*."+protocol.Token(space)+".*", OpAskSubject(space))
 	}
 	return subjects
 }

@@ -50,10 +50,12 @@ func SignJoined(rand io.Reader, issuer Signer, invitation string, j Joined) (Rec
 	return Sign(rand, issuer, useRecord+invitation+".0", body)
 }
 
-// Check reports which core node signed the record; [ErrRecord] if none of the cluster did.
+// Check reports which core node signed the record; [ErrRecord] if none of the cluster did. A map must be signed by the root.
 func (r Record) Check(root *x509.Certificate) (core string, err error) {
 	issuer, err := x509.ParseCertificate(r.Issuer)
-	if err == nil {
+	if r.isMap() {
+		issuer = root
+	} else if err == nil {
 		core, err = IssuerOf(root, issuer)
 	}
 	if err == nil {

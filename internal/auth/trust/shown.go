@@ -53,6 +53,7 @@ func (l *Ledger) addShown(body []byte) error {
 	}
 	n := joined{Node: Node{Identity: who, Certificate: chain[0]}, issuer: s.Issuer, shownWith: chain[1]}
 	l.shown[hashOf(n.Certificate)] = n
+	l.noteName(who)
 	list := append(l.shownBy[who.Name], n)
 	slices.SortFunc(list, func(a, b joined) int {
 		if order := a.Certificate.NotBefore.Compare(b.Certificate.NotBefore); order != 0 {

@@ -29,7 +29,7 @@ func TestWebCertificate(t *testing.T) {
 	if root.Certificate, err = trust.NewRoot(rand.Reader, now, "acme", root.Key); err != nil {
 		t.Fatal(err)
 	}
-	if issuer.Certificate, err = trust.NewIssuer(rand.Reader, now, root, "core-1", issuer.Key.Public()); err != nil {
+	if issuer.Certificate, err = trust.NewIssuer(rand.Reader, now, root, "core-1", "", issuer.Key.Public()); err != nil {
 		t.Fatal(err)
 	}
 	web, err := trust.NewWeb(rand.Reader, now, issuer, "till-7",

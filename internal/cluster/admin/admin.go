@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -23,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -46,10 +48,12 @@ type Config struct {
 	Connected   func() map[string]bool // see [gate.Gate.Connected]
 	Addresses   func() []string        // where edges reach this node
 	// RootKey returns the key that lets core nodes in, or [credentials.ErrNoRootKey] if this node has none.
-	RootKey func(context.Context) (trust.Signer, error)
-	Degrade func(mode, detail string) // shows a degraded mode in the node's status
-	Audit   *audit.Log
-	Log     *slog.Logger
+	RootKey  func(context.Context) (trust.Signer, error)
+	Regions  func() []region.Status
+	Unfilled func(*region.Map, *region.Rule) string // see [regionlink.Standings.Unfilled]
+	Degrade  func(mode, detail string)              // shows a degraded mode in the node's status
+	Audit    *audit.Log
+	Log      *slog.Logger
 }
 
 // Service administers the cluster's nodes at one core node. [Service.Run] and [Service.WatchNodes] must both run.
@@ -57,6 +61,7 @@ type Service struct {
 	cfg     Config
 	name    string      // of this node
 	leaving chan string // retired nodes that have sent all; closed by nobody
+	placing sync.Mutex  // held while the map is changed
 }
 
 // New makes a service. It starts nothing.
@@ -137,6 +142,12 @@ func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trus
 		return s.revoke(ctx, ask.Revoke, ask.Unknown)
 	case ask.Retire != "":
 		return s.retire(ctx, ask.Retire)
+	case ask.Place != nil:
+		return s.place(ctx, *ask.Place)
+	case ask.RemoveRegion != "":
+		return s.removeRegion(ctx, ask.RemoveRegion)
+	case ask.Regions:
+		told.Regions, told.Map = s.cfg.Regions(), s.placed()
 	case ask.Secure:
 		told.Known, err = s.tellAll(ctx, []string{trust.SecuredRecord}, struct{}{})
 	default:
@@ -153,7 +164,7 @@ func (s *Service) invitationAddresses(role string) []string {
 		return addrs
 	}
 	var all []string
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { all, _ = b.Cores() })
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { all = b.Addresses(s.cfg.Own.Who.Region) })
 	for _, addr := range all {
 		if !slices.Contains(addrs, addr) && len(addrs) < trust.MaxCores {
 			addrs = append(addrs, addr)
@@ -191,6 +202,9 @@ func (s *Service) invite(ctx context.Context, i trust.Invited, at []string) ([]s
 		}
 	}
 	text, err := line.Encode()
+	if err == nil {
+		err = s.checkInvited(ctx, &i)
+	}
 	if err != nil {
 		return nil, err
 	}

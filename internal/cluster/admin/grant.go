@@ -20,6 +20,9 @@ func (s *Service) grant(ctx context.Context, g trust.Granting) (trust.AdminTold,
 		var turn int
 		var err error
 		s.cfg.Ledger.Read(func(b *trust.Ledger) { who, record, have, err = b.Grant(g); turn = b.Turn(g.Node) })
+		if err == nil {
+			err = s.checkSpaces(who)
+		}
 		if err != nil {
 			return trust.AdminTold{}, err
 		}

@@ -126,13 +126,17 @@ func (s *Service) certify(ctx context.Context, now time.Time, who trust.Identity
 	if err != nil {
 		return nil, err
 	}
-	return trust.NewIssuer(rand.Reader, now, root, who.Name, key)
+	return trust.NewIssuer(rand.Reader, now, root, who.Name, who.Region, key)
 }
 
 // welcome is what a node learns that has joined.
 func (s *Service) welcome(who trust.Identity, have *x509.Certificate) *trust.JoinTold {
 	told := &trust.JoinTold{Certificate: have.Raw, Issuer: s.cfg.Own.Issuer.Certificate.Raw, Name: who.Name, ClusterName: s.cfg.ClusterName,
-		Plain: who.Role == peers.Core && s.cfg.Own.Settings.Plain}
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { told.Cores, told.Issuers = b.Cores() })
+		Plain: who.Role == peers.Core && s.cfg.Own.Settings.Plain && s.cfg.Own.Map() == nil}
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		_, told.Issuers = b.Cores()
+		told.Cores = b.Addresses(s.cfg.Own.Who.Region)
+		b.Welcome(told, who, s.cfg.Own.Who.Region)
+	})
 	return told
 }

@@ -89,12 +89,17 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		delete(here, n.Name)
 		list[i] = adminNode(n)
 		list[i].Seen = s.cfg.Seen.Last(n.Name)
+		if placed := s.cfg.Own.Map(); placed != nil {
+			list[i].Region = placed.Owner(n.Region)
+		}
 		switch {
 		case list[i].State != "":
 		case certified:
 			list[i].State = "connected"
 		case connected:
 			list[i].State = "plain"
+		case s.cfg.Own.Map().Owner(n.Region) != s.cfg.Own.Who.Region:
+			list[i].State = "elsewhere"
 		default:
 			list[i].State = "away"
 		}

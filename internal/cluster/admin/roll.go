@@ -24,10 +24,11 @@ type rollAsk struct {
 }
 
 type rollTold struct {
-	Core  string           `json:"core"`
-	Nodes map[string]bool  `json:"nodes"`          // see [gate.Gate.Connected]
-	Seen  map[string]int64 `json:"seen,omitempty"` // when others were connected last, see [gate.Sightings]
-	Has   bool             `json:"has"`            // all records that were asked for
+	Core    string           `json:"core"`
+	Nodes   map[string]bool  `json:"nodes"`          // see [gate.Gate.Connected]
+	Seen    map[string]int64 `json:"seen,omitempty"` // when others were connected last, see [gate.Sightings]
+	Has     bool             `json:"has"`            // all records that were asked for
+	Regions bool             `json:"regions"`        // the node is of a version that has regions
 }
 
 func (s *Service) answerRoll(data []byte) (rollTold, error) {
@@ -35,7 +36,7 @@ func (s *Service) answerRoll(data []byte) (rollTold, error) {
 	if err := json.Unmarshal(data, &ask); err != nil {
 		return rollTold{}, err
 	}
-	told := rollTold{Core: s.name, Nodes: s.cfg.Connected(), Seen: s.cfg.Seen.All(), Has: true}
+	told := rollTold{Core: s.name, Nodes: s.cfg.Connected(), Seen: s.cfg.Seen.All(), Has: true, Regions: true}
 	maps.DeleteFunc(told.Seen, func(name string, _ int64) bool { _, here := told.Nodes[name]; return here })
 	s.cfg.Ledger.Read(func(b *trust.Ledger) {
 		for _, name := range ask.Records {

@@ -39,7 +39,9 @@ type Judge struct {
 	Node  Node
 	Bus   Bus
 	Ready func() bool // the store is up to date with the streams
-	Log   *slog.Logger
+	// Abroad takes a claim over in a cluster with regions, and reports whether it has; it may be nil.
+	Abroad func(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) bool
+	Log    *slog.Logger
 }
 
 type claimRequest struct {
@@ -86,19 +88,36 @@ func (j *Judge) answer(ctx context.Context, r claimRequest) {
 		j.Log.Warn("claim dropped", slog.Any("error", err))
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
-	defer cancel()
-	loop.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Answer(ask, func(answer []byte, err error) {
-		if answer != nil && err == nil {
+	tell := func(told *protocol.ClaimTold) {
+		if told == nil {
+			return
+		}
+		answer, err := protocol.AppendMessage(nil, *told)
+		if err == nil {
 			err = j.Bus.Publish(r.reply, answer)
 		}
 		if err != nil && ctx.Err() == nil {
+			j.Log.Warn("claim not answered", slog.String("node", ask.Node), slog.Any("error", err))
+		}
+	}
+	if j.Abroad == nil || !j.Abroad(ask, tell) {
+		tell(j.Decide(ctx, ask))
+	}
+}
+
+// Decide decides a claim by this region's store and slots. It returns nil if this node cannot decide.
+func (j *Judge) Decide(ctx context.Context, ask protocol.ClaimAsk) (told *protocol.ClaimTold) {
+	ctx, cancel := context.WithTimeout(ctx, bus.APITimeout)
+	defer cancel()
+	loop.Arbiter{Host: host{j, ctx}, Node: j.Node.Name()}.Decide(ask, func(decided *protocol.ClaimTold, err error) {
+		if told = decided; err != nil && ctx.Err() == nil {
 			j.Log.Warn("claim not decided", slog.String("node", ask.Node), slog.Any("error", err))
 		}
 	})
+	return told
 }
 
-// host implements [loop.ArbiterHost] for one claim, which is decided when [loop.Arbiter.Answer] returns.
+// host implements [loop.ArbiterHost] for one claim, which is decided when [loop.Arbiter.Decide] returns.
 type host struct {
 	j   *Judge
 	ctx context.Context

@@ -1,8 +1,8 @@
 // Package gate decides who may connect to a core node of a cluster with certificates, and to which subjects.
 //
-// The gate lets in edges whose certificates are in force, nodes that come with an invitation, and administrators, each to their
-// own subjects. It cuts an edge as soon as a record revokes it. It also knows which edges are connected, and when each node was
-// seen last.
+// The gate lets in edges and core nodes of other regions whose certificates are in force, nodes that come with an invitation,
+// and administrators, each to their own subjects. It cuts an edge as soon as a record revokes it. It also knows which
+// edges are connected, and when each node was seen last.
 package gate
 
 import (
@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -85,20 +86,39 @@ func (g *Gate) admit(c bus.Client, chain []*x509.Certificate) *bus.Permissions {
 		return nil
 	case who.Role == peers.Core && chain[0].Equal(g.own.Chain[0]): // whoever can read this node's keys
 		return permissions([]string{trust.AdminSubject(me)}, []string{trust.AdminInbox(me) + ".>"})
-	case who.Role != peers.Edge:
+	case who.Role != peers.Edge && who.Region == g.own.Who.Region:
 		return nil
 	case c.Token == trust.DismissalToken: // also for an edge that is out
 		id := trust.DismissalID(chain[0])
 		return permissions([]string{trust.DismissalSubject(me, id)}, []string{trust.DismissalInbox(id) + ".>"})
+	case who.Role == peers.Edge && who.Region != g.own.Who.Region && c.Token != trust.RegionsToken:
+		return nil
 	}
-	v := Visitor{who, chain[0], chain[1]}
-	g.ledger.Meet(chain)
+	v := Visitor{who.In(g.own.Map(), g.own.Who.Region), chain[0], chain[1]}
+	if !g.visits(who) { // before the name is taken for this node's
+		return nil
+	}
+	if who.Role == peers.Edge {
+		g.ledger.Meet(chain)
+	}
 	g.keep(v, c.Conn)
 	if !g.stays(v) { // asked last: from now on RecordsMoved ends the connection
 		return nil
 	}
 	g.seen.Note(time.Now(), who.Name)
-	return permissions(who.Publishes(me), who.Subscribes())
+	if who.Role == peers.Core { // of another region
+		return permissions(who.Publishes(me), []string{protocol.DeliverSubject(who.Name), trust.Inbox(who.Name) + ".>"})
+	}
+	return permissions(who.Publishes(me), v.Who.Subscribes())
+}
+
+// visits reports whether a node is of this region, or may visit it.
+func (g *Gate) visits(who trust.Identity) (yes bool) {
+	if who.Region == g.own.Who.Region {
+		return true
+	}
+	g.ledger.Read(func(b *trust.Ledger) { yes = b.Visits(who, g.own.Who.Region) })
+	return yes
 }
 
 // admitPlain lets an edge in that has not joined yet, while a cluster that was there before its
@@ -126,7 +146,8 @@ func (g *Gate) stays(v Visitor) bool {
 	if v.Certificate == nil {
 		return g.own.Settings.Plain && !g.ledger.Secured()
 	}
-	return g.ledger.InForce(v.Who, []*x509.Certificate{v.Certificate, v.issuer}) == nil
+	return g.ledger.InForce(v.Who, []*x509.Certificate{v.Certificate, v.issuer}) == nil && g.visits(v.Who) &&
+		!v.Who.Outdated(g.own.Map())
 }
 
 func (g *Gate) keep(v Visitor, conn uint64) {
@@ -155,6 +176,7 @@ func (g *Gate) Node(name string) (Visitor, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	v, ok := g.nodes[name]
+	v.Who = v.Who.In(g.own.Map(), g.own.Who.Region)
 	return v, ok
 }
 
@@ -171,13 +193,16 @@ func (g *Gate) Connected() map[string]bool {
 }
 
 // RecordsMoved ends the connections of those whose certificates count no more, and lets the
-// others do what they may do by now.
-func (g *Gate) RecordsMoved() {
+// others do what they may do by now. It returns the names of the edges whose attachments must end with a new map.
+func (g *Gate) RecordsMoved() (outdated []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.ledger.Read(func(b *trust.Ledger) {
 		for name, v := range g.nodes {
-			v.Who = b.Rights(v.Who, v.Certificate)
+			if v.Who.Outdated(b.Map()) {
+				outdated = append(outdated, name)
+			}
+			v.Who = b.Rights(v.Who, v.Certificate).In(b.Map(), g.own.Who.Region)
 			g.nodes[name] = v
 		}
 	})
@@ -191,6 +216,7 @@ func (g *Gate) RecordsMoved() {
 			delete(g.nodes, v.Who.Name)
 		}
 	}
+	return outdated
 }
 
 // Plain counts the edges that are connected without a certificate.

@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -49,6 +50,7 @@ type Config struct {
 	Bus       Bus             // may start after [Open]
 	Cores     int             // number of core nodes
 	Addresses func() []string // where edges reach this node
+	API       func() string   // where clients do
 	Changed   func()          // is called when a record is new
 	Log       *slog.Logger
 }
@@ -111,11 +113,11 @@ func (l *Ledger) InForce(who trust.Identity, chain []*x509.Certificate) (err err
 	return err
 }
 
-// revokedCores counts the core nodes that were revoked.
+// revokedCores counts the core nodes of this region that were revoked.
 func (l *Ledger) revokedCores() (n int) {
 	l.Read(func(b *trust.Ledger) {
 		for _, node := range b.Nodes() {
-			if node.Role == peers.Core && node.Revoked {
+			if node.Role == peers.Core && node.Revoked && node.Region == l.cfg.Own.Who.Region {
 				n++
 			}
 		}
@@ -324,12 +326,33 @@ func (l *Ledger) Note(name string, body any) (trust.Record, error) {
 
 // Announce is Note for what the other core nodes are to hear at once, if there is a quorum.
 func (l *Ledger) Announce(ctx context.Context, name string, body any) error {
-	r, err := l.Note(name, body)
+	r, err := l.sign(name, body)
 	if err != nil {
 		return err
 	}
+	return l.AnnounceSigned(ctx, r)
+}
+
+// TakeAbroad adds records that another region has sent.
+func (l *Ledger) TakeAbroad(records []trust.Record) error {
+	if slices.ContainsFunc(records, func(r trust.Record) bool { return !r.Crosses() }) {
+		return fmt.Errorf("a record about an invitation: %w", trust.ErrForbidden)
+	}
+	added, err := l.records.Add(records...)
+	if added > 0 {
+		l.cfg.Changed()
+		l.wake()
+	}
+	return err
+}
+
+// AnnounceSigned is Announce for a record that is signed already.
+func (l *Ledger) AnnounceSigned(ctx context.Context, r trust.Record) error {
+	if err := l.take(r, false); err != nil {
+		return err
+	}
 	if _, err := l.store(ctx, r); err != nil {
-		l.cfg.Log.Warn("other core nodes are told later", slog.String("record", name), slog.Any("error", err))
+		l.cfg.Log.Warn("other core nodes are told later", slog.String("record", r.Name), slog.Any("error", err))
 	}
 	return nil
 }
@@ -338,6 +361,12 @@ func (l *Ledger) Announce(ctx context.Context, name string, body any) error {
 func (l *Ledger) Introduce() error {
 	own := l.cfg.Own
 	me := trust.Coring{Issuer: own.Issuer.Certificate.Raw, Node: own.Chain[0].Raw, Cores: l.cfg.Addresses()}
+	if own.Who.Region != region.Main {
+		me.Cores, me.Regional = nil, me.Cores
+	}
+	if own.Map() != nil {
+		me.API = l.cfg.API()
+	}
 	known := false
 	l.Read(func(b *trust.Ledger) { known, me.Turn = b.Introduced(own.Who.Name, me), b.Turn(own.Who.Name) })
 	if known {

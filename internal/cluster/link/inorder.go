@@ -18,6 +18,12 @@ func (l *Link) Ask(subject string, data []byte, wait time.Duration, then func(an
 		go then(nil, ErrDown)
 		return
 	}
+	l.sending.RLock()
+	defer l.sending.RUnlock()
+	if err := l.mayLeave(subject, data); err != nil {
+		go then(nil, err)
+		return
+	}
 	var once sync.Once
 	inbox := nc.NewInbox()
 	timer := time.AfterFunc(wait, func() {

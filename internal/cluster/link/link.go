@@ -58,6 +58,9 @@ type Link struct {
 	conn       atomic.Pointer[linkConn]           // the latest; nil in process
 	dialling   atomic.Pointer[context.CancelFunc] // ends the latest call
 
+	confined atomic.Pointer[trust.Identity] // see Confine; nil: everything may be sent
+	sending  sync.RWMutex                   // read-locked from the check of a message until it is sent or given up
+
 	heardMu sync.Mutex      // guards heard; not mu, because NATS calls next with its own lock held
 	heard   map[string]bool // servers that have answered a pilot's measurement at some time
 
@@ -278,7 +281,7 @@ func (l *Link) connect(ctx context.Context, events chan<- linkEvent) (*nats.Conn
 			write: l.cfg.WriteTimeout, rate: l.cfg.Bandwidth, tls: l.cfg.TLS, proxy: l.cfg.Proxy}}))
 	}
 	if l.cfg.TLS != nil {
-		opts = append(opts, nats.Secure(l.cfg.TLS), nats.TLSHandshakeFirst())
+		opts = append(opts, nats.Secure(l.cfg.TLS), nats.TLSHandshakeFirst(), nats.Token(trust.RegionsToken))
 	}
 	nc, err := nats.Connect(url, opts...)
 	if err != nil {
@@ -296,6 +299,9 @@ func (l *Link) attach(nc *nats.Conn) error {
 	}
 	l.nc = nc
 	for _, id := range slices.Sorted(maps.Keys(l.subs)) {
+		if !l.listens(l.subs[id].subject) {
+			continue
+		}
 		if err := l.subs[id].start(nc); err != nil {
 			return err
 		}
@@ -424,6 +430,11 @@ func (l *Link) call(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 		delete(l.inflight, id)
 		l.mu.Unlock()
 	}()
+	l.sending.RLock()
+	defer l.sending.RUnlock()
+	if err := l.mayLeave(m.Subject, m.Data); err != nil {
+		return nil, err
+	}
 	m.Subject = l.via(nc, m.Subject)
 	answer, err := nc.RequestMsgWithContext(ctx, m)
 	switch {
@@ -460,6 +471,11 @@ func (l *Link) Publish(subject string, data []byte) error {
 	if !up {
 		return fmt.Errorf("publish to %s: %w", subject, ErrDown)
 	}
+	l.sending.RLock()
+	defer l.sending.RUnlock()
+	if err := l.mayLeave(subject, data); err != nil {
+		return err
+	}
 	if err := nc.Publish(l.via(nc, subject), data); err != nil {
 		class := ErrDown
 		if errors.Is(err, nats.ErrMaxPayload) || errors.Is(err, nats.ErrBadSubject) {
@@ -480,7 +496,7 @@ func (l *Link) Subscribe(subject string, handle func(subject, reply string, data
 func (l *Link) subscribe(s *subscription) (cancel func(), err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.nc != nil {
+	if l.nc != nil && l.listens(s.subject) {
 		if err := s.start(l.nc); err != nil {
 			return nil, err
 		}

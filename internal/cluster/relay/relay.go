@@ -2,7 +2,8 @@
 //
 // Such an edge may publish only below a subject of its own, and never to JetStream, which would send acknowledgements to any
 // subject that the edge names. The relay checks each message against the edge's rights and its quota, and publishes it with the
-// rights of the core node. It answers three questions itself: for new trust records, for a web certificate, and to revoke a token.
+// rights of the core node. It answers some questions itself: for new trust records, for a web certificate, to revoke a token, and
+// about regions. What core nodes of other regions send goes to package regions.
 package relay
 
 import (
@@ -21,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // Bus carries the messages; see [bus.Bus].
@@ -32,10 +34,11 @@ type Bus interface {
 
 // Relay passes on what the edges at one core node send. All fields must be set.
 type Relay struct {
-	Own    *credentials.Set
-	Bus    Bus
-	Ledger *ledger.Ledger
-	Quotas *Quotas
+	Own     *credentials.Set
+	Bus     Bus
+	Ledger  *ledger.Ledger
+	Quotas  *Quotas
+	Regions Regions
 	// Edge returns an edge that is connected to this node; see [gate.Gate.Node].
 	Edge func(name string) (gate.Visitor, bool)
 	// Revocation checks that an administrator has asked for a revocation, and returns the revocation and the administrator.
@@ -81,14 +84,22 @@ func (r *Relay) pass(m *nats.Msg) error {
 	}
 	who := from.Who
 	asked := trust.Message{Subject: subject, Reply: m.Reply, Header: m.Header, Data: m.Data}
-	if subject == trust.NewsSubject && who.Hears(m.Reply) {
-		return r.tellNews(from, m)
+	if who.Role == peers.Core {
+		return r.Regions.Hear(who, asked)
 	}
-	if subject == trust.WebSubject && who.Hears(m.Reply) {
-		return r.tellWeb(who, asked)
-	}
-	if subject == trust.RevokeSubject && who.Hears(m.Reply) {
-		return r.tellRevoked(who, asked)
+	if who.Hears(m.Reply) {
+		switch subject {
+		case trust.NewsSubject:
+			return r.tellNews(from, m)
+		case trust.WebSubject:
+			return r.tellWeb(who, asked)
+		case trust.RevokeSubject:
+			return r.tellRevoked(who, asked)
+		case trust.RemoteSubject:
+			return r.tellRemote(who, asked)
+		case trust.ReadySubject:
+			return r.tellReady(asked)
+		}
 	}
 	// The edge may be revoked. It is still told the time, and that this node is not ready.
 	if r.Ledger.Lacks() != "" && subject != protocol.AskSubjectOf(r.Own.Who.Name) && subject != protocol.ClockSubject(name) {

@@ -22,7 +22,11 @@ type Way struct {
 	Busy func() bool
 	// Absent reports whether an error of Ask says that nobody listens on the subject; at core nodes.
 	Absent func(error) bool
+	// Takes reports whether the region at the other end takes a space; nil: all.
+	Takes func(space string) bool
 }
+
+func (w *Way) takes(space string) bool { return w == nil || w.Takes == nil || w.Takes(space) }
 
 const (
 	fileAnswer = 10 * time.Second // for an answer about a file

@@ -28,8 +28,16 @@ func (k *Keeper) wayToCore() *Way {
 	return k.way
 }
 
-// get fetches a file from the core, for FetchWait at most.
+// get fetches a file from the core, or at a core node from another region.
 func (k *Keeper) get(ctx context.Context, f protocol.File) error {
+	if err := k.getInRegion(ctx, f); err != nil && !k.getAbroad(ctx, f) {
+		return err
+	}
+	return nil
+}
+
+// getInRegion takes FetchWait at most.
+func (k *Keeper) getInRegion(ctx context.Context, f protocol.File) error {
 	if k.wayToCore() == nil {
 		if k.disk.Wanted(f) && !k.cfg.Alone { // an edge may bring it
 			return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
@@ -51,6 +59,7 @@ func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string)
 		err := k.fetchFrom(ctx, *k.wayToCore(), core, f)
 		if err == nil {
 			k.Changed(f.Space, f.Session) // the session may have been erased meanwhile
+			k.came(f)
 			return nil
 		}
 		if err := k.told(err); errors.Is(err, refusal.ErrDiskReserve) {

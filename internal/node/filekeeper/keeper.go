@@ -82,6 +82,7 @@ type Keeper struct {
 	soon     chan struct{} // has a value when the touched sessions are to be looked at without a pause
 	room     roomMaker
 	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
+	abroad   atomic.Pointer[abroad]                                  // nil unless this is a core node of a cluster with regions
 
 	mu      sync.Mutex // guards what follows
 	waiting []fileWaiting

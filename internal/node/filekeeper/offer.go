@@ -67,7 +67,7 @@ func (k *Keeper) offer(ctx context.Context, after string, cores func() []string)
 		if err != nil {
 			return after, err
 		}
-		if !f.Waits {
+		if !f.Waits && k.wayToCore().takes(f.Space) {
 			safe, err := k.confirmed(ctx, f, cores())
 			if err == nil && !safe {
 				_, err = k.sendIfNeeded(f, &tidied)

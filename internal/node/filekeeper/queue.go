@@ -22,6 +22,7 @@ type fileWaiting struct {
 
 // stored notes a file that is to go to core nodes.
 func (k *Keeper) stored(f protocol.File, size int64) {
+	k.came(f)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.cfg.Alone || k.enough == AllCores && k.peers() <= 0 {
@@ -49,7 +50,7 @@ func (k *Keeper) behind(core string, f protocol.File) (next protocol.File, size 
 		at++
 	}
 	for _, w := range k.waiting[at:] {
-		if k.enough == AllCores && slices.Contains(w.cores, core) {
+		if k.enough == AllCores && slices.Contains(w.cores, core) || !k.way.takes(w.Space) {
 			continue
 		}
 		return w.File, w.size, true

@@ -128,7 +128,7 @@ func (r *refill) compareWith(ctx context.Context, peer string, filling bool) err
 			}
 			r.short[peer] = true
 			k.setLacks("they are being fetched from " + peer)
-			err = k.fetchEach(ctx, peer, missing)
+			err = eachFile(missing, func(f protocol.File) error { return k.fetchOnce(ctx, f, []string{peer}) })
 		}
 		if err != nil {
 			return err
@@ -183,15 +183,15 @@ func (k *Keeper) missingOf(listed []protocol.FileListed, filling bool) (missing 
 	return missing, nil
 }
 
-// fetchEach fetches files from one core node, a few at a time. It tries all, and returns the first error.
-func (k *Keeper) fetchEach(ctx context.Context, peer string, list []protocol.File) error {
+// eachFile fetches files, a few at a time. It tries all, and returns the first error.
+func eachFile(list []protocol.File, fetch func(protocol.File) error) error {
 	errs := make([]error, len(list))
 	var next atomic.Int64
 	var fetchers sync.WaitGroup
 	for range refillTogether {
 		fetchers.Go(func() {
 			for i := next.Add(1) - 1; i < int64(len(list)); i = next.Add(1) - 1 {
-				errs[i] = k.fetchOnce(ctx, list[i], []string{peer})
+				errs[i] = fetch(list[i])
 			}
 		})
 	}

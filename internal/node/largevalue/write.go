@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"slices"
 	"time"
 
@@ -360,3 +361,6 @@ func (w *Writer) AwaitCore(ctx context.Context, timeout time.Duration) bool {
 	}
 	return true
 }
+
+// Needed lists the files of the write's large values.
+func (w *Writer) Needed() []protocol.File { return slices.Collect(maps.Keys(w.needed)) }

@@ -10,16 +10,14 @@ type Firmness uint8
 
 // The levels.
 const (
-	Local Firmness = iota // fsynced at the node
-	Core                  // stored by the core's quorum
+	Local  Firmness = iota // fsynced at the node
+	Core                   // stored by the core's quorum
+	Remote                 // and by a second region
 )
 
 // String names the level as the Causeway-Durability header does.
 func (f Firmness) String() string {
-	if f == Core {
-		return "core"
-	}
-	return "local"
+	return [...]string{Local: "local", Core: "core", Remote: "remote"}[f]
 }
 
 // Kinds of writes that are no messages stand where a role stands in a [Rule].
@@ -47,6 +45,8 @@ func ParseRule(text string) (Rule, error) {
 	switch strings.TrimSpace(level) {
 	case "core":
 		r.Level = Core
+	case "remote":
+		r.Level = Remote
 	case "local":
 	default:
 		ok = false

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -81,6 +82,7 @@ var codes = []struct {
 	code string
 }{
 	{ErrNoSpace, "space_not_found"},
+	{region.ErrElsewhere, "space_elsewhere"},
 	{ErrSpaceNotAllowed, "space_not_allowed"},
 	{ErrNoNode, "node_not_found"},
 	{trust.ErrUnknownNode, "node_not_found"},

@@ -103,7 +103,7 @@ func (b *Breaker) locked(do func()) {
 }
 
 // ask runs a client's request to the core, unless the breaker is open. The fallback is empty if the request succeeded.
-func (b *Breaker) ask(client WriteHost, request func(done func(ok bool)), then func(fallback string)) {
+func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok bool)), then func(fallback string)) {
 	fallBack := func(why string) {
 		b.locked(func() { b.fellBack++ })
 		then(why)
@@ -111,6 +111,8 @@ func (b *Breaker) ask(client WriteHost, request func(done func(ok bool)), then f
 	switch {
 	case !b.Host.HasCore():
 		fallBack(NoCore)
+	case !client.Reaches(space):
+		fallBack(RegionAway)
 	case b.Open():
 		fallBack(CoreUnreachable)
 	default:
@@ -150,7 +152,7 @@ func AwaitCore(h WriteHost, space string, d vclock.Dot, then func(fallback strin
 		return
 	}
 	origin := b.Host.Origin()
-	b.ask(h, func(done func(bool)) { h.AwaitAck(space, d, done) }, func(fallback string) {
+	b.ask(h, space, func(done func(bool)) { h.AwaitAck(space, d, done) }, func(fallback string) {
 		// A node that heals a fork takes a new origin and moves its ops. What the core holds as d may be another op then.
 		if fallback == "" && b.Host.Origin() != origin {
 			fallback = CoreTimeout

@@ -80,10 +80,10 @@ type ClaimVerdict struct {
 // JudgeTold decides about a claim of do under key; told is nil if the core
 // could not be asked. With coreOnly the claim is then refused.
 func JudgeTold(do session.ClaimTool, key string, told *protocol.ClaimTold, coreOnly bool) ClaimVerdict {
-	switch {
-	case told == nil && coreOnly:
+	switch unsure := told == nil || told.Regional && told.Outcome == protocol.ClaimWon; {
+	case unsure && coreOnly:
 		return ClaimVerdict{Err: ErrNoArbiter}
-	case told == nil:
+	case unsure:
 		return ClaimVerdict{Write: true, Degraded: true}
 	case told.Outcome == protocol.ClaimWon:
 		return ClaimVerdict{Write: true, Arbitrated: true}

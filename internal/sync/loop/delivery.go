@@ -261,3 +261,10 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	}
 	d.carryOut(&out)
 }
+
+// Drop ends the attachment of a node whose rights have changed.
+func (d *Delivery) Drop(node string) {
+	if id, attached := d.attached.by[node]; attached {
+		d.Input(protocol.Received{From: node, Message: protocol.Detach{Attachment: id}})
+	}
+}

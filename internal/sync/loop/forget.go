@@ -95,6 +95,11 @@ func (f *Forgetting) Due(r session.Reader, ran time.Duration) ([]session.Over, e
 	return session.ListOver(r, 1, age-wait, SweepBatch)
 }
 
+// again is the moment of a notice with which a session is due in an hour, or after the whole time if that is shorter.
+func (f *Forgetting) again(ran time.Duration) uint64 {
+	return f.age(ran) - uint64(max(f.After-time.Hour, 0).Milliseconds())
+}
+
 // Forget gives the next step for a session that is due. It is refused when
 // anything came since the session was listed; see [Settled].
 func (f *Forgetting) Forget(o session.Over) session.Command {

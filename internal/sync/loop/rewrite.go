@@ -10,7 +10,7 @@ import (
 type Rewrite struct {
 	Kind RewriteKind
 	At   protocol.FeedSeq // what is behind it changes; empty: no feed does
-	Why  string           // there is a new origin, for the operator
+	Why  string           // there is a new origin, for the operator; empty: that is no news
 	// Do makes the change. It gives the feeds that end earlier, one that has grown, and a new
 	// origin, if any.
 	Do func(tx session.Tx, rep *replica.Replica, now replica.Now, id Identity) (Reissued, error)
@@ -19,12 +19,13 @@ type Rewrite struct {
 // RewriteKind is what a [Rewrite] is for.
 type RewriteKind uint8
 
-// The kinds; see [Renew], [Reissue], [GiveWay] and [GiveUp].
+// The kinds; see [Renew], [Reissue], [GiveWay], [GiveUp] and [Uplink.DeleteSpace].
 const (
 	KindRenew RewriteKind = iota
 	KindReissue
 	KindGiveWay
 	KindGiveUp
+	KindDelete
 )
 
 // Rewriter is the store of a node that changes feeds.

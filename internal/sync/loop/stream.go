@@ -44,6 +44,8 @@ type StreamHost interface {
 	Applied(through Position)
 	// Seen tells [Delivery] of a frame that was refused.
 	Seen(f protocol.FrameSeen)
+	// Overruled calls [Uplink.Overruled].
+	Overruled(after protocol.FeedSeq)
 	// Gone tells that messages were gone from the stream before they were read.
 	Gone(messages uint64)
 	// Doubt has the node visit its peers, which may hold what the stream did not bring; see
@@ -73,6 +75,16 @@ func (s *Stream) Take(stream StreamID, msgs []Message, done func()) {
 		return
 	}
 	frames, n, dropped := s.decode(msgs)
+	commit := func() { s.commit(stream, msgs, n, frames, dropped, done) }
+	if len(frames) > 0 && !dropped && overrules(msgs[0].Subject) {
+		s.makeWay(frames[0], commit)
+		return
+	}
+	commit()
+}
+
+// commit takes the frames of the first n messages, and then the other messages.
+func (s *Stream) commit(stream StreamID, msgs []Message, n int, frames []*protocol.Frame, dropped bool, done func()) {
 	end := Position{Stream: stream, Seq: msgs[n-1].Seq, Stored: msgs[n-1].Stored}
 	keep := func(tx session.Tx) error { return KeepPosition(tx, s.Partition, end) }
 	var refused []error
@@ -103,6 +115,9 @@ func (s *Stream) decode(msgs []Message) (frames []*protocol.Frame, n int, droppe
 	var fill Fill
 	for i := range msgs {
 		m := &msgs[i]
+		if i > 0 && (overrules(m.Subject) || overrules(msgs[0].Subject)) { // such a frame has a commit of its own
+			return fill.Frames, i, dropped
+		}
 		if m.Subject == "" {
 			continue
 		}
@@ -320,6 +335,13 @@ func DecodeFrame(subject string, data []byte, partitions int) (*protocol.Frame, 
 
 // DecodeFrames is [DecodeFrame] for a message that may be a [protocol.Pack].
 func DecodeFrames(subject string, data []byte, partitions int) ([]*protocol.Frame, error) {
+	if overrules(subject) {
+		frame, err := DecodeUpload(data)
+		if err != nil {
+			return nil, err
+		}
+		return []*protocol.Frame{frame}, nil
+	}
 	if !strings.HasSuffix(subject, ".pack") || strings.Count(subject, ".") != 3 {
 		frame, err := DecodeFrame(subject, data, partitions)
 		if err != nil {

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
@@ -33,6 +34,8 @@ type SweepHost interface {
 	Stored(space string, d vclock.Dot) bool
 	// Level reports whether this node has read what the streams hold now.
 	Level() bool
+	// Forgettable picks those of the sessions that no other region keeps alive, and that this region is to forget.
+	Forgettable(due []session.Over, then func([]session.Over))
 	// Ran is for how long the process has been running.
 	Ran() time.Duration
 
@@ -261,10 +264,33 @@ func (s *Sweep) forget(then func()) {
 			due = nil
 		}
 		s.took(len(due))
-		each(due, func(o session.Over, next func()) {
-			s.try(func(then func(error)) { s.forgetOne(o, then) }, next)
-		}, then)
+		s.Host.Forgettable(due, func(picked []session.Over) {
+			each(picked, func(o session.Over, next func()) {
+				s.try(func(then func(error)) { s.forgetOne(o, then) }, next)
+			}, func() { s.putBack(due, picked, ran, then) })
+		})
 	})
+}
+
+// putBack has the sessions that were due and not picked come due again later, so that they hold up no others.
+func (s *Sweep) putBack(due, picked []session.Over, ran time.Duration, then func()) {
+	if len(picked) == len(due) {
+		then()
+		return
+	}
+	s.try(func(then func(error)) {
+		s.Host.Update(func(tx session.Tx) error {
+			for _, o := range due {
+				if slices.ContainsFunc(picked, func(p session.Over) bool { return p.Space == o.Space && p.Session == o.Session }) {
+					continue
+				}
+				if err := session.NoticeOver(tx, o, s.forgetting.again(ran)); err != nil {
+					return err
+				}
+			}
+			return nil
+		}, then)
+	}, then)
 }
 
 func (s *Sweep) notice(fresh []session.Over, ran time.Duration, then func()) {

@@ -7,8 +7,9 @@ import (
 
 // Together carries out several commands of a client in one commit: all or none.
 type Together struct {
-	Host WriteHost
-	Core func() bool // whether the answer is to wait for the core's quorum; asked when all is written. nil: no
+	Host   WriteHost
+	Core   func() bool // whether the answer is to wait for the core's quorum; asked when all is written. nil: no
+	Remote func() bool // likewise, for a second region
 }
 
 // Writing is a commit in the making. Reads see what was written in it before.
@@ -48,10 +49,16 @@ func (t Together) Do(do func(Writing) error, then func(Outcome, error)) {
 			then(out, nil)
 			return
 		}
-		AwaitCore(t.Host, out.Grown.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
-			out.Core, out.Fallback = fallback == "", fallback
-			then(out, nil)
-		})
+		ops, remote := out.Ops, t.Remote != nil && t.Remote()
+		if remote { // the second region must have the causes in each session
+			ops = nil
+			for i := range done {
+				if !done[i].Replayed {
+					ops = append(ops, done[i].Ops...)
+				}
+			}
+		}
+		AwaitLevel(t.Host, ops, remote, out, then)
 	})
 }
 

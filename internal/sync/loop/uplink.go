@@ -55,6 +55,8 @@ type Uplink struct {
 	stall   stall
 	paused  bool // see notePaused
 
+	withheld map[protocol.Feed]vclock.Seq // see acked
+
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
 	returning  int               // commits under way with ops of this node that it lost: inputs wait
@@ -299,11 +301,12 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 	for _, r := range out.Released {
 		u.cursors.Note(r)
 		u.host.Released(r)
-		u.host.Acked(r) // the stream may never say so: a neighbour carried it there, or we did before a restart
+		u.acked(r) // the stream may never say so: a neighbour carried it there, or we did before a restart
 	}
 	for _, a := range out.Acked {
-		u.host.Acked(a)
+		u.acked(a)
 	}
+	u.ackWithheld()
 	u.deliveries = append(u.deliveries, out.Ingest...)
 	u.commit()
 	for _, l := range out.Lookup {

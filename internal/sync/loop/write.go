@@ -34,15 +34,20 @@ type WriteHost interface {
 	AwaitAck(space string, d vclock.Dot, then func(held bool))
 	// AwaitFiles tells when the core has the files of the write's large values, or that the time is up.
 	AwaitFiles(then func(stored bool))
+	// Reaches reports whether the region that the node uses now admits a space.
+	Reaches(space string) bool
+	// AskRemote asks the node's core node, and adds the files of the write's large values to the question.
+	AskRemote(ask RemoteAsk, then func(fallback string))
 	// AskClaim asks the core nodes; told is nil if none answers in time.
 	AskClaim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 }
 
 // Write carries out a client's command.
 type Write struct {
-	Host WriteHost
-	Cmd  session.Command
-	Core bool // the answer is to wait for the core's quorum
+	Host   WriteHost
+	Cmd    session.Command
+	Core   bool // the answer is to wait for the core's quorum
+	Remote bool // and then for a second region
 
 	Brief bool // a large session is not read for the answer
 }
@@ -51,6 +56,7 @@ type Write struct {
 type Outcome struct {
 	Answer
 	Core     bool   // the core's quorum has what was written
+	Remote   bool   // and so has a second region
 	Fallback string // why the core did not do what was asked of it; empty: it did, or nothing was
 }
 
@@ -106,7 +112,7 @@ func (w Write) ledger(do *session.ClaimTool) (key string, settled bool, err erro
 // claim asks the core and carries out its verdict.
 func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)) {
 	w.Host.Stored() // whoever waits for the core takes nobody's place; what is written then is small
-	ask := protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: key, By: do.By}
+	ask := protocol.ClaimAsk{Space: w.Cmd.Space, Session: w.Cmd.Session, Key: key, By: do.By, Strict: do.CoreOnly}
 	if do.Over != nil {
 		ask.Over = do.Over.String()
 	}
@@ -117,7 +123,10 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 			done(told != nil)
 		})
 	}
-	w.Host.Breaker().ask(w.Host, request, func(why string) {
+	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
+		if told != nil && told.Regional {
+			why = RegionAway
+		}
 		v := JudgeTold(do, key, told, do.CoreOnly)
 		if !v.Write {
 			if errors.Is(v.Err, ErrNoArbiter) {
@@ -176,10 +185,7 @@ func (w Write) write(then func(Outcome, error)) {
 			then(out, nil)
 			return
 		}
-		AwaitCore(w.Host, w.Cmd.Space, out.Ops[len(out.Ops)-1].Dot, func(fallback string) {
-			out.Core, out.Fallback = fallback == "", fallback
-			then(out, nil)
-		})
+		AwaitLevel(w.Host, out.Ops, w.Remote, out, then)
 	})
 }
 

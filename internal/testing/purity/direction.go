@@ -22,7 +22,8 @@ var layers = []struct {
 	name    string
 	folders []string
 }{
-	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout", "internal/sync/limits"}},
+	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout", "internal/region",
+		"internal/sync/limits"}},
 	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
 	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
@@ -39,7 +40,7 @@ var pure = []string{
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
 	"internal/format/redislist", "internal/format/wire",
-	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop",
+	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop", "internal/sync/regionlink", "internal/region",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",
 	"internal/run/config/value", "internal/sync/syncconfig", "internal/sync/limits",

@@ -104,7 +104,7 @@ func (s *Service) Write(ctx context.Context, cmd session.Command, level service.
 	if level == service.Core && s.NoCore {
 		return service.AnswerOf(&a, false, "core_timeout"), nil
 	}
-	return service.AnswerOf(&a, level == service.Core, ""), nil
+	return service.AnswerOf(&a, cmp.Or(level, service.Local), ""), nil
 }
 
 // WriteAll implements [service.Service].

@@ -1,0 +1,46 @@
+package core
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/cluster/gossip"
+	"github.com/causeway-sync/causeway/internal/cluster/regions"
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// openRegions makes the part that exchanges spaces with other regions.
+func (c *Core) openRegions() {
+	c.regions = regions.New(regions.Config{Own: c.own, Bus: c.bus, Ledger: c.ledger, Store: c.node, Files: c.node.Files(),
+		Watch: func() regions.Progress { return c.node.Watch() }, Leads: c.leadsFirst, Decide: c.claims.Decide, Edges: c.reports.Edges,
+		DeleteSpace: func(ctx context.Context, space string, check func(session.Reader) error) error {
+			return c.sync.DeleteSpace(ctx, space, check)
+		},
+		Through: func(addr string) string { return c.through(addr) }, Log: c.log})
+	c.claims.Abroad = c.regions.Claim
+	c.node.UseRegions(c.regions)
+	c.node.Rollouts().DecideBy(c.regions.Edges)
+}
+
+// Through says how core nodes of other regions are reached: at the address, HOST:PORT, that f gives for the one at which
+// they say they listen. It is called before Run.
+func (c *Core) Through(f func(addr string) string) { c.through = f }
+
+func (c *Core) region() string {
+	if c.own == nil {
+		return region.Main
+	}
+	return c.own.Who.Region
+}
+
+func (c *Core) leadsFirst() bool {
+	return slices.ContainsFunc(c.bus.Streams(), func(s StreamStatus) bool { return s.Partition == 0 && s.Leader == c.cfg.Node })
+}
+
+// publicURL is where clients of other machines reach the API.
+func (c *Core) publicURL() string {
+	scheme, _, _ := strings.Cut(c.URL(), "://")
+	return scheme + "://" + gossip.Reachable(c.Addr(), c.cfg.Advertise)
+}

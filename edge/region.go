@@ -1,0 +1,236 @@
+package edge
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// regions keeps the link of an edge with a certificate in the region that a [region.Chooser] picks. It implements [node.Regions].
+type regions struct {
+	e     *Edge
+	use   atomic.Pointer[regionInUse]
+	moved chan struct{} // has a value when the records or the edge's rights have changed; closed by nobody
+
+	chooser region.Chooser // owned by Run, as is the rest
+	told    *region.Map    // to the sync
+}
+
+type regionInUse struct {
+	name       string // the link takes core nodes of no other region; empty while the edge changes regions
+	failedOver bool
+	since      time.Time
+}
+
+func newRegions(e *Edge) *regions {
+	r := &regions{e: e, moved: make(chan struct{}, 1)}
+	r.chooser.At = r.usual()
+	r.use.Store(&regionInUse{name: r.chooser.At})
+	return r
+}
+
+// at returns the region in use.
+func (r *regions) at() string { return r.use.Load().name }
+
+func (r *regions) issuer() string { return r.e.own.Rights().Region }
+
+// named lists the spaces that the edge has by name, and that it serves wherever they are placed.
+func (r *regions) named() []string {
+	who := r.e.own.Rights()
+	if !who.Everything() {
+		return who.Named()
+	}
+	return slices.DeleteFunc(slices.Concat(who.Named(), r.e.cfg.Spaces), func(s string) bool { return s == trust.Every })
+}
+
+func (r *regions) usual() string {
+	usual, _ := r.e.own.Map().Usual(r.issuer(), r.named())
+	return usual
+}
+
+func (r *regions) Serves(space string) error {
+	placed := r.e.own.Map()
+	if placed == nil || slices.Contains(r.named(), space) || placed.Admits(r.usual(), r.issuer(), space) {
+		return nil
+	}
+	return r.e.own.Elsewhere(r.usual(), space)
+}
+
+func (r *regions) Reaches(space string) bool { return r.e.own.Map().Admits(r.at(), r.issuer(), space) }
+
+func (r *regions) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string) {
+	if len(r.e.own.Map().Partners("", ask.Space)) < 2 {
+		return loop.OneRegion
+	}
+	var told loop.RemoteTold
+	data, err := json.Marshal(ask)
+	if err == nil {
+		data, err = r.e.link.Request(ctx, trust.RemoteSubject, data)
+	}
+	if err == nil {
+		err = json.Unmarshal(data, &told)
+	}
+	if err != nil || !told.Held {
+		r.e.log.Debug("no second region has confirmed a write", slog.Any("error", err))
+		return cmp.Or(told.Fallback, loop.RemoteTimeout)
+	}
+	return ""
+}
+
+// Forgettable picks none: an edge that has a core leaves forgetting to it.
+func (r *regions) Forgettable(context.Context, []session.Over) []session.Over { return nil }
+
+// changed has the map and the rights looked at again. It does not wait.
+func (r *regions) changed() {
+	select {
+	case r.moved <- struct{}{}:
+	default:
+	}
+}
+
+// follow tells the link and the sync what the edge may use in its region.
+func (r *regions) follow(ctx context.Context) {
+	placed := r.e.own.Map()
+	if placed == nil {
+		return
+	}
+	r.e.link.Confine(r.e.own.Rights().In(placed, r.chooser.At))
+	if placed != r.told || r.chooser.Issuer != r.issuer() {
+		r.told, r.chooser.Issuer = placed, r.issuer()
+		r.e.sync.Input(ctx, loop.InRegion(placed, r.chooser.At, r.issuer()))
+	}
+}
+
+// Run chooses the region until ctx ends.
+func (r *regions) Run(ctx context.Context) error {
+	for {
+		var tick <-chan time.Time
+		if r.told != nil {
+			tick = time.After(region.ChooseEvery)
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-r.moved:
+			r.follow(ctx)
+		case <-tick:
+		}
+		if r.told == nil {
+			continue
+		}
+		if asked := r.chooser.Probes(r.situation()); len(asked) > 0 {
+			if ready := r.probe(ctx, asked); r.chooser.Choose(r.situation(), ready) {
+				if err := r.change(ctx); err != nil && ctx.Err() == nil {
+					return fmt.Errorf("leave a region: %w", err)
+				}
+			}
+		}
+		if use := *r.use.Load(); use.failedOver != r.chooser.FailedOver() {
+			use.failedOver = !use.failedOver
+			r.use.Store(&use)
+		}
+	}
+}
+
+func (r *regions) situation() region.Situation {
+	s := region.Situation{Map: r.e.own.Map(), Now: time.Since(r.e.started), Spaces: r.named(), Roams: r.e.own.Rights().Everything()}
+	r.e.sync.Situation(&s)
+	return s
+}
+
+// change moves the link to the chosen region. No connection exists while the spaces that the link may name are changed.
+func (r *regions) change(ctx context.Context) error {
+	r.e.log.Warn("the edge changes its region", slog.String("from", r.at()), slog.String("to", r.chooser.At),
+		slog.Bool("failover", r.chooser.FailedOver()))
+	r.use.Store(&regionInUse{})
+	if err := r.e.link.Reconnect(r.e.own.Rights().In(r.e.own.Map(), r.chooser.At)); err != nil {
+		return err
+	}
+	r.told = nil
+	r.follow(ctx)
+	r.use.Store(&regionInUse{r.chooser.At, r.chooser.FailedOver(), time.Now().UTC()})
+	r.e.link.SetServers(r.e.coresOf(r.chooser.At))
+	r.e.followCores()
+	r.e.link.Hurry()
+	r.e.node.Inventory().Refill() // the region may lack files and trust records that the edge has
+	return nil
+}
+
+// probe returns those of the regions that are ready, in the order of their answers.
+func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	for _, name := range names {
+		ctx, enough := context.WithTimeout(ctx, region.ProbeWait)
+		defer enough()
+		for _, url := range r.e.coresOf(name) {
+			asking.Go(func() {
+				yes, err := r.askReady(ctx, name, url)
+				if !yes {
+					r.e.log.Debug("a core node is not ready", slog.String("region", name), slog.Any("error", err))
+					return
+				}
+				enough()
+				mu.Lock()
+				defer mu.Unlock()
+				ready = append(ready, name)
+			})
+		}
+	}
+	asking.Wait()
+	return ready
+}
+
+func (r *regions) askReady(ctx context.Context, name, url string) (bool, error) {
+	e := r.e
+	var ask trust.NewsAsk
+	e.news.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
+	data, err := json.Marshal(ask)
+	if err != nil {
+		return false, err
+	}
+	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(func() string { return name }), Proxy: e.proxy,
+		Token: trust.RegionsToken, Inbox: trust.Inbox(e.cfg.Node), Data: data,
+		Subject: func(core string) string { return trust.ViaSubject(core, e.cfg.Node, trust.ReadySubject) }})
+	var told trust.ReadyTold
+	if err == nil {
+		err = json.Unmarshal(data, &told)
+	}
+	if err == nil && told.Map != nil {
+		_, err = e.news.records.Add(*told.Map)
+		e.recordsMoved()
+	}
+	return told.Ready && err == nil, err
+}
+
+// report adds the region to the edge's status.
+func (r *regions) report(st *service.Status) {
+	placed, use := r.e.own.Map(), r.use.Load()
+	if placed == nil {
+		return
+	}
+	if st.Region = use.name; use.failedOver {
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "failed_over", Since: use.since,
+			Detail: fmt.Sprintf("the edge uses region %s until %s has been ready for a minute", use.name, r.usual())})
+	}
+	for _, s := range st.Spaces {
+		if s.Backlog > 0 && s.BacklogSince != nil && !r.Reaches(s.Space) {
+			st.Degraded = append(st.Degraded, service.Degradation{Name: "writes_held_back", Since: *s.BacklogSince,
+				Detail: fmt.Sprintf("region %s does not take space %s from this edge; its writes are kept here", use.name, s.Space)})
+			return
+		}
+	}
+}

@@ -1,0 +1,223 @@
+package trust
+
+import (
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+// mapRecord begins the names of the records that hold a [region.Map]. The root key signs them, so the administrator of one
+// region cannot place a space.
+const mapRecord = "map."
+
+// RegionsToken is what an edge shows that knows about regions. Other edges are let in only where they were invited.
+const RegionsToken = "regions"
+
+// Subjects at which an edge asks its core node about regions.
+const (
+	RemoteSubject = "cw.remote" // for a write at level remote
+	ReadySubject  = "cw.ready"  // answered with a [ReadyTold]
+)
+
+// ReadyTold says whether a region can take an edge.
+type ReadyTold struct {
+	Ready bool    `json:"ready"`
+	Map   *Record `json:"map,omitempty"` // see [NewsTold.Map]; the question is a [NewsAsk]
+}
+
+// RegionOf returns the region of a core node's issuer. It stands in the subject, which earlier versions do not read.
+func RegionOf(issuer *x509.Certificate) string {
+	if units := issuer.Subject.OrganizationalUnit; len(units) > 0 {
+		return units[0]
+	}
+	return region.Main
+}
+
+// In returns the identity of an edge with only the rights that it has in a region.
+func (i Identity) In(placed *region.Map, at string) Identity {
+	i.placed, i.at = placed, at
+	return i
+}
+
+// Outdated reports whether an edge must connect again under a new map, because it may hear other spaces than before. What an
+// edge hears is fixed when it connects and attaches.
+func (i Identity) Outdated(placed *region.Map) bool {
+	if i.placed == placed || i.Role == peers.Core {
+		return false
+	}
+	now := i.In(placed, i.at)
+	return slices.ContainsFunc(i.Spaces, func(g Grant) bool {
+		return i.admitted(g.Space) != now.admitted(g.Space) || g.Space == Every && !now.admitted(Every)
+	})
+}
+
+// Named lists the spaces that the certificate names, without [Every].
+func (i Identity) Named() (spaces []string) {
+	for _, g := range i.Spaces {
+		if g.Space != Every {
+			spaces = append(spaces, g.Space)
+		}
+	}
+	return spaces
+}
+
+// admitted reports whether the placement lets the node use a space, or [Every] space, where it is.
+func (i Identity) admitted(space string) bool {
+	if space == Every {
+		return !i.placed.Guards(i.at, i.Region)
+	}
+	return i.placed.Admits(i.at, i.Region, space)
+}
+
+// SignMap makes the record of a map. Two holders of the root key may give out the same number, so the name has a hash too.
+func SignMap(rand io.Reader, root Signer, m *region.Map) (Record, error) {
+	body, err := json.Marshal(m)
+	if err != nil {
+		return Record{}, fmt.Errorf("record of the placement: %w", err)
+	}
+	return Sign(rand, root, mapRecord+strconv.Itoa(m.Number)+"."+hashOfDER(body)[:8], body)
+}
+
+func (r Record) isMap() bool { return strings.HasPrefix(r.Name, mapRecord) }
+
+func (l *Ledger) addMap(r Record) error {
+	var m region.Map
+	if err := json.Unmarshal(r.Body, &m); err != nil {
+		return err
+	}
+	if err := m.Check(); err != nil {
+		return err
+	}
+	if l.placed == nil || m.Number > l.placed.Number || m.Number == l.placed.Number && r.Name > l.mapName {
+		l.placed, l.mapName = &m, r.Name
+	}
+	return nil
+}
+
+// Map returns the map with the highest number; nil if the cluster never had a second region.
+func (l *Ledger) Map() *region.Map { return l.placed }
+
+// MapBeside returns the record of the newest map, unless it has this name.
+func (l *Ledger) MapBeside(name string) *Record {
+	if l.placed == nil || name == l.mapName {
+		return nil
+	}
+	return new(l.records[l.mapName])
+}
+
+// CoresIn lists what the core nodes of a region have said of themselves, without those that were revoked.
+func (l *Ledger) CoresIn(name string) (list []Coring) {
+	for _, node := range l.CoreNodes(name) {
+		if c := l.Core(node); c.Turn > 0 {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// CoreNodes names the core nodes of a region that were not revoked, in order.
+func (l *Ledger) CoreNodes(in string) []string {
+	return slices.DeleteFunc(slices.Clone(l.coreNames), func(name string) bool {
+		n := l.last[name]
+		return n.Role != peers.Core || n.Region != in || l.isRevoked(n.Certificate)
+	})
+}
+
+// Addresses lists where the core nodes of a region take edges and other regions.
+func (l *Ledger) Addresses(in string) (addrs []string) {
+	for _, c := range l.CoresIn(in) {
+		addrs = slices.Concat(addrs, c.Cores, c.Regional)
+	}
+	return addrs
+}
+
+// noteName notes which region has given a node its name.
+func (l *Ledger) noteName(who Identity) {
+	if !slices.Contains(l.namedBy[who.Name], who.Region) {
+		l.namedBy[who.Name] = append(l.namedBy[who.Name], who.Region)
+	}
+	if i, known := slices.BinarySearch(l.coreNames, who.Name); who.Role == peers.Core && !known {
+		l.coreNames = slices.Insert(l.coreNames, i, who.Name)
+	}
+}
+
+// Visits reports whether a node of another region may connect to a core node of the region at.
+//
+// A node hears what is sent to its name. So an edge is kept out of a region that guards spaces from it, if another region
+// has given a node the same name.
+func (l *Ledger) Visits(who Identity, at string) bool {
+	if who.Role == peers.Core {
+		return l.placed.Has(who.Region)
+	}
+	other := func(by string) bool { return by != who.Region }
+	return l.placed != nil && (!l.placed.Guards(at, who.Region) || !slices.ContainsFunc(l.namedBy[who.Name], other))
+}
+
+// Welcome adds to the answer for a core node that has joined, in the region here, what the node needs to find the other regions.
+func (l *Ledger) Welcome(told *JoinTold, who Identity, here string) {
+	if l.placed == nil || who.Role != peers.Core {
+		return
+	}
+	told.First = who.Region != here && slices.Equal(l.CoreNodes(who.Region), []string{who.Name})
+	told.Records = []Record{l.records[l.mapName]}
+	for _, name := range l.coreNames {
+		told.Records = append(told.Records, l.Introduction(name)...)
+	}
+}
+
+// Introduction returns the record in which a core node told of itself last.
+func (l *Ledger) Introduction(core string) []Record {
+	return l.Pick([]string{CoreRecord(core, l.Core(core))})
+}
+
+// NamesAfter lists the records that other regions may have, in the order in which this process got them, after the first so many.
+// next is where to go on.
+func (l *Ledger) NamesAfter(seen, most int) (names []string, next int) {
+	rest := l.order[min(max(seen, 0), len(l.order)):]
+	rest = rest[:min(len(rest), most)]
+	return slices.DeleteFunc(slices.Clone(rest), staysInRegion), seen + len(rest)
+}
+
+// Pick returns the named records for another region, as many as fit into one message.
+func (l *Ledger) Pick(names []string) (list []Record) {
+	for _, name := range names {
+		if r, ok := l.records[name]; ok && !staysInRegion(name) {
+			list = append(list, r)
+		}
+	}
+	return firstPage(list)
+}
+
+// Crosses reports whether a record may come from another region. An invitation from there would let a stranger in here.
+func (r Record) Crosses() bool { return !staysInRegion(r.Name) }
+
+// staysInRegion reports whether a record is about an invitation.
+func staysInRegion(name string) bool {
+	kind, _, _ := strings.Cut(name, ".")
+	return slices.Contains([]string{invitationRecord, askedRecord, approvedRecord}, kind+".")
+}
+
+// Stranded returns an error that names the edges which have a region for all their spaces now, and would have none under a map.
+func (l *Ledger) Stranded(next *region.Map) error {
+	const most = 10
+	var errs []error
+	for _, n := range l.Nodes() {
+		if _, has := l.placed.Usual(n.Region, n.Named()); has && n.Role == peers.Edge && !n.Revoked {
+			if err := next.CheckEdge(n.Name, n.Region, n.Named()); err != nil {
+				errs = append(errs, err)
+			}
+		}
+	}
+	if len(errs) > most {
+		errs = append(errs[:most], fmt.Errorf("and %d more edges", len(errs)-most))
+	}
+	return errors.Join(errs...)
+}

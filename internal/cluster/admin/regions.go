@@ -1,0 +1,129 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/protocol/peers"
+)
+
+// placed returns the cluster's map, or the one that a cluster without a map amounts to.
+func (s *Service) placed() *region.Map {
+	return cmp.Or(s.cfg.Own.Map(), region.Single(s.cfg.Own.Who.Region))
+}
+
+// checkInvited fills in the region of an invitation, and adds that region to the cluster if it is new.
+func (s *Service) checkInvited(ctx context.Context, i *trust.Invited) error {
+	here := s.cfg.Own.Who.Region
+	if i.Region = cmp.Or(i.Region, here); i.Role != peers.Core {
+		if i.Region != here {
+			return fmt.Errorf("an edge belongs to the region that invites it; ask a core node of %s: %w", i.Region, trust.ErrInvalid)
+		}
+		return s.checkSpaces(i.Identity("", i.Node))
+	}
+	return s.changeMap(ctx, func(m *region.Map) (*region.Map, error) { return m.Add(i.Region) })
+}
+
+// checkSpaces returns an error unless this region may give an edge its certificate, and one region serves all its spaces.
+func (s *Service) checkSpaces(who trust.Identity) error {
+	placed, here := s.cfg.Own.Map(), s.cfg.Own.Who.Region
+	if owner := placed.Owner(who.Region); owner != here {
+		return fmt.Errorf("%s belongs to region %s; ask a core node there: %w", who.Name, owner, trust.ErrInvalid)
+	}
+	if err := placed.CheckEdge(who.Name, here, who.Named()); err != nil {
+		return fmt.Errorf("%w: %w", err, trust.ErrInvalid)
+	}
+	return nil
+}
+
+// changeMap signs and announces the map that change makes of the present one, if that is another one.
+func (s *Service) changeMap(ctx context.Context, change func(*region.Map) (*region.Map, error)) error {
+	s.placing.Lock()
+	defer s.placing.Unlock()
+	now := s.placed()
+	next, err := change(now)
+	if err != nil || next == now {
+		return err
+	}
+	root, err := s.cfg.RootKey(ctx)
+	if err != nil {
+		return fmt.Errorf("regions and placement are signed with the root key: %w", err)
+	}
+	if now.Number == 0 {
+		if err := s.mayHaveRegions(ctx); err != nil {
+			return err
+		}
+	}
+	record, err := trust.SignMap(rand.Reader, root, next)
+	if err != nil {
+		return err
+	}
+	return s.cfg.Ledger.AnnounceSigned(ctx, record)
+}
+
+// mayHaveRegions returns an error while a node could pass by the placement.
+func (s *Service) mayHaveRegions(ctx context.Context) error {
+	if s.cfg.Own.Settings.Plain && !s.cfg.Ledger.Secured() {
+		return errors.New("nodes without a certificate are still let in; run causeway cluster secure first")
+	}
+	answers, err := s.roll(ctx, rollAsk{}, s.everybody)
+	if able := len(slices.DeleteFunc(answers, func(a rollTold) bool { return !a.Regions })); err == nil && able < s.cfg.Cores {
+		return fmt.Errorf("only %d of %d core nodes are up with a version that has regions; start or upgrade the others first", able, s.cfg.Cores)
+	}
+	return err
+}
+
+// place takes the next step of a placing. The administrator asks again while told.Waits is set.
+func (s *Service) place(ctx context.Context, p region.Placing) (told trust.AdminTold, err error) {
+	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) {
+		filling, final, err := m.Place(p, time.Now())
+		if err == nil {
+			s.cfg.Ledger.Read(func(b *trust.Ledger) { err = b.Stranded(final) })
+		}
+		if err != nil {
+			return nil, err
+		}
+		rule := *filling.Rule(p.Pattern)
+		rule.Joining = slices.DeleteFunc(slices.Clone(rule.Joining), func(r string) bool { return !slices.Contains(p.Regions, r) })
+		if told.Waits = s.cfg.Unfilled(filling, &rule); told.Waits != "" {
+			return filling, nil
+		}
+		return final, nil
+	})
+	told.Regions, told.Map = s.cfg.Regions(), s.placed()
+	return told, err
+}
+
+// removeRegion takes a region out of the map, and revokes its core nodes.
+func (s *Service) removeRegion(ctx context.Context, name string) (told trust.AdminTold, err error) {
+	told.Regions = s.cfg.Regions() // with what the region had not passed on
+	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) {
+		for _, r := range told.Regions {
+			if r.Name == name && !r.Own && !r.Away && r.Spaces > 0 {
+				return nil, fmt.Errorf("region %s is running and stores %d spaces; place them elsewhere first, or stop its core nodes", name, r.Spaces)
+			}
+		}
+		return m.Remove(name, s.cfg.Own.Who.Region, time.Now())
+	})
+	if err != nil {
+		return told, err
+	}
+	var cores []string
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { cores = b.CoreNodes(name) })
+	for _, core := range cores {
+		revoked, err := s.revoke(ctx, core, false)
+		if err != nil {
+			return told, err
+		}
+		told.Nodes = revoked.Nodes
+	}
+	told.Map = s.placed()
+	return told, nil
+}

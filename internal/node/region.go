@@ -1,0 +1,67 @@
+package node
+
+import (
+	"context"
+
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Regions is what a node needs to know about the regions of its cluster. An edge and a core node each have their own.
+type Regions interface {
+	// Serves returns a [region.ElsewhereError] for a space that clients must use in another region.
+	Serves(space string) error
+	// Reaches reports whether the region that the node syncs with now takes a space.
+	Reaches(space string) bool
+	// Remote waits until a second region has a write. The fallback is empty if it has.
+	Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string)
+	// Forgettable is [loop.SweepHost.Forgettable].
+	Forgettable(ctx context.Context, due []session.Over) []session.Over
+}
+
+// oneRegion implements [Regions] for a cluster without certificates.
+type oneRegion struct{}
+
+func (oneRegion) Serves(string) error { return nil }
+
+func (oneRegion) Reaches(string) bool { return true }
+
+func (oneRegion) Remote(context.Context, loop.RemoteAsk) string { return loop.OneRegion }
+
+func (oneRegion) Forgettable(_ context.Context, due []session.Over) []session.Over { return due }
+
+// UseRegions is called before Run, in a cluster with certificates.
+func (n *Node) UseRegions(r Regions) { n.regions = r }
+
+func (h *writeHost) Reaches(space string) bool { return h.regions.Reaches(space) }
+
+func (h *writeHost) AskRemote(ask loop.RemoteAsk, then func(fallback string)) {
+	ctx, cancel := context.WithTimeout(h.ctx, h.cfg.CoreTimeout)
+	defer cancel()
+	ask.Files, ask.Wait = h.large.Needed(), h.cfg.CoreTimeout
+	then(h.regions.Remote(ctx, ask))
+}
+
+func (h sweepHost) Forgettable(due []session.Over, then func([]session.Over)) {
+	then(h.regions.Forgettable(h.ctx, due))
+}
+
+// Overruled is [loop.Uplink.Overruled].
+func (s *Sync) Overruled(after protocol.FeedSeq) { s.call(func(u *loop.Uplink) { u.Overruled(after) }) }
+
+// Situation is [loop.Uplink.Situation].
+func (s *Sync) Situation(of *region.Situation) { s.call(func(u *loop.Uplink) { u.Situation(of) }) }
+
+// DeleteSpace is [loop.Uplink.DeleteSpace].
+func (s *Sync) DeleteSpace(ctx context.Context, space string, check func(session.Reader) error) error {
+	done := make(chan error, 1)
+	s.call(func(u *loop.Uplink) { u.DeleteSpace(space, check, func(err error) { done <- err }) })
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,109 @@
+package region
+
+import (
+	"slices"
+	"time"
+)
+
+// Times of a [Chooser].
+const (
+	FailAfter   = 30 * time.Second // without a region that works, before the edge takes another one
+	ReturnAfter = time.Minute      // for which the usual region must be ready before the edge returns
+	ChooseEvery = time.Second
+	ProbeEvery  = 5 * time.Second
+	ProbeWait   = 3 * time.Second // for the answer of a region
+)
+
+// Situation is what an edge knows when it chooses its region.
+type Situation struct {
+	Map *Map
+	Now time.Duration // since the process began
+	// Spaces are those that the edge carries by name. With Roams it may use other spaces too.
+	Spaces []string
+	Roams  bool
+	// Working says that the edge is attached to a core node that reaches a majority of its region.
+	Working bool
+	// Unsent lists the spaces in which the edge has writes that no region has taken.
+	Unsent []string
+}
+
+// Chooser decides which region an edge uses. The edge calls [Chooser.Probes] each [ChooseEvery], asks those regions
+// whether they are ready, and then calls [Chooser.Choose].
+//
+// The edge changes only to a region that has just answered. The answer brings that region's map, so an edge that was
+// offline learns of a pin before it sends anything.
+type Chooser struct {
+	Issuer string // the region that invited the edge
+	At     string // the region in use
+
+	failedOver bool
+	worked     time.Duration // when the region in use worked last, or was chosen
+	unready    time.Duration // when the wanted region was last not known to be ready
+	probeAt    time.Duration
+}
+
+// FailedOver reports whether the edge uses its region because another one has failed.
+func (c *Chooser) FailedOver() bool { return c.failedOver }
+
+// wanted is the usual region, except while the edge has unsent writes in a space that has moved away from there.
+func (c *Chooser) wanted(s Situation) (region string, errand bool) {
+	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
+	for _, space := range s.Unsent {
+		if to, ok := s.Map.Usual(c.Issuer, []string{space}); ok && !s.Map.Admits(usual, c.Issuer, space) {
+			return to, true
+		}
+	}
+	return usual, false
+}
+
+// Probes returns the regions to ask now.
+func (c *Chooser) Probes(s Situation) []string {
+	if s.Working {
+		c.worked = s.Now
+	}
+	wanted, _ := c.wanted(s)
+	failing := s.Now-c.worked >= FailAfter || !s.Map.Has(c.At)
+	if wanted == c.At {
+		c.failedOver = false
+	}
+	if s.Now < c.probeAt || wanted == c.At && !failing {
+		return nil
+	}
+	if c.probeAt = s.Now + ProbeEvery; failing {
+		return s.Map.Others(c.At)
+	}
+	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
+	return without(slices.Compact([]string{wanted, usual}), c.At)
+}
+
+// Choose takes the regions that were asked and are ready, the nearest first. It reports whether At has changed.
+func (c *Chooser) Choose(s Situation, ready []string) bool {
+	wanted, errand := c.wanted(s)
+	if errand && wanted != c.At && !slices.Contains(ready, wanted) {
+		wanted, _ = s.Map.Usual(c.Issuer, s.Spaces)
+	}
+	failing := s.Now-c.worked >= FailAfter || !s.Map.Has(c.At)
+	if !slices.Contains(ready, wanted) {
+		c.unready = s.Now
+	} else if failing || !c.failedOver || s.Now-c.unready >= ReturnAfter {
+		c.At, c.worked, c.failedOver = wanted, s.Now, false
+		return true
+	}
+	for _, r := range ready {
+		if failing && c.useful(s, r) {
+			c.At, c.worked, c.failedOver = r, s.Now, true
+			return true
+		}
+	}
+	return false
+}
+
+// useful reports whether a region admits any space of the edge.
+func (c *Chooser) useful(s Situation, region string) bool {
+	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
+	shared := func(r Rule) bool {
+		return s.Map.Admits(region, c.Issuer, r.Pattern) && s.Map.Serves(usual, r.Pattern)
+	}
+	return slices.ContainsFunc(s.Spaces, func(space string) bool { return s.Map.Admits(region, c.Issuer, space) }) ||
+		s.Roams && slices.ContainsFunc(s.Map.Rules, shared)
+}

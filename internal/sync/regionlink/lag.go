@@ -1,0 +1,190 @@
+package regionlink
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Report is what a region says of itself, each [TickEvery]. It names no space.
+type Report struct {
+	Map     int            `json:"map"`
+	Ready   bool           `json:"ready"`   // see [Host.Ready]
+	Spaces  int            `json:"spaces"`  // that it stores
+	Leaving int            `json:"leaving"` // those of them that it is to delete
+	Lags    map[string]Lag `json:"lags"`    // what the other regions lack of its ops
+}
+
+// Lag is what one region lacks of the ops that another one has.
+type Lag struct {
+	Ops uint64        `json:"ops"`
+	Age time.Duration `json:"age"` // of the oldest of them
+	// Counting says that a node is counting. If none is, Ops is the last count, and Age includes all the time since.
+	Counting bool `json:"counting"`
+	// Filled is the number of a map if the region has all that there was when a link began under that map; else zero.
+	Filled int `json:"filled"`
+	// Silent is for how long the node that counts has not heard from the receiver.
+	Silent time.Duration `json:"silent"`
+}
+
+// after returns what can be said when a lag is so old.
+func (l Lag) after(d time.Duration) Lag {
+	l.Counting = l.Counting && d <= 3*TickEvery
+	if l.Silent += d; l.Ops > 0 || !l.Counting {
+		l.Age += d
+	}
+	return l
+}
+
+// lack is a feed of which the sender has more than the receiver.
+type lack struct {
+	head   vclock.Seq // of the sender
+	goal   vclock.Seq // the same when the link began
+	forked bool
+	first  vclock.Seq       // the op that made is about
+	made   protocol.Instant // when it was written
+}
+
+// measure works out the lag of the receiver's region.
+func (s *sender) measure(v session.Reader) {
+	lag := Lag{Counting: true, Filled: s.number, Silent: s.n.since(s.heard)}
+	for _, f := range slices.SortedFunc(maps.Keys(s.lacks), protocol.Feed.Compare) {
+		l, held := s.lacks[f], s.held[f]
+		if l.first != held+1 {
+			age, err := s.ageOf(v, f, held+1)
+			if err != nil {
+				s.n.host.Failed("read the time of an op", err)
+			}
+			l.first, l.made = held+1, s.n.host.Now()-protocol.Instant(age)
+		}
+		lag.Ops, lag.Age = lag.Ops+uint64(l.head-held), max(lag.Age, s.n.since(l.made))
+		if held < l.goal {
+			lag.Filled = 0
+		}
+	}
+	if !s.n.noteLag(s.to, lag) && s.ended { // another node of this region has the link now
+		s.to.sender = nil
+		return
+	}
+	s.n.emit(message{Report: &Report{Lags: map[string]Lag{s.to.name: lag}}}, s.n.host.Share)
+}
+
+// ageOf is the time since an op was written. It is zero for an op that does not tell: one that was forgotten or imported,
+// or whose author's clock is ahead.
+func (s *sender) ageOf(v session.Reader, f protocol.Feed, seq vclock.Seq) (time.Duration, error) {
+	rec, ok, err := session.RecordAt(v, f.Space, vclock.Dot{Origin: f.Origin, Seq: seq})
+	if err != nil || !ok || rec.Fold != nil {
+		return 0, err
+	}
+	op, err := session.DecodeOp(rec.Known())
+	if err != nil || op.Imported {
+		return 0, err
+	}
+	return max(time.UnixMilli(int64(s.n.host.Wall())).Sub(op.Made().Time()), 0), nil
+}
+
+// noteLag keeps a lag, unless a node is counting that has heard from the other region later.
+func (n *Node) noteLag(p *peer, lag Lag) bool {
+	if known := n.lagOf(p); known.Counting && known.Silent+TickEvery < lag.Silent {
+		return false
+	}
+	p.lag, p.lagAt = lag, n.host.Now()
+	return true
+}
+
+func (n *Node) lagOf(p *peer) Lag { return p.lag.after(n.since(p.lagAt)) }
+
+// HearShared takes a message of another node of this region.
+func (n *Node) HearShared(data []byte) {
+	m, _ := n.take(n.cfg.Region, data)
+	for _, p := range n.peers {
+		if m.Report != nil && m.Report.Lags[p.name].Counting {
+			n.noteLag(p, m.Report.Lags[p.name])
+		}
+	}
+}
+
+// Report returns what this node knows of its own region.
+func (n *Node) Report() Report {
+	r := Report{Map: n.placed.Number, Ready: n.host.Ready(), Spaces: len(n.spaces), Lags: map[string]Lag{},
+		Leaving: len(n.leaving.spaces.items) + n.leaving.busy}
+	for _, p := range n.peers {
+		r.Lags[p.name] = n.lagOf(p)
+	}
+	return r
+}
+
+// tellReports asks each region for its report, by an empty one.
+func (n *Node) tellReports() {
+	for _, p := range n.peers {
+		n.send(p, message{Report: &Report{}})
+	}
+}
+
+func (n *Node) reaches(p *peer) bool {
+	return p != nil && p.heard != 0 && n.since(p.heard) < AwayAfter
+}
+
+// Standing is what a node knows of one region.
+type Standing struct {
+	Region string
+	Report Report        // the last one; zero if none has come since the start
+	Silent time.Duration // since it came, or since the start
+	Away   bool
+}
+
+// Standings is what a node knows of all regions.
+type Standings []Standing
+
+// Of returns the standing of one region.
+func (list Standings) Of(region string) Standing {
+	for _, s := range list {
+		if s.Region == region {
+			return s
+		}
+	}
+	return Standing{Region: region, Away: true}
+}
+
+// Unfilled says what the joining regions of a rule still wait for. It is empty when each of them has what the serving
+// regions had when they learned of the map.
+func (list Standings) Unfilled(placed *region.Map, rule *region.Rule) string {
+	for _, from := range rule.Regions {
+		for _, to := range rule.Joining {
+			switch lag := list.Of(from).Report.Lags[to]; {
+			case !placed.Has(from) || lag.Filled == placed.Number:
+			case list.Of(from).Away || list.Of(to).Away:
+				return fmt.Sprintf("%s and %s are not both ready and connected", from, to)
+			case lag.Ops > 0:
+				return fmt.Sprintf("%s lacks %d ops of %s", to, lag.Ops, from)
+			default:
+				return fmt.Sprintf("%s compares its spaces with %s", to, from)
+			}
+		}
+	}
+	return ""
+}
+
+// Standings returns what this node knows of each region, its own first.
+func (n *Node) Standings() Standings {
+	n.Wake()
+	list := Standings{{Region: n.cfg.Region, Report: n.Report()}}
+	for _, p := range n.peers {
+		s := Standing{Region: p.name, Report: p.report, Silent: n.since(p.heard), Away: !n.reaches(p)}
+		s.Report.Lags = map[string]Lag{}
+		for _, to := range n.placed.Others(p.name) {
+			s.Report.Lags[to] = p.report.Lags[to].after(s.Silent)
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+// Counts returns the totals since the start.
+func (n *Node) Counts() Counts { return n.counts }
