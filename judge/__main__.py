@@ -15,7 +15,7 @@ from judge import history, network, selftest
 from judge.checks import examine
 from judge.checks.verdict import CHECKS
 from judge.cluster import OPTIONS, Cluster
-from judge.faults import AT_CORES, AT_EDGES
+from judge.faults import AT_CORES, AT_EDGES, BETWEEN_REGIONS, OF_A_REGION
 from judge.play import Plan, Play
 from judge.summary import summary
 from judge.system import NoVerdictError
@@ -44,13 +44,15 @@ def positive(text: str) -> float:
 
 
 def arguments() -> argparse.Namespace:
-    faults = AT_EDGES + AT_CORES
+    regional = BETWEEN_REGIONS + OF_A_REGION
+    faults = AT_EDGES + AT_CORES + regional
     parser = argparse.ArgumentParser(prog="python3 -m judge", description=__doc__)
     add = parser.add_argument
     add("binary", type=Path, help="causeway; or a history.jsonl that is to be judged again")
     add("--seed", type=int, default=random.randrange(10**9), help="a fresh one if absent")
     add("--seconds", type=positive, default=30, help="of load and faults (30)")
-    add("--faults", type=some_of(faults), default=faults, help=f"none, or some of {', '.join(faults)} (all)")
+    add("--faults", type=some_of(faults), help=f"none, or some of {', '.join(faults)} (all)")
+    add("--regions", type=int, choices=(1, 2), default=1, help="of three core nodes each (1)")
     add("--old", type=Path, help="binary of an earlier release: all nodes begin with it, and are upgraded")
     add("--keep", type=Path, help="a new directory for history, logs and data, also if all is well")
     add("--options", type=some_of(OPTIONS), default=[], help=f"some of {', '.join(OPTIONS)}")
@@ -60,7 +62,14 @@ def arguments() -> argparse.Namespace:
     add("--clients", type=int, choices=range(1, 101), metavar="1..100", default=12, help="how many write (12)")
     add("--rate", type=positive, default=80, help="steps a second of all clients, at most (80)")
     add("--self-test", action="store_true", help="then spoil the history in many ways: each must be noticed")
-    return parser.parse_args()
+    args = parser.parse_args()
+    if args.faults is None:
+        args.faults = faults if args.regions > 1 else AT_EDGES + AT_CORES
+    if args.regions == 1 and (needy := [name for name in args.faults if name in regional]):
+        parser.error(f"{', '.join(needy)}: only with --regions 2")
+    if args.regions > 1 and (args.old or args.serial or "plain" in args.options):
+        parser.error("--old, --serial and --options plain are for one region")
+    return args
 
 
 def judge(events: history.History, args: argparse.Namespace) -> int:
@@ -76,7 +85,7 @@ def judge(events: history.History, args: argparse.Namespace) -> int:
 def play(args: argparse.Namespace, home: Path) -> history.History:
     events: history.History = []
     plan = Plan(args.seed, args.seconds, args.faults, args.serial, args.hold, args.clients, args.rate)
-    cluster = Cluster(args.binary.resolve(), args.old and args.old.resolve(), home, args.options, events)
+    cluster = Cluster(args.binary.resolve(), args.old and args.old.resolve(), home, args.options, events, args.regions)
     try:
         Play(cluster, plan).run()
     finally:

@@ -49,6 +49,9 @@ class Client:
         self.name = name
         self.rng = random.Random(f"{seed} {name}")
         self.caller = Caller(world.cluster)
+        self.levels = ["local", "local", "core"]
+        if len(world.cluster.regions) > 1:
+            self.levels += ["local", "local", "remote"]
         self.numbers = itertools.count()
         self.node = self.rng.choice(world.cluster.edges)
         self.views: dict[str, View] = {}
@@ -86,6 +89,8 @@ class Client:
         event.behind = "causeway-behind" in answer.headers
         event.replayed = "causeway-replayed" in answer.headers
         event.info = request.info | {"versioned": bool(version)}
+        if headers.get("Causeway-Durability") == "remote":
+            event.info["short_of_remote"] = answer.json.get("fallback", "")
         if answer.status >= 400:
             event.info["detail"] = answer.json.get("detail")
         self.world.history.append(event)
@@ -104,7 +109,7 @@ class Client:
     def sign(self, request: Request, keyed: bool = True) -> Request:
         """Gives a write its headers. By the actor, followers tell which write a change comes from."""
         headers = {
-            "Causeway-Durability": self.rng.choice(["local", "local", "core"]),
+            "Causeway-Durability": self.rng.choice(self.levels),
             "Causeway-Actor": ACTOR + request.value,
         }
         if keyed:

@@ -28,26 +28,37 @@ AT_CORES = [
     "wipe-store",
     "wipe-core",
 ]
+BETWEEN_REGIONS = ["split-regions", "mute-region"]
+OF_A_REGION = ["kill-region", "cut-region", "strand-edges"]  # these last until edges have failed over
 LOSS_PERCENT = 15
 
 Fault = AbstractContextManager[list[Node]]  # no nodes: the fault could not be made
 Way = tuple[Node, Node]
 
 
-class Faults:
-    """The faults of one nemesis. `table` names its rules in the router."""
+def both_ways(some: list[Node], others: list[Node]) -> list[Way]:
+    return [*product(some, others), *product(others, some)]
 
-    def __init__(self, world: World, table: str, rng: random.Random) -> None:
+
+class Faults:
+    """The faults of one nemesis. `table` names its rules in the router. They hit the core nodes of `region`."""
+
+    def __init__(self, world: World, table: str, rng: random.Random, region: str) -> None:
         self.world = world
         self.cluster = world.cluster
+        self.region = region
+        self.cores = world.cluster.cores_of(region)
         self.table = table
         self.rng = rng
         self.caller = Caller(world.cluster, timeout=3)
 
     def named(self, name: str) -> Fault:
-        cores, nodes = self.cluster.cores, self.cluster.nodes
+        if name in BETWEEN_REGIONS + OF_A_REGION:
+            return self.regional(name)
+        cores, nodes = self.cores, self.cluster.nodes
+        edges = [edge for edge in self.cluster.edges if edge is not self.world.spared]
         act, _, whom = name.partition("-")
-        node = self.leader() if whom == "leader" else self.rng.choice(self.cluster.edges if whom == "edge" else cores)
+        node = self.leader() if whom == "leader" else self.rng.choice(edges if whom == "edge" else cores)
         match act:
             case "kill":
                 return self.down(cores if whom == "cores" else [node], signal.SIGKILL)
@@ -56,9 +67,10 @@ class Faults:
             case "pause":
                 return self.pause(node)
             case "lossy":
-                return self.cut(cores, list(product(nodes, nodes)), LOSS_PERCENT)
+                ways = [(a, b) for a, b in product(nodes, nodes) if self.region in (a.region, b.region)]
+                return self.cut(cores, ways, LOSS_PERCENT)
             case "cut":
-                return self.part(node, cores if whom == "edge" else nodes)
+                return self.part(node, self.cluster.cores if whom == "edge" else nodes)
             case "split":  # from one or two core nodes, while edges reach all
                 others = [core for core in cores if core is not node]
                 return self.part(node, self.rng.sample(others, self.rng.choice([1, 2, 2])))
@@ -68,14 +80,27 @@ class Faults:
                 return self.put_back(node, act)
         raise ValueError(f"no such fault: {name}")
 
+    def regional(self, name: str) -> Fault:
+        cores, edges = self.cores, self.cluster.edges
+        abroad = [core for core in self.cluster.cores if core not in cores]
+        if name == "kill-region":
+            return self.down(cores, signal.SIGKILL)
+        ways = {
+            "split-regions": both_ways(cores, abroad),
+            "mute-region": list(product(cores, abroad)),
+            "cut-region": both_ways(cores, abroad + edges),
+            "strand-edges": both_ways(cores, edges),
+        }
+        return self.cut(cores, ways[name])
+
     def leader(self) -> Node:
         """The leader of the busiest stream, which is that of the probes; any core node while there is no leader."""
-        for core in self.cluster.cores:
+        for core in self.cores:
             streams = self.caller.get(core, "/v1/cluster").json.get("core", {}).get("streams")
             if streams:
                 name = max(streams, key=lambda stream: stream["last"]).get("leader")
-                return next((other for other in self.cluster.cores if other.name == name), core)
-        return self.cluster.cores[-1]
+                return next((other for other in self.cores if other.name == name), core)
+        return self.cores[-1]
 
     def ready(self, node: Node) -> bool:
         return self.caller.get(node, "/readyz").status == 200
@@ -87,7 +112,7 @@ class Faults:
         return not any(mode["name"] in ("store_incomplete", "no_quorum") for mode in status.json["degraded"] or [])
 
     def core_is_whole(self) -> bool:
-        return all(self.whole(core) for core in self.cluster.cores)
+        return all(self.whole(core) for core in self.cores)
 
     def skip(self, node: Node, reason: str) -> None:
         self.world.history.append(Event("skipped", node=node.name, value=reason))
@@ -98,10 +123,10 @@ class Faults:
     @contextmanager
     def down(self, nodes: list[Node], how: signal.Signals) -> Iterator[list[Node]]:
         if how == signal.SIGKILL:
+            self.cluster.kill(nodes)
+        else:
             for node in nodes:
-                self.cluster.send(node, signal.SIGSTOP)  # so that all end at one moment
-        for node in nodes:
-            self.cluster.end(node, how)
+                self.cluster.end(node, how)
         yield nodes
         for node in nodes:
             self.cluster.start(node)

@@ -20,6 +20,7 @@ def watch(world: World, node: Node) -> None:
             "ops": sum(space["backlog"] for space in status["spaces"] or []),
             "files": status.get("files", {}).get("waiting"),
             "origin": status["origin"],
+            "region": status.get("region", ""),
             "modes": [mode["name"] for mode in status["degraded"] or []],
         }
         world.history.append(Event("status", node=node.name, start=start, old=node.old, info=info))
@@ -33,15 +34,25 @@ def unlinked(caller: Caller) -> str:
     return ""
 
 
+def astray(caller: Caller) -> str:
+    """Names an edge that does not use its own region."""
+    for edge in caller.cluster.edges:
+        if (region := caller.get(edge, "/v1/status").json.get("region", "")) != edge.region:
+            return f"{edge.name} uses region {region!r}"
+    return ""
+
+
 def mute(caller: Caller) -> str:
-    """Names a node that takes no write at level core."""
+    """Names a node that takes no write at the highest level that the cluster has."""
+    level = "remote" if len(caller.cluster.regions) > 1 else "core"
     for node in caller.cluster.nodes:
         answer = caller.ask(
-            node, "PATCH", f"{path(PROBE)}/context", {node.name: now()}, {"Causeway-Durability": "core"}
+            node, "PATCH", f"{path(PROBE)}/context", {node.name: now()}, {"Causeway-Durability": level}
         )
-        if answer.json.get("durability") != "core":
+        if answer.json.get("durability") != level:
             modes = caller.get(node, "/v1/status").json.get("degraded")
-            return f"{node.name} answers {answer.status} {answer.json.get('code', '')} at level core, and says {modes}"
+            reason = answer.json.get("code") or answer.json.get("fallback", "")
+            return f"{node.name} answers {answer.status} {reason} at level {level}, and says {modes}"
     return ""
 
 

@@ -82,6 +82,10 @@ class Event:
         return self.status == NO_ANSWER or self.status >= 500
 
     @property
+    def at_core(self) -> bool:
+        return self.level in ("core", "remote")
+
+    @property
     def fresh(self) -> bool:
         """The node made the write now, and had all that the client had seen."""
         return self.ok and not self.replayed and not self.behind

@@ -11,10 +11,10 @@ from judge.api import Caller
 from judge.checks.facts import Facts
 from judge.client import Client
 from judge.cluster import Cluster, Node
-from judge.faults import AT_CORES, AT_EDGES
+from judge.faults import AT_CORES, AT_EDGES, BETWEEN_REGIONS, OF_A_REGION
 from judge.follower import Follower
 from judge.history import Event, now
-from judge.nemesis import Nemesis
+from judge.nemesis import Nemesis, fail_regions
 from judge.readings import Reader
 from judge.system import PATIENCE, NoVerdictError, until
 from judge.world import PROBE, ROAMING, STEADY, TEXTS, VALUES, World
@@ -114,19 +114,24 @@ class Play:
         return threads
 
     def start_nemeses(self) -> list[threading.Thread]:
-        """One nemesis for the core and one for the edges; one for all with --serial or --old."""
+        """A nemesis for each core, one for the edges, and one for whole regions; one for all with --serial or --old."""
         plan, threads = self.plan, []
         old = [node for node in self.cluster.nodes if node.old]
         upgrades = [(now() + plan.seconds * number / 8, node) for number, node in enumerate(old, 1)]
-        for number, share in enumerate([AT_CORES + AT_EDGES] if plan.serial or old else [AT_CORES, AT_EDGES]):
-            nemesis = Nemesis(self.world, f"nemesis{number}", plan.seed)
+        regions = self.cluster.regions
+        shares = [*((region, AT_CORES + BETWEEN_REGIONS) for region in regions), (regions[0], AT_EDGES)]
+        if plan.serial or old:
+            shares = [(regions[0], AT_CORES + AT_EDGES)]
+        for number, (region, share) in enumerate(shares):
+            nemesis = Nemesis(self.world, f"nemesis{number}", plan.seed, region)
             names = [name for name in share if name in plan.faults]
             threads.append(self.spawn(partial(nemesis.work, names, upgrades, plan.hold, plan.serial)))
-        return threads
+        long = [name for name in OF_A_REGION if name in plan.faults]
+        return [*threads, self.spawn(partial(fail_regions, self.world, plan.seed, long, plan.hold))]
 
     def settle(self) -> None:
         healed = now()
-        for check in (health.mute, health.unsettled):
+        for check in (health.astray, health.mute, health.unsettled):
             if ailment := self.lasting(check):
                 text = f"not well {PATIENCE} s after the last fault: {ailment}"
                 self.world.history.append(Event("trouble", value=text))

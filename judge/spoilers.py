@@ -78,10 +78,17 @@ def drop_message(history: History, level: str = "", restored: bool = False) -> N
     event.level = level or event.level
     for final in finals(history, ROOM):
         final["messages"] = [message for message in final["messages"] if message["word"] not in event.info["words"]]
-    if level == "core":  # nothing but the level shows that the write had left its node
+    if level in ("core", "remote"):  # nothing but the level shows that the write had left its node
         history[:] = [other for other in history if other.kind not in ("got", "read", "own", "status")]
     if restored:
         history.append(Event("loss", node=event.node, value="restore", start=0, end=event.end + 0.001))
+
+
+def ask_remote(history: History, level: str) -> None:
+    """Has a write get this level, without a fallback, while the regions are apart."""
+    event = write(history, "append", ROOM)
+    event.level, event.info["short_of_remote"] = level, ""
+    history.append(Event("fault", value="split-regions", start=0, end=event.end + 1, info={"healing": event.end + 1}))
 
 
 def double_message(history: History, session: str, retried: bool) -> None:
@@ -380,6 +387,9 @@ SPOILERS = [
     ),
     Spoiler("empty-200", "answer a follower with no stream", answered("GET", "/events?since=", Answer(200))),
     Spoiler("no-retry-after", "answer 503 without Retry-After", answered("POST", "/messages", Answer(503))),
+    Spoiler("lost", "drop a message of level remote at a restored edge", lambda h: drop_message(h, "remote", True)),
+    Spoiler("remote", "answer remote while the regions are apart", lambda h: ask_remote(h, "remote")),
+    Spoiler("remote", "fall short of remote without a reason", lambda h: ask_remote(h, "core")),
     Spoiler("answer", "answer 500", fail_inside),
     Spoiler("erased", "bring an erased session back", unerase),
     Spoiler("erased", "keep its words in a backup", keep_in_backup),

@@ -1,9 +1,10 @@
 """What the judge prints of a history."""
 
 from collections import Counter
+from itertools import pairwise
 
 from judge.checks.verdict import Verdict
-from judge.history import WRITES, History
+from judge.history import WRITES, History, group
 from judge.outages import outages
 
 EXAMPLES = 3  # violations shown of each check
@@ -14,6 +15,16 @@ def counted(title: str, counts: Counter[str]) -> str:
     return f"{title}: {counts.total()}" + (f" ({parts})" if parts else "")
 
 
+def changes_of_region(history: History) -> Counter[str]:
+    statuses = (event for event in history if event.kind == "status" and event.info.get("region"))
+    return Counter(
+        f"{node} to {after.info['region']}"
+        for node, told in group(statuses, lambda event: event.node).items()
+        for before, after in pairwise(told)
+        if before.info["region"] != after.info["region"]
+    )
+
+
 def summary(history: History, verdict: Verdict, known: list[str]) -> list[str]:
     writes = [event for event in history if event.kind in WRITES]
     acknowledged = {event.value: event.kind for event in writes if event.ok}
@@ -22,6 +33,8 @@ def summary(history: History, verdict: Verdict, known: list[str]) -> list[str]:
         f"tries with an unknown outcome: {sum(event.unknown for event in writes)}",
         counted("faults", Counter(event.value for event in history if event.kind == "fault")),
     ]
+    if changes := changes_of_region(history):
+        lines.append(counted("changes of region", changes))
     lines += [f"skipped at {event.node}: {event.value}" for event in history if event.kind == "skipped"]
     lines += [f"checked: {what}: {count}" for what, count in sorted(verdict.checked.items())]
     lines += [f"excuses: {verdict.excuses.total()}"]

@@ -32,6 +32,8 @@ class World:
         self.files: list[tuple[str, str]] = []  # sessions and ids of files
         self.additions: dict[str, Iterator[int]] = defaultdict(itertools.count)  # numbers them, for each session
         self.hit: dict[str, list[Node]] = {}  # for each nemesis, the nodes of its latest fault
+        self.turns = {region: threading.Lock() for region in cluster.regions}  # held for a fault of its core nodes
+        self.spared: Node | None = None  # an edge that is to fail over and return, and gets no fault meanwhile
 
     def troubled(self) -> list[Node]:
         """The nodes that are most likely to lag behind."""

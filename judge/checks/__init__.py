@@ -1,6 +1,6 @@
 """Judges a history by the manual. The verdict is a pure function of the history."""
 
-from judge.checks import answers, context, erasures, files, followers, messages, states, texts, tools
+from judge.checks import answers, context, erasures, files, followers, messages, remote, states, texts, tools
 from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, History, group
@@ -11,6 +11,7 @@ def examine(history: History) -> Verdict:
     verdict = Verdict(facts)
     answers.check(facts, verdict)
     erasures.check(facts, verdict)
+    remote.check(facts, verdict)
     files.check(facts, verdict)
     for finals in group(facts.of["final"], lambda event: event.session).values():
         for final in distinct(finals, verdict):

@@ -73,7 +73,7 @@ def check_request(facts: Facts, verdict: Verdict, event: Event) -> None:
 def check_denial(facts: Facts, verdict: Verdict, event: Event) -> None:
     """A node said that a session does not exist. Clients ask only for sessions that were opened."""
     session = event.session
-    at_core = min((opened.end for opened in facts.tries(session) if opened.level == "core"), default=float("inf"))
+    at_core = min((opened.end for opened in facts.tries(session) if opened.at_core), default=float("inf"))
     refilled = any(loss.value == "wipe" and at_core < loss.end < event.end for loss in facts.losses[event.node])
     text = f"{event.node} denies {session} at {event.start:.2f}, opened by {facts.story(session)}"
     if event.old:

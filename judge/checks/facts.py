@@ -92,7 +92,7 @@ class Facts:
         """The core had the write, or a node that did not lose its directory afterwards."""
         for event in self.holders.get(self.write_of(word), []):
             loss = self.undone(event)
-            if event.level == "core" or loss is None or (event.kind in WRITES and self.sent(event, loss)):
+            if event.at_core or loss is None or (event.kind in WRITES and self.sent(event, loss)):
                 return True
         return False
 

@@ -27,6 +27,7 @@ CHECKS = (
     "read-your-writes",
     "if-match",
     "claims",
+    "remote",
     "erased",
     "file",
     "denied",
