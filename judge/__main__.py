@@ -115,12 +115,11 @@ def run(args: argparse.Namespace) -> int:
     return code
 
 
-def main() -> int:
-    args = arguments()
+def exit_code(work: Callable[[argparse.Namespace], int], args: argparse.Namespace) -> int:
     for number in STOPS:
         signal.signal(number, signal.default_int_handler)
     try:
-        return run(args)
+        return work(args)
     except KeyboardInterrupt:
         print("no verdict: interrupted", file=sys.stderr)
     except (NoVerdictError, OSError) as error:
@@ -131,4 +130,4 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(exit_code(run, arguments()))

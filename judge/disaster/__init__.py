@@ -1,0 +1,1 @@
+"""Cuts two regions apart, heals them, and then loses one for good. See docs/JUDGE.md."""
