@@ -63,7 +63,7 @@ func (r *regions) usual() string {
 
 func (r *regions) Serves(space string) error {
 	placed := r.e.own.Map()
-	if placed == nil || slices.Contains(r.named(), space) || placed.Admits(r.usual(), r.issuer(), space) {
+	if placed == nil || placed.ServedByEdge(r.issuer(), r.named(), space) {
 		return nil
 	}
 	return r.e.own.Elsewhere(r.usual(), space)

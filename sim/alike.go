@@ -44,7 +44,7 @@ func (w *world) aheadOfCore(n *node, space string) bool {
 	})
 	return slices.ContainsFunc(heads, func(h protocol.FeedHead) bool {
 		return own(n.name, h.Origin) && slices.ContainsFunc(w.cores, func(c *node) bool {
-			return c.up && !c.gone && w.headSeq(c, h.Feed) < h.Seq
+			return c.up && !c.gone && c.serves(space) && w.headSeq(c, h.Feed) < h.Seq
 		})
 	})
 }

@@ -28,14 +28,6 @@ type waiter struct {
 	done  func(held bool)
 }
 
-// awaitCore calls done when the quorum has the op, or when the node gives up waiting.
-func (n *node) awaitCore(space string, dot vclock.Dot, done func(core bool)) {
-	loop.AwaitCore(writeHost{node: n}, space, dot, func(fallback string) {
-		n.checkFallback(fallback)
-		done(fallback == "")
-	})
-}
-
 func (h writeHost) Breaker() *loop.Breaker { return &h.waiting.breaker }
 
 func (h writeHost) AwaitAck(space string, dot vclock.Dot, then func(held bool)) {
@@ -122,7 +114,7 @@ func (h breakerHost) Holds(space string, d vclock.Dot) bool {
 func (h breakerHost) Ping(then func(answered bool)) {
 	n := h.n
 	n.firstAnswer(loop.ProbeTimeout, func(answered func([]byte)) {
-		n.w.bus.request(n, protocol.ClockSubject(n.name), protocol.ClockAsk{Node: n.name}, "time", n.w.cores, (*node).answerTime, answered)
+		n.w.bus.request(n, protocol.ClockSubject(n.name), protocol.ClockAsk{Node: n.name}, "time", n.area.cores, (*node).answerTime, answered)
 	}, func(_ []byte, err error) {
 		if err == nil {
 			n.waiting.inVain = 0

@@ -12,7 +12,7 @@ import (
 // It promises nothing: what is on its way over a connection that ends is lost.
 type bus struct {
 	w       *world
-	streams []*stream // by partition
+	streams []*stream // by region and partition
 	encoder protocol.Encoder
 }
 
@@ -68,7 +68,7 @@ func (b *bus) dropped(from, to *node, what, why string, cause uint64) {
 
 // spread hands data that is at a server to the listeners of a subject.
 func (b *bus) spread(from, server *node, place protocol.Place, name string, data []byte, what string, cause uint64) {
-	for _, c := range b.w.cores {
+	for _, c := range server.area.cores {
 		switch place {
 		case protocol.ToCore, protocol.ToCredit:
 			if c.name != name {
@@ -94,7 +94,7 @@ func (b *bus) spread(from, server *node, place protocol.Place, name string, data
 // toEdge carries data from a server, by the route to the edge's own one, down
 // the edge's connection.
 func (b *bus) toEdge(server, e *node, data []byte, what string, then func([]byte)) {
-	if !e.link.up {
+	if !e.link.up || e.area != server.area {
 		return
 	}
 	alive, last := e.link.alive(), e.link.server
@@ -143,8 +143,8 @@ const noticeCutOff = 4 * loop.ReachEvery
 
 func (b *bus) tellCutOff() {
 	for _, c := range b.w.cores {
-		if reached := len(b.streams[0].reached(c)); reached > 0 {
-			c.later(0, func() { c.stepCore(protocol.CutOff{Is: reached <= len(b.w.cores)/2}) })
+		if reached := len(c.area.streams[0].reached(c)); reached > 0 {
+			c.later(0, func() { c.stepCore(protocol.CutOff{Is: reached <= len(c.area.cores)/2}) })
 		}
 	}
 }
@@ -212,6 +212,9 @@ func (b *bus) request(n *node, subject string, ask protocol.Message, what string
 		b.w.problem("encoding", n.lane, "%T: %v", ask, err)
 		return
 	}
+	if !n.mayName(subject, data) {
+		return
+	}
 	alive := n.link.alive()
 	b.toServer(n, data, what+"_ask", func(server *node, data []byte, _ uint64) {
 		m, ok := b.pass(n, server, trust.Message{Subject: subject, Reply: n.inbox(), Data: data}, what+"_ask")
@@ -220,7 +223,7 @@ func (b *bus) request(n *node, subject string, ask protocol.Message, what string
 		}
 		data = m.Data
 		for _, other := range whom {
-			if !other.link.up {
+			if !other.link.up || other.area != server.area || !other.mayName(subject, data) {
 				continue
 			}
 			ask := func(data []byte) {
@@ -239,7 +242,7 @@ func (b *bus) request(n *node, subject string, ask protocol.Message, what string
 
 // reply carries an answer from one node to another through their servers.
 func (b *bus) reply(from, to *node, data []byte, what string, alive func() bool, then func([]byte)) {
-	if !from.link.up {
+	if !from.link.up || from.area != to.area {
 		return
 	}
 	b.toServer(from, data, what, func(server *node, data []byte, _ uint64) {

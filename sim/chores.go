@@ -80,6 +80,9 @@ func (n *node) touchHead(h protocol.FeedHead) {
 	n.half.moved.Touch(h.Feed, h.Head)
 	if n.core != nil {
 		n.core.moved.Touch(h.Feed, h.Head)
+		if n.core.regions != nil {
+			n.core.regions.moved.Touch(h.Feed, h.Head)
+		}
 		n.stepCore(protocol.Wake{})
 	}
 	n.stepEdge(protocol.Wake{})

@@ -56,6 +56,10 @@ func (w *world) try(in *intent, lane string) {
 		w.facts["unreachable"]++
 		return
 	}
+	if !n.serves(in.Call.Space) {
+		w.facts["space_elsewhere"]++
+		return
+	}
 	asksAboutSeen := in.Call.Kind == CallEdit || in.Call.Kind == CallRedact || in.Call.Kind == CallText
 	if asksAboutSeen && in.do == nil && !n.carries(in.Call.Space) { // there is nothing to see yet
 		n.run(func() { n.visit(&in.Call, func(bool, error) {}) })
@@ -133,15 +137,18 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 			name := stampedName(&a.Ops[i])
 			w.callOf[name], w.said[name] = id, valuesOf(&a.Ops[i])
 		}
-		if !in.Call.Core || len(a.Ops) == 0 {
+		if !in.Call.Core && !in.Call.Remote || len(a.Ops) == 0 {
 			w.answered(in, n, id, a, false)
 			return
 		}
 		last := a.Ops[len(a.Ops)-1].Dot
 		queued := n.queued(cmd.Space, last)
-		n.awaitCore(cmd.Space, last, func(core bool) {
-			w.history.Calls[id].Queued = !core && queued()
-			w.answered(in, n, id, a, core)
+		loop.AwaitLevel(writeHost{node: n}, a.Ops, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
+			if n.checkFallback(out.Fallback); out.Remote {
+				w.checkRemote(n, id, &a.Ops[len(a.Ops)-1])
+			}
+			w.history.Calls[id].Queued = !out.Core && queued()
+			w.answered(in, n, id, a, out.Core)
 		})
 	})
 }
@@ -150,6 +157,7 @@ func (w *world) answered(in *intent, n *node, id int, a loop.Answer, core bool) 
 	in.done = true
 	if core {
 		w.checkCoreAck(n, in.Call.Space, a.Ops[len(a.Ops)-1].Dot)
+		w.checkCausesAtCore(n, &a.Ops[len(a.Ops)-1])
 	}
 	c := &w.history.Calls[id]
 	c.Outcome, c.End, c.Core, c.Version, c.Replayed = check.OK, w.now, core, a.Version.String(), a.Replayed

@@ -184,7 +184,7 @@ func (j *clockJudge) ought() bool {
 	if j.n.core != nil {
 		return false
 	}
-	for _, c := range j.n.w.cores {
+	for _, c := range j.n.area.cores {
 		if c.up && !c.time.judge.ought() {
 			return false
 		}

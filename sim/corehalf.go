@@ -22,6 +22,7 @@ type coreHalf struct {
 	wakeAt  protocol.Instant
 	alarm   alarm
 	readers []*reader
+	regions *regionHost // nil with one region
 	packers [partitions]loop.Packer
 	credit  map[uint64]uint64        // by attachment: the last delivery that its node took
 	reached map[lineOf]vclock.Vector // what was read for it
@@ -36,7 +37,7 @@ func (c *coreHalf) start() error {
 	c.packers = newPackers(n)
 	cfg := n.settings().CoreMachine()
 	cfg.Node, cfg.Cluster, cfg.Incarnation = n.name, clusterName, n.disk.identity
-	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.w.cores), n.w.required(), partitions
+	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.area.cores), n.area.required(), partitions
 	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)
 	cfg.WantMax = plan.Timing.scale(cfg.WantMax)
 	if plan.SmallLimits {
@@ -63,7 +64,7 @@ func (c *coreHalf) end() {
 // startReaders begins to read the streams.
 func (c *coreHalf) startReaders() {
 	c.readers = nil
-	for p, s := range c.n.w.bus.streams {
+	for p, s := range c.n.area.streams {
 		var pos loop.Position
 		err := c.n.view(func(v session.Reader) (err error) {
 			pos, err = loop.PositionAt(v, p)

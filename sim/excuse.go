@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -49,12 +50,25 @@ func Excuses() []Excuse {
 
 // CoreDestroyed returns the last moment from which on the plan destroys data on a majority of the core nodes, in their
 // stores or in their copies of the streams. It returns zero if the plan never does.
-func (p *Plan) CoreDestroyed() time.Duration {
+// With several regions, it is the last such moment of any of them.
+func (p *Plan) CoreDestroyed() time.Duration { return p.destroyed(1) }
+
+// destroyed returns the last moment from which on the plan does that to so many regions.
+func (p *Plan) destroyed(regions int) time.Duration {
+	times := make([]time.Duration, regions)
+	for _, name := range p.Regions() {
+		times = append(times, p.regionDestroyed(name))
+	}
+	slices.Sort(times)
+	return times[len(times)-regions]
+}
+
+func (p *Plan) regionDestroyed(name string) time.Duration {
 	const leader = "" // whichever node leads a stream; it counts as one more node
 	last, cores := map[string]time.Duration{}, []string{}
 	var grows time.Duration // the streams begin anew when a core node joins
 	for _, n := range p.Nodes {
-		if n.Core {
+		if n.Core && cmp.Or(n.Region, region.Main) == name {
 			cores, grows = append(cores, n.Name), max(grows, n.Join)
 		}
 	}
@@ -95,6 +109,9 @@ func (w *world) excuse() {
 		why := cmp.Or(write.given, write.destroyed(left, disputed), hidden[write.latest(left)])
 		acknowledged, atCore := write.answers(h)
 		if why == nil || atCore && (h.CoreDestroyed == 0 || write.at > h.CoreDestroyed) {
+			continue
+		}
+		if slices.ContainsFunc(write.calls, func(id int) bool { return w.ledger.remote[id] }) && write.at > w.plan.destroyed(2) {
 			continue
 		}
 		if atCore {

@@ -60,6 +60,8 @@ func Facts() []string {
 		"stream_replaced",
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
+		"failed_over", "fork_overruled", "op_crossed", "op_crossed_twice", "region_changed", "region_removed", "region_step_failed",
+		"space_deleted", "space_elsewhere", "space_not_deleted", "write_at_remote",
 		"write_came_late", "written_ahead",
 		"breaker_opened", "claim_after_its_slot", "claim_granted", "claim_local", "claim_refused", "claim_undecided", "claim_without_core",
 	}

@@ -115,7 +115,7 @@ func (n *node) startFiles() {
 		n.offerAgain()
 		return
 	}
-	for _, c := range n.w.cores {
+	for _, c := range n.area.cores {
 		if c != n {
 			n.bringTo(func() string { return c.name })
 		}
@@ -204,8 +204,8 @@ func (h *filesHost) Held(core string, held protocol.FileHeld) {
 		s.cores = append(s.cores, core)
 	}
 	if h.n.core != nil {
-		s.waits = len(s.cores) < len(h.n.w.cores)-1
-	} else if held.Cores >= h.n.w.required() {
+		s.waits = len(s.cores) < len(h.n.area.cores)-1
+	} else if held.Cores >= h.n.area.required() {
 		s.waits = false
 	}
 }
@@ -290,7 +290,7 @@ func (n *node) addPart(part protocol.FilePart, waits bool) (held int, whole, ful
 		s.data = nil
 		return 0, false, false
 	}
-	s.whole, s.waits = true, waits && len(n.w.cores) > 1
+	s.whole, s.waits = true, waits && len(n.area.cores) > 1
 	n.wakeFiles()
 	return len(s.data), true, false
 }

@@ -43,7 +43,7 @@ func (w *world) checkLate() {
 func (w *world) checkLateIn(space string, kept map[string]bool) {
 	known := map[string]vclock.Vector{} // by session: what those held who forgot it
 	wanted := map[string]bool{}         // erased by somebody
-	n := w.healthy()[0]
+	n := w.healthy()[max(slices.IndexFunc(w.healthy(), func(n *node) bool { return n.carries(space) }), 0)]
 	n.eachOp(space, func(op *session.Op, _ *session.Record) {
 		x, erase := op.Body.(session.Erase)
 		if erase && x.Forget {

@@ -51,10 +51,10 @@ func (n *node) judgeAbsence(id int, g loop.Gaps, err error) {
 // checkRefilled is an oracle: a core node that alone lost its storage does not deny a session that was acknowledged at
 // level core before that, and that all other core nodes show.
 func (n *node) checkRefilled(c *check.Call) {
-	if n.core == nil || n.fell == 0 || len(n.w.cores) == 1 {
+	if n.core == nil || n.fell == 0 || len(n.area.cores) == 1 {
 		return
 	}
-	for _, other := range n.w.cores {
+	for _, other := range n.area.cores {
 		if other != n && (other.fell > 0 || other.lost > 0 || other.rotten || !other.hasSession(c.Space, c.Session)) {
 			return
 		}

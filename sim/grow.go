@@ -19,7 +19,7 @@ func (w *world) join(n *node) {
 		return
 	}
 	var before []*node
-	w.smaller = w.required()
+	w.smaller = n.area.required()
 	for _, c := range w.cores {
 		if c.up {
 			before = append(before, c)
@@ -29,7 +29,7 @@ func (w *world) join(n *node) {
 	w.loseStreams()
 	for _, c := range w.nodes {
 		if c.core != nil && !c.gone && c.plan.Join <= n.plan.Join && !slices.Contains(w.cores, c) {
-			w.cores = append(w.cores, c)
+			w.cores, c.area.cores = append(w.cores, c), append(c.area.cores, c)
 			before = append(before, c)
 			for _, s := range w.bus.streams {
 				s.copies[c] = &replicaLog{}
@@ -67,14 +67,6 @@ func (w *world) loseStreams() {
 
 // growing reports whether what was released to a smaller core may be there alone still.
 func (w *world) growing() bool { return w.grew > 0 && w.now < w.grew+settledIn }
-
-// required is how many core stores release an outbox.
-func (w *world) required() int {
-	if w.plan.Required != 0 {
-		return w.plan.Required
-	}
-	return len(w.cores)/2 + 1
-}
 
 // settledIn is how long after a core grew its new nodes surely have what the first one has.
 const settledIn = time.Minute

@@ -18,6 +18,7 @@ type ledger struct {
 	byName map[string]*loggedWrite
 	byHash map[protocol.Hash]*loggedOp
 	at     map[opName][]*loggedOp // more than one where a feed forked
+	remote map[int]bool           // the calls that were answered at level remote
 }
 
 // loggedWrite is one op as its author meant it. It has several ops if it was stored again after a fork.
@@ -66,7 +67,7 @@ func (c custody) has(op *loggedOp) bool {
 }
 
 func newLedger() ledger {
-	return ledger{byName: map[string]*loggedWrite{}, byHash: map[protocol.Hash]*loggedOp{}, at: map[opName][]*loggedOp{}}
+	return ledger{byName: map[string]*loggedWrite{}, byHash: map[protocol.Hash]*loggedOp{}, at: map[opName][]*loggedOp{}, remote: map[int]bool{}}
 }
 
 // writeName names a write by what stays the same when the write is stored again under another origin.
@@ -194,19 +195,20 @@ func (w *world) remaining(disputed map[*loggedOp]bool) map[*loggedOp]bool {
 		op := write.ops[len(write.ops)-1]
 		if f := placeOf(&op.Op).Feed; !left[op] && !walked[f] && !w.thawed[f.Origin] { // the core refuses frames of a fork
 			walked[f] = true
-			w.eachStreamed(f, func(op *loggedOp) { left[op] = true })
+			for _, a := range w.areas {
+				w.eachStreamed(a.streamOf(f.Space), f, func(op *loggedOp) { left[op] = true })
+			}
 		}
 	}
 	return left
 }
 
 // eachStreamed visits the ops of a feed that every copy of its stream has, undamaged and without a gap before them.
-func (w *world) eachStreamed(f protocol.Feed, visit func(*loggedOp)) {
-	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
+func (w *world) eachStreamed(s *stream, f protocol.Feed, visit func(*loggedOp)) {
 	var through vclock.Seq
 	for _, seq := range s.numbersOf(f) {
 		var m *stored
-		for _, c := range w.cores {
+		for _, c := range s.area.cores {
 			if c.gone {
 				continue
 			}
@@ -260,4 +262,6 @@ func (l *ledger) disputed() map[*loggedOp]bool {
 
 // sends reports whether a node surely sends up what it holds of a feed when the core
 // lacks it: the copy of a guest space that was released does not count.
-func (n *node) sends(f protocol.Feed) bool { return n.configured(f.Space) || own(n.name, f.Origin) }
+func (n *node) sends(f protocol.Feed) bool {
+	return n.configured(f.Space) && (n.core != nil || n.serves(f.Space)) || own(n.name, f.Origin)
+}

@@ -62,9 +62,9 @@ func (l *link) try() {
 
 // pick chooses the server to try: the configured one first, then any.
 func (l *link) pick() *node {
-	cores := l.n.w.cores
+	cores := l.n.area.cores
 	if l.server == nil && l.n.plan.Attach != "" {
-		if c := l.n.w.byLane[l.n.plan.Attach]; c != nil && c.core != nil {
+		if c := l.n.w.byLane[l.n.plan.Attach]; c != nil && c.core != nil && c.area == l.n.area {
 			return c
 		}
 	}
@@ -82,7 +82,7 @@ func (l *link) failed() {
 }
 
 func (l *link) connected() {
-	if l.server == nil || !l.server.listens() || !l.n.w.net.open(l.n, l.server) {
+	if l.server == nil || l.server.area != l.n.area || !l.server.listens() || !l.n.w.net.open(l.n, l.server) {
 		l.failed()
 		return
 	}
@@ -110,7 +110,7 @@ func (l *link) moveOn(to *node) {
 
 // leave moves on if another core node answers.
 func (l *link) leave() {
-	if l.up && slices.ContainsFunc(l.n.w.cores, func(c *node) bool { return c != l.server && c.listens() && l.n.w.net.open(l.n, c) }) {
+	if l.up && slices.ContainsFunc(l.n.area.cores, func(c *node) bool { return c != l.server && c.listens() && l.n.w.net.open(l.n, c) }) {
 		l.moveOn(nil)
 	}
 }

@@ -66,7 +66,7 @@ func (h *uplink) noteResent(now time.Duration, facts []protocol.Fact) {
 // again because somebody lacks it.
 func (n *node) checkNew(p protocol.Publish, id string) {
 	again := n.half.again[p.Feed]
-	held, ok := n.w.bus.streams[protocol.Partition(p.Space, partitions)].ids[id]
+	held, ok := n.area.streams[protocol.Partition(p.Space, partitions)].ids[id]
 	if ok && again.from == p.From && held.at < again.at {
 		n.w.problem("what is sent again is no duplicate", n.lane, "%s of %s from %d on goes up again as the message of %v",
 			p.Origin, p.Space, p.From, held.at)
@@ -81,7 +81,7 @@ func (n *node) checkFormer(f *protocol.Frame) {
 	if n.hasSite() && !own(n.name, f.Origin) {
 		return
 	}
-	if slices.ContainsFunc(n.w.cores, func(c *node) bool { return c.fell > 0 }) {
+	if slices.ContainsFunc(n.area.cores, func(c *node) bool { return c.fell > 0 }) {
 		return // it had told what it held
 	}
 	for _, e := range f.Entries {
@@ -93,7 +93,7 @@ func (n *node) checkFormer(f *protocol.Frame) {
 		for o, seq := range op.Deps.All() {
 			former := protocol.Feed{Space: f.Space, Origin: o}
 			if o == f.Origin || !own(n.name, o) || n.half.kept[former] || strings.Contains(string(o), laterOrigin) ||
-				slices.ContainsFunc(n.w.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
+				slices.ContainsFunc(n.area.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
 				continue
 			}
 			if n.hasSite() && f.Origin != n.origin && n.w.headSeq(n, former) < seq {

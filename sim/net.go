@@ -146,6 +146,7 @@ type parcel struct {
 
 // send carries a parcel from a to b. Data is not changed.
 func (t *network) send(a, b *node, m parcel) {
+	t.w.checkResidency(a, b, m.data)
 	if a == b {
 		t.w.after(inProcess, func() { m.land(m.data) })
 		return

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -29,6 +31,9 @@ type node struct {
 	lane   string // unique in the world: a clone has another one than its original
 	host   string // the machine that it runs on, for faults of the network
 	who    trust.Identity
+	area   *area           // of a core node, or the one that an edge uses now
+	heldIn *area           // the same as far as its machine has been told
+	placed *region.Map     // the newest one that it knows
 	asked  map[string]bool // spaces that clients use there although it does not carry them
 	member membership
 
@@ -82,6 +87,8 @@ type node struct {
 
 func newNode(w *world, p NodePlan, lane string) *node {
 	n := &node{w: w, plan: p, name: p.Name, lane: lane, host: lane, who: identityOf(&p)}
+	n.area, n.placed = w.areaOf(cmp.Or(p.Region, region.Main)), w.firstMap
+	n.who.Region, n.heldIn = n.area.name, n.area
 	n.clock = clock{from: w.now, base: w.now, ppb: int64(p.Drift * 1000), offset: p.Offset}
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
@@ -132,7 +139,7 @@ func (n *node) start() {
 	n.booted = n.clock.mono(n.w.now)
 	n.rng = split(n.w.seed, "node", n.lane, fmt.Sprint(n.boots))
 	n.acks, n.mover = loop.Acks{}, loop.Mover{}
-	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.w.cores) == 1, Limits: n.w.limits}
+	n.repairs = loop.Repairs{Host: repairHost{n}, Node: n.name, OnlyCore: n.core != nil && len(n.area.cores) == 1, Limits: n.w.limits}
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
@@ -160,6 +167,10 @@ func (n *node) start() {
 		return
 	}
 	if err := n.startHalves(); err != nil {
+		n.broken("start", err)
+		return
+	}
+	if err := n.startRegions(); err != nil {
 		n.broken("start", err)
 		return
 	}
@@ -284,7 +295,7 @@ func (n *node) crash() {
 		return
 	}
 	n.core.end()
-	for _, s := range n.w.bus.streams {
+	for _, s := range n.area.streams {
 		s.deposed(n)
 	}
 	for _, e := range n.w.nodes { // the kernel resets its connections
@@ -396,13 +407,16 @@ func (n *node) note(heads ...protocol.FeedHead) {
 		if n.core != nil {
 			n.core.moved.Note(h.Feed, h.Head)
 		}
+		if n.core != nil && n.core.regions != nil && n.core.regions.moved.Note(h.Feed, h.Head) {
+			n.later(0, n.core.regions.node.Wake)
+		}
 	}
 	n.tellFollowers(heads)
 }
 
 // carries reports whether the node carries a space, perhaps for a guest.
 func (n *node) carries(space string) bool {
-	return n.configured(space) || n.half.loop != nil && n.half.loop.Carries(space)
+	return n.serves(space) && (n.configured(space) || n.half.loop != nil && n.half.loop.Carries(space))
 }
 
 func (n *node) configured(space string) bool {

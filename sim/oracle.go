@@ -30,14 +30,14 @@ func (w *world) checkRelease(n *node, r protocol.FeedSeq) {
 		return // damaged here: nothing to compare with, or released to a smaller core
 	}
 	held := 0
-	for _, c := range w.cores {
+	for _, c := range n.heldIn.cores {
 		got, ok := w.chain(c, r.Feed, r.Seq)
 		unheard := c.fell > 0 && n.heard[c] != c.fell // its receipts count until one learns that it fell back
 		if ok && !got.Differs(want) || c.rotten && w.damaged(c, r.Feed, r.Seq) || unheard {
 			held++
 		}
 	}
-	need := w.required()
+	need := n.heldIn.required()
 	if r.Seq <= w.small[r.Feed] {
 		need = w.smaller
 	}
@@ -69,6 +69,9 @@ func (n *node) mustBeBeyondMending(damage error) {
 // hearStores notes of which core stores that fell back a node hears that they
 // have other storage now.
 func (n *node) hearStores(in protocol.EdgeInput) {
+	if told, is := in.(protocol.InRegion); is {
+		n.heldIn = n.w.areaOf(told.Name)
+	}
 	got, ok := in.(protocol.Received)
 	if !ok {
 		return
@@ -479,11 +482,15 @@ func (w *world) checkCoreAck(n *node, space string, dot vclock.Dot) {
 	if !own(n.name, f.Origin) {
 		return
 	}
-	has := 0
-	for _, c := range w.cores {
-		if w.now-max(c.lost, c.fell) < stillOnTheWay && max(c.lost, c.fell) > 0 || w.holdsOp(n, c, f, dot.Seq) {
-			has++
+	has, majority := 0, false
+	for _, a := range w.areas {
+		before := has
+		for _, c := range a.cores {
+			if w.now-max(c.lost, c.fell) < stillOnTheWay && max(c.lost, c.fell) > 0 || w.holdsOp(n, c, f, dot.Seq) {
+				has++
+			}
 		}
+		majority = majority || has-before > len(a.cores)/2
 	}
 	// The stream takes a packed frame that forks, and the stores do not.
 	taken := !w.plan.PackFrames || n.core != nil || slices.ContainsFunc(w.cores, func(c *node) bool {
@@ -492,7 +499,7 @@ func (w *world) checkCoreAck(n *node, space string, dot vclock.Dot) {
 	if !taken {
 		w.problem("level core means that the quorum has it (I1)", n.lane, "%v of %s was acknowledged at level core, and no store took it", dot, space)
 	}
-	if has <= len(w.cores)/2 && !w.growing() {
+	if !majority && !w.growing() {
 		w.problem("level core means that the quorum has it (I1)", n.lane,
 			"%v of %s was acknowledged at level core, and %d core nodes have it", dot, space, has)
 	}
@@ -506,7 +513,7 @@ func (w *world) holdsOp(n, c *node, f protocol.Feed, seq vclock.Seq) bool {
 		got, ok := w.chain(c, f, seq)
 		return !known || !ok || !got.Differs(want)
 	}
-	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
+	s := c.area.streamOf(f.Space)
 	log := s.copies[c].log
 	for _, at := range slices.Backward(s.numbersOf(f)) {
 		if at > uint64(len(log)) {

@@ -17,6 +17,7 @@ type Plan struct {
 	Shows string // a sentence for people
 
 	Nodes    []NodePlan
+	Place    []Placement   // ascending by At
 	Required int           // core stores that release an outbox; zero: a majority
 	Length   time.Duration // of the safety phase, with faults
 	Settle   time.Duration // from the healing on: all healed nodes must agree within it
@@ -76,6 +77,7 @@ type Plan struct {
 type NodePlan struct {
 	Name   string
 	Core   bool
+	Region string   // of a core node, or the one that has invited an edge; empty: main, or for an edge the first
 	Spaces []string // carried by an edge; "*" for all. "default" is always carried
 	// Guests is how long an edge carries other spaces after somebody used them there
 	// last; zero: it does not.
@@ -261,6 +263,7 @@ type Call struct {
 	Batch   int    // messages of an append; zero means one
 	Bytes   int    // of padding in each message of an append, or in the value of a patch
 	Core    bool   // level "core"
+	Remote  bool   // level "remote"
 	Keyed   bool   // with an idempotency key
 	Reuse   bool   // with the key of another request that the node answered to this client: to be refused
 	IfMatch bool   // with the version that the client saw last in the session
@@ -292,6 +295,7 @@ type Workload struct {
 	Late     float64       // chance that a keyed request is sent again minutes later
 	Match    float64       // chance of a condition on the version seen last, of any write
 	Core     float64       // chance of level "core"
+	Remote   float64       // chance that such a call asks for "remote"
 	Batch    int           // largest batch
 	Mix      map[CallKind]int
 	TTL      time.Duration // of the sessions; zero: none

@@ -139,7 +139,7 @@ func (n *node) atStream(space string, m trust.Message, fail func(protocol.Failur
 	then func(s *stream, leader *node, data []byte, reply func(func())),
 ) {
 	b := n.w.bus
-	s := b.streams[protocol.Partition(space, partitions)]
+	s := n.area.streamOf(space)
 	settle := n.link.call(func() { fail(protocol.Unknown) })
 	n.later(loop.SendTimeout, func() {
 		if settle() {

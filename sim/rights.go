@@ -62,7 +62,7 @@ func (b *bus) pass(n, server *node, m trust.Message, what string) (trust.Message
 		return m, true
 	}
 	server.mustKnow(n)
-	out, err := n.who.Pass(m, partitions)
+	out, err := n.who.In(server.placed, server.area.name).Pass(m, partitions)
 	switch {
 	case err == nil:
 		return out, true
@@ -70,7 +70,7 @@ func (b *bus) pass(n, server *node, m trust.Message, what string) (trust.Message
 		return m, true
 	}
 	b.w.facts["message_forbidden"]++
-	if what != trespassing { // an oracle: the machines that ship stay within their rights
+	if what != trespassing && b.w.placed == b.w.firstMap { // an oracle: the machines that ship stay within their rights, unless these have changed
 		b.w.problem("what an honest edge says is passed on", n.lane, "%s: %v", what, err)
 	}
 	b.dropped(n, server, what, err.Error(), b.w.cause)
@@ -121,7 +121,7 @@ func (w *world) trespass(n *node) {
 
 // excesses are messages that an edge may not send.
 func (n *node) excesses() (list []trust.Message) {
-	other, server := n.w.cores[0].name, n.link.server.name
+	other, server := n.area.cores[0].name, n.link.server.name
 	add := func(subject string, body protocol.Message) {
 		data, err := protocol.AppendMessage(nil, body)
 		if err != nil {

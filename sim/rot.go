@@ -57,8 +57,8 @@ func (w *world) heldElsewhere(n *node, f protocol.Feed) vclock.Seq {
 // core node has still to read: one that was cut short and grew again is not read where
 // all have been before. What follows a gap is no help, because readers drop it.
 func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.Seq {
-	s := w.bus.streams[protocol.Partition(f.Space, partitions)]
-	for _, reader := range w.cores {
+	s := n.area.streamOf(f.Space)
+	for _, reader := range s.area.cores {
 		if reader.gone {
 			continue
 		}
@@ -85,7 +85,7 @@ func (w *world) heldByStream(n *node, f protocol.Feed, most vclock.Seq) vclock.S
 
 // framesAt gives the frames of a feed that some copy of a stream has under a number.
 func (w *world) framesAt(s *stream, f protocol.Feed, seq uint64) []*protocol.Frame {
-	for _, c := range w.cores {
+	for _, c := range s.area.cores {
 		frames, damaged := s.framesOf(s.at(c, seq), f)
 		if len(frames) > 0 {
 			return frames

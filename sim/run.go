@@ -122,6 +122,9 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	w.history.Excused, w.history.ExcusedCalls, w.history.Retention = map[string]bool{}, map[int]bool{}, p.Retention
 	w.net = network{w: w, paths: map[[2]*node]*path{}, rates: map[rated][2]int{}}
 	w.bus = &bus{w: w}
+	if err := w.foundRegions(); err != nil {
+		return nil, err
+	}
 	for _, np := range p.Nodes {
 		if w.byLane[np.Name] != nil {
 			return nil, fmt.Errorf("%w: two nodes are called %s", errPlan, np.Name)
@@ -131,8 +134,11 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	if len(w.cores) == 0 {
 		return nil, fmt.Errorf("%w: no core node", errPlan)
 	}
-	for i := range partitions {
-		w.bus.streams = append(w.bus.streams, newStream(w, i))
+	for _, a := range w.areas {
+		for i := range partitions {
+			a.streams = append(a.streams, newStream(a, i))
+		}
+		w.bus.streams = append(w.bus.streams, a.streams...)
 	}
 	w.clients.key = &w.serial // events and keys are numbered together: recorded seeds depend on it
 	w.calls = p.AllCalls(seed)
@@ -154,6 +160,7 @@ func (w *world) beginAll() {
 	w.storeFiles()
 	w.rollouts()
 	w.toolCalls()
+	w.administer()
 	w.sample()
 	w.stored()
 }
@@ -329,7 +336,7 @@ func (w *world) notReady() string {
 		}
 	}
 	for _, s := range w.bus.streams {
-		if s.leader == nil || !s.majority(s.leader) {
+		if (w.placed == nil || w.placed.Has(s.area.name)) && (s.leader == nil || !s.majority(s.leader)) {
 			return fmt.Sprintf("stream %d has no leader", s.partition)
 		}
 	}
@@ -369,7 +376,7 @@ const agreeEvery = 500 * time.Millisecond
 
 func (w *world) lookForAgreement() {
 	if w.reason = w.disagreement(); w.reason == nil {
-		w.reason = because(cmp.Or(w.notReady(), w.clockNotReady(), w.unanswered(), w.bringing()))
+		w.reason = because(cmp.Or(w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing()))
 	}
 	if w.reason != nil {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)

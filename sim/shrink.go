@@ -70,25 +70,30 @@ func (s *shrinking) try(p *Plan) bool {
 	return true
 }
 
-// keepsCore reports whether most core nodes stay: without them nothing can be promised,
-// and every failure would shrink to that.
+// keepsCore reports whether most core nodes of each region stay, or all leave and the region is removed. Otherwise nothing
+// can be promised, and every failure would shrink to that.
 func (p *Plan) keepsCore() bool {
-	cores, gone := 0, map[string]bool{}
+	gone := map[string]bool{}
 	for _, f := range p.Faults {
 		for _, n := range f.Nodes {
 			gone[n] = gone[n] || f.Kind == Leave
 		}
 	}
-	left := 0
+	cores, left := map[string]int{}, map[string]int{}
 	for _, n := range p.Nodes {
 		if n.Core {
-			cores++
+			cores[n.Region]++
 			if gone[n.Name] {
-				left++
+				left[n.Region]++
 			}
 		}
 	}
-	return 2*left < cores
+	return len(cores) > 0 && !slices.ContainsFunc(p.Nodes, func(n NodePlan) bool {
+		if n.Region != "" && slices.ContainsFunc(p.Place, func(q Placement) bool { return q.Remove == n.Region }) {
+			return left[n.Region] < cores[n.Region]
+		}
+		return n.Core && 2*left[n.Region] >= cores[n.Region]
+	})
 }
 
 // shorten ends the safety phase earlier.

@@ -32,13 +32,14 @@ type slot struct {
 }
 
 // slotOf returns the slot of a subject as it is now.
-func (w *world) slotOf(subject string) *slot {
+func (a *area) slotOf(subject string) *slot {
+	w, subject := a.w, a.name+" "+subject
 	s := w.slots.bySubject[subject]
 	switch {
 	case s == nil:
 		s = &slot{}
 		w.slots.bySubject[subject] = s
-	case s.seq != 0 && (w.now-s.at > slotAge || s.stream != w.bus.streams[0].id):
+	case s.seq != 0 && (w.now-s.at > slotAge || s.stream != a.streams[0].id):
 		*s = slot{lapses: s.lapses + 1}
 	}
 	return s
@@ -51,7 +52,7 @@ func (h writeHost) AskClaim(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 	var told *protocol.ClaimTold
 	done := n.beginWait(func(bool) { then(told) })
 	n.firstAnswer(coreTimeout, func(answered func([]byte)) {
-		n.w.bus.request(n, protocol.ClaimSubject(n.name), ask, "claim", n.w.cores, (*node).answerClaim, answered)
+		n.w.bus.request(n, protocol.ClaimSubject(n.name), ask, "claim", n.area.cores, (*node).answerClaim, answered)
 	}, func(answer []byte, err error) {
 		if err == nil {
 			m, err := protocol.DecodeMessage(answer)
@@ -73,13 +74,31 @@ func (n *node) answerClaim(data []byte, reply func([]byte)) {
 		n.w.facts["message_dropped"]++
 		return
 	}
+	decide := n.decide
+	if n.core.regions != nil {
+		decide = n.core.regions.node.Claim
+	}
+	decide(ask, func(told *protocol.ClaimTold) {
+		if told == nil {
+			return
+		}
+		answer, err := protocol.AppendMessage(nil, *told)
+		if err != nil {
+			n.w.problem("encoding", n.lane, "%T: %v", *told, err)
+			return
+		}
+		reply(answer)
+	})
+}
+
+// decide has a core node decide a claim by its store and the slots of its region.
+func (n *node) decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold)) {
 	n.noteUnknown(ask)
-	loop.Arbiter{Host: arbiterHost{n, ask.By}, Node: n.name}.Answer(ask, func(answer []byte, err error) {
+	loop.Arbiter{Host: arbiterHost{n, ask.By}, Node: n.name}.Decide(ask, func(told *protocol.ClaimTold, err error) {
 		if err != nil {
 			n.w.facts["claim_undecided"]++
-		} else if answer != nil {
-			reply(answer)
 		}
+		then(told)
 	})
 }
 
@@ -95,7 +114,7 @@ func (h arbiterHost) Ready() bool { return h.n.core.caughtUp() }
 
 func (h arbiterHost) Slot(subject string, then func(held *protocol.ClaimAsk, seq uint64, err error)) {
 	var seen slot
-	h.atLeader(false, func() { seen = *h.n.w.slotOf(subject) }, func(err error) {
+	h.atLeader(false, func() { seen = *h.n.area.slotOf(subject) }, func(err error) {
 		if err != nil || seen.seq == 0 {
 			then(nil, 0, err)
 			return
@@ -109,10 +128,10 @@ func (h arbiterHost) Slot(subject string, then func(held *protocol.ClaimAsk, seq
 func (h arbiterHost) TakeSlot(subject string, claim []byte, expect uint64, then func(took bool)) {
 	w, took := h.n.w, false
 	h.atLeader(true, func() {
-		if s := w.slotOf(subject); s.seq == expect {
+		if s := h.n.area.slotOf(subject); s.seq == expect {
 			w.slots.last++
 			w.executing.lapses[h.by] = s.lapses
-			s.claim, s.seq, s.at, s.stream, took = claim, w.slots.last, w.now, w.bus.streams[0].id, true
+			s.claim, s.seq, s.at, s.stream, took = claim, w.slots.last, w.now, h.n.area.streams[0].id, true
 		}
 	}, func(err error) { then(took && err == nil) })
 }
@@ -121,7 +140,7 @@ func (h arbiterHost) TakeSlot(subject string, claim []byte, expect uint64, then 
 // that no answer came; it may have been done all the same.
 func (h arbiterHost) atLeader(writes bool, do func(), then func(error)) {
 	n, w := h.n, h.n.w
-	s, boot := w.bus.streams[0], n.boots
+	s, boot := h.n.area.streams[0], n.boots
 	leader := s.leader
 	n.firstAnswer(slotTimeout, func(answered func([]byte)) {
 		if leader == nil {

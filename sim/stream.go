@@ -28,6 +28,7 @@ const (
 // fault took it away.
 type stream struct {
 	w         *world
+	area      *area
 	partition int
 	id        loop.StreamID
 	made      int // how often
@@ -83,8 +84,8 @@ type published struct {
 	ok   bool
 }
 
-func newStream(w *world, p int) *stream {
-	s := &stream{w: w, partition: p}
+func newStream(a *area, p int) *stream {
+	s := &stream{w: a.w, area: a, partition: p}
 	s.recreate()
 	return s
 }
@@ -94,7 +95,7 @@ func (s *stream) recreate() {
 	s.made++
 	s.id = loop.StreamID(fmt.Sprintf("stream-%d-%d", s.partition, s.made))
 	s.copies = map[*node]*replicaLog{}
-	for _, c := range s.w.cores {
+	for _, c := range s.area.cores {
 		s.copies[c] = &replicaLog{}
 	}
 	s.committed, s.pending = 0, nil
@@ -108,7 +109,7 @@ func (s *stream) reached(c *node) []*node {
 		return nil
 	}
 	var list []*node
-	for _, o := range s.w.cores {
+	for _, o := range s.area.cores {
 		if o.listens() && s.w.net.open(c, o) {
 			list = append(list, o)
 		}
@@ -128,7 +129,7 @@ func (s *stream) voters(c *node) []*node {
 	return slices.DeleteFunc(s.reached(c), func(o *node) bool { return !o.stores() || !s.w.net.flows(c, o) })
 }
 
-func (s *stream) majority(c *node) bool { return len(s.voters(c)) > len(s.w.cores)/2 }
+func (s *stream) majority(c *node) bool { return len(s.voters(c)) > len(s.area.cores)/2 }
 
 // watch looks at who can reach whom after something has changed.
 func (s *stream) watch() {
@@ -139,7 +140,7 @@ func (s *stream) watch() {
 		s.electing = true
 		rng := s.w.chance.stream
 		wait := electionMin + time.Duration(rng.Int64N(int64(electionMax-electionMin)))
-		if s.term == 0 || len(s.w.cores) == 1 {
+		if s.term == 0 || len(s.area.cores) == 1 {
 			wait = time.Millisecond // a cluster that is up already, or a server that has nobody to ask
 		}
 		s.w.after(wait, s.elect)
@@ -179,8 +180,8 @@ func (s *stream) elect() {
 		return
 	}
 	var best *node
-	for _, i := range s.w.chance.stream.Perm(len(s.w.cores)) {
-		c := s.w.cores[i]
+	for _, i := range s.w.chance.stream.Perm(len(s.area.cores)) {
+		c := s.area.cores[i]
 		if !s.majority(c) {
 			continue
 		}
@@ -214,10 +215,10 @@ func (s *stream) elect() {
 
 // tellElected has the core nodes that the leader reaches hear of it. A single server holds no election.
 func (s *stream) tellElected() {
-	if len(s.w.cores) == 1 {
+	if len(s.area.cores) == 1 {
 		return
 	}
-	in := protocol.Elected{Partition: s.partition, Partitions: len(s.w.bus.streams)}
+	in := protocol.Elected{Partition: s.partition, Partitions: partitions}
 	for _, c := range s.reached(s.leader) {
 		c.later(0, func() {
 			c.stepCore(in)
@@ -232,7 +233,7 @@ const lostQuorum = 10 * time.Second
 // stepDown ends the leadership of a server that reaches too few others, if that stays so.
 // Then nobody listens on the subjects of the stream.
 func (s *stream) stepDown() {
-	alone := func(c *node) bool { return c != nil && len(s.reached(c)) <= len(s.w.cores)/2 }
+	alone := func(c *node) bool { return c != nil && len(s.reached(c)) <= len(s.area.cores)/2 }
 	leader := s.leader
 	if s.stepping || !alone(leader) {
 		return
@@ -319,7 +320,7 @@ func (s *stream) propose(at *node, m *stored, expect uint64, reply func(publishe
 	dup, known := s.duplicate(m.id)
 	wrong := s.lastProposed(log, m.subject) != expect
 	switch {
-	case known && (len(s.w.cores) > 1 || !wrong):
+	case known && (len(s.area.cores) > 1 || !wrong):
 		reply(published{seq: dup, ok: true})
 		return
 	case wrong:
@@ -366,7 +367,7 @@ func (s *stream) quorumTime(leader *node) time.Duration {
 		}
 	}
 	slices.Sort(others)
-	need := len(s.w.cores) / 2
+	need := len(s.area.cores) / 2
 	if need == 0 {
 		return sync(leader)
 	}
@@ -426,7 +427,7 @@ func (s *stream) lastProposed(log *replicaLog, subject string) uint64 {
 
 // lose has a server's copy lose its last messages: in silence, or cut off.
 func (s *stream) lose(c *node, count int, cut bool) {
-	for _, o := range s.w.cores { // who follows a leader that was cut loses as much
+	for _, o := range s.area.cores { // who follows a leader that was cut loses as much
 		o.lost = s.w.now
 	}
 	for _, r := range s.readers {

@@ -11,6 +11,7 @@ import (
 type Shape struct {
 	Cores, Edges int
 	Length       time.Duration // of the safety phase at most; zero: two minutes
+	Regions      int           // at most; less than 2: one
 	WholeSpaces  bool          // in all plans, not in some: see [Plan.WholeSpaces]
 }
 
@@ -23,6 +24,9 @@ const settleTime = 4 * time.Minute
 //
 // Source: Groce et al., Swarm Testing, ISSTA 2012.
 func Draw(seed uint64, shape Shape) *Plan {
+	if shape.Regions > 1 {
+		return drawRegions(seed, shape)
+	}
 	d := &drawing{rng: split(seed, "plan"), shape: shape}
 	if d.shape.Length == 0 {
 		d.shape.Length = 2 * time.Minute

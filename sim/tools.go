@@ -62,7 +62,7 @@ func (w *world) execute(c *toolCall, after time.Duration, over *vclock.Dot) {
 	n := w.nodes[x.rng.IntN(len(w.nodes))]
 	do := session.ClaimTool{Tool: c.tool, By: fmt.Sprint("executor-", x.count), Over: over, CoreOnly: x.rng.IntN(4) == 0}
 	w.after(after, func() {
-		if w.now >= w.plan.Length || n.gone {
+		if w.now >= w.plan.Length || n.gone || !n.serves("default") {
 			return
 		}
 		n.run(func() {

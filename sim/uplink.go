@@ -49,10 +49,10 @@ func (n *node) startHalves() error {
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
 	cfg.BackoffMax = t.scale(cfg.BackoffMax)
 	if n.core != nil {
-		cfg.Everything, cfg.UploadOnly, cfg.StoresRequired = true, len(n.w.cores) == 1, n.w.required()
+		cfg.Everything, cfg.UploadOnly, cfg.StoresRequired = true, len(n.area.cores) == 1, n.area.required()
 	} else {
 		cfg.Everything = slices.Contains(n.plan.Spaces, "*")
-		cfg.Spaces = append(slices.DeleteFunc(slices.Clone(n.plan.Spaces), func(s string) bool { return s == "*" }), "default")
+		cfg.Spaces = n.plan.named()
 	}
 	lc := loop.Config{Machine: cfg, Settings: settings}
 	n.startNear(&lc)
@@ -60,7 +60,7 @@ func (n *node) startHalves() error {
 		if !n.w.plan.WholeSpaces {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
 		}
-	} else if len(n.w.cores) > 1 {
+	} else if len(n.area.cores) > 1 {
 		lc.Refill = loop.NewRefill(split(n.w.seed, "refill", n.lane, fmt.Sprint(n.boots)))
 		lc.Refill.Every = t.scale(lc.Refill.Every)
 	}
@@ -223,6 +223,7 @@ func (h *uplink) Ingest(frames []*protocol.Frame, then func(done []replica.Inges
 var rewritten = [...]struct{ done, failed string }{
 	loop.KindRenew: {"origin_renewed", "origin_not_renewed"}, loop.KindReissue: {"ops_reissued", "ops_not_reissued"},
 	loop.KindGiveWay: {"gave_way", "not_given_way"}, loop.KindGiveUp: {"", "op_not_given_up"},
+	loop.KindDelete: {"space_deleted", "space_not_deleted"},
 }
 
 func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
@@ -286,6 +287,9 @@ func (h *uplink) changed(kind loop.RewriteKind, done loop.Reissued) {
 		if n.core != nil {
 			n.core.moved.Reset(cut.Feed, cut.Head)
 		}
+		if n.core != nil && n.core.regions != nil {
+			n.core.regions.moved.Reset(cut.Feed, cut.Head)
+		}
 		if kind == loop.KindReissue {
 			n.w.checkBetween(n, cut.Feed, cut.Seq, done.Grown.Origin)
 		}
@@ -335,7 +339,7 @@ func (n *node) meetPeers() {
 	}
 	h.met = true
 	var names []string
-	for _, c := range n.w.cores {
+	for _, c := range n.area.cores {
 		if c != n {
 			names = append(names, c.name)
 		}

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -35,12 +36,16 @@ type world struct {
 	byLane  map[string]*node
 	byName  map[string][]*node
 	known   []string // spaces that anybody was asked about, sorted
-	cores   []*node
+	cores   []*node  // of all regions
+	areas   []*area
 	net     network
 	bus     *bus
 	clients *Clients
 	talks   map[string]string // the session that a client is in, by client, space and name
 	chance  chances
+
+	placed, firstMap *region.Map // the newest one, and that of the start; nil with one region
+	placing          []Placement // still to be carried out
 
 	limits       *limits.Set
 	ledger       ledger
@@ -120,7 +125,7 @@ func (w *world) add(n *node) {
 	w.byLane[n.lane] = n
 	w.byName[n.name] = append(w.byName[n.name], n)
 	if n.core != nil && n.plan.Join == 0 {
-		w.cores = append(w.cores, n)
+		w.cores, n.area.cores = append(w.cores, n), append(n.area.cores, n)
 	}
 }
 

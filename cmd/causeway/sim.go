@@ -325,6 +325,7 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	fs.Uint64Var(&e.seeds, "seeds", 200, "how many seeds; 0, or --minutes without --seeds, for no end but --minutes")
 	minutes := fs.Float64("minutes", 0, "stop after so many minutes; 0 for all seeds")
 	fs.IntVar(&e.shape.Cores, "cores", 3, "core nodes: 1, 3 or 5")
+	fs.IntVar(&e.shape.Regions, "regions", 1, "regions at most: 1 to 3; each has one core node, or as many as --cores")
 	fs.IntVar(&e.shape.Edges, "edges", 5, "edges")
 	fs.DurationVar(&e.shape.Length, "length", 0, "longest safety phase, in simulated time; 0 for two minutes")
 	fs.IntVar(&e.shrink, "shrink", 400, "runs to spend on making a failure smaller")
@@ -339,6 +340,8 @@ func runSimExplore(ctx context.Context, args []string, std streams) error {
 	switch {
 	case e.shape.Cores < 1 || e.shape.Cores > 5 || e.shape.Cores%2 == 0:
 		return usagef("sim explore: --cores: got %d, want 1, 3 or 5", e.shape.Cores)
+	case e.shape.Regions < 1 || e.shape.Regions > 3:
+		return usagef("sim explore: --regions: got %d, want 1 to 3", e.shape.Regions)
 	case e.shape.Edges < 1 || e.shape.Edges > 200:
 		return usagef("sim explore: --edges: got %d, want 1 to 200", e.shape.Edges)
 	case *minutes < 0 || e.shape.Length < 0:
@@ -456,6 +459,9 @@ func (e *exploring) explain(ctx context.Context, std streams, failed *sim.Result
 	printProblems(w, failed)
 	small := sim.Shrink(failed, e.shrink, over(ctx))
 	again = fmt.Sprintf("causeway sim explore --first-seed %d --seeds 1 --cores %d --edges %d", failed.Seed, e.shape.Cores, e.shape.Edges)
+	if e.shape.Regions > 1 {
+		again += fmt.Sprintf(" --regions %d", e.shape.Regions)
+	}
 	if e.shape.Length > 0 {
 		again += fmt.Sprintf(" --length %v", e.shape.Length)
 	}

@@ -158,6 +158,13 @@ func (m *Map) Usual(issuer string, spaces []string) (string, bool) {
 	return owner, false
 }
 
+// ServedByEdge reports whether clients can use a space at an edge: one of those that the edge has by name, wherever they are
+// placed, or another one that its usual region admits.
+func (m *Map) ServedByEdge(issuer string, named []string, space string) bool {
+	usual, _ := m.Usual(issuer, named)
+	return slices.Contains(named, space) || m.Admits(usual, issuer, space)
+}
+
 // Qualified returns the name under which the nodes of a region form their NATS cluster and their gossip.
 func Qualified(cluster, region string) string {
 	if region == Main {

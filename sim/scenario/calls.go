@@ -18,7 +18,7 @@ var callWords = []string{
 }
 
 var callKeys = []string{
-	"at", "client", "node", "space", "target", "batch", "bytes", "core", "keyed", "reuse", "if_match", "to", "order", "ttl",
+	"at", "client", "node", "space", "target", "batch", "bytes", "core", "remote", "keyed", "reuse", "if_match", "to", "order", "ttl",
 	"retries",
 }
 
@@ -74,6 +74,7 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
 	}
 	b.boolean(o.at("core"), &c.Core)
+	b.boolean(o.at("remote"), &c.Remote)
 	b.boolean(o.at("keyed"), &c.Keyed)
 	b.boolean(o.at("reuse"), &c.Reuse)
 	b.boolean(o.at("if_match"), &c.IfMatch)

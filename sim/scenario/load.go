@@ -115,7 +115,7 @@ type builder struct {
 
 var topKeys = []string{
 	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "config", "messages", "window",
-	"budget", "commit_ops", "small_limits", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "tool_calls", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
+	"budget", "commit_ops", "small_limits", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "tool_calls", "place", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
 // documents sorts the documents of a file into ours and those of Chaos Mesh.
@@ -155,6 +155,7 @@ func (b *builder) scenario(o object, bare bool) {
 	}
 	b.duration(o.at("settle"), &p.Settle)
 	b.nodes(o.at("nodes"))
+	b.placements(o.at("place"))
 	b.checkNodes()
 	b.required(o.at("required"))
 	b.timing(o.at("timing"))

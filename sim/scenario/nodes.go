@@ -56,17 +56,8 @@ func (b *builder) nodes(v *value) {
 		b.group(o.at("cores"), "core", common)
 		b.group(o.at("edges"), "edge", common)
 	}
-	cores := 0
-	for _, n := range b.plan.Nodes {
-		if n.Core {
-			cores++
-		}
-	}
-	if b.drawn || len(b.faults) > 0 {
-		return
-	}
-	if cores != 1 && cores != 3 && cores != 5 {
-		b.fail(v, fmt.Sprintf("%d core nodes", cores), "1, 3 or 5")
+	if !b.drawn && len(b.faults) == 0 {
+		b.checkRegions(v)
 	}
 }
 
@@ -94,7 +85,7 @@ func (b *builder) group(v *value, role string, common map[string]string) {
 	}
 }
 
-var nodeKeys = []string{"spaces", "guests", "labels", "drift", "clock", "ntp", "join", "attach", "compress", "site"}
+var nodeKeys = []string{"spaces", "guests", "labels", "drift", "clock", "ntp", "join", "attach", "compress", "site", "region"}
 
 // described reads a node, or as many as its count says.
 func (b *builder) described(v *value, role, name string, common map[string]string) {
@@ -175,6 +166,7 @@ func (b *builder) details(o object, n sim.NodePlan) sim.NodePlan {
 	b.text(o.at("attach"), &n.Attach)
 	b.boolean(o.at("compress"), &n.Compress)
 	b.text(o.at("site"), &n.Site)
+	b.text(o.at("region"), &n.Region)
 	return n
 }
 
@@ -373,6 +365,9 @@ func labelsOf(n sim.NodePlan) map[string]string {
 	}
 	if site, ok := n.Labels["site"]; ok {
 		out[labelSite] = site
+	}
+	if n.Region != "" {
+		out["region"] = n.Region
 	}
 	maps.Copy(out, n.Labels)
 	return out

@@ -59,6 +59,7 @@ func plain(p *sim.Plan) *sim.Plan {
 	for i := range c.Links {
 		c.Links[i].Nodes, c.Links[i].Peers = none(c.Links[i].Nodes), none(c.Links[i].Peers)
 	}
+	c.Place = none(p.Place)
 	c.Time.Servers = none(p.Time.Servers)
 	c.Calls = none(slices.Clone(p.Calls))
 	for i := range c.Calls {
@@ -174,6 +175,9 @@ func (w *writer) plan(p *sim.Plan) {
 	}
 	if p.Workload != nil {
 		w.line("workload: %s", workloadText(p.Workload))
+	}
+	if len(p.Place) > 0 {
+		w.entries("place", len(p.Place), func(i int) flow { return placementText(&p.Place[i]) })
 	}
 	w.entries("calls", len(p.Calls), func(i int) flow { return callText(&p.Calls[i]) })
 	w.entries("faults", len(p.Faults), func(i int) flow { return faultText(&p.Faults[i]) })
@@ -316,7 +320,7 @@ func nodeText(n *sim.NodePlan) flow {
 		f = f.raw("labels", labels.String())
 	}
 	return f.ppm("drift", n.Drift).span("clock", n.Offset).flag("ntp", n.NTP).span("join", n.Join).text("attach", n.Attach).
-		flag("compress", n.Compress).text("site", n.Site)
+		flag("compress", n.Compress).text("site", n.Site).text("region", n.Region)
 }
 
 // qualityText says in what q differs from what it is laid over.
@@ -364,7 +368,7 @@ func workloadText(wl *sim.Workload) flow {
 		raw("every", show(wl.Every)).raw("batch", strconv.Itoa(wl.Batch)).names("spaces", wl.Spaces).
 		span("until", wl.Until).span("turnover", wl.Turnover).part("roam", wl.Roam).
 		part("same", wl.Same).part("keyed", wl.Keyed).part("reuse", wl.Reuse).part("late", wl.Late).
-		part("if_match", wl.Match).part("core", wl.Core)
+		part("if_match", wl.Match).part("core", wl.Core).part("remote", wl.Remote)
 	if len(wl.Mix) > 0 {
 		mix := flow{}
 		for _, kind := range slices.Sorted(maps.Keys(wl.Mix)) {
@@ -378,7 +382,8 @@ func workloadText(wl *sim.Workload) flow {
 func callText(c *sim.Call) flow {
 	f := flow{}.raw("at", show(c.At)).raw("client", quote(c.Client)).raw("node", quote(c.Node)).
 		raw(word(callWords, int(c.Kind)), quote(c.Session)).raw("space", quote(c.Space)).count("target", c.Target).
-		count("batch", c.Batch).count("bytes", c.Bytes).flag("core", c.Core).flag("keyed", c.Keyed).flag("reuse", c.Reuse).
+		count("batch", c.Batch).count("bytes", c.Bytes).flag("core", c.Core).flag("remote", c.Remote).
+		flag("keyed", c.Keyed).flag("reuse", c.Reuse).
 		flag("if_match", c.IfMatch).text("to", c.To).text("order", c.Order).span("ttl", c.TTL)
 	if len(c.Retries) == 0 {
 		return f

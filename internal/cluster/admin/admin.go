@@ -50,8 +50,8 @@ type Config struct {
 	// RootKey returns the key that lets core nodes in, or [credentials.ErrNoRootKey] if this node has none.
 	RootKey  func(context.Context) (trust.Signer, error)
 	Regions  func() []region.Status
-	Unfilled func(*region.Map, *region.Rule) string // see [regionlink.Standings.Unfilled]
-	Degrade  func(mode, detail string)              // shows a degraded mode in the node's status
+	Unfilled func(*region.Map, region.Placing) string // see [regionlink.Standings.Unfilled]
+	Degrade  func(mode, detail string)                // shows a degraded mode in the node's status
 	Audit    *audit.Log
 	Log      *slog.Logger
 }

@@ -90,9 +90,7 @@ func (s *Service) place(ctx context.Context, p region.Placing) (told trust.Admin
 		if err != nil {
 			return nil, err
 		}
-		rule := *filling.Rule(p.Pattern)
-		rule.Joining = slices.DeleteFunc(slices.Clone(rule.Joining), func(r string) bool { return !slices.Contains(p.Regions, r) })
-		if told.Waits = s.cfg.Unfilled(filling, &rule); told.Waits != "" {
+		if told.Waits = s.cfg.Unfilled(filling, p); told.Waits != "" {
 			return filling, nil
 		}
 		return final, nil

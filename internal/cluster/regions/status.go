@@ -29,8 +29,8 @@ func (s *Service) lastView() view {
 func (s *Service) standing(name string) regionlink.Standing { return s.lastView().standings.Of(name) }
 
 // Unfilled is [regionlink.Standings.Unfilled].
-func (s *Service) Unfilled(placed *region.Map, rule *region.Rule) string {
-	return s.lastView().standings.Unfilled(placed, rule)
+func (s *Service) Unfilled(placed *region.Map, p region.Placing) string {
+	return s.lastView().standings.Unfilled(placed, p)
 }
 
 // Status describes the regions, in the order of the map. It is empty in a cluster without a map.

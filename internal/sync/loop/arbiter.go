@@ -32,19 +32,8 @@ type Arbiter struct {
 	Node string
 }
 
-// Answer decides a claim and returns the encoded [protocol.ClaimTold]. The answer is nil if this node cannot decide:
+// Decide decides a claim. The answer is nil if this node cannot decide:
 // another core node may be able to, or the asking node decides by itself.
-func (a Arbiter) Answer(ask protocol.ClaimAsk, then func(answer []byte, err error)) {
-	a.Decide(ask, func(told *protocol.ClaimTold, err error) {
-		if told == nil {
-			then(nil, err)
-			return
-		}
-		then(protocol.AppendMessage(nil, *told))
-	})
-}
-
-// Decide is [Arbiter.Answer] without the encoding.
 func (a Arbiter) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold, error)) {
 	if !a.Host.Ready() {
 		then(nil, nil)

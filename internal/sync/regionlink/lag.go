@@ -152,13 +152,14 @@ func (list Standings) Of(region string) Standing {
 	return Standing{Region: region, Away: true}
 }
 
-// Unfilled says what the joining regions of a rule still wait for. It is empty when each of them has what the serving
+// Unfilled says what the joining regions of a placing still wait for. It is empty when each of them has what the serving
 // regions had when they learned of the map.
-func (list Standings) Unfilled(placed *region.Map, rule *region.Rule) string {
+func (list Standings) Unfilled(placed *region.Map, p region.Placing) string {
+	rule := placed.Rule(p.Pattern)
 	for _, from := range rule.Regions {
 		for _, to := range rule.Joining {
 			switch lag := list.Of(from).Report.Lags[to]; {
-			case !placed.Has(from) || lag.Filled == placed.Number:
+			case !placed.Has(from) || !slices.Contains(p.Regions, to) || lag.Filled == placed.Number:
 			case list.Of(from).Away || list.Of(to).Away:
 				return fmt.Sprintf("%s and %s are not both ready and connected", from, to)
 			case lag.Ops > 0:

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// pinnedSpace is the space that drawn plans pin.
+const pinnedSpace = "patients"
+
+// drawRegions is [Draw] for a shape with several regions. Plans are longer, because an edge fails over after 30 s and
+// returns after a minute.
+func drawRegions(seed uint64, shape Shape) *Plan {
+	d := &drawing{rng: split(seed, "plan", "regions"), shape: shape}
+	p := &d.plan
+	d.shape.Length = cmp.Or(d.shape.Length, 3*time.Minute)
+	p.Length, p.Settle = d.shape.Length/3+d.upTo(d.shape.Length*2/3), 2*settleTime
+	p.Messages, p.Identities, p.Expect.Converge = d.one(3), true, true
+	names := []string{"eu", "us", "ap"}[:2+d.rng.IntN(min(shape.Regions, 3)-1)]
+	cores := d.regionNodes(names)
+	d.network()
+	d.workload()
+	l := p.Workload
+	l.Spaces, l.Nodes, l.Remote = []string{"default", "store-42", pinnedSpace}, nil, d.rng.Float64()
+	l.Clients = max(l.Clients, len(l.Spaces))
+	l.Every = max(l.Every, p.Length*time.Duration(l.Clients)/200)
+	d.cores = cores[names[d.rng.IntN(len(names))]] // the usual faults befall one region
+	d.faults()
+	d.time()
+	d.retention()
+	d.toolCalls()
+	d.memory()
+	p.PackFrames, p.SpreadLeaders, p.SmallLimits, p.Clears = d.one(4), d.one(2), d.one(4), 0
+	if d.one(3) {
+		p.Wide = 2
+	}
+	lost := d.regionFaults(names, cores)
+	d.placements(names, lost)
+	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(p.Place, func(a, b Placement) int { return cmp.Compare(a.At, b.At) })
+	return p
+}
+
+// regionNodes draws regions of unequal size, and returns the names of their core nodes.
+func (d *drawing) regionNodes(names []string) map[string][]string {
+	p, cores := &d.plan, map[string][]string{}
+	for _, name := range names {
+		for i := range []int{1, d.shape.Cores}[d.rng.IntN(2)] {
+			cores[name] = append(cores[name], fmt.Sprintf("%s-%d", name, i+1))
+			p.Nodes = append(p.Nodes, NodePlan{Name: cores[name][i], Core: true, Region: name})
+		}
+		d.cores = append(d.cores, cores[name]...)
+	}
+	for i := range d.shape.Edges {
+		n := NodePlan{Name: fmt.Sprint("edge-", i+1), Region: names[i%len(names)], Compress: d.one(3)}
+		n.Spaces = [][]string{nil, {"*"}, {"store-42"}}[d.rng.IntN(3)]
+		if i == 0 && d.one(2) {
+			n.Spaces = []string{pinnedSpace}
+		}
+		if n.Spaces == nil && d.one(2) {
+			n.Guests = d.about(5*time.Second, time.Minute)
+		}
+		p.Nodes, d.edges = append(p.Nodes, n), append(d.edges, n.Name)
+	}
+	return cores
+}
+
+// regionFaults draws what befalls whole regions, and returns the one that is lost for good, if any.
+func (d *drawing) regionFaults(names []string, cores map[string][]string) (lost string) {
+	p := &d.plan
+	for range d.rng.IntN(4) {
+		order := d.rng.Perm(len(names))
+		f := Fault{Kind: Partition, At: d.upTo(p.Length * 2 / 3), For: d.upTo(p.Length) + time.Second, Nodes: cores[names[order[0]]]}
+		switch d.rng.IntN(4) {
+		case 0:
+			f.Peers, f.Direction = cores[names[order[1]]], Direction(d.rng.IntN(3))
+		case 1:
+			f.Peers = []string{d.edge()}
+		case 2: // what the region takes last does not cross
+			p.Faults = append(p.Faults, Fault{Kind: Partition, At: max(f.At-10*time.Second, 0), For: f.For, Nodes: f.Nodes, Peers: cores[names[order[1]]]})
+			fallthrough
+		default:
+			f.Kind = Crash
+		}
+		p.Faults = append(p.Faults, f)
+	}
+	if d.one(4) { // not the first: the pinned space would have no region
+		lost = names[1+d.rng.IntN(len(names)-1)]
+		at := time.Second + d.upTo(p.Length/2)
+		p.Faults = append(p.Faults, Fault{Kind: Leave, At: at, Nodes: cores[lost]})
+		p.Place = append(p.Place, Placement{At: at + time.Second + d.upTo(p.Length/2), Remove: lost})
+	}
+	return lost
+}
+
+// placements draws overlapping, pinned and changing rules.
+func (d *drawing) placements(names []string, lost string) {
+	p := &d.plan
+	some := func(least int) (list []string) {
+		for _, i := range d.rng.Perm(len(names))[:least+d.rng.IntN(len(names)-least+1)] {
+			list = append(list, names[i])
+		}
+		return list
+	}
+	p.Place = append(p.Place, Placement{Pattern: "*", Regions: some(len(names))},
+		Placement{Pattern: pinnedSpace, Regions: names[:1], Pin: true})
+	for i := range d.rng.IntN(4) {
+		move := Placement{At: d.upTo(p.Length), Pattern: []string{"store-*", "store-42"}[d.rng.IntN(2)], Regions: some(1)}
+		if i == 0 && d.one(2) {
+			move.At = 0
+		}
+		if !slices.Equal(move.Regions, []string{lost}) {
+			p.Place = append(p.Place, move)
+		}
+	}
+}
