@@ -14,6 +14,10 @@ import (
 
 // This file has what a core node does with the files of other regions.
 
+// abroadWindow is the [loop.Fetch.Window] between regions. Their link is wide but long: at the pace of an edge's link, the
+// smallest large value takes eight round trips or more, and misses level remote.
+const abroadWindow = 512 << 10
+
 // Asker sends a question to a core node of another region; see [Way.Ask].
 type Asker = func(subject string, data []byte, wait time.Duration, then func(answer []byte, err error))
 
@@ -51,7 +55,7 @@ func (k *Keeper) fetchAbroad(ctx context.Context, ask Asker, f protocol.File) er
 		return k.await(ctx, f)
 	}
 	defer k.leave(f)
-	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, f); err != nil {
+	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, f, abroadWindow); err != nil {
 		return err
 	}
 	k.Changed(f.Space, f.Session) // the session may have been erased meanwhile

@@ -56,7 +56,7 @@ func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string)
 	}
 	defer k.leave(f)
 	for _, core := range cores {
-		err := k.fetchFrom(ctx, *k.wayToCore(), core, f)
+		err := k.fetchFrom(ctx, *k.wayToCore(), core, f, 0)
 		if err == nil {
 			k.Changed(f.Space, f.Session) // the session may have been erased meanwhile
 			k.came(f)
@@ -159,12 +159,12 @@ func (k *Keeper) await(ctx context.Context, f protocol.File) error {
 
 var errNotThere = errors.New("the core node does not have it")
 
-func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, f protocol.File) error {
+func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, f protocol.File, window int) error {
 	ctx, cancel := context.WithCancel(ctx) // ends the answers that come after the fetch is over
 	defer cancel()
 	done := make(chan error, 1)
 	calls := make(chan func())
-	fetch := loop.Fetch{Host: &fetchHost{k, way, ctx, calls, core}, File: f}
+	fetch := loop.Fetch{Host: &fetchHost{k, way, ctx, calls, core}, File: f, Window: window}
 	fetch.Do(func(err error) { done <- err })
 	for {
 		select {

@@ -22,6 +22,8 @@ type FetchHost interface {
 type Fetch struct {
 	Host FetchHost
 	File protocol.File
+	// Window is how many bytes may always be on their way. Zero suits a link that may be thin.
+	Window int
 
 	then   func(error)
 	pace   pace
@@ -42,6 +44,7 @@ const maxGaps = 8
 // Do fetches the file, and calls then once.
 func (f *Fetch) Do(then func(error)) {
 	f.then, f.size = then, -1
+	f.pace = pace{window: float64(f.Window), floor: float64(f.Window)}
 	var err error
 	if f.held, err = f.Host.Held(f.File); err != nil {
 		f.end(err)

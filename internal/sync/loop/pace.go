@@ -10,6 +10,7 @@ import (
 // leaves of a link: it shrinks as soon as the parts wait for one another. See RFC 6817 (LEDBAT).
 type pace struct {
 	window float64
+	floor  float64          // below which the window does not shrink
 	steady bool             // parts had to wait once
 	least  [2]time.Duration // that a part took, in the present stretch of time and the one before
 	began  protocol.Instant // of the present one
@@ -49,5 +50,5 @@ func (p *pace) took(now protocol.Instant, bytes int, d time.Duration) {
 	} else {
 		p.window += float64(bytes) // slow start: twice as much with each round trip
 	}
-	p.window = min(max(p.window, partLeast), paceMost)
+	p.window = min(max(p.window, partLeast, p.floor), paceMost)
 }
