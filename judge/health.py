@@ -46,9 +46,7 @@ def mute(caller: Caller) -> str:
     """Names a node that takes no write at the highest level that the cluster has."""
     level = "remote" if len(caller.cluster.regions) > 1 else "core"
     for node in caller.cluster.nodes:
-        answer = caller.ask(
-            node, "PATCH", f"{path(PROBE)}/context", {node.name: now()}, {"Causeway-Durability": level}
-        )
+        answer = caller.ask(node, "PATCH", f"{path(PROBE)}/context", {node.name: now()}, {"Causeway-Durability": level})
         if answer.json.get("durability") != level:
             modes = caller.get(node, "/v1/status").json.get("degraded")
             reason = answer.json.get("code") or answer.json.get("fallback", "")

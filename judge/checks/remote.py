@@ -12,7 +12,12 @@ def check(facts: Facts, verdict: Verdict) -> None:
     for event in facts.requests:
         if not event.ok or not event.level or "short_of_remote" not in event.info:
             continue
-        where, fallback = f"{event.kind} {event.value} at {event.node}, {event.start:.2f}", event.info["short_of_remote"]
+        if event.kind == "claim" and event.status == 200 and not event.replayed:
+            continue  # tells of an earlier claim, and writes nothing
+        where, fallback = (
+            f"{event.kind} {event.value} at {event.node}, {event.start:.2f}",
+            event.info["short_of_remote"],
+        )
         if event.level != "remote":
             verdict.checked["writes that fell short of level remote"] += 1
             if fallback in ("", "one_region"):  # every space is placed in two
