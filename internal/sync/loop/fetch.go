@@ -87,7 +87,9 @@ func (f *Fetch) ask() {
 }
 
 func (f *Fetch) came(part protocol.FilePart) {
-	f.size = int64(part.Size)
+	if f.size = int64(part.Size); f.held > f.size { // checksums were counted: the file is being finished, or that was cut short
+		f.held = 0
+	}
 	if f.early == nil {
 		f.early = make(map[int64]protocol.FilePart)
 	}

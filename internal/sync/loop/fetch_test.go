@@ -58,3 +58,8 @@ func TestFetchKeepsItsWindow(t *testing.T) {
 		t.Errorf("%d round trips, want one for the size and two for the rest", trips)
 	}
 }
+
+// A store appends its checksums to a file before it gives the file its name.
+func TestFetchEndsWhenMoreIsHeldThanTheFileHas(t *testing.T) {
+	(&farFile{size: 1000, held: 1016}).fetch(t, 0)
+}
