@@ -142,13 +142,15 @@ SHORT_FAULTS := kill-edge,stop-edge,pause-edge,cut-edge,restore-edge,putback-edg
 judge: build
 	$(JUDGE) --seconds 35 --hold 6 --faults $(SHORT_FAULTS) --self-test $(ARGS)
 
-# Property tests with new cases, new seeds for ten minutes, the big scenarios, the judge for half an hour, followers for ten minutes, a live run, then the kill test without end.
+# Property tests with new cases, new seeds for ten minutes, the big scenarios, the judge for an hour, followers for ten minutes, a live run, then the kill test without end.
 soak: build
 	RAPID_SEED=$(FIRST_SEED) RAPID_CHECKS=1000 $(GO) test -count=1 -timeout 0 $$($(GO) list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory|seedtest/ {print $$1}')
 	./$(BIN) sim explore --minutes 10 --seeds 0 --first-seed $(FIRST_SEED)
 	for s in thousand-edges-reconnect thousand-edges-thirty-days; do ./$(BIN) sim run $$s || exit 1; done
 	./$(BIN) sim live split-core --speed 12
 	for options in none neighbours pack; do $(JUDGE) --seconds 600 --options $$options || exit 1; done
+	$(JUDGE) --seconds 1800 --regions 2
+	python3 -m judge.disaster $(BIN)
 	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
 # Remakes sim/mistakes/testdata/caught.txt and docs/reference/seeded-mistakes.md.
