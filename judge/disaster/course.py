@@ -65,6 +65,8 @@ class Disaster:
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.caller = cluster, Caller(cluster, timeout=60)
         self.doomed, self.survivors = cluster.cores_of(LOST), cluster.cores_of(SURVIVOR)
+        # Writers of large values must wait for their files. On a busy machine they would else queue ever more of them.
+        cluster.more_flags = ["--core-timeout", "8s"]
         self.orphans = cluster.edges_of(LOST)
         self.abroad = self.survivors + cluster.edges_of(SURVIVOR)
         self.pinned, self.control = MarkedSpace(cluster, PINNED), MarkedSpace(cluster, "visitors-")

@@ -1,6 +1,7 @@
 """Writers that stay at one node and one level, and the reading of what they were promised."""
 
 import os
+import random
 import threading
 from dataclasses import dataclass
 
@@ -10,7 +11,7 @@ from judge.history import now
 from judge.system import NoVerdictError
 
 SMALL, LARGE = 32, 300 * 1024  # bytes; a node stores a value of more than 252 KiB in a file
-PAUSE = {SMALL: 0.05, LARGE: 1.0}  # seconds between two writes
+PAUSE = {SMALL: 0.05, LARGE: 2.0}  # seconds between two writes, on average
 
 
 @dataclass
@@ -30,14 +31,14 @@ class Writer:
         self.cluster, self.node, self.level, self.size = cluster, node, level, size
         self.name = f"{node.name}-{level}-{size}"
         self.url = path(f"default/{self.name}")
-        self.caller = Caller(cluster)
+        self.caller = Caller(cluster, timeout=30)
         self.writes: list[Write] = []
 
     def open(self) -> bool:
         return self.caller.ask(self.node, "POST", path("default") + "/sessions", {"id": self.name}).status in (200, 201)
 
     def work(self, over: threading.Event) -> None:
-        while not over.wait(PAUSE[self.size]) and self.node.process:
+        while not over.wait(random.uniform(0, 2) * PAUSE[self.size]) and self.node.process:
             content, start = os.urandom(self.size // 2).hex(), now()
             body, headers = {"role": "user", "content": content}, {"Causeway-Durability": self.level}
             answer = self.caller.ask(self.node, "POST", self.url + "/messages", body, headers)

@@ -50,7 +50,7 @@ class MarkedSpace:
         post(url + "/messages", {"role": "user", "content": [{"type": "file", "file": {"file_id": file}}]})
         post(url + "/messages", {"role": "user", "content": marks["large value"] + os.urandom(LARGE // 2).hex()})
         post(url + "/messages", {"role": "assistant", "content": "", "tool_calls": [{"id": call, "name": "pay"}]})
-        post(f"{url}/tools/{call}/claim", {"by": edge.name})
+        post(f"{url}/tools/{call}/claim", {"by": "judge"})
         message = {"role": "user", "content": self.text(edge, stage).decode()}
         return str(post(self.first(edge) + "/messages", message, "remote")["durability"])
 
