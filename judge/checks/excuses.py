@@ -14,6 +14,10 @@ class Ground:
     page: str  # in docs/
     words: str  # as on that page, less its markup
 
+    def stated(self) -> bool:
+        page = Path(__file__).parents[2] / "docs" / self.page
+        return page.exists() and self.words in plain(page.read_text())
+
 
 @unique
 class Excuse(Enum):
@@ -135,10 +139,17 @@ class Excuse(Enum):
         return self.value.page
 
 
+# The one excuse of judge.disaster.
+NAME_IN_CERTIFICATE = Ground(
+    "another region has the name of a pinned space in the certificate of an edge",
+    "REGIONS.md",
+    "An edge's certificate names the spaces that the edge was invited to, and all regions have that certificate.",
+)
+
+
 def unfounded() -> list[Excuse]:
     """The excuses whose words are not in the manual."""
-    docs = Path(__file__).parents[2] / "docs"
-    return [excuse for excuse in Excuse if excuse.value.words not in plain((docs / excuse.page).read_text())]
+    return [excuse for excuse in Excuse if not excuse.value.stated()]
 
 
 def plain(markdown: str) -> str:

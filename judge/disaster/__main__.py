@@ -41,7 +41,7 @@ def run(args: argparse.Namespace) -> int:
     if disaster.violations:
         print("FAILED")
         return FAILED
-    print("passed: no write of level remote is lost, and nothing of the pinned space was found")
+    print("passed")
     if not args.keep:
         shutil.rmtree(home)
     return PASSED

@@ -11,6 +11,7 @@ from functools import partial
 
 from judge import health
 from judge.api import Caller, Json, path
+from judge.checks.excuses import NAME_IN_CERTIFICATE
 from judge.cluster import REGIONS, Cluster, Node
 from judge.delay import Delay
 from judge.disaster.load import LARGE, SMALL, Write, Writer
@@ -80,6 +81,7 @@ class Disaster:
             for size in (SMALL, LARGE)
         ]
         self.violations: list[str] = []
+        self.certified: set[str] = set()  # files and backups with a certificate that names the pinned space
 
     def run(self, delay: float) -> None:
         with running([Delay(self.cluster.network, ways(self.doomed, self.survivors), delay).carry]):
@@ -102,6 +104,15 @@ class Disaster:
         self.violations += [f"{event.kind}: {event.node} {event.value}" for event in self.cluster.history]
         self.cluster.close()
         self.search_files()
+        self.excuse_certificates()
+
+    def excuse_certificates(self) -> None:
+        ground = NAME_IN_CERTIFICATE
+        found = f"{ground.reason}: {len(self.certified)} files and backups"
+        if ground.stated():
+            say(f"excused ({ground.page}): {found}")
+        elif self.certified:
+            self.violations.append(f"{found}; {ground.page} does not say: {ground.words}")
 
     def status(self, node: Node) -> Json:
         return self.caller.get(node, "/v1/status").json
@@ -219,7 +230,10 @@ class Disaster:
 
     def search(self, name: str, content: bytes) -> set[str]:
         """Gives the kinds of marks of the unpinned space that are in the content."""
-        if leaked := self.pinned.found_in(content):
+        rest = self.pinned.without_rights(content)
+        if len(rest) < len(content):
+            self.certified.add(name)
+        if leaked := self.pinned.found_in(rest):
             self.violations.append(f"{name} has of the pinned space {self.pinned.name}: {', '.join(sorted(leaked))}")
         return self.control.found_in(content)
 

@@ -70,13 +70,20 @@ class MarkedSpace:
             finally:
                 connection.close()
 
+    def without_rights(self, content: bytes) -> bytes:
+        """Takes out the right to this space as a certificate spells it."""
+        for form in forms(f"/space/{self.name}?write".encode()):
+            content = content.replace(form, b"")
+        return content
+
     def found_in(self, content: bytes) -> set[str]:
         return {kind for kind, mark in self.marks.items() if any(form in content for form in forms(mark.encode()))}
 
 
 def forms(mark: bytes) -> list[bytes]:
     """A mark as it is, and within base64 at each of the three offsets."""
-    return [mark, *(base64.b64encode(mark[offset : offset + 12]) for offset in range(3))]
+    tails = [mark[offset:] for offset in range(3)]
+    return [mark, *(base64.b64encode(tail[: len(tail) // 3 * 3]) for tail in tails)]
 
 
 def data_of(file: Path) -> bytes:
