@@ -197,6 +197,7 @@ func (c *Core) openDelivery() error {
 	pc := c.cfg.syncSettings().CoreMachine()
 	pc.Node, pc.Incarnation, pc.Cluster = c.cfg.Node, c.node.Incarnation(), c.cfg.ClusterName
 	pc.Stores, pc.StoresRequired, pc.Partitions = c.cfg.Nodes(), c.cfg.Required(), c.cfg.Partitions
+	pc.Placement = c.placement()
 	var err error
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
@@ -228,6 +229,7 @@ func (c *Core) openSync() error {
 	}
 	mc := c.cfg.syncSettings().EdgeMachine()
 	mc.Node, mc.Instance, mc.Cluster, mc.Origin = c.cfg.Node, instance, c.cfg.ClusterName, c.node.Origin()
+	mc.Placement = c.placement()
 	mc.Everything, mc.UploadOnly, mc.StoresRequired = true, !c.hasPeers(), c.cfg.Required()
 	c.sync, err = node.NewSync(c.node, c.link, node.SyncConfig{
 		Machine: mc, Partitions: c.cfg.Partitions, Classify: link.Classify,

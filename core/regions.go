@@ -8,6 +8,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -33,6 +35,13 @@ func (c *Core) region() string {
 		return region.Main
 	}
 	return c.own.Who.Region
+}
+
+func (c *Core) placement() protocol.Placement {
+	if c.regions == nil {
+		return nil
+	}
+	return &loop.Placement{Region: c.region(), Map: c.own.Map, Stranded: c.regions.Stranded}
 }
 
 func (c *Core) leadsFirst() bool {

@@ -31,6 +31,8 @@ type CoreConfig struct {
 	WantMax    time.Duration // longest pause
 	WantSpread int           // after so many unanswered wants every attached node is asked
 
+	Placement Placement // nil: a node that takes everything gets all spaces
+
 	Limits *limits.Set // for the simulator; nil everywhere else
 }
 

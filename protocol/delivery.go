@@ -24,6 +24,7 @@ type attachment struct {
 	instance   string
 	origin     vclock.Origin // under which the node writes: never sent back to it
 	everything bool
+	issuer     string        // see Attach
 	quiet      time.Duration // between its messages when nothing happens; zero: the usual time
 	history    time.Duration // see Attach
 	manyFrames bool          // see Attach
@@ -140,7 +141,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	}
 	a := &attachment{
 		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
-		everything: m.Everything, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
+		everything: m.Everything, issuer: m.Issuer, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
 		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet),
 	}
 	c.enrol(a)
@@ -157,7 +158,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 			}
 		}
 	}
-	states := c.spacesOf(in)
+	states := slices.DeleteFunc(c.spacesOf(in), func(s SpaceState) bool { return c.withholds(a, s.Space) })
 	for _, s := range states {
 		c.openLine(a, m, s)
 	}

@@ -182,7 +182,7 @@ func (e *Edge) attachTimeout(failures int) time.Duration {
 func (e *Edge) attachment(out *EdgeOutput) Attach {
 	a := Attach{
 		Request: e.down.request, Node: e.cfg.Node, Instance: e.cfg.Instance, Cluster: e.cfg.Cluster,
-		Origin: e.cfg.Origin, Everything: e.cfg.Everything && !e.region.ByName, Quiet: e.cfg.Quiet, History: e.cfg.History, ManyFrames: true,
+		Origin: e.cfg.Origin, Everything: e.cfg.Everything, Quiet: e.cfg.Quiet, History: e.cfg.History, ManyFrames: true,
 	}
 	var others []string
 	for _, f := range e.order {
@@ -193,7 +193,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 	room := e.cfg.Limits.Of(limits.FeedsPerAttach, MaxFeedsPerAttach)
 	var left []string
 	for _, name := range slices.Concat(e.cfg.Spaces, sortedNames(others)) { // those carried come first if room is short
-		if !e.admitted(name) {
+		if !e.compares(name) {
 			continue
 		}
 		if e.cfg.Limits.Note(limits.SpacesPerNode, len(a.Spaces) == MaxSpacesPerNode) {
@@ -353,7 +353,7 @@ func (e *Edge) unshown(m Attached) []string {
 		_, shown := slices.BinarySearchFunc(m.Spaces, space, func(s SpaceState, name string) int {
 			return strings.Compare(s.Space, name)
 		})
-		if !shown && e.admitted(space) {
+		if !shown {
 			list = append(list, space)
 		}
 	}

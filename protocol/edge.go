@@ -51,6 +51,8 @@ type EdgeConfig struct {
 	StallAfter     time.Duration // a store's head stays below what was sent: send again
 	ForeignSpread  time.Duration // feeds of others go up after a random part of this
 
+	Placement Placement // of a core node; may be nil
+
 	Limits *limits.Set // for the simulator; nil everywhere else
 }
 

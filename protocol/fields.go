@@ -86,6 +86,7 @@ func (m *Attach) fields(c *wire.Codec) {
 	c.Millis(8, &m.Quiet, 24*time.Hour)
 	c.Millis(9, &m.History, MaxHistory)
 	c.Bool(10, &m.ManyFrames)
+	wire.Text(c, 11, &m.Issuer, session.MaxActorBytes)
 }
 
 func (s *SpaceHeads) fields(c *wire.Codec) {

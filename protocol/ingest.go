@@ -94,6 +94,9 @@ func (c *Core) markMissing(f *coreFeed) {
 		c.offer(a)
 	}
 	for _, a := range c.everything {
+		if c.withholds(a, f.Space) {
+			continue
+		}
 		if a.line(f.Space) == nil {
 			c.addLine(a, f.Space, vclock.Vector{})
 		}

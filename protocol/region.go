@@ -12,11 +12,25 @@ type InRegion struct {
 	Name string
 	// Admits reports whether a space may be named in the region. Feeds of other spaces stay in the outbox.
 	Admits func(space string) bool
-	// ByName says that the region takes no attach for everything from this edge.
-	ByName bool
 }
 
 func (InRegion) isEdgeInput() {}
+
+// Placement tells both halves of a core node which spaces belong to "everything".
+type Placement interface {
+	// Shares reports whether a space goes to an edge that the region issuer has invited. With an empty issuer it
+	// reports whether the core nodes of the region compare the space and fill each other's stores with it.
+	Shares(issuer, space string) bool
+}
+
+func (c *Core) withholds(a *attachment, space string) bool {
+	return a.everything && c.cfg.Placement != nil && !c.cfg.Placement.Shares(a.issuer, space)
+}
+
+// compares reports whether an attach lists a space, and what the other side lacks of it goes up.
+func (e *Edge) compares(space string) bool {
+	return e.admitted(space) && (e.cfg.Placement == nil || e.cfg.Placement.Shares("", space))
+}
 
 // regional is what an edge half knows of its region.
 type regional struct {

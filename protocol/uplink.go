@@ -465,7 +465,7 @@ func (e *Edge) beginResend(at Instant, f *upFeed) {
 
 // lacking sends up what an attached core lacks, unless the stream has it.
 func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput) {
-	if f.halted || theirs >= f.head.Seq || !e.admitted(f.Space) {
+	if f.halted || theirs >= f.head.Seq || !e.compares(f.Space) {
 		return
 	}
 	defer e.owe(f)

@@ -40,7 +40,8 @@ func (c *coreHalf) start() error {
 	cfg.Stores, cfg.StoresRequired, cfg.Partitions = len(n.area.cores), n.area.required(), partitions
 	cfg.HeartbeatEvery, cfg.IdleDrop = plan.Timing.scale(cfg.HeartbeatEvery), plan.Timing.scale(cfg.IdleDrop)
 	cfg.WantMax = plan.Timing.scale(cfg.WantMax)
-	if plan.SmallLimits {
+	cfg.Placement = n.placement()
+	if plan.SmallLimits && n.placed == nil { // after a failover, one node may have to take all edges
 		cfg.Attachments = plan.fewAttachments()
 	}
 	if plan.Window > 0 {

@@ -132,7 +132,9 @@ func (w *world) beginFault(f *fault, images map[*node]*image) {
 func (w *world) loseMessages(f *fault) {
 	for _, s := range w.bus.streams {
 		for _, n := range w.named(f.Nodes) {
-			s.lose(n, f.Count, f.Cut)
+			if n.area == s.area {
+				s.lose(n, f.Count, f.Cut)
+			}
 		}
 		if len(f.Nodes) == 0 && s.leader != nil {
 			s.lose(s.leader, f.Count, f.Cut)

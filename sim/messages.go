@@ -81,7 +81,7 @@ func (n *node) checkFormer(f *protocol.Frame) {
 	if n.hasSite() && !own(n.name, f.Origin) {
 		return
 	}
-	if slices.ContainsFunc(n.area.cores, func(c *node) bool { return c.fell > 0 }) {
+	if slices.ContainsFunc(n.w.cores, func(c *node) bool { return c.fell > 0 }) {
 		return // it had told what it held
 	}
 	for _, e := range f.Entries {
@@ -93,7 +93,7 @@ func (n *node) checkFormer(f *protocol.Frame) {
 		for o, seq := range op.Deps.All() {
 			former := protocol.Feed{Space: f.Space, Origin: o}
 			if o == f.Origin || !own(n.name, o) || n.half.kept[former] || strings.Contains(string(o), laterOrigin) ||
-				slices.ContainsFunc(n.area.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
+				slices.ContainsFunc(n.w.cores, func(c *node) bool { return n.w.headSeq(c, former) >= seq }) {
 				continue
 			}
 			if n.hasSite() && f.Origin != n.origin && n.w.headSeq(n, former) < seq {

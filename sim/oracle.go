@@ -29,6 +29,10 @@ func (w *world) checkRelease(n *node, r protocol.FeedSeq) {
 	if !ok || r.Seq == 0 || w.growing() {
 		return // damaged here: nothing to compare with, or released to a smaller core
 	}
+	reached := vclock.Of(vclock.Dot{Origin: r.Origin, Seq: r.Seq})
+	if w.placed != nil && n.half.starting && slices.ContainsFunc(w.areas, func(a *area) bool { return a.has(r.Space, reached) }) {
+		return // an earlier run has released it, in whichever region; the space may have moved since
+	}
 	held := 0
 	for _, c := range n.heldIn.cores {
 		got, ok := w.chain(c, r.Feed, r.Seq)

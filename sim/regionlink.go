@@ -15,11 +15,12 @@ import (
 // regionHost implements [regionlink.Host] for one run of a core node.
 type regionHost struct {
 	packHost
-	node    *regionlink.Node
-	moved   loop.Moved
-	servers map[string]*node // by region: the core node that this one is connected to
-	ticks   int
-	counted regionlink.Counts
+	node     *regionlink.Node
+	moved    loop.Moved
+	servers  map[string]*node // by region: the core node that this one is connected to
+	ticks    int
+	stranded map[string]bool
+	counted  regionlink.Counts
 }
 
 // smallPage is [regionlink.Config.Page] with [Plan.SmallLimits].
@@ -33,7 +34,7 @@ func (n *node) startRegions() (err error) {
 		n.startChoosing()
 		return nil
 	}
-	h := &regionHost{packHost: packHost{n}, servers: map[string]*node{}}
+	h := &regionHost{packHost: packHost{n}, servers: map[string]*node{}, stranded: map[string]bool{}}
 	cfg := regionlink.Config{Node: n.name, Region: n.area.name, Partitions: partitions}
 	if n.w.plan.SmallLimits {
 		cfg.Page = smallPage
@@ -125,6 +126,13 @@ func (h *regionHost) Fetch(_ string, _ []protocol.File, then func(bool)) { then(
 
 func (h *regionHost) Delete(space string, _ []protocol.File, unchanged func(session.Reader) error, then func(error)) {
 	h.n.half.loop.DeleteSpace(space, unchanged, then)
+}
+
+func (h *regionHost) Strand(space string, is bool) { h.stranded[space] = is }
+
+func (n *node) placement() *loop.Placement {
+	return &loop.Placement{Region: n.area.name, Map: func() *region.Map { return n.placed },
+		Stranded: func(space string) bool { return n.core.regions != nil && n.core.regions.stranded[space] }}
 }
 
 func (h *regionHost) Failed(doing string, err error) {

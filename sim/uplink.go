@@ -49,6 +49,7 @@ func (n *node) startHalves() error {
 	cfg.AskEvery, cfg.StallAfter = t.scale(cfg.AskEvery), t.scale(cfg.StallAfter)
 	cfg.BackoffMax = t.scale(cfg.BackoffMax)
 	if n.core != nil {
+		cfg.Placement = n.placement()
 		cfg.Everything, cfg.UploadOnly, cfg.StoresRequired = true, len(n.area.cores) == 1, n.area.required()
 	} else {
 		cfg.Everything = slices.Contains(n.plan.Spaces, "*")
@@ -151,6 +152,9 @@ func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err er
 			h.n.w.problem("no step fails", h.n.lane, "edge half, %T: %v", in, err)
 		}
 		return
+	}
+	if at, ok := in.(protocol.InRegion); ok {
+		h.n.heldIn = h.n.w.areaOf(at.Name)
 	}
 	if cut, ok := in.(protocol.Replaced); ok {
 		delete(h.again, cut.Feed) // it goes on with other content

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // An edge with a certificate speaks to one core node, and to nobody else: it publishes at
@@ -266,7 +267,7 @@ func (i Identity) passAttach(m Message, a protocol.Attach) (Message, error) {
 	if !isAsk(m.Subject) || a.Node != i.Name {
 		return Message{}, fmt.Errorf("attach of %.80q: %w", a.Node, ErrForbidden)
 	}
-	if a.Everything && !i.Everything() {
+	if a.Everything && !i.In(nil, "").Everything() { // the core half leaves out what the placement does not admit
 		return Message{}, fmt.Errorf("attach to all spaces: %w", ErrSpace)
 	}
 	kept := slices.DeleteFunc(slices.Clone(a.Spaces), func(s protocol.SpaceHeads) bool { return s.Left && !i.Reads(s.Space) })
@@ -275,10 +276,14 @@ func (i Identity) passAttach(m Message, a protocol.Attach) (Message, error) {
 			return Message{}, err
 		}
 	}
-	if len(kept) == len(a.Spaces) {
+	var issuer string
+	if a.Everything && i.placed != nil && i.Role != peers.Core {
+		issuer = i.Region
+	}
+	if len(kept) == len(a.Spaces) && issuer == a.Issuer {
 		return m, nil
 	}
-	a.Spaces = kept
+	a.Spaces, a.Issuer = kept, issuer
 	return again(m, a)
 }
 

@@ -55,7 +55,7 @@ func (i Identity) Outdated(placed *region.Map) bool {
 	}
 	now := i.In(placed, i.at)
 	return slices.ContainsFunc(i.Spaces, func(g Grant) bool {
-		return i.admitted(g.Space) != now.admitted(g.Space) || g.Space == Every && !now.admitted(Every)
+		return i.admitted(g.Space) != now.admitted(g.Space) || g.Space == Every
 	})
 }
 

@@ -117,3 +117,17 @@ func (h host) Failed(doing string, err error) {
 		h.cfg.Log.Warn("a step of the exchange with other regions is tried again", slog.String("step", doing), slog.Any("error", err))
 	}
 }
+
+func (h host) Strand(space string, is bool) {
+	if is {
+		h.stranded.Store(space, true)
+	} else {
+		h.stranded.Delete(space)
+	}
+}
+
+// Stranded is [loop.Placement.Stranded].
+func (s *Service) Stranded(space string) bool {
+	_, is := s.stranded.Load(space)
+	return is
+}

@@ -75,6 +75,8 @@ type Config struct {
 
 // Service is a core node's part in the exchange between regions.
 type Service struct {
+	stranded sync.Map // names of spaces
+
 	cfg          Config
 	name, region string
 	run          uint64 // names this process in the cursors of other nodes

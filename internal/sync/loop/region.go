@@ -11,7 +11,24 @@ import (
 
 // InRegion returns the input that tells the machine of an edge which region it uses. issuer has invited the edge.
 func InRegion(placed *region.Map, at, issuer string) protocol.InRegion {
-	return protocol.InRegion{Name: at, ByName: placed.Guards(at, issuer), Admits: func(space string) bool { return placed.Admits(at, issuer, space) }}
+	return protocol.InRegion{Name: at, Admits: func(space string) bool { return placed.Admits(at, issuer, space) }}
+}
+
+// Placement implements [protocol.Placement] for a core node.
+type Placement struct {
+	Region string
+	Map    func() *region.Map // the newest one
+	// Stranded reports whether the new regions of a space that has moved lack something that this node has. That must get
+	// to the node of this region from which they pull.
+	Stranded func(space string) bool
+}
+
+// Shares leaves out a space that has moved away, or core nodes would give each other back what they have just deleted.
+func (p *Placement) Shares(issuer, space string) bool {
+	if issuer != "" {
+		return p.Map().Admits(p.Region, issuer, space)
+	}
+	return p.Map().Holds(p.Region, space) || p.Stranded(space)
 }
 
 // Situation fills in what the uplink knows for a [region.Chooser].

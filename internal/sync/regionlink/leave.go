@@ -83,7 +83,7 @@ func (n *Node) handOver(space string, then func(error)) {
 			return
 		}
 		n.confirm(placed.Rule(space).Regions, n.pagesOf(space, heads, files), func(kept bool) {
-			if !kept {
+			if n.host.Strand(space, !kept); !kept {
 				then(nil)
 				return
 			}

@@ -61,6 +61,8 @@ type Host interface {
 	Files(space string, then func([]protocol.File, error))
 	// Fetch gets files from another region, and tells whether all that are needed are stored here.
 	Fetch(from string, files []protocol.File, then func(stored bool))
+	// Strand notes the answer for [loop.Placement.Stranded].
+	Strand(space string, is bool)
 	// Delete removes these files of a space, and calls [loop.Uplink.DeleteSpace].
 	Delete(space string, files []protocol.File, check func(session.Reader) error, then func(error))
 	// Failed tells of something that is tried again later. The host has a damaged record repaired.
@@ -150,6 +152,9 @@ func (n *Node) followMap() {
 		return
 	}
 	n.endLinks()
+	for _, p := range n.peers {
+		p.sender = nil // it has counted the lag of other spaces
+	}
 	var peers []*peer
 	for _, name := range placed.Others(n.cfg.Region) {
 		peers = append(peers, cmp.Or(n.peer(name), &peer{name: name}))
