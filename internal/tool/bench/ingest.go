@@ -14,6 +14,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/tool/httpraw"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -143,6 +144,11 @@ type nodeStatus struct {
 		Ops     uint64 `json:"ops"`
 		Backlog uint64 `json:"backlog"`
 	} `json:"spaces"`
+	Region  string          `json:"region"`
+	Regions []region.Status `json:"regions"`
+	Crossed struct {
+		Ops uint64 `json:"ops"`
+	} `json:"crossed"`
 }
 
 func (p *process) status() (nodeStatus, error) {

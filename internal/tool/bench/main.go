@@ -64,6 +64,11 @@ func lines() []line {
 		{"30", crowdLine},
 		{"31", headerLine},
 		{"32", startLine},
+		{"33", regionLinkLine},
+		{"34", regionCutLine},
+		{"35", failoverLine},
+		{"36", moveLine},
+		{"37", splitLine},
 		{"overload", overloadLine},
 	}
 }
