@@ -161,12 +161,12 @@ func (l *Ledger) Visits(who Identity, at string) bool {
 	return l.placed != nil && (!l.placed.Guards(at, who.Region) || !slices.ContainsFunc(l.namedBy[who.Name], other))
 }
 
-// Welcome adds to the answer for a core node that has joined, in the region here, what the node needs to find the other regions.
+// Welcome adds to the answer for a node that has joined, in the region here, what the node needs to find the other regions.
 func (l *Ledger) Welcome(told *JoinTold, who Identity, here string) {
-	if l.placed == nil || who.Role != peers.Core {
+	if l.placed == nil {
 		return
 	}
-	told.First = who.Region != here && slices.Equal(l.CoreNodes(who.Region), []string{who.Name})
+	told.First = who.Role == peers.Core && who.Region != here && slices.Equal(l.CoreNodes(who.Region), []string{who.Name})
 	told.Records = []Record{l.records[l.mapName]}
 	for _, name := range l.coreNames {
 		told.Records = append(told.Records, l.Introduction(name)...)
