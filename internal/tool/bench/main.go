@@ -69,6 +69,7 @@ func lines() []line {
 		{"35", failoverLine},
 		{"36", moveLine},
 		{"37", splitLine},
+		{"38", trustLine},
 		{"overload", overloadLine},
 	}
 }
