@@ -84,6 +84,7 @@ type Ledger struct {
 	retiredBefore map[string]time.Time // likewise
 
 	order     []string // names of the records, as they were added
+	news      []string // names of those that edges may have, sorted
 	placed    *region.Map
 	mapName   string              // of its record
 	coreNames []string            // of all nodes that were ever core nodes, sorted
@@ -150,6 +151,10 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		return false, fmt.Errorf("record %.80q: %w: %w", r.Name, ErrRecord, err)
 	}
 	l.records[r.Name], l.order = r, append(l.order, r.Name)
+	if forEdges(r.Name) {
+		i, _ := slices.BinarySearch(l.news, r.Name)
+		l.news = slices.Insert(l.news, i, r.Name)
+	}
 	return true, nil
 }
 

@@ -54,10 +54,8 @@ func forEdges(name string) bool {
 // Sum is the hash of the names of what edges may have.
 func (l *Ledger) Sum() []byte {
 	sum := sha256.New()
-	for _, r := range l.Records() {
-		if forEdges(r.Name) {
-			sum.Write([]byte(r.Name + "\n")) // a hash never returns an error
-		}
+	for _, name := range l.news {
+		sum.Write([]byte(name + "\n")) // a hash never returns an error
 	}
 	return sum.Sum(nil)
 }
@@ -76,7 +74,12 @@ func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
 		told.Secured = &secured
 	}
 	if told.Wants {
-		later := slices.DeleteFunc(l.Records(), func(r Record) bool { return !forEdges(r.Name) || r.Name <= ask.After })
+		var later []Record
+		for _, name := range l.news {
+			if name > ask.After {
+				later = append(later, l.records[name])
+			}
+		}
 		told.Records = firstPage(later)
 		told.More = len(told.Records) < len(later)
 	}
