@@ -74,6 +74,8 @@ func (r *run) usable(ctx context.Context) string {
 				reason = m.lane + " has no quorum"
 			case s.Link != nil && s.Link.State != "attached":
 				reason = fmt.Sprintf("%s is not attached: %s %s", m.lane, s.Link.State, s.Link.Refused)
+			default:
+				reason = r.regionUnready(m, &s)
 			}
 			if reason != "" {
 				break
@@ -108,10 +110,13 @@ func (r *run) spaces() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// carries reports whether a node carries a space.
-func (m *member) carries(space string) bool {
-	return m.plan.Core || space == "default" || slices.Contains(m.plan.Spaces, "*") ||
-		slices.Contains(m.plan.Spaces, space)
+// carries reports whether a node carries a space at the end of the plan.
+func (r *run) carries(m *member, space string) bool {
+	own, named := regionOf(r.plan, &m.plan), namedSpaces(&m.plan)
+	if m.plan.Core {
+		return r.lastMap().Serves(own, space)
+	}
+	return slices.Contains(named, space) || slices.Contains(m.plan.Spaces, "*") && r.lastMap().ServedByEdge(own, named, space)
 }
 
 // agree waits until all healthy nodes agree. It gives why they did not before
@@ -161,6 +166,9 @@ func (r *run) digests(ctx context.Context) (all map[[2]string]digest, reason str
 		if err != nil {
 			return nil, fmt.Sprintf("%s does not answer: %v", m.lane, err)
 		}
+		if reason := r.misplaced(m, &s); reason != "" {
+			return nil, reason
+		}
 		for _, sp := range s.Spaces {
 			if sp.Backlog > 0 || sp.Waiting > 0 {
 				return nil, fmt.Sprintf("%s: backlog %d, waiting %d in %s", m.lane, sp.Backlog, sp.Waiting, sp.Space)
@@ -170,7 +178,7 @@ func (r *run) digests(ctx context.Context) (all map[[2]string]digest, reason str
 	for _, space := range r.spaces() {
 		var first string
 		for _, m := range r.healthy() {
-			if !m.carries(space) {
+			if !r.carries(m, space) {
 				continue
 			}
 			var d digest
@@ -215,7 +223,7 @@ func (r *run) final(ctx context.Context, m *member, digests map[[2]string]digest
 		f.Backlog[sp.Space], f.Waiting[sp.Space] = sp.Backlog, sp.Waiting
 	}
 	for _, space := range r.spaces() {
-		if !m.carries(space) {
+		if !r.carries(m, space) {
 			continue
 		}
 		f.Spaces = append(f.Spaces, space)
@@ -261,7 +269,7 @@ func (r *run) readLast(ctx context.Context) {
 		digests := map[[2]string]digest{}
 		for _, space := range r.spaces() {
 			var d digest
-			if m.carries(space) && r.web.get(ctx, m.url(), spacePath(space)+"/digest", &d) == nil {
+			if r.carries(m, space) && r.web.get(ctx, m.url(), spacePath(space)+"/digest", &d) == nil {
 				digests[[2]string{m.lane, space}] = d
 			}
 		}

@@ -42,7 +42,7 @@ type question struct {
 	body         []byte // nil for none
 	key, actor   string
 	match        string // version
-	core         bool
+	core, remote bool   // levels of durability
 	onBegin      func() // called when the connection stands, before anything is sent; may be nil
 	timeout      time.Duration
 }
@@ -107,7 +107,9 @@ func (q *question) header(h http.Header) {
 			h.Set(name, value)
 		}
 	}
-	if q.core {
+	if q.remote {
+		h.Set("Causeway-Durability", "remote")
+	} else if q.core {
 		h.Set("Causeway-Durability", "core")
 	}
 }

@@ -112,6 +112,11 @@ func (r *run) found(ctx context.Context) error {
 			return err
 		}
 		r.add(m)
+		if n.Core && r.lastMap() != nil {
+			if err := r.openSwitchboard(ctx, n.Name); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
@@ -135,7 +140,10 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 		if r.plan.PackFrames {
 			args = append(args, "--pack-frames")
 		}
-		if len(r.cores) > 1 {
+		if r.lastMap() != nil {
+			args = append(args, "--advertise", farHost)
+		}
+		if len(ways) > 0 {
 			args = append(args, "--cluster", a.cluster, "--peers", strings.Join(ways, ","))
 		}
 	} else {
@@ -184,7 +192,7 @@ func (r *run) beside(n *sim.NodePlan) []string {
 // clusterName is that of all clusters here; each has ports of its own.
 const clusterName = "live"
 
-// wire lays the wires of a node and gives the addresses that it is to dial.
+// wire lays the wires of a node and gives the addresses that it is to dial in its own region.
 func (r *run) wire(ctx context.Context, n sim.NodePlan, lane string) ([]string, error) {
 	listen := net.JoinHostPort(loopback, "0")
 	if r.ns != nil {
@@ -195,9 +203,10 @@ func (r *run) wire(ctx context.Context, n sim.NodePlan, lane string) ([]string, 
 		if c == n.Name {
 			continue
 		}
-		w := &wire{from: n.Name, to: c, owner: lane, routes: n.Core}
+		near := slices.Contains(ownCores(r.plan, &n), c)
+		w := &wire{from: n.Name, to: c, owner: lane, routes: n.Core && near}
 		target := r.places[c].nats
-		if n.Core {
+		if w.routes {
 			target = r.places[c].cluster
 		}
 		addr, err := r.net.lay(ctx, w, listen, target)
@@ -207,7 +216,9 @@ func (r *run) wire(ctx context.Context, n sim.NodePlan, lane string) ([]string, 
 		if !n.Core {
 			addr = "nats://" + addr
 		}
-		ways = append(ways, addr)
+		if near {
+			ways = append(ways, addr)
+		}
 	}
 	return ways, nil
 }
@@ -236,10 +247,10 @@ func (r *run) named(names []string) []*member {
 	return list
 }
 
-// startAll starts the nodes that are there from the beginning, core nodes of a
+// startAll starts those of the nodes that are there from the beginning, core nodes of a
 // cluster at once: they need each other.
-func (r *run) startAll(ctx context.Context) error {
-	return r.each(r.everybody(), func(m *member) error {
+func (r *run) startAll(ctx context.Context, members []*member) error {
+	return r.each(members, func(m *member) error {
 		if m.plan.Join > 0 {
 			return nil
 		}

@@ -10,6 +10,9 @@
 // and packet filters there make partitions and random loss of packets for real;
 // that needs root.
 //
+// A plan may have regions. Their nodes reach each other through the same proxies, and the
+// first core node makes the placements. That needs Linux, and does not go with Options.Netns.
+//
 // Time is real: a run takes as long as its plan, and no two runs are alike. What
 // cannot be made with real processes (clocks that jump, a full disk, an fsync that
 // fails) is refused by name before anything starts, or left out when asked to.

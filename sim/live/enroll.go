@@ -13,14 +13,15 @@ import (
 )
 
 // enroll gives a node credentials if the plan wants that and it has none: the first core node
-// founds the cluster, and invites the others. Callers hold life.
+// founds the cluster, and invites the other core nodes. The first of each region invites its edges.
+// Callers hold life.
 func (r *run) enroll(ctx context.Context, m *member) error {
 	if !r.plan.Identities || credentials.Exist(m.dir) {
 		return nil
 	}
 	first := r.cores[0]
 	if m.lane == first {
-		settings := credentials.Settings{ClusterName: clusterName}
+		settings := credentials.Settings{ClusterName: clusterName, Begins: m.plan.Region}
 		if _, err := credentials.Found(m.dir, clusterName, first, settings); err != nil {
 			return fmt.Errorf("found the cluster: %w", err)
 		}
@@ -28,8 +29,9 @@ func (r *run) enroll(ctx context.Context, m *member) error {
 	}
 	i := trust.Invited{Node: m.plan.Name, Role: peers.Edge, Uses: 1, Until: time.Now().Add(time.Hour)}
 	if m.plan.Core {
-		i.Role = peers.Core
+		i.Role, i.Region = peers.Core, regionOf(r.plan, &m.plan)
 	} else {
+		first = ownCores(r.plan, &m.plan)[0]
 		i.Spaces = grants(m.plan.Spaces, m.plan.Guests > 0)
 	}
 	return r.administer(ctx, first, m, trust.AdminAsk{Invite: &i}, func(ctx context.Context, told trust.AdminTold) error {

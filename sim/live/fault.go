@@ -142,7 +142,7 @@ func (r *run) strike(ctx context.Context, f *running, m *member) error {
 	case sim.Clone:
 		return r.clone(ctx, f, m)
 	case sim.Revoke:
-		at := r.cores[0]
+		at := ownCores(r.plan, &m.plan)[0]
 		if len(f.Peers) > 0 {
 			at = f.Peers[0]
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/sim"
 )
@@ -32,8 +33,9 @@ var unmakeable = map[sim.FaultKind]string{
 // fitting is a plan that can be carried out, and what of it is not as it says.
 type fitting struct {
 	plan    *sim.Plan
-	notes   []string // "not made live: …", and what is made by other means; each once
-	partial bool     // something was left out
+	notes   []string      // "not made live: …", and what is made by other means; each once
+	partial bool          // something was left out
+	maps    []*region.Map // see mapsOf; none without regions
 }
 
 func (f *fitting) note(format string, args ...any) {
@@ -47,7 +49,7 @@ func (f *fitting) note(format string, args ...any) {
 // that names everything that stands in the way.
 func fit(p *sim.Plan, opt Options) (*fitting, error) {
 	f := &fitting{plan: p}
-	reasons := tooLarge(p, opt)
+	reasons := slices.Concat(unfitCores(p), tooLarge(p, opt), f.fitRegions(p, opt))
 	missing := f.leaveOut(p, opt)
 	if len(reasons)+len(missing) > 0 {
 		e := &UnfitError{Reasons: append(reasons, missing...)}
@@ -85,18 +87,30 @@ func (f *fitting) noteSimulatorKeys(p *sim.Plan) {
 	}
 }
 
+// unfitCores says what is wrong with the number of core nodes in each region.
+func unfitCores(p *sim.Plan) (reasons []string) {
+	names := p.Regions()
+	if len(names) == 0 {
+		names = []string{region.Main}
+	}
+	for _, name := range names {
+		cores, where := len(coresIn(p, name)), ""
+		if len(names) > 1 {
+			where = " in region " + name
+		}
+		if cores != 1 && cores != 3 && cores != 5 {
+			reasons = append(reasons, fmt.Sprintf("%d core nodes%s, want 1, 3 or 5", cores, where))
+		}
+		if p.Required != 0 && p.Required != cores/2+1 {
+			reasons = append(reasons, fmt.Sprintf("%d core stores%s release an outbox, live always a majority", p.Required, where))
+		}
+	}
+	return reasons
+}
+
 func tooLarge(p *sim.Plan, opt Options) []string {
 	var reasons []string
 	bad := func(format string, args ...any) { reasons = append(reasons, fmt.Sprintf(format, args...)) }
-	cores := 0
-	for _, n := range p.Nodes {
-		if n.Core {
-			cores++
-		}
-	}
-	if cores != 1 && cores != 3 && cores != 5 {
-		bad("%d core nodes, want 1, 3 or 5", cores)
-	}
 	if len(p.Nodes) > maxNodes {
 		bad("%d nodes are more processes than one machine carries, which is %d", len(p.Nodes), maxNodes)
 	}
@@ -106,9 +120,6 @@ func tooLarge(p *sim.Plan, opt Options) []string {
 	}
 	if rate := float64(len(p.Calls)) / max(p.Length.Seconds(), 1); rate > maxCallsPerSec {
 		bad("%d calls in %v are more than %d a second", len(p.Calls), p.Length.Round(time.Millisecond), maxCallsPerSec)
-	}
-	if p.Required != 0 && p.Required != cores/2+1 {
-		bad("%d core stores release an outbox, live always a majority", p.Required)
 	}
 	return reasons
 }

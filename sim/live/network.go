@@ -20,7 +20,7 @@ const stallFor = 200 * time.Millisecond
 type wire struct {
 	from, to string // nodes of the plan; a clone counts as the node that it copies
 	owner    string // lane of the node that dials
-	routes   bool   // between core nodes
+	routes   bool   // between core nodes of one region
 	proxy    *linkproxy.Proxy
 	done     chan struct{} // closed when the proxy has ended
 	stop     context.CancelFunc
@@ -71,6 +71,18 @@ func (n *network) lay(ctx context.Context, w *wire, listen, target string) (addr
 	}()
 	n.wires = append(n.wires, w)
 	return w.proxy.Addr(), n.settle(ctx)
+}
+
+// entrance gives the address of a node's wire to where a core node takes edges and other regions.
+func (n *network) entrance(lane, core string) (string, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, w := range n.wires {
+		if w.owner == lane && w.to == core && !w.routes {
+			return w.proxy.Addr(), nil
+		}
+	}
+	return "", fmt.Errorf("%s has no wire to %s", lane, core)
 }
 
 // close ends all proxies.

@@ -158,8 +158,12 @@ func (p *people) write(ctx context.Context, in *intent, m *member) {
 	if in.Call.Kind == sim.CallText {
 		p.typed(in, m, &said)
 	}
+	remote := said.Durability == "remote"
+	if remote {
+		p.r.rec.count("write_at_remote")
+	}
 	p.r.rec.answer(id, "ok", func(c *check.Call) {
-		c.Outcome, c.Version, c.Core = check.OK, version, in.Call.Core && said.Durability == "core"
+		c.Outcome, c.Version, c.Core = check.OK, version, remote || (q.core || q.remote) && said.Durability == "core"
 		c.Replayed = answer.header.Get("Causeway-Replayed") == "true"
 		if c.Do == check.Append {
 			c.IDs = said.ids()
@@ -316,7 +320,7 @@ func (p *people) decide(ctx context.Context, in *intent, m *member) (ok bool) {
 func questionOf(w *sim.Want) question {
 	c := &w.Call
 	at := sessionPath(c.Space, c.Session)
-	q := question{method: http.MethodPost, match: w.Match, key: w.Key, actor: c.Client, core: c.Core}
+	q := question{method: http.MethodPost, match: w.Match, key: w.Key, actor: c.Client, core: c.Core, remote: c.Remote}
 	switch c.Kind {
 	case sim.CallOpen:
 		q.path, q.body = spacePath(c.Space)+"/sessions", jsonOf(openBody(c))

@@ -11,6 +11,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/sim"
@@ -33,6 +34,7 @@ type run struct {
 	starter *starter
 	cores   []string
 	places  map[string]addresses
+	placing atomic.Pointer[string] // see unplaced
 
 	harming sync.Mutex // held by whoever harms the storage of a node; above member.life
 	dice    *rand.Rand // guarded by harming
@@ -133,7 +135,12 @@ func (r *run) setOut(ctx context.Context) error {
 			}
 		}
 	}
-	if err := r.startAll(ctx); err != nil {
+	if r.lastMap() != nil {
+		if err := r.startRegions(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.startAll(ctx, r.everybody()); err != nil {
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, r.opt.Patience)
@@ -184,6 +191,7 @@ func (r *run) live(ctx context.Context) {
 	for _, m := range r.everybody() {
 		r.chore(ctx, func() error { r.watch(ctx, m); return nil })
 	}
+	r.chore(ctx, func() error { r.placeLater(ctx); return nil })
 	var faults, calls sync.WaitGroup
 	for i := range r.plan.Faults {
 		faults.Go(func() {

@@ -49,6 +49,10 @@ func scaled(p *sim.Plan, seed uint64, speed float64) *sim.Plan {
 			c.Retries[k].After = faster(c.Retries[k].After)
 		}
 	}
+	q.Place = slices.Clone(p.Place)
+	for i := range q.Place {
+		q.Place[i].At = faster(q.Place[i].At)
+	}
 	q.Faults = slices.Clone(p.Faults)
 	for i := range q.Faults {
 		f := &q.Faults[i]

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -17,6 +18,8 @@ import (
 // status is the part of a node's status that is looked at here.
 type status struct {
 	Origin   string
+	Region   string
+	Regions  []region.Status
 	Degraded []struct{ Name, Detail string }
 	Link     *struct{ State, Core, Refused string }
 	Core     *struct {
@@ -24,8 +27,8 @@ type status struct {
 		Attached []string
 	}
 	Spaces []struct {
-		Space, Version   string
-		Backlog, Waiting int
+		Space, Version        string
+		Ops, Backlog, Waiting int
 	}
 	Store struct{ Repairs int }
 }
@@ -66,6 +69,7 @@ func (r *run) watch(ctx context.Context, m *member) {
 			continue // it is down, or busy; others judge that
 		}
 		r.compare(m, seen, &s, before)
+		r.checkResidency(m, &s)
 		if mib, ok := memoryOf(c.pid()); ok {
 			r.rec.sample(check.Sample{Node: m.lane, What: "anonymous memory in MiB", Value: mib, Max: maxMemory})
 		}
