@@ -14,7 +14,7 @@ const (
 	TrustStreamName = "CW_TRUST"
 	// TrustSubject, followed by the name of a record, is the subject of that record.
 	TrustSubject = "cw.trust."
-	trustBytes   = 64 << 20 // at most; of a small store a thirty-second part
+	trustBytes   = 512 << 20 // at most, for 1.5 KB from each edge of all regions; of a small store a thirty-second part
 )
 
 // TrustStream is the trust stream as it was when [Bus.EnsureTrustStream] returned.
