@@ -135,10 +135,10 @@ func stranded(p *sim.Plan, maps []*region.Map) error {
 
 // lastMap is the placement at the end of the plan; nil without regions.
 func (r *run) lastMap() *region.Map {
-	if len(r.notes.maps) == 0 {
+	if len(r.maps) == 0 {
 		return nil
 	}
-	return r.notes.maps[len(r.notes.maps)-1]
+	return r.maps[len(r.maps)-1]
 }
 
 // startRegions starts the core nodes region by region, and makes the placements that hold from the start.
@@ -247,7 +247,7 @@ func (r *run) checkResidency(m *member, s *status) {
 	}
 	own := regionOf(r.plan, &m.plan)
 	for _, sp := range s.Spaces {
-		if sp.Ops > 0 && !slices.ContainsFunc(r.notes.maps, func(placed *region.Map) bool { return placed.Holds(own, sp.Space) }) {
+		if sp.Ops > 0 && !slices.ContainsFunc(r.maps, func(placed *region.Map) bool { return placed.Holds(own, sp.Space) }) {
 			r.rec.problem(staysInPlace, m.lane, "%s has ops in region %s", sp.Space, own)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -34,6 +35,7 @@ type run struct {
 	starter *starter
 	cores   []string
 	places  map[string]addresses
+	maps    []*region.Map          // see mapsOf; none without regions
 	placing atomic.Pointer[string] // see unplaced
 
 	harming sync.Mutex // held by whoever harms the storage of a node; above member.life
@@ -78,7 +80,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 }
 
 func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, error) {
-	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, log: opt.Log, web: newWeb(), rec: newRecorder(),
+	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, maps: f.maps, log: opt.Log, web: newWeb(), rec: newRecorder(),
 		dice:  rand.New(rand.NewPCG(seed, 0x64696365)),
 		ports: ports{rng: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid()))), used: map[int]bool{}}}
 	if opt.Netns {
