@@ -42,19 +42,33 @@ func regionLinkLine(ctx context.Context, b *bench) error {
 	})
 }
 
-func (f *federation) lag(ctx context.Context, trip time.Duration) error {
+// ages has each region write to a new space, and gives the age of each message when a node shows it.
+func (f *federation) ages(prefix string, readsEU, readsUS *regionCore) ([]time.Duration, error) {
 	var west, east []time.Duration
-	if err := together(
-		func() error { return speakAll(f.eu.process, "west", steadyPause, steadyMessages) },
-		func() error { return speakAll(f.us.process, "east", steadyPause, steadyMessages) },
-		func() (err error) { west, err = arrivals(f.us.process, "west", steadyMessages); return err },
-		func() (err error) { east, err = arrivals(f.eu.process, "east", steadyMessages); return err },
-	); err != nil {
+	err := together(
+		func() error { return speakAll(f.eu.process, prefix+"west", steadyPause, steadyMessages) },
+		func() error { return speakAll(f.us.process, prefix+"east", steadyPause, steadyMessages) },
+		func() (err error) { west, err = arrivals(readsEU.process, prefix+"west", steadyMessages); return err },
+		func() (err error) { east, err = arrivals(readsUS.process, prefix+"east", steadyMessages); return err })
+	return slices.Concat(west, east), err
+}
+
+func (f *federation) lag(ctx context.Context, trip time.Duration) error {
+	far, err := f.ages("far-", f.us, f.eu)
+	if err != nil {
 		return err
 	}
-	ages := slices.Concat(west, east)
-	f.b.add(besideTrip("regions: lag at 500 messages/s each way, p50", quantile(ages, 0.5), 100*time.Millisecond, trip))
-	f.b.add(besideTrip("  p99", quantile(ages, 0.99), 300*time.Millisecond, trip))
+	near, err := f.ages("near-", f.eu, f.us)
+	if err != nil {
+		return err
+	}
+	add := func(what string, q float64, budget time.Duration) {
+		r := besideTrip(what, quantile(far, q), budget, trip)
+		r.reference += "; in the same region " + millis(quantile(near, q))
+		f.b.add(r)
+	}
+	add("regions: lag at 500 messages/s each way, p50", 0.5, 100*time.Millisecond)
+	add("  p99", 0.99, 300*time.Millisecond)
 	ops, again, err := f.crossedAgain(ctx)
 	if err != nil {
 		return err
