@@ -206,7 +206,7 @@ func (t *tour) failed(c *Client, err error) error {
 		t.away = err
 		c.leave(t.node)
 	case unheard:
-		t.unheard = err
+		t.unheard = clearer(t.unheard, err)
 	}
 	t.node = c.after(t.node)
 	if t.asked++; t.asked < len(c.nodes) {
@@ -237,6 +237,9 @@ func (t *tour) pause() time.Duration {
 // node only: other nodes are asked first.
 func (t *tour) pauseAfter(err error, asked time.Duration) time.Duration {
 	t.after = max(t.after, asked)
+	if t.asked > 0 && IsCode(err, spaceElsewhere) {
+		return 0 // nothing has failed, and each call for the space comes this way
+	}
 	if t.asked > 0 && judge(err) != tooMany {
 		return t.pause()
 	}

@@ -14,6 +14,9 @@
 // so a write has one effect, at whatever nodes it was tried. [Session] has what
 // an agent needs; [Client.Do] makes every other call of the API.
 //
+// The nodes may be of several regions. After the answer space_elsewhere the client asks its other nodes, and never an
+// address that it was not given.
+//
 // [Session.Follow] gives every change once, each after all that it depends on,
 // whatever becomes of nodes and links: the version of a change is where to
 // resume, at any node and in another process.

@@ -28,6 +28,9 @@ var ErrOutboxFull = errors.New("client: the outbox is full")
 // It is tried under one idempotency key for as long as it takes, so it is in the
 // session once. Without a directory it lives as long as the program.
 //
+// A message for a space that is placed in other regions than those of the client's nodes is kept too, and later messages
+// wait behind it. Open the directory with a client that also has a node of such a region.
+//
 // HAZARD: a directory belongs to one program at a time.
 type Outbox struct {
 	client *Client
@@ -140,7 +143,7 @@ func (o *Outbox) Run(ctx context.Context, done func(Sent)) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if passes(err) {
+		if passes(err) || IsCode(err, spaceElsewhere) {
 			if err := o.client.wait(ctx, longestPause); err != nil {
 				return err
 			}

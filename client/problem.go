@@ -26,6 +26,14 @@ type Problem struct {
 	Hint   string   `json:"hint"`
 	// Tool is the call that another executor has claimed.
 	Tool *session.Tool `json:"tool"`
+	// Regions serve the space, if the code is space_elsewhere. The client does not go there by itself.
+	Regions []Region `json:"regions"`
+}
+
+// Region says where the core nodes of a region answer.
+type Region struct {
+	Name string   `json:"region"`
+	URLs []string `json:"urls"`
 }
 
 func (p *Problem) Error() string {
@@ -44,6 +52,9 @@ func (p *Problem) Error() string {
 
 // notCauseway is the code of an error answer that is none of causeway's.
 const notCauseway = "not_causeway"
+
+// spaceElsewhere is the code of a node whose region does not serve the space.
+const spaceElsewhere = "space_elsewhere"
 
 // IsCode reports whether err is a [Problem] with one of the codes.
 func IsCode(err error, codes ...string) bool {
@@ -85,7 +96,15 @@ const (
 var unheardCodes = []string{
 	"space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
 	"tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-	"version_away", notCauseway,
+	"version_away", spaceElsewhere, notCauseway,
+}
+
+// clearer returns the refusal that tells more, or else the later one. A node that serves the space knows most.
+func clearer(earlier, later error) error {
+	if earlier != nil && !IsCode(earlier, "space_not_found") && IsCode(later, "space_not_found", spaceElsewhere) {
+		return earlier
+	}
+	return later
 }
 
 // awayStatuses are answers of a node that takes nothing now, or of a proxy before

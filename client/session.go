@@ -24,7 +24,7 @@ type Session struct {
 	// Actor is who writes: it is shown with what is written, and is the executor
 	// of tool calls, which needs a name of its own.
 	Actor string
-	// Durability of writes: "local", "core", or "" for what the node's rules say.
+	// Durability of writes: "local", "core", "remote" (a second region has it too), or "" for what the node's rules say.
 	Durability string
 
 	client *Client

@@ -29,8 +29,8 @@ export interface ClientOptions {
 }
 
 export interface WriteOptions {
-  /** "core" waits for the core's quorum; see Causeway-Durability. */
-  durability?: "local" | "core";
+  /** "core" waits for the core's quorum, "remote" also for a second region; see Causeway-Durability. */
+  durability?: "local" | "core" | "remote";
   /** Refuses the write if the session moved on from this version. */
   version?: Version;
 }
@@ -70,7 +70,7 @@ export interface Message extends NewMessage {
   actor?: string;
   origin: string;
   version: Version;
-  durability?: "local" | "core";
+  durability?: "local" | "core" | "remote";
   edited_at?: string;
   redacted?: boolean;
   /** Its author did not know that the person had moved on to another node. */
@@ -207,6 +207,8 @@ export class Problem extends Error {
   legal?: string[];
   /** With tool_claimed: who has it. */
   tool?: any;
+  /** With space_elsewhere: who serves the space. The client does not go there by itself. */
+  regions?: { region: string; urls: string[] }[];
 }
 
 /** No node could answer; the same may succeed later. */

@@ -17,9 +17,10 @@ const MOST_WORDS = 4_096; // UTF-16 units said at a time
 const LONG_SINCE = 2_000; // of a version, that goes into a body: proxies take addresses of 8,000 or less
 const AT_FAULT = [400, 405, 406, 413, 414, 415, 431]; // by who stands before a node: it will say the same again
 const ROUNDS = 9; // after which its other refusals count too: a quarter of a minute
+const ELSEWHERE = "space_elsewhere"; // the node's region does not serve the space
 
 // Problems that another node may not have; behind those that tell less.
-const LOCAL = ["space_not_found", "session_not_found", "message_not_found", "text_not_found", "unknown_parent",
+const LOCAL = ["space_not_found", ELSEWHERE, "session_not_found", "message_not_found", "text_not_found", "unknown_parent",
   "base_unknown", "tool_call_unknown", "tool_claim_unknown", "version_away", "record_damaged", "internal"];
 
 /** A node's refusal. Go by its code. */
@@ -139,7 +140,12 @@ export class Client extends EventTarget {
         this.#settle(write, "resolve", await this.#round(write));
         tries = 0;
       } catch (error) {
-        if (error instanceof Unavailable) await this.#rest(tries++, error.after);
+        const held = error.code === ELSEWHERE;
+        if (held) {
+          write.nodes = this.#nodes; // those that it was made for have sent it away, and this client may have more
+          this.dispatchEvent(new CustomEvent("held", { detail: { write, problem: error } }));
+        }
+        if (held || error instanceof Unavailable) await this.#rest(tries++, error.after);
         else if (!this.#closed.signal.aborted) this.#settle(write, "reject", error);
       }
     }
@@ -252,6 +258,7 @@ export class Client extends EventTarget {
 
   /** Tries something at one node after another until it is done, or refused for good. */
   async #insist(signal, attempt) {
+    const wrong = new Set();
     for (let tries = 0; ; tries++) {
       const node = this.node;
       try {
@@ -262,6 +269,7 @@ export class Client extends EventTarget {
         this.#closed.signal.throwIfAborted();
         signal?.throwIfAborted();
         if (this.#final(error) && error.code !== "upload_not_found") throw error;
+        if (this.#passOver(node, error, wrong)) continue;
         if (error.code !== "file_away") this.#leave(node);
         const another = this.node !== node && !this.#failed.has(this.node) && error.status !== 429; // need not wait for this node
         await this.#rest(Math.max(tries - this.#nodes.length, 0), another ? 0 : error.after, signal);
@@ -300,7 +308,7 @@ export class Client extends EventTarget {
 
   async *follow({ space = this.space, session = undefined, since = "", signals = true, signal = undefined } = {}) {
     const stop = AbortSignal.any([this.#closed.signal, signal].filter(Boolean));
-    const repeats = new Repeats();
+    const repeats = new Repeats(), wrong = new Set();
     for (let tries = 0, barred = 0; !stop.aborted;) {
       const [node, said] = [this.node, new Said()];
       let lost = true;
@@ -310,6 +318,7 @@ export class Client extends EventTarget {
           if (event.type === "problem") throw event.problem;
           if (event.type === "open") this.#heard();
           barred = 0;
+          if (event.type === "caught_up") wrong.clear();
           if (event.type === "caught_up") tries = 0;
           if (event.type === "change") [since, event.change] = [event.change.version, repeats.mark(event.change)];
           lost = said.take(event);
@@ -317,6 +326,7 @@ export class Client extends EventTarget {
           if (event.type !== "open") yield event;
         }
       } catch (error) {
+        if (this.#passOver(node, error, wrong)) lost = false;
         barred = onTheWay(error) ? barred + 1 : 0;
         if (this.#final(error) || barred && AT_FAULT.includes(error.status) || barred >= ROUNDS * this.#nodes.length) throw error;
       }
@@ -331,6 +341,19 @@ export class Client extends EventTarget {
     this.#met = true;
     this.#failed.clear();
     this.#tell();
+  }
+
+  /** Goes on to the next node if this one is of the wrong region. wrong has those in a row; when that is all, it throws. */
+  #passOver(node, error, wrong) {
+    if (error.code !== ELSEWHERE) {
+      wrong.clear();
+      return false;
+    }
+    wrong.add(node);
+    if (this.#nodes.every((one) => wrong.has(one))) throw error;
+    this.#failed.delete(node);
+    if (node === this.node) this.#current = (this.#current + 1) % this.#nodes.length;
+    return true;
   }
 
   #leave(node) {

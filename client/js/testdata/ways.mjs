@@ -47,7 +47,46 @@ const nodeOf = (cluster, taken) => serve((response, { url, pass }) => {
 /** Answers as a node that stops, and asks to wait for longer than any test runs. */
 const stops = (response) => response.writeHead(503, { "Retry-After": "86400" }).end('{"code": "unavailable", "title": "stops"}');
 
+/** A node of a region that lacks the space, which names another server. */
+const wrongRegion = (named) => serve((response) =>
+  response.writeHead(421).end(JSON.stringify({ code: "space_elsewhere", regions: [{ region: "us", urls: [named.url] }] })));
+
+async function firstEvent(session) {
+  const events = session.follow(), { value } = await events.next();
+  await events.return();
+  return value;
+}
+
 const tests = {
+  async "a space of another region is looked for at the other nodes"() {
+    const right = await serve((response, { url }) => response.writeHead(200, { "Content-Type": "text/plain" })
+      .end(url.includes("/events") ? "event: caught_up\ndata: {}\n\n" : '{"version": "AA"}'));
+    const wrong = await wrongRegion(right);
+    for (const use of [(s) => s.document(), (s) => s.file("sha256-00"), firstEvent]) {
+      const [lost, both] = [new Client({ nodes: [wrong.url] }), new Client({ nodes: [wrong.url, right.url] })];
+      await assert.rejects(use(lost.session("s")), { code: "space_elsewhere", regions: [{ region: "us", urls: [right.url] }] });
+      assert.equal(right.asked.length, 0);
+      const got = await use(both.session("s"));
+      assert.ok(got.version || got.size || got.type === "caught_up");
+      assert.equal(right.asked.splice(0).length, 1);
+      for (const client of [lost, both]) client.close();
+    }
+    for (const node of [right, wrong]) node.close();
+  },
+
+  async "a write for another region waits for a client that has a node there"() {
+    const right = await serve(takes), wrong = await wrongRegion(right), storage = new Storage();
+    const lost = new Client({ nodes: [wrong.url], storage });
+    lost.session("s").append({ role: "user", content: "first" }, { durability: "remote" });
+    for (let i = 0; i < 2; i++) await once(lost, "held");
+    lost.close();
+    assert.deepEqual([storage.length, right.asked.length], [1, 0]);
+    const both = new Client({ nodes: [wrong.url, right.url], storage });
+    await both.session("s").append({ role: "user", content: "second" });
+    assert.deepEqual(right.asked.map(({ body }) => JSON.parse(body).content), ["first", "second"]);
+    for (const open of [both, right, wrong]) open.close();
+  },
+
   async "the next node is asked without waiting for one that stops"() {
     const [first, second] = [await serve(stops), await serve((response) => takes(response.setHeader("Content-Type", "text/plain")))];
     for (const call of [(s) => s.append({ role: "user", content: "hi" }), (s) => s.file("sha256-00")]) {

@@ -87,7 +87,12 @@ class AsyncClient:
         return self._core.nodes[self._core.at]
 
     def session(
-        self, id: str, *, space: str = "default", actor: str = "", durability: Literal["", "local", "core"] = ""
+        self,
+        id: str,
+        *,
+        space: str = "default",
+        actor: str = "",
+        durability: Literal["", "local", "core", "remote"] = "",
     ) -> AsyncSession:
         """Names a session; it need not exist yet. ``actor`` is who writes, and the executor of tool calls."""
         return AsyncSession(self, SessionCalls(self._core, space, id, actor, durability))

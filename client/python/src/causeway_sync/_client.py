@@ -58,7 +58,12 @@ class Client:
         return self._core.nodes[self._core.at]
 
     def session(
-        self, id: str, *, space: str = "default", actor: str = "", durability: Literal["", "local", "core"] = ""
+        self,
+        id: str,
+        *,
+        space: str = "default",
+        actor: str = "",
+        durability: Literal["", "local", "core", "remote"] = "",
     ) -> Session:
         """Names a session; it need not exist yet. ``actor`` is who writes, and the executor of tool calls."""
         return Session(self, SessionCalls(self._core, space, id, actor, durability))

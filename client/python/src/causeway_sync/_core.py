@@ -144,10 +144,11 @@ class Verdict(Enum):
 
 
 NOT_CAUSEWAY = "not_causeway"
+ELSEWHERE = "space_elsewhere"
 UNHEARD_CODES = {
     "space_not_found", "session_not_found", "file_not_found", "message_not_found", "text_not_found", "unknown_parent",
     "tool_call_unknown", "tool_claim_unknown", "base_unknown", "record_damaged", "internal", "disk_reserve",
-    "version_away", NOT_CAUSEWAY,
+    "version_away", ELSEWHERE, NOT_CAUSEWAY,
 }  # fmt: skip
 AT_FAULT = {400, 405, 406, 413, 414, 415, 431}  # statuses of a proxy that will say the same again
 
@@ -162,6 +163,18 @@ def judge(error: CausewayError) -> Verdict:
     if error.status in (502, 503, 504) and error.code != "version_away":
         return Verdict.AWAY
     return Verdict.UNHEARD if error.code in UNHEARD_CODES else Verdict.REFUSED
+
+
+def elsewhere(error: CausewayError) -> bool:
+    """Whether the node's region does not serve the space."""
+    return isinstance(error, Problem) and error.code == ELSEWHERE
+
+
+def clearer(earlier: Problem | None, later: Problem) -> Problem:
+    """The refusal that tells more, or else the later one. A node that serves the space knows most."""
+    if earlier and earlier.code != "space_not_found" and later.code in ("space_not_found", ELSEWHERE):
+        return earlier
+    return later
 
 
 def on_the_way(error: CausewayError) -> bool:
@@ -291,7 +304,7 @@ class Tour:
             self.away = error
             self.core.leave(self.node)
         elif isinstance(error, Problem):
-            self.unheard = error
+            self.unheard = clearer(self.unheard, error)
         self.node = self.core.after(self.node)
         self.asked += 1
         if self.asked < len(self.core.nodes):
@@ -312,6 +325,8 @@ class Tour:
     def pause_after(self, error: CausewayError, asked: float) -> float:
         """`pause` after an error with which the node asked to wait. That holds for the node only: others come first."""
         self.after = max(self.after, asked)
+        if self.asked and elsewhere(error):
+            return 0.0  # nothing has failed, and each call for the space comes this way
         if self.asked and judge(error) is not Verdict.TOO_MANY:
             return self.pause()
         asked, self.after = self.after, 0.0

@@ -13,7 +13,7 @@ from typing import Self
 
 from ._async_client import AsyncClient, AsyncSession
 from ._client import Client, Session
-from ._core import LONGEST_PAUSE, Core, Outcome, Pause, Steps, passes
+from ._core import LONGEST_PAUSE, Core, Outcome, Pause, Steps, elsewhere, passes
 from ._errors import CausewayError, Problem
 from ._session import SessionCalls, keyed
 from ._spool import Letter, Spool
@@ -53,12 +53,16 @@ class _Queue:
 
     def send(self) -> Steps[None]:
         """Sends what waits, one after the other, however long it takes."""
+        held = None
         while letter := self.spool.first():
             error = None
             try:
                 yield from self.deliver(letter)
             except CausewayError as refused:
-                if passes(refused):  # there is time: a node has a fault of its own, say
+                if elsewhere(refused) and letter != held:
+                    held = letter
+                    log.warning("message %s waits, and all behind it: %s", letter.message["id"], refused)
+                if passes(refused) or elsewhere(refused):  # there is time: a node has a fault of its own, say
                     yield Pause(LONGEST_PAUSE)
                     continue
                 error = refused

@@ -27,7 +27,7 @@ class Message(TypedDict):
     parent: NotRequired[str]
     metadata: NotRequired[Any]
     actor: NotRequired[str]
-    durability: NotRequired[Literal["local", "core"]]
+    durability: NotRequired[Literal["local", "core", "remote"]]
     edited_at: NotRequired[str]
     redacted: NotRequired[bool]
     overtaken: NotRequired[bool]
