@@ -55,7 +55,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 
 var writeHeaders = []struct{ name, doc string }{
 	{headerKey, "1 to 256 printable ASCII characters; the same request under the same key gives the first answer again"},
-	{headerDurability, "local (default) or core"},
+	{headerDurability, "local (default), core, or remote: also held by a second region"},
 	{headerActor, "who asks; at most 256 bytes"},
 	{headerIfMatch, "a version; 412 if the session moved on"},
 }
