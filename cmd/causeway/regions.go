@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/causeway-sync/causeway/core"
@@ -147,8 +146,15 @@ func showRegions(out io.Writer, regions []region.Status) error {
 		_, err := fmt.Fprintln(out, "The cluster has one region. Add one: causeway cluster invite NAME --core --region REGION")
 		return err
 	}
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "REGION\tNODES\tSPACES\tBEHIND\tAHEAD\tHEARD")
+	if err := printRegions(out, regions); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(out)
+	return err
+}
+
+func printRegions(out io.Writer, regions []region.Status) error {
+	t := newTable(out, "REGION", "NODES", "SPACES", "BEHIND", "AHEAD", "HEARD")
 	for _, r := range regions {
 		spaces := fmt.Sprint(r.Spaces)
 		if r.Leaving > 0 {
@@ -158,10 +164,9 @@ func showRegions(out io.Writer, regions []region.Status) error {
 		if r.Own {
 			behind, ahead, heard = "-", "-", "-"
 		}
-		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s\t%s\n", r.Name, r.Nodes, spaces, behind, ahead, heard)
+		t.row(r.Name, fmt.Sprint(r.Nodes), spaces, behind, ahead, heard)
 	}
-	fmt.Fprintln(w)
-	return w.Flush()
+	return t.flush()
 }
 
 func describeLag(l region.Lag) string {

@@ -119,6 +119,9 @@ func printStatus(out io.Writer, s *service.Status) error {
 		fmt.Fprintf(w, "%s\t%s\n", name, plain(fmt.Sprintf(format, args...)))
 	}
 	row("node", "%s (%s, cluster %s, causeway %s)", s.Node, s.Role, s.Cluster, s.Version)
+	if s.Region != "" {
+		row("region", "%s", s.Region)
+	}
 	row("started", "%s, writes as %s", printSince(s.Started), s.Origin)
 	for _, d := range s.Degraded {
 		row("degraded", "%s since %s: %s", d.Name, printSince(d.Since), d.Detail)
@@ -145,6 +148,9 @@ func printStatus(out io.Writer, s *service.Status) error {
 		row("core", "an op must be in %d of %d stores, %s", c.StoresRequired, c.Stores, describeStreams(c.Streams))
 		row("attached", "%s", orDash(strings.Join(c.Attached, ", ")))
 	}
+	if c := s.Crossed; c != nil {
+		row("crossed", "%d ops pulled from other regions, %d were here already, %d forks overruled", c.Received, c.Twice, c.Overruled)
+	}
 	row("clock", "%s", s.Clock.Summary())
 	row("store", "%.1f GB free, %d commits, %d repairs", float64(s.Store.BytesFree)/1e9, s.Store.Commits, s.Store.Repairs)
 	for _, p := range s.Store.Problems {
@@ -153,12 +159,22 @@ func printStatus(out io.Writer, s *service.Status) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	if len(s.Spaces) == 0 {
+	if len(s.Regions) > 0 {
+		fmt.Fprintln(out)
+		if err := printRegions(out, s.Regions); err != nil {
+			return err
+		}
+	}
+	return printSpaces(out, s.Spaces)
+}
+
+func printSpaces(out io.Writer, list []service.SpaceStatus) error {
+	if len(list) == 0 {
 		return nil
 	}
 	fmt.Fprintln(out)
 	spaces := newTable(out, "SPACE", "SESSIONS", "OPS", "BACKLOG", "SINCE", "WAITING")
-	for _, sp := range s.Spaces {
+	for _, sp := range list {
 		since := "-"
 		if sp.BacklogSince != nil {
 			since = printSince(*sp.BacklogSince)

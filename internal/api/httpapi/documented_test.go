@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -73,6 +74,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st.Edges = []service.EdgeStatus{{Node: "edge-1", Degraded: []service.EdgeMode{{Name: "link_down"}}}}
 	st.Degraded, st.Spaces = []service.Degradation{{Name: "link_down"}}, []service.SpaceStatus{{Space: "default"}}
 	st.Inventory, st.Disk = []service.Stock{{Kind: "ops"}}, map[string]uint64{"ops": 1}
+	st.Region, st.Regions, st.Crossed = "eu", []region.Status{{Name: "us", Nodes: 1}}, &service.CrossedStatus{}
 	live := map[string]uint64{"live": 1}
 	st.Intake = service.IntakeStatus{Entered: live, Shed: live, Limited: map[string]uint64{"node": 1}}
 	off := 1.0

@@ -1,4 +1,5 @@
 // How the cluster is: which edge is attached to which core node, what waits where, clocks, and what is to be done.
+import { regionsAway, regionsSection } from "./regions.js";
 import { h, moment, plural, prose, since, span } from "./ui.js";
 
 const KEPT = 60; // minutes that are drawn
@@ -27,7 +28,7 @@ export class Sites {
       ask("cluster", { past: !this.#now }),
       ask("clock"),
     ]);
-    this.#now = summary(status, cluster, clock);
+    this.#now = { ...summary(status, cluster, clock), region: status.region, regions: status.regions ?? [] };
     for (const { node, lag, backlog = 0, past } of this.#now.edges) {
       this.#note(`${node} lag`, lag, past?.lag_s);
       this.#note(`${node} backlog`, backlog, past?.backlog);
@@ -45,7 +46,7 @@ export class Sites {
 
   draw() {
     if (!this.#now) return [h("p", {}, "Asking the node …")];
-    const { edges, cores, modes, role, node } = this.#now,
+    const { edges, cores, modes, role, node, regions } = this.#now,
       known = edges.filter(({ up }) => up !== undefined);
     const shown = known.filter(({ node, site, core }) => `${node} ${site ?? ""} ${core ?? ""}`.includes(this.#filter));
     const filter = ({ target }) => {
@@ -53,13 +54,14 @@ export class Sites {
       this.#app.draw();
     };
     return [
-      h("h1", {}, sentence(this.#now)),
+      h("h1", {}, regionsAway(regions), sentence(this.#now)),
       modes.length > 0 &&
         h(
           "section",
           { ariaLabel: "What is not as it should be" },
           modes.map((mode) => modeCard(mode, this.#texts)),
         ),
+      regionsSection(regions),
       h(
         "section",
         {},
@@ -163,12 +165,12 @@ function modesOf(status, edges, role) {
   return [...modes.values()];
 }
 
-function sentence({ role, node, core, edges }) {
+function sentence({ role, node, core, edges, region }) {
   const cut = edges.filter(({ up }) => up === false).length,
     all = edges.filter(({ up }) => up !== undefined);
   if (role === "edge") {
     if (cut) return `${node} is cut off. It goes on, and sends later what is written here.`;
-    return `${node} is attached to ${all[0].core}.`;
+    return `${node} is attached to ${all[0].core}${region ? ` in region ${region}` : ""}.`;
   }
   if (!core.quorum) return "The core has no quorum. Edges go on, and keep what is written there.";
   if (!all.length) return "No edge has been here yet.";

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -58,6 +59,26 @@ func TestBadSeries(t *testing.T) {
 	}
 	if !strings.Contains(log.String(), "not valid UTF-8") {
 		t.Errorf("the log does not name the bad label: %s", &log)
+	}
+}
+
+// TestRegions: each direction has its own series, and only other regions that have nodes are peers.
+func TestRegions(t *testing.T) {
+	t.Parallel()
+	status := service.Status{Region: "eu", Crossed: &service.CrossedStatus{Received: 7, Twice: 8, Overruled: 9}, Regions: []region.Status{
+		{Name: "eu", Own: true, Nodes: 1}, {Name: "invited", Away: true},
+		{Name: "us", Nodes: 1, Away: true, Silent: 6, Behind: region.Lag{Ops: 2, Seconds: 3}, Ahead: region.Lag{Ops: 4, Seconds: 5}},
+	}}
+	text := scrape(t, NewRegistry(quiet), &Snapshot{Status: status}, `causeway_region_info{name="eu"} 1`,
+		`causeway_region_away{peer="us"} 1`, `causeway_region_last_heard_seconds{peer="us"} 6`,
+		`causeway_region_behind_ops{peer="us"} 2`, `causeway_region_behind_seconds{peer="us"} 3`,
+		`causeway_region_ahead_ops{peer="us"} 4`, `causeway_region_ahead_seconds{peer="us"} 5`,
+		"causeway_region_crossed_ops_total 7", "causeway_region_crossed_twice_total 8", "causeway_region_forks_overruled_total 9")
+	if strings.Count(text, "peer=") != strings.Count(text, `peer="us"`) {
+		t.Errorf("us is not the only peer:\n%s", text)
+	}
+	if text := scrape(t, NewRegistry(quiet), &Snapshot{}); strings.Contains(text, "causeway_region") {
+		t.Errorf("a cluster without regions has their metrics:\n%s", text)
 	}
 }
 

@@ -28,6 +28,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out.spaces(s.Status.Spaces)
 	out.cluster(&s.Status)
 	out.edges(s.Status.Edges)
+	out.regions(&s.Status)
 	out.storage(&s.Status)
 	out.intake(&s.Status)
 	out.clock(&s.Status.Clock)
@@ -148,6 +149,35 @@ func (out sink) edges(edges []service.EdgeStatus) {
 		for _, d := range e.Degraded {
 			degraded(1, e.Node, d.Name)
 		}
+	}
+}
+
+// regions sends how the other regions stand. Their label is peer, because scrapers often give their targets a label region.
+func (out sink) regions(s *service.Status) {
+	if s.Region != "" {
+		out.gauge("causeway_region_info", "Region of a core node, or the one that an edge uses now; always 1.", "name")(1, s.Region)
+	}
+	away := out.gauge("causeway_region_away", "Whether no core node of another region answers as ready.", "peer")
+	heard := out.gauge("causeway_region_last_heard_seconds", "Time since another region was heard, or since this node started.", "peer")
+	behindOps := out.gauge("causeway_region_behind_ops", "Ops of this region that another one lacks, as last counted.", "peer")
+	behind := out.gauge("causeway_region_behind_seconds", "Age of the oldest op of this region that another one may lack.", "peer")
+	aheadOps := out.gauge("causeway_region_ahead_ops", "Ops of another region that this one lacks, as last counted.", "peer")
+	ahead := out.gauge("causeway_region_ahead_seconds", "Age of the oldest op of another region that this one may lack.", "peer")
+	for _, r := range s.Regions {
+		if r.Own || r.Nodes == 0 { // a region that was only invited is not away
+			continue
+		}
+		away(oneIf(r.Away), r.Name)
+		heard(r.Silent, r.Name)
+		behindOps(float64(r.Behind.Ops), r.Name)
+		behind(r.Behind.Seconds, r.Name)
+		aheadOps(float64(r.Ahead.Ops), r.Name)
+		ahead(r.Ahead.Seconds, r.Name)
+	}
+	if c := s.Crossed; c != nil {
+		out.counter("causeway_region_crossed_ops_total", "Ops that this node pulled from other regions.")(float64(c.Received))
+		out.counter("causeway_region_crossed_twice_total", "Ops pulled from other regions that were here already.")(float64(c.Twice))
+		out.counter("causeway_region_forks_overruled_total", "Feeds in which another region's content replaced that of this one.")(float64(c.Overruled))
 	}
 }
 
