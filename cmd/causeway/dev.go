@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -22,13 +22,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
-	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
 // devOptions are the flags of causeway dev.
 type devOptions struct {
 	data         string
 	cores, edges int
+	regions      int
 	base         int
 	log          string
 	safe         bool   // nodes have certificates, clients need a token
@@ -56,6 +56,9 @@ func (o devOptions) check() error {
 	if o.cores != 1 && o.cores != 3 && o.cores != 5 {
 		errs = append(errs, &config.FieldError{Path: "--cores", Got: fmt.Sprint(o.cores), Rule: "1, 3 or 5"})
 	}
+	if o.regions < 1 || o.regions > len(devRegions) {
+		errs = append(errs, &config.FieldError{Path: "--regions", Got: fmt.Sprint(o.regions), Rule: "1 or 2"})
+	}
 	if o.edges < 0 || o.edges > 49 {
 		errs = append(errs, &config.FieldError{Path: "--edges", Got: fmt.Sprint(o.edges), Rule: "0 to 49"})
 	}
@@ -68,18 +71,19 @@ func (o devOptions) check() error {
 // devCluster is a whole cluster in one process, each edge behind a link that
 // can be cut.
 type devCluster struct {
-	opts  devOptions
-	cores []*core.Core
-	edges []*edge.Edge
-	links map[string][]*linkproxy.Proxy // by edge, one for each core node
-	parts []lifecycle.Part
+	opts    devOptions
+	cores   []*core.Core
+	edges   []*edge.Edge
+	network *devNetwork
+	parts   []lifecycle.Part
 }
 
 func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	var o devOptions
 	fs := newFlags("dev", "[flags]", streams{out: stdout, err: stderr})
 	fs.StringVar(&o.data, "data", "data", "directory for everything; remove it to begin anew")
-	fs.IntVar(&o.cores, "cores", 1, "core nodes: 1, 3 or 5")
+	fs.IntVar(&o.cores, "cores", 1, "core nodes of each region: 1, 3 or 5")
+	fs.IntVar(&o.regions, "regions", 1, "regions: 1, or 2 with half of the edges in each and a link that can be cut")
 	fs.IntVar(&o.edges, "edges", 2, "edges")
 	fs.IntVar(&o.base, "base-port", 7000, "first port; the others are counted from it")
 	fs.BoolVar(&o.safe, "secure", false, "give the nodes certificates, ask clients for a token, and print one")
@@ -94,8 +98,16 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	if err != nil {
 		return err
 	}
+	if err := o.checkData(); err != nil {
+		return usageError{err}
+	}
+	if o.safe || o.regions > 1 {
+		if err := o.found(); err != nil {
+			return err
+		}
+	}
 	if o.safe {
-		if o.token, err = o.secure(); err != nil {
+		if o.token, err = o.issueToken(); err != nil {
 			return err
 		}
 	}
@@ -103,7 +115,7 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	if err != nil {
 		return err
 	}
-	d := &devCluster{opts: o, links: make(map[string][]*linkproxy.Proxy)}
+	d := &devCluster{opts: o, network: newDevNetwork()}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	if err := d.open(ctx, log); err != nil {
@@ -120,13 +132,18 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 
 // open opens every node; those of a core cluster have to run to find each other.
 func (d *devCluster) open(ctx context.Context, log *slog.Logger) error {
-	for i := 1; i <= d.opts.cores; i++ {
-		c, err := core.Open(ctx, d.coreConfig(i), version(), log.With(slog.String("node", fmt.Sprintf("core-%d", i))))
+	for _, at := range d.opts.allCores() {
+		c, err := core.Open(ctx, d.coreConfig(at), version(), log.With(slog.String("node", at.name)))
 		if err != nil {
-			return fmt.Errorf("core-%d: %w", i, err)
+			return fmt.Errorf("%s: %w", at.name, err)
 		}
 		d.cores = append(d.cores, c)
-		d.parts = append(d.parts, lifecycle.Part{Name: fmt.Sprintf("core-%d", i), Run: c.Run})
+		d.parts = append(d.parts, lifecycle.Part{Name: at.name, Run: c.Run})
+	}
+	if d.opts.regions > 1 {
+		if err := d.linkRegions(ctx); err != nil {
+			return err
+		}
 	}
 	for i := 1; i <= d.opts.edges; i++ {
 		if err := d.openEdge(ctx, i, log); err != nil {
@@ -136,45 +153,44 @@ func (d *devCluster) open(ctx context.Context, log *slog.Logger) error {
 	return nil
 }
 
-func (d *devCluster) coreConfig(i int) core.Config {
+func (d *devCluster) coreConfig(c devCore) core.Config {
 	cfg := core.DefaultConfig()
-	cfg.Node, cfg.Data = fmt.Sprintf("core-%d", i), filepath.Join(d.opts.data, fmt.Sprintf("core-%d", i))
-	cfg.API, cfg.NATS, cfg.Cluster = d.opts.addr(i), d.opts.addr(200+i), d.opts.addr(300+i)
+	cfg.Node, cfg.Data = c.name, d.opts.dir(c.name)
+	cfg.API, cfg.NATS, cfg.Cluster = c.api, c.nats, c.cluster
 	cfg.AllowOrigins = devOrigins
-	cfg.Gossip, cfg.Site = d.opts.addr(400+i), devSite
+	cfg.Gossip, cfg.Site = c.gossip, cmp.Or(c.region, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
-	if d.opts.cores > 1 {
-		cfg.Join = []string{d.opts.addr(401)}
-		for p := 1; p <= d.opts.cores; p++ {
-			cfg.Peers = append(cfg.Peers, d.opts.addr(300+p))
+	if peers := d.opts.coresIn(c.region); len(peers) > 1 {
+		cfg.Join = []string{peers[0].gossip}
+		for _, p := range peers {
+			cfg.Peers = append(cfg.Peers, p.cluster)
 		}
 	}
 	return cfg
 }
 
 func (d *devCluster) openEdge(ctx context.Context, i int, log *slog.Logger) error {
-	name := fmt.Sprintf("edge-%d", i)
+	name, in := fmt.Sprintf("edge-%d", i), d.opts.regionOf(i-1)
 	cfg := edge.DefaultConfig()
-	cfg.Node, cfg.Data, cfg.API = name, filepath.Join(d.opts.data, name), d.opts.addr(100+i)
+	cfg.Node, cfg.Data, cfg.API = name, d.opts.dir(name), d.opts.addr(100+i)
 	cfg.Core, cfg.Spaces, cfg.AllowOrigins = nil, []string{node.AllSpaces}, devOrigins
-	cfg.Gossip, cfg.Join, cfg.Site = d.opts.addr(450+i), []string{d.opts.addr(401)}, devSite
+	cfg.Gossip, cfg.Join, cfg.Site = d.opts.addr(450+i), []string{d.opts.coresIn(in)[0].gossip}, cmp.Or(in, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
 	through := make(map[string]string) // the link of this edge to each core node
-	for c := range d.cores {
-		p := linkproxy.New(net.JoinHostPort(devHost, "0"), d.opts.addr(200+c+1), uint64(100*i+c))
-		if err := p.Listen(ctx); err != nil {
+	for _, c := range d.opts.allCores() {
+		addr, err := d.openWay(ctx, name, c, c.region)
+		if err != nil {
 			return err
 		}
-		d.links[name] = append(d.links[name], p)
-		d.parts = append(d.parts, lifecycle.Part{Name: fmt.Sprintf("link of %s to core-%d", name, c+1), Run: p.Run})
-		cfg.Core = append(cfg.Core, "nats://"+p.Addr())
-		through[d.opts.addr(200+c+1)] = p.Addr()
+		if through[c.nats] = addr; c.region == in {
+			cfg.Core = append(cfg.Core, "nats://"+addr)
+		}
 	}
 	e, err := edge.Open(ctx, cfg, version(), log.With(slog.String("node", name)))
 	if err != nil {
 		return err
 	}
-	e.Through(func(addr string) string { return through[addr] })
+	e.Through(d.opts.route(in, through))
 	d.edges = append(d.edges, e)
 	d.parts = append(d.parts, lifecycle.Part{Name: name, Run: e.Run})
 	return nil
@@ -195,6 +211,7 @@ func (d *devCluster) shut() error {
 type devNode struct {
 	Name    string `json:"name"`
 	Role    string `json:"role"`
+	Region  string `json:"region,omitempty"`
 	API     string `json:"api"`
 	NATS    string `json:"nats,omitempty"`
 	Cluster string `json:"cluster,omitempty"`
@@ -202,48 +219,44 @@ type devNode struct {
 	Link    *link  `json:"link,omitempty"`
 }
 
-// link is the state of an edge's link as people set and read it. Members that
-// are absent from a request stay as they are.
-type link struct {
-	Up      *bool            `json:"up,omitempty"`
-	Latency *config.Duration `json:"latency,omitempty"`
-	Jitter  *config.Duration `json:"jitter,omitempty"`
-}
-
 func (d *devCluster) nodes() []devNode {
 	var nodes []devNode
-	for i := range d.cores {
-		cfg := d.coreConfig(i + 1)
-		n := devNode{Name: cfg.Node, Role: "core", API: "http://" + cfg.API, NATS: "nats://" + cfg.NATS, Data: cfg.Data}
+	for _, c := range d.opts.allCores() {
+		n := devNode{Name: c.name, Role: "core", Region: c.region, API: "http://" + c.api, NATS: "nats://" + c.nats, Data: d.opts.dir(c.name)}
 		if d.opts.cores > 1 {
-			n.Cluster = cfg.Cluster
+			n.Cluster = c.cluster
 		}
 		nodes = append(nodes, n)
 	}
 	for i, e := range d.edges {
 		name := fmt.Sprintf("edge-%d", i+1)
-		nodes = append(nodes, devNode{Name: name, Role: "edge", API: "http://" + e.Addr(),
-			Data: filepath.Join(d.opts.data, name), Link: d.link(name)})
+		nodes = append(nodes, devNode{Name: name, Role: "edge", Region: d.opts.regionOf(i), API: "http://" + e.Addr(),
+			Data: d.opts.dir(name), Link: d.network.link(name)})
 	}
 	return nodes
 }
 
-func (d *devCluster) link(name string) *link {
-	if len(d.links[name]) == 0 {
-		return nil
+// overview is the control page.
+func (d *devCluster) overview() map[string]any {
+	page := map[string]any{"nodes": d.nodes()}
+	if d.opts.regions > 1 {
+		var regions []devRegion
+		for _, name := range devRegions {
+			regions = append(regions, d.network.region(name))
+		}
+		page["regions"], page["region_links"] = regions, map[string]*link{devRegionLink: d.network.link(devRegionLink)}
 	}
-	s := d.links[name][0].State()
-	latency, jitter := config.Duration(s.Latency), config.Duration(s.Jitter)
-	return &link{Up: &s.Up, Latency: &latency, Jitter: &jitter}
+	return page
 }
 
 func (d *devCluster) control() http.Handler {
 	mux := http.NewServeMux()
 	nodes := func(w http.ResponseWriter, _ *http.Request) {
-		answerJSON(w, http.StatusOK, map[string]any{"nodes": d.nodes()})
+		answerJSON(w, http.StatusOK, d.overview())
 	}
 	mux.HandleFunc("GET /{$}", nodes)
-	mux.HandleFunc("PUT /links/{edge}", d.setLink)
+	mux.HandleFunc("PUT /links/{link}", d.network.setLink)
+	mux.HandleFunc("PUT /regions/{region}", d.setRegion)
 	var urls []string
 	for _, n := range d.nodes() {
 		urls = append(urls, n.API)
@@ -257,37 +270,6 @@ func (d *devCluster) control() http.Handler {
 		}
 		mux.ServeHTTP(w, r)
 	})
-}
-
-func (d *devCluster) setLink(w http.ResponseWriter, r *http.Request) {
-	name := r.PathValue("edge")
-	links, ok := d.links[name]
-	if !ok {
-		problem(w, http.StatusNotFound, "link_not_found", fmt.Sprintf("there is no edge %q here", name))
-		return
-	}
-	var want link
-	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4096))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&want); err != nil {
-		problem(w, http.StatusBadRequest, "malformed_json", fmt.Sprintf(
-			`want {"up":false} or {"latency":"80ms","jitter":"20ms"}: %v`, err))
-		return
-	}
-	for _, p := range links {
-		s := p.State()
-		if want.Up != nil {
-			s.Up = *want.Up
-		}
-		if want.Latency != nil {
-			s.Latency = time.Duration(*want.Latency)
-		}
-		if want.Jitter != nil {
-			s.Jitter = time.Duration(*want.Jitter)
-		}
-		p.Set(s)
-	}
-	answerJSON(w, http.StatusOK, d.link(name))
 }
 
 func answerJSON(w http.ResponseWriter, status int, v any) {
@@ -308,9 +290,13 @@ func problem(w http.ResponseWriter, status int, code, detail string) {
 
 // greet says what runs and what to try.
 func (d *devCluster) greet(w io.Writer) {
-	fmt.Fprintf(w, "causeway %s: %d core node(s), %d edge(s), data in %s\n\n", version(), d.opts.cores, d.opts.edges, d.opts.data)
+	fmt.Fprintf(w, "causeway %s: %d core node(s), %d edge(s), data in %s\n\n", version(), len(d.cores), d.opts.edges, d.opts.data)
 	for _, n := range d.nodes() {
-		fmt.Fprintf(w, "  %-8s %s\n", n.Name, n.API)
+		where := n.API
+		if n.Region != "" {
+			where += "  in region " + n.Region
+		}
+		fmt.Fprintf(w, "  %-8s %s\n", n.Name, where)
 	}
 	control := "http://" + d.opts.addr(0)
 	fmt.Fprintf(w, "  %-8s %s\n", "control", control)
@@ -323,16 +309,23 @@ func (d *devCluster) greet(w io.Writer) {
 	if len(d.edges) < 2 {
 		return
 	}
-	one, two := "http://"+d.edges[0].Addr(), "http://"+d.edges[1].Addr()
-	fmt.Fprintf(w, strings.ReplaceAll(`Try, in another terminal:
-  PROGRAM session create --node %s hello
-  PROGRAM session append --node %s hello user "Is my parcel here?"
-  PROGRAM session get    --node %s hello
-  curl -X PUT %s/links/edge-1 -d '{"up":false}'      # cut the link of edge-1
-  PROGRAM session append --node %s hello assistant "I am looking."
-  PROGRAM session append --node %s hello user "Anybody there?"
-  curl -X PUT %s/links/edge-1 -d '{"up":true}'       # heal it: both sides agree again
-  PROGRAM session get    --node %s hello
-Stop with Ctrl-C.
-`, "PROGRAM", strings.ReplaceAll(os.Args[0], "%", "%%")), one, one, two, control, one, two, control, two)
+	tour := devTour
+	if d.opts.regions > 1 {
+		tour = devRegionsTour
+	}
+	fmt.Fprint(w, strings.NewReplacer("PROGRAM", os.Args[0], "CONTROL", control, "CORE", "http://"+d.opts.addr(1),
+		"ONE", "http://"+d.edges[0].Addr(), "TWO", "http://"+d.edges[1].Addr()).Replace(tour))
 }
+
+// devTour says what to try. The greeting fills in the words in capitals.
+const devTour = `Try, in another terminal:
+  PROGRAM session create --node ONE hello
+  PROGRAM session append --node ONE hello user "Is my parcel here?"
+  PROGRAM session get    --node TWO hello
+  curl -X PUT CONTROL/links/edge-1 -d '{"up":false}'      # cut the link of edge-1
+  PROGRAM session append --node ONE hello assistant "I am looking."
+  PROGRAM session append --node TWO hello user "Anybody there?"
+  curl -X PUT CONTROL/links/edge-1 -d '{"up":true}'       # heal it: both sides agree again
+  PROGRAM session get    --node TWO hello
+Stop with Ctrl-C.
+`

@@ -17,25 +17,37 @@ import (
 // devTokenLife is how long the token holds that causeway dev --secure prints.
 const devTokenLife = 24 * time.Hour
 
-// secure founds the cluster at the first core node, and has all others join. It gives a token
-// that allows everything, and keeps it in a file for other commands. What is there stays.
-func (o devOptions) secure() (string, error) {
-	first := filepath.Join(o.data, "core-1")
-	if _, err := credentials.Found(first, "dev", "core-1", credentials.Settings{}); err != nil && !errors.Is(err, credentials.ErrHas) {
-		return "", err
+// found founds the cluster at the first core node, and has all others join. What is there stays.
+func (o devOptions) found() error {
+	cores := o.allCores()
+	first := cores[0]
+	_, err := credentials.Found(o.dir(first.name), "dev", first.name, credentials.Settings{Begins: first.region})
+	if err != nil && !errors.Is(err, credentials.ErrHas) {
+		return err
 	}
-	for i := 2; i <= o.cores; i++ {
-		if err := o.enroll(first, trust.Identity{Role: peers.Core, Name: fmt.Sprintf("core-%d", i)}); err != nil {
-			return "", err
+	if o.regions > 1 {
+		if err := o.placeEverywhere(first); err != nil {
+			return fmt.Errorf("place the spaces in both regions: %w", err)
+		}
+	}
+	for _, c := range cores[1:] {
+		if err := o.enroll(first, trust.Identity{Role: peers.Core, Name: c.name, Region: c.region}); err != nil {
+			return err
 		}
 	}
 	every := []trust.Grant{{Space: trust.Every, Write: true}}
-	for i := 1; i <= o.edges; i++ {
-		if err := o.enroll(first, trust.Identity{Role: peers.Edge, Name: fmt.Sprintf("edge-%d", i), Spaces: every}); err != nil {
-			return "", err
+	for i := range o.edges {
+		who := trust.Identity{Role: peers.Edge, Name: fmt.Sprintf("edge-%d", i+1), Spaces: every}
+		if err := o.enroll(o.coresIn(o.regionOf(i))[0], who); err != nil {
+			return err
 		}
 	}
-	own, err := credentials.Load(first)
+	return nil
+}
+
+// issueToken gives a token that allows everything, and keeps it in a file for other commands.
+func (o devOptions) issueToken() (string, error) {
+	own, err := credentials.Load(o.dir(o.allCores()[0].name))
 	if err != nil {
 		return "", err
 	}
@@ -50,8 +62,8 @@ func (o devOptions) secure() (string, error) {
 
 func (o devOptions) tokenFile() string { return filepath.Join(o.data, "token") }
 
-func (o devOptions) enroll(first string, who trust.Identity) error {
-	if err := credentials.Enroll(first, filepath.Join(o.data, who.Name), who); err != nil {
+func (o devOptions) enroll(at devCore, who trust.Identity) error {
+	if err := credentials.Enroll(o.dir(at.name), o.dir(who.Name), who); err != nil {
 		return fmt.Errorf("%s joins: %w", who.Name, err)
 	}
 	return nil

@@ -1,0 +1,100 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+// devPorts is the base port of a running causeway dev.
+type devPorts int
+
+func (p devPorts) url(offset int) string { return fmt.Sprintf("http://%s:%d", devHost, int(p)+offset) }
+
+// prints waits until a command at the node with this offset prints something that matches the pattern.
+func (p devPorts) prints(t *testing.T, offset int, pattern string, args ...string) {
+	t.Helper()
+	want := regexp.MustCompile(pattern)
+	within(t, fmt.Sprintf("%v at offset %d prints %s", args, offset, pattern), func() bool {
+		_, out, _ := cli(t, "", append(args, "--node", p.url(offset))...)
+		return want.MatchString(out)
+	})
+}
+
+// TestDevRegions: writes cross between the regions unless their link is cut, also after a restart at other ports.
+func TestDevRegions(t *testing.T) {
+	t.Parallel()
+	data := t.TempDir()
+	for _, session := range []string{"first", "second"} {
+		crossRegions(t, data, session)
+	}
+	for regions, want := range map[string]string{"1": "was made with --regions 2", "0": "1 or 2", "3": "1 or 2"} {
+		code, _, errs := cli(t, "", "dev", "--data", data, "--base-port", fmt.Sprint(freeBase(t)), "--regions", regions)
+		if code == 0 || !strings.Contains(errs, want) {
+			t.Errorf("--regions %s: exit %d, %q, want %q", regions, code, errs, want)
+		}
+	}
+}
+
+func crossRegions(t *testing.T, data, session string) {
+	at := devPorts(freeBase(t))
+	defer dev(t, int(at), data, "--regions", "2")()
+	at.prints(t, 101, `(?s)region +eu\n.*attached to eu-1`, "status")
+	at.prints(t, 102, `(?s)region +us\n.*attached to us-1`, "status")
+	ok(t, "session", "create", "--node", at.url(101), session)
+	at.prints(t, 101, `"durability":"remote"`, "session", "append", "--json", "--durability", "remote", session, "user", "Hello")
+	at.prints(t, 102, "Hello", "session", "get", "first")
+
+	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":false}`)
+	ok(t, "session", "append", "--node", at.url(102), session, "user", "Apart")
+	at.prints(t, 2, `(?s)region_away.*\neu +1 +1 +[1-9]\d* ops`, "status")
+	at.prints(t, 102, "attached to us-1", "status")
+	if out := ok(t, "session", "get", "--node", at.url(101), session); strings.Contains(out, "Apart") {
+		t.Errorf("a write crossed the cut link:\n%s", out)
+	}
+	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":true,"latency":"40ms"}`)
+	at.prints(t, 101, "Apart", "session", "get", session)
+	at.prints(t, 2, `\neu +1 +1 +0 ops, .* now\n`, "status")
+
+	e2etest.Call(t, "PUT", at.url(0)+"/regions/mars", json.RawMessage(`{"up":false}`), 404, nil)
+	e2etest.Call(t, "PUT", at.url(0)+"/regions/eu", json.RawMessage(`{"latency":"1s"}`), 400, nil)
+}
+
+// TestRegionsInPages: a person cuts the regions apart and takes one away in the chat, and the console shows it.
+func TestRegionsInPages(t *testing.T) {
+	t.Parallel()
+	browsertest.Path(t)
+	at := devPorts(freeBase(t))
+	defer dev(t, int(at), t.TempDir(), "--regions", "2", "--log", "error")()
+	at.prints(t, 1, `\nus .* now\n`, "status")
+	ann := operator{chatter{browsertest.Open(t, at.url(0)+"/chat/?name=Ann", 760, 600), t}}
+	o := openConsole(t, at.url(1)+"/console/")
+	ann.sees("connected to edge-1 in region eu")
+	ann.writes("Is my parcel here?")
+	at.prints(t, 102, "parcel", "session", "get", "hello")
+	o.sees("Regions", "linked")
+
+	ann.presses("eu-us is linked")
+	ann.sees("eu-us is cut off", "the other region gets your messages later")
+	ann.writes("Anybody there?")
+	o.sees("Region us is away.", "1 change")
+	o.looksRight("apart")
+
+	ann.presses("eu is up")
+	ann.sees("region eu is away")
+	at.prints(t, 101, "attached to us-1", "status")
+	ann.sees("edge-1 has failed over to region us")
+	at.prints(t, 102, "Anybody there", "session", "get", "hello")
+	ann.looksRight("failed-over")
+
+	ann.presses("eu is away")
+	ann.presses("eu-us is cut off")
+	o.sees("linked")
+	o.seesNo("Region us is away.")
+	o.looksRight("healed")
+}
