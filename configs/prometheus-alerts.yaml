@@ -17,21 +17,21 @@ groups:
           summary: "{{ $labels.node }} has not been heard for {{ $value | humanizeDuration }}"
           description: It keeps what is written there. See to its link and its power; retire it if it is gone for good.
       - alert: CausewayEdgeLags
-        expr: max by (node) (causeway_edge_lag_seconds) > 300 and min by (node) (causeway_edge_last_heard_seconds) < 120
+        expr: max by (node) (causeway_edge_lag_seconds and causeway_edge_last_heard_seconds < 120) > 300
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is attached, but its oldest unsent op is {{ $value | humanizeDuration }} old"
           description: See whether its link is too slow for what is written there, and whether enough core nodes run.
       - alert: CausewayEdgeDegraded
-        expr: max by (node, mode) (causeway_edge_degraded{mode!="link_down"}) == 1
+        expr: max by (node, mode) (causeway_edge_degraded{mode!~"link_down|failed_over"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} says {{ $labels.mode }}"
           description: Look the mode up in docs/TROUBLESHOOTING.md, which says what to do.
       - alert: CausewayDegraded
-        expr: max by (instance, mode) (causeway_degraded{mode!="link_down"}) == 1
+        expr: max by (instance, mode) (causeway_degraded{mode!~"link_down|failed_over|region_away|region_behind"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -64,3 +64,25 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} repaired {{ $value }} damaged records"
           description: Check its disk.
+      - alert: CausewayRegionAway
+        expr: max by (peer) (causeway_region_away) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Region {{ $labels.peer }} does not answer a core node of another region
+          description: If it is down, its edges fail over by themselves. See to its core nodes and the link; remove it only if it is lost for good.
+      - alert: CausewayRegionBehind
+        expr: max by (peer) (causeway_region_behind_seconds unless causeway_region_away == 1) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Region {{ $labels.peer }} answers, but is {{ $value | humanizeDuration }} behind
+          description: These writes are at risk if this region is lost. See to the link's bandwidth and to the other region's disks.
+      - alert: CausewayEdgeFailedOver
+        # A region keeps the last report of an edge that has left it, so only recent reports count.
+        expr: max by (node) (causeway_edge_degraded{mode="failed_over"} and ignoring (mode) causeway_edge_last_heard_seconds < 120) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has failed over to another region"
+          description: Its own region is down or out of its reach. Spaces that are placed only there stay at the edge until it returns.

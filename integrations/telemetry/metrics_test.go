@@ -22,8 +22,11 @@ import (
 	"github.com/prometheus/prometheus/model/rulefmt"
 	"github.com/prometheus/prometheus/promql/parser"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 const (
@@ -103,10 +106,26 @@ func cluster(t *testing.T) []string {
 	}
 }
 
+// withSecondRegion gives the address of a core node in whose cluster a node of another region has joined.
+func withSecondRegion(t *testing.T) string {
+	t.Helper()
+	c := e2etest.NewFounded(t, 0)
+	e2etest.AwaitReady(t, c.CoreURL)
+	invited := trust.Invited{Role: peers.Core, Node: "us-1", Region: "us", Uses: 1, Until: time.Now().Add(time.Hour)}
+	told, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Invite: &invited})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := link.Join(t.Context(), t.TempDir(), told.Invitations[0], ""); err != nil {
+		t.Fatal(err)
+	}
+	return c.CoreURL
+}
+
 // TestOnlyRealMetrics: panels and rules name metrics and labels that nodes have.
 func TestOnlyRealMetrics(t *testing.T) {
 	have := map[string]map[string]bool{} // labels by metric
-	for _, url := range cluster(t) {
+	for _, url := range append(cluster(t), withSecondRegion(t)) {
 		res, err := http.Get(url + "/metrics")
 		if err != nil {
 			t.Fatal(err)
@@ -200,7 +219,7 @@ func TestPromtool(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	for _, url := range cluster(t) {
+	for _, url := range append(cluster(t), withSecondRegion(t)) {
 		check := exec.CommandContext(t.Context(), promtool, "check", "metrics")
 		check.Stdin = strings.NewReader(e2etest.Page(t, url+"/metrics"))
 		if out, err := check.CombinedOutput(); err != nil || len(out) > 0 {

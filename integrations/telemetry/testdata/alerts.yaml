@@ -34,3 +34,52 @@ tests:
             exp_annotations:
               summary: till-7 says disk_low
               description: Look the mode up in docs/TROUBLESHOOTING.md, which says what to do.
+  - name: a region that is away and one that is slow give one alert each
+    interval: 1m
+    input_series:
+      - {series: 'causeway_region_away{peer="us",instance="eu-1"}', values: 1x30}
+      - {series: 'causeway_region_away{peer="us",instance="eu-2"}', values: 1x30}
+      - {series: 'causeway_region_behind_seconds{peer="us",instance="eu-1"}', values: 0+60x30}
+      - {series: 'causeway_region_away{peer="ap",instance="eu-1"}', values: 0x30}
+      - {series: 'causeway_region_behind_seconds{peer="ap",instance="eu-1"}', values: 90x30}
+      - {series: 'causeway_region_behind_seconds{peer="eu",instance="ap-1"}', values: 0.1x30}
+      - {series: 'causeway_degraded{mode="region_away",instance="eu-1"}', values: 1x30}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: CausewayRegionAway, exp_alerts: []}
+      - {eval_time: 10m, alertname: CausewayDegraded, exp_alerts: []}
+      - eval_time: 10m
+        alertname: CausewayRegionAway
+        exp_alerts:
+          - exp_labels: {severity: critical, peer: us}
+            exp_annotations:
+              summary: Region us does not answer a core node of another region
+              description: If it is down, its edges fail over by themselves. See to its core nodes and the link; remove it only if it is lost for good.
+      - eval_time: 10m
+        alertname: CausewayRegionBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, peer: ap}
+            exp_annotations:
+              summary: Region ap answers, but is 1m 30s behind
+              description: These writes are at risk if this region is lost. See to the link's bandwidth and to the other region's disks.
+  - name: one edge has failed over, and another has returned
+    interval: 1m
+    input_series:
+      - {series: 'causeway_edge_degraded{node="till-7",mode="failed_over",instance="us-1"}', values: 1x30}
+      - {series: 'causeway_edge_last_heard_seconds{node="till-7",instance="us-1"}', values: 0x30}
+      - {series: 'causeway_edge_lag_seconds{node="till-7",instance="us-1"}', values: 0x30}
+      - {series: 'causeway_edge_lag_seconds{node="till-7",instance="eu-1"}', values: 0+60x30}
+      - {series: 'causeway_edge_last_heard_seconds{node="till-7",instance="eu-1"}', values: 0+60x30}
+      - {series: 'causeway_edge_degraded{node="till-8",mode="failed_over",instance="us-1"}', values: 1x30}
+      - {series: 'causeway_edge_last_heard_seconds{node="till-8",instance="us-1"}', values: 0+60x30}
+      - {series: 'causeway_edge_last_heard_seconds{node="till-8",instance="eu-1"}', values: 0x30}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: CausewayEdgeDegraded, exp_alerts: []}
+      - {eval_time: 30m, alertname: CausewayEdgeNotHeard, exp_alerts: []}
+      - {eval_time: 30m, alertname: CausewayEdgeLags, exp_alerts: []}
+      - eval_time: 10m
+        alertname: CausewayEdgeFailedOver
+        exp_alerts:
+          - exp_labels: {severity: warning, node: till-7}
+            exp_annotations:
+              summary: till-7 has failed over to another region
+              description: Its own region is down or out of its reach. Spaces that are placed only there stay at the edge until it returns.
