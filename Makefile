@@ -185,7 +185,7 @@ reproducible: release
 
 # The manifests against the schemas of Kubernetes.
 manifests:
-	$(GO) run sigs.k8s.io/kubectl-validate@v0.0.4 configs/kubernetes.yaml configs/kubernetes-outside.yaml
+	$(GO) run sigs.k8s.io/kubectl-validate@v0.0.4 configs/kubernetes.yaml configs/kubernetes-outside.yaml configs/kubernetes-region.yaml
 
 clean:
 	rm -rf bin dist

@@ -224,7 +224,8 @@ export class Unavailable extends Error {
  * Uses one of several nodes, and the next when that fails.
  *
  * Event "change": node, connected or waiting are others now. Event "refused", a CustomEvent with { write, problem } as
- * its detail: a write that waited was refused and is gone.
+ * its detail: a write that waited was refused and is gone. Event "held", with the same detail: the first write
+ * goes on waiting, because its space is placed in other regions than those of the nodes.
  */
 export class Client extends EventTarget {
   constructor(options: ClientOptions);

@@ -16,6 +16,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -72,7 +73,7 @@ func TestKubernetesOfDocs(t *testing.T) {
 	}
 	var everywhere strings.Builder // names that all pods know
 	pods := map[string][]string{}
-	for _, set := range statefulSets(t) {
+	for _, set := range statefulSets(t, "kubernetes.yaml", 2) {
 		for i := range set.replicas {
 			pod := fmt.Sprintf("%s-%d", set.name, i)
 			pods[pod] = set.command
@@ -103,7 +104,7 @@ func TestKubernetesOfDocs(t *testing.T) {
 	}
 	var steps string
 	for _, e := range examplesOf(t, "../../docs/INSTALL.md") {
-		if strings.Contains(e.text, "kubectl") {
+		if strings.Contains(e.text, "found acme") {
 			steps = e.text
 		}
 	}
@@ -118,6 +119,40 @@ func TestKubernetesOfDocs(t *testing.T) {
 	t.Logf("%s", out)
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// TestKubernetesRegion: the nodes of configs/kubernetes-region.yaml join with one invitation, form a region and are filled.
+func TestKubernetesRegion(t *testing.T) {
+	t.Parallel()
+	data, at := t.TempDir(), devPorts(freeBase(t))
+	defer dev(t, int(at), data, "--secure")()
+	founder, token := filepath.Join(data, "core-1"), filepath.Join(data, "token")
+	e2etest.AwaitReady(t, at.url(1))
+	ok(t, "session", "create", "--node", at.url(1), "--token-file", token, "hello")
+	line := ok(t, "cluster", "invite", "causeway-us-*", "--uses", "3", "--core", "--region", "us", "--data", founder)
+	set, command := statefulSets(t, "kubernetes-region.yaml", 1)[0], commandHere(t, filepath.Join(t.TempDir(), "bin"))
+	names := []string{"/causeway", command, "us.causeway.example", devHost, "/data/", ""}
+	for i := range set.replicas {
+		names = append(names, fmt.Sprintf("%s-%d.causeway:7301", set.name, i), porttest.Address(t))
+	}
+	var apis []string
+	for i := range set.replicas {
+		apis = append(apis, porttest.Address(t))
+		own := strings.NewReplacer("$(POD_NAME)", fmt.Sprintf("%s-%d", set.name, i), "127.0.0.1:7001", apis[i], "0.0.0.0:7201", porttest.Address(t))
+		args := []string{"-c", container, "container", "env", envInvitation + "=" + line}
+		for _, word := range set.command {
+			args = append(args, strings.NewReplacer(names...).Replace(own.Replace(word)))
+		}
+		runContainer(t, t.TempDir(), args)
+	}
+	at.prints(t, 1, `\nus +3 .* now\n`, "status", "--token-file", token)
+	ok(t, "cluster", "place", "*", "main,us", "--data", founder)
+	for _, api := range apis {
+		within(t, api+" has the session", func() bool {
+			code, _, _ := cli(t, "", "session", "get", "--node", "http://"+api, "hello")
+			return code == 0
+		})
 	}
 }
 
@@ -146,9 +181,9 @@ type statefulSet struct {
 	command  []string // of the container causeway
 }
 
-func statefulSets(t *testing.T) (list []statefulSet) {
+func statefulSets(t *testing.T, manifest string, want int) (list []statefulSet) {
 	t.Helper()
-	file, err := os.Open("../../configs/kubernetes.yaml")
+	file, err := os.Open("../../configs/" + manifest)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,8 +213,8 @@ func statefulSets(t *testing.T) (list []statefulSet) {
 			}
 		}
 	}
-	if len(list) != 2 {
-		t.Fatalf("the manifest has %d sets of nodes, want 2", len(list))
+	if len(list) != want {
+		t.Fatalf("the manifest has %d sets of nodes, want %d", len(list), want)
 	}
 	return list
 }
