@@ -102,7 +102,7 @@ func (s *Service) Write(ctx context.Context, cmd session.Command, level service.
 		return service.Answer{}, err
 	}
 	if level == service.Core && s.NoCore {
-		return service.AnswerOf(&a, false, "core_timeout"), nil
+		return service.AnswerOf(&a, service.Local, "core_timeout"), nil
 	}
 	return service.AnswerOf(&a, cmp.Or(level, service.Local), ""), nil
 }
@@ -120,7 +120,7 @@ func (s *Service) WriteAll(_ context.Context, cmds []session.Command, _ service.
 			if err != nil {
 				return err
 			}
-			all = append(all, service.AnswerOf(&a, false, ""))
+			all = append(all, service.AnswerOf(&a, service.Local, ""))
 		}
 		return nil
 	})
