@@ -49,6 +49,8 @@ func crossRegions(t *testing.T, data, session string) {
 	ok(t, "session", "create", "--node", at.url(101), session)
 	at.prints(t, 101, `"durability":"remote"`, "session", "append", "--json", "--durability", "remote", session, "user", "Hello")
 	at.prints(t, 102, "Hello", "session", "get", "first")
+	const level = `\neu +1 +1 +0 ops, .* now\n`
+	at.prints(t, 2, level, "status") // ops are counted only once the link in this direction has begun
 
 	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":false}`)
 	ok(t, "session", "append", "--node", at.url(102), session, "user", "Apart")
@@ -59,7 +61,7 @@ func crossRegions(t *testing.T, data, session string) {
 	}
 	say(t, "PUT", at.url(0)+"/links/eu-us", "", `{"up":true,"latency":"40ms"}`)
 	at.prints(t, 101, "Apart", "session", "get", session)
-	at.prints(t, 2, `\neu +1 +1 +0 ops, .* now\n`, "status")
+	at.prints(t, 2, level, "status")
 
 	e2etest.Call(t, "PUT", at.url(0)+"/regions/mars", json.RawMessage(`{"up":false}`), 404, nil)
 	e2etest.Call(t, "PUT", at.url(0)+"/regions/eu", json.RawMessage(`{"latency":"1s"}`), 400, nil)
@@ -77,6 +79,7 @@ func TestRegionsInPages(t *testing.T) {
 	ann.sees("connected to edge-1 in region eu")
 	ann.writes("Is my parcel here?")
 	at.prints(t, 102, "parcel", "session", "get", "hello")
+	at.prints(t, 1, `\nus +1 +1 +0 ops, `, "status")
 	o.sees("Regions", "linked")
 
 	ann.presses("eu-us is linked")
@@ -94,7 +97,7 @@ func TestRegionsInPages(t *testing.T) {
 
 	ann.presses("eu is away")
 	ann.presses("eu-us is cut off")
-	o.sees("linked")
+	o.sees("linked", "cut off, or in another region")
 	o.seesNo("Region us is away.")
 	o.looksRight("healed")
 }

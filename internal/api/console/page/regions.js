@@ -52,6 +52,6 @@ function stateOf({ own, nodes, away, silent_seconds: silent }) {
 
 function lagOf({ ops, seconds, current }) {
   const time = seconds < LATE ? `${seconds.toFixed(1)} s` : span(seconds);
-  if (!current) return `${ops ? `${plural(ops, "change")} or more` : "not known"}, up to ${time}`;
+  if (!current) return `${ops ? `${plural(ops, "change")} or more` : "not known"} for ${time}`;
   return ops ? `${plural(ops, "change")}, ${time}` : "nothing";
 }

@@ -165,7 +165,7 @@ function modesOf(status, edges, role) {
   return [...modes.values()];
 }
 
-function sentence({ role, node, core, edges, region }) {
+function sentence({ role, node, core, edges, region, regions }) {
   const cut = edges.filter(({ up }) => up === false).length,
     all = edges.filter(({ up }) => up !== undefined);
   if (role === "edge") {
@@ -175,8 +175,9 @@ function sentence({ role, node, core, edges, region }) {
   if (!core.quorum) return "The core has no quorum. Edges go on, and keep what is written there.";
   if (!all.length) return "No edge has been here yet.";
   if (!cut) return all.length === 1 ? "The only edge is attached." : `All ${all.length} edges are attached.`;
-  const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off.`;
-  return `${some} What is written there is kept, and sent later.`;
+  const some = `${cut} of ${plural(all.length, "edge")} ${cut === 1 ? "is" : "are"} cut off`;
+  if (regions.length > 1) return `${some}, or in another region.`;
+  return `${some}. What is written there is kept, and sent later.`;
 }
 
 function modeCard({ name, nodes }, texts) {
