@@ -64,13 +64,14 @@ export interface NewMessage {
   [more: string]: any;
 }
 
-export interface Message extends NewMessage {
+/** Level is what durability can say. Only the answer to a write at level remote says "remote". */
+export interface Message<Level = "local" | "core"> extends NewMessage {
   id: string;
   at: string;
   actor?: string;
   origin: string;
   version: Version;
-  durability?: "local" | "core" | "remote";
+  durability?: Level;
   edited_at?: string;
   redacted?: boolean;
   /** Its author did not know that the person had moved on to another node. */
@@ -297,6 +298,8 @@ export class Session {
 
   /** Opens the session, or reads it if there is one. */
   open(body?: Opening, options?: WriteOptions): Promise<SessionDocument>;
+  /** Waits for a second region. The answer has the level that was reached. */
+  append(message: NewMessage, options: WriteOptions & { durability: "remote" }): Promise<Message<"local" | "core" | "remote">>;
   /** With an id of your choice it is appended once, however often and wherever you try. */
   append(message: NewMessage, options?: WriteOptions): Promise<Message>;
   append(messages: NewMessage[], options?: WriteOptions): Promise<{ messages: Message[]; version: Version }>;

@@ -10,6 +10,8 @@ export async function use(): Promise<string | undefined> {
   const message: declared.Message = await session.append({ role: "user", content: "Is my parcel here?" });
   // @ts-expect-error: a message has a role
   await session.append({ content: message.id });
+  const paid = await session.append({ role: "user", content: "Paid." }, { durability: "remote" });
+  if (paid.durability !== "remote") return paid.id;
   for await (const event of session.follow({ since: message.version })) {
     if (event.type === "signal") return event.signal.text;
     if (event.type === "change") return event.change.message?.id;
