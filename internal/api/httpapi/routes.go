@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
@@ -200,6 +201,9 @@ type (
 
 // schemaNames are the names under components/schemas.
 var schemaNames = map[reflect.Type]string{
+	reflect.TypeFor[region.Status]():    "RegionStatus",
+	reflect.TypeFor[region.Lag]():       "RegionLag",
+	reflect.TypeFor[region.Address]():   "RegionAddress",
 	reflect.TypeFor[openSchema]():       "NewSession",
 	reflect.TypeFor[sinceSchema]():      "Since",
 	reflect.TypeFor[repairSchema]():     "OtherDigest",
