@@ -111,6 +111,9 @@ func withSecondRegion(t *testing.T) string {
 	t.Helper()
 	c := e2etest.NewFounded(t, 0)
 	e2etest.AwaitReady(t, c.CoreURL)
+	if _, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Secure: true}); err != nil {
+		t.Fatal(err)
+	}
 	invited := trust.Invited{Role: peers.Core, Node: "us-1", Region: "us", Uses: 1, Until: time.Now().Add(time.Hour)}
 	told, err := link.Administer(t.Context(), c.CoreConfig.Data, trust.AdminAsk{Invite: &invited})
 	if err != nil {
