@@ -29,8 +29,8 @@ export interface ClientOptions {
 }
 
 export interface WriteOptions {
-  /** "core" waits for the core's quorum; see Causeway-Durability. */
-  durability?: "local" | "core";
+  /** "core" waits for the core's quorum, "remote" also for a second region; see Causeway-Durability. */
+  durability?: "local" | "core" | "remote";
   /** Refuses the write if the session moved on from this version. */
   version?: Version;
 }
@@ -64,13 +64,14 @@ export interface NewMessage {
   [more: string]: any;
 }
 
-export interface Message extends NewMessage {
+/** Level is what durability can say. Only the answer to a write at level remote says "remote". */
+export interface Message<Level = "local" | "core"> extends NewMessage {
   id: string;
   at: string;
   actor?: string;
   origin: string;
   version: Version;
-  durability?: "local" | "core";
+  durability?: Level;
   edited_at?: string;
   redacted?: boolean;
   /** Its author did not know that the person had moved on to another node. */
@@ -207,6 +208,8 @@ export class Problem extends Error {
   legal?: string[];
   /** With tool_claimed: who has it. */
   tool?: any;
+  /** With space_elsewhere: who serves the space. The client does not go there by itself. */
+  regions?: { region: string; urls: string[] }[];
 }
 
 /** No node could answer; the same may succeed later. */
@@ -222,7 +225,8 @@ export class Unavailable extends Error {
  * Uses one of several nodes, and the next when that fails.
  *
  * Event "change": node, connected or waiting are others now. Event "refused", a CustomEvent with { write, problem } as
- * its detail: a write that waited was refused and is gone.
+ * its detail: a write that waited was refused and is gone. Event "held", with the same detail: the first write
+ * goes on waiting, because its space is placed in other regions than those of the nodes.
  */
 export class Client extends EventTarget {
   constructor(options: ClientOptions);
@@ -294,6 +298,8 @@ export class Session {
 
   /** Opens the session, or reads it if there is one. */
   open(body?: Opening, options?: WriteOptions): Promise<SessionDocument>;
+  /** Waits for a second region. The answer has the level that was reached. */
+  append(message: NewMessage, options: WriteOptions & { durability: "remote" }): Promise<Message<"local" | "core" | "remote">>;
   /** With an id of your choice it is appended once, however often and wherever you try. */
   append(message: NewMessage, options?: WriteOptions): Promise<Message>;
   append(messages: NewMessage[], options?: WriteOptions): Promise<{ messages: Message[]; version: Version }>;
