@@ -37,7 +37,7 @@ dev: build
 
 # The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.
 # The tests of their callers run them under the race detector.
-PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/rollout/...
+PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/region ./internal/rollout/...
 # These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
 WORLDS := ./sim/scenario ./sim/check
 

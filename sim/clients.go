@@ -173,7 +173,7 @@ func (c *Clients) typeText(w *Want) {
 func (w *Want) Asked(node string) check.Call {
 	return check.Call{Client: w.Call.Client, Node: node, Space: w.Call.Space, Session: w.Call.Session, Do: actions[w.Call.Kind],
 		Key: w.Key, IfMatch: w.Match, Values: w.Values, Target: w.Target, By: w.By, Drops: w.Drops, To: w.Call.To, TTL: w.Call.TTL,
-		WantCore: w.Call.Core}
+		WantCore: w.Call.Core || w.Call.Remote}
 }
 
 var actions = [...]check.Action{

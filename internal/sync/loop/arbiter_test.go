@@ -56,13 +56,9 @@ func TestArbiter(t *testing.T) {
 		var told protocol.ClaimTold
 		var failed error
 		ask := protocol.ClaimAsk{Node: "edge-1", Space: shop, Session: "a", Key: c.key, By: "second"}
-		Arbiter{Host: &c.host, Node: "core-1"}.Answer(ask, func(answer []byte, err error) {
+		Arbiter{Host: &c.host, Node: "core-1"}.Decide(ask, func(answer *protocol.ClaimTold, err error) {
 			if failed = err; answer != nil {
-				m, err := protocol.DecodeMessage(answer)
-				if err != nil {
-					t.Fatal(err)
-				}
-				told = m.(protocol.ClaimTold)
+				told = *answer
 			}
 		})
 		if told.Outcome != c.want || (failed != nil) != c.fails || c.host.tries != c.tries {

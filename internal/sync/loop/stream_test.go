@@ -362,3 +362,5 @@ func TestGoal(t *testing.T) {
 		}
 	}
 }
+
+func (*streamStub) Overruled(protocol.FeedSeq) { panic("no frame of these tests overrules") }

@@ -242,3 +242,5 @@ func TestWriteKeepsAnswers(t *testing.T) {
 		return nil
 	})
 }
+
+func (*sweeper) Forgettable(due []session.Over, then func([]session.Over)) { then(due) }

@@ -142,3 +142,7 @@ func TestTogether(t *testing.T) {
 		}
 	}
 }
+
+func (*writer) Reaches(string) bool { return true }
+
+func (*writer) AskRemote(_ RemoteAsk, then func(string)) { then(OneRegion) }
