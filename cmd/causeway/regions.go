@@ -170,6 +170,9 @@ func printRegions(out io.Writer, regions []region.Status) error {
 }
 
 func describeLag(l region.Lag) string {
+	if l.Unknown {
+		return "not known"
+	}
 	if !l.Current {
 		return fmt.Sprintf("%d ops or more, of %.0fs", l.Ops, l.Seconds)
 	}

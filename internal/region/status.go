@@ -25,6 +25,7 @@ type Lag struct {
 	Ops     uint64  `json:"ops"`
 	Seconds float64 `json:"seconds" doc:"age of the oldest of these ops"`
 	Current bool    `json:"current" doc:"false: ops is the last count, and seconds includes all the time since"`
+	Unknown bool    `json:"unknown,omitempty" doc:"nothing was counted since a node started; the lag may be older than seconds"`
 }
 
 // ElsewhereError says that a space is served by other regions.

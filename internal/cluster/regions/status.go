@@ -50,7 +50,7 @@ func (s *Service) Status() (list []region.Status) {
 }
 
 func shown(l regionlink.Lag) region.Lag {
-	return region.Lag{Ops: l.Ops, Seconds: seconds(l.Age), Current: l.Counting}
+	return region.Lag{Ops: l.Ops, Seconds: seconds(l.Age), Current: l.Counting, Unknown: !l.Counted}
 }
 
 func seconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1000 }

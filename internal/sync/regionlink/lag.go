@@ -27,6 +27,8 @@ type Lag struct {
 	Age time.Duration `json:"age"` // of the oldest of them
 	// Counting says that a node is counting. If none is, Ops is the last count, and Age includes all the time since.
 	Counting bool `json:"counting"`
+	// Counted is false until the first count after a start. Age is the time since the start until then.
+	Counted bool `json:"counted"`
 	// Filled is the number of a map if the region has all that there was when a link began under that map; else zero.
 	Filled int `json:"filled"`
 	// Silent is for how long the node that counts has not heard from the receiver.
@@ -53,7 +55,7 @@ type lack struct {
 
 // measure works out the lag of the receiver's region.
 func (s *sender) measure(v session.Reader) {
-	lag := Lag{Counting: true, Filled: s.number, Silent: s.n.since(s.heard)}
+	lag := Lag{Counting: true, Counted: true, Filled: s.number, Silent: s.n.since(s.heard)}
 	for _, f := range slices.SortedFunc(maps.Keys(s.lacks), protocol.Feed.Compare) {
 		l, held := s.lacks[f], s.held[f]
 		if l.first != held+1 {

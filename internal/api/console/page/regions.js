@@ -50,7 +50,8 @@ function stateOf({ own, nodes, away, silent_seconds: silent }) {
   return away ? `away for ${span(silent)}` : "linked";
 }
 
-function lagOf({ ops, seconds, current }) {
+function lagOf({ ops, seconds, current, unknown }) {
+  if (unknown) return "not known";
   const time = seconds < LATE ? `${seconds.toFixed(1)} s` : span(seconds);
   if (!current) return `${ops ? `${plural(ops, "change")} or more` : "not known"} for ${time}`;
   return ops ? `${plural(ops, "change")}, ${time}` : "nothing";
