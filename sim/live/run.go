@@ -11,8 +11,10 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -33,6 +35,8 @@ type run struct {
 	starter *starter
 	cores   []string
 	places  map[string]addresses
+	maps    []*region.Map          // see mapsOf; none without regions
+	placing atomic.Pointer[string] // see unplaced
 
 	harming sync.Mutex // held by whoever harms the storage of a node; above member.life
 	dice    *rand.Rand // guarded by harming
@@ -76,7 +80,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 }
 
 func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, error) {
-	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, log: opt.Log, web: newWeb(), rec: newRecorder(),
+	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, maps: f.maps, log: opt.Log, web: newWeb(), rec: newRecorder(),
 		dice:  rand.New(rand.NewPCG(seed, 0x64696365)),
 		ports: ports{rng: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid()))), used: map[int]bool{}}}
 	if opt.Netns {
@@ -133,7 +137,12 @@ func (r *run) setOut(ctx context.Context) error {
 			}
 		}
 	}
-	if err := r.startAll(ctx); err != nil {
+	if r.lastMap() != nil {
+		if err := r.startRegions(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.startAll(ctx, r.everybody()); err != nil {
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, r.opt.Patience)
@@ -184,6 +193,7 @@ func (r *run) live(ctx context.Context) {
 	for _, m := range r.everybody() {
 		r.chore(ctx, func() error { r.watch(ctx, m); return nil })
 	}
+	r.chore(ctx, func() error { r.placeLater(ctx); return nil })
 	var faults, calls sync.WaitGroup
 	for i := range r.plan.Faults {
 		faults.Go(func() {
