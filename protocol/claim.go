@@ -18,7 +18,7 @@ type ClaimAsk struct {
 	By      string // the executor
 	Over    string // id of the claim to be taken over; may be empty
 	At      uint64 // when the asker asked, in milliseconds since 1970
-	Strict  bool   // the asker refuses a grant that is [ClaimTold.Regional]
+	Strict  bool   // the asker refuses [ClaimRegional]
 }
 
 // ClaimOutcome is what the core says to a [ClaimAsk]. Numbers are on the wire
@@ -30,9 +30,12 @@ const (
 	ClaimWon  ClaimOutcome = 1 // the asker has it
 	ClaimHeld ClaimOutcome = 2 // somebody else has it
 	ClaimDone ClaimOutcome = 3 // it is done: there is a result
+	// ClaimRegional is ClaimWon among the executors of one region: the home of the space did not decide. A node that does
+	// not know of regions cannot read it, and goes on as if the core were silent.
+	ClaimRegional ClaimOutcome = 4
 )
 
-// ClaimTold answers a ClaimAsk. Of a claim that was won only Core and Regional are set.
+// ClaimTold answers a ClaimAsk. Of a claim that was won only Core is set.
 type ClaimTold struct {
 	Core    string
 	Outcome ClaimOutcome
@@ -42,8 +45,6 @@ type ClaimTold struct {
 	At      uint64 // in milliseconds since 1970
 	Result  []byte // of ClaimDone: JSON
 	Failed  bool   // the result is an error
-	// Regional says that only the executors of one region are kept from the call, because the home of the space did not decide.
-	Regional bool
 }
 
 // ClaimSubject is where a node asks the core nodes for a claim.
@@ -62,8 +63,8 @@ func checkClaimAsk(m ClaimAsk) error {
 }
 
 func checkClaimTold(m ClaimTold) error {
-	return first(name(m.Core, "core"), need(m.Outcome >= ClaimWon && m.Outcome <= ClaimDone, "outcome"),
-		need(m.Outcome == ClaimWon || m.By != "" || m.Outcome == ClaimDone, "by"),
+	return first(name(m.Core, "core"), need(m.Outcome >= ClaimWon && m.Outcome <= ClaimRegional, "outcome"),
+		need(m.Outcome != ClaimHeld || m.By != "", "by"),
 		plainText(m.By, session.MaxActorBytes, "by"), plainText(m.Node, maxDotBytes, "node"),
 		plainText(m.Claim, maxDotBytes, "claim"), need(m.At <= maxMillis, "at"),
 		most(len(m.Result), session.MaxMessageBytes, "result"), need(len(m.Result) == 0 || json.Valid(m.Result), "result"))

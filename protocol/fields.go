@@ -350,14 +350,13 @@ func (m *ClaimAsk) fields(c *wire.Codec) {
 
 func (m *ClaimTold) fields(c *wire.Codec) {
 	nameField(c, 1, &m.Core)
-	wire.Uint(c, 2, &m.Outcome, ClaimDone)
+	wire.Uint(c, 2, &m.Outcome, ClaimRegional)
 	wire.Text(c, 3, &m.By, session.MaxActorBytes)
 	wire.Text(c, 4, &m.Node, maxDotBytes)
 	wire.Text(c, 5, &m.Claim, maxDotBytes)
 	wire.Uint(c, 6, &m.At, math.MaxUint64)
 	c.Bytes(7, &m.Result, MaxMessageBytes)
 	c.Bool(8, &m.Failed)
-	c.Bool(9, &m.Regional)
 }
 
 func (m *Signal) fields(c *wire.Codec) {

@@ -122,7 +122,7 @@ func (h *regionHost) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 // Files and Fetch have nothing to do: plans with regions have no files.
 func (h *regionHost) Files(_ string, then func([]protocol.File, error)) { then(nil, nil) }
 
-func (h *regionHost) Fetch(_ string, _ []protocol.File, then func(bool)) { then(false) }
+func (h *regionHost) Fetch(_ string, _ []protocol.File, _ bool, then func(bool)) { then(false) }
 
 func (h *regionHost) Delete(space string, _ []protocol.File, unchanged func(session.Reader) error, then func(error)) {
 	h.n.half.loop.DeleteSpace(space, unchanged, then)

@@ -71,6 +71,9 @@ func showPlaced(out io.Writer, pattern string, told trust.AdminTold) error {
 	fmt.Fprintf(out, "%s is %s. ", pattern, describeRule(told.Map, told.Map.Rule(pattern)))
 	if silent := unconfirmed(told); len(silent) > 0 {
 		_, err := fmt.Fprintf(out, "NOT confirmed by %s, where the old rule holds until a link is back\n", strings.Join(silent, ", "))
+		if told.Map.Rule(pattern).Pinned {
+			err = errors.Join(err, errors.New("the pin is not in force everywhere; run the same command again when all regions are linked"))
+		}
 		return err
 	}
 	_, err := fmt.Fprintln(out, "All regions have confirmed")

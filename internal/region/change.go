@@ -35,8 +35,17 @@ func Single(region string) *Map {
 
 // Check returns an error for a map that no change can have made.
 func (m *Map) Check() error {
-	if len(m.Rules) == 0 || m.Rules[0].Pattern != "*" || slices.ContainsFunc(m.Rules, func(r Rule) bool { return len(r.Regions) == 0 }) {
+	if len(m.Regions) == 0 || len(m.Rules) == 0 || m.Rules[0].Pattern != "*" || slices.ContainsFunc(m.Rules, func(r Rule) bool { return len(r.Regions) == 0 }) {
 		return errors.New("the placement leaves spaces without a region")
+	}
+	return nil
+}
+
+// CheckSigner returns an error unless a region may replace the map by next. Only the oldest region does, so that two regions
+// which are apart cannot undo each other's pins. Any region may remove the oldest one.
+func (m *Map) CheckSigner(region string, next *Map) error {
+	if oldest := m.Regions[0]; region != oldest && next.Has(oldest) {
+		return fmt.Errorf("regions and placement are changed in the oldest region; ask a core node of %s, or remove %[1]s if it is lost", oldest)
 	}
 	return nil
 }
@@ -78,6 +87,9 @@ func (m *Map) Remove(region, heir string, now time.Time) (*Map, error) {
 	}
 	for i := range next.Rules {
 		r := &next.Rules[i]
+		if r.holds(region) { // its edges still have the spaces
+			r.Former = append(slices.Clip(r.Former), region)
+		}
 		r.Joining = without(r.Joining, region)
 		switch left := without(r.Regions, region); {
 		case len(left) > 0:

@@ -132,10 +132,17 @@ func (m *Map) Admits(region, issuer, space string) bool {
 	return m.Serves(region, space) && m.Entitles(issuer, space)
 }
 
-// Guards reports whether a region holds pinned spaces for which the issuer's certificates and tokens do not count. These
+// Guards reports whether a region has or had pinned spaces for which the issuer's certificates and tokens do not count. These
 // then give no right in that region that covers all spaces.
 func (m *Map) Guards(region, issuer string) bool {
-	return m != nil && slices.ContainsFunc(m.Rules, func(r Rule) bool { return r.Pinned && r.holds(region) && !r.holds(issuer) })
+	return m != nil && region != issuer && slices.ContainsFunc(m.Rules, func(r Rule) bool {
+		return r.Pinned && !r.holds(issuer) && (r.holds(region) || slices.Contains(r.Former, region))
+	})
+}
+
+// MayRenew reports whether an edge with these spaces takes a certificate of the region by in the place of one of issuer.
+func (m *Map) MayRenew(by, issuer string, spaces []string) bool {
+	return by == issuer || by == m.Owner(issuer) && !slices.ContainsFunc(spaces, func(s string) bool { return !m.Entitles(by, s) })
 }
 
 // Owner returns the region to which the edges belong that a region has invited.

@@ -116,3 +116,28 @@ func TestBadPlacings(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheOldestRegionSigns(t *testing.T) {
+	t.Parallel()
+	m, placed := mapOf(t), mapOf(t, in("*", "us"))
+	if m.CheckSigner("eu", placed) != nil || m.CheckSigner("us", placed) == nil {
+		t.Error("want a placing signed by eu alone")
+	}
+	for lost, want := range map[string]bool{"eu": true, "ap": false} {
+		next, err := m.Remove(lost, "us", time.Time{})
+		if err != nil || (m.CheckSigner("us", next) == nil) != want {
+			t.Errorf("us removes %s: %v, want allowed: %t", lost, err, want)
+		}
+	}
+}
+
+func TestPinOutlivesItsRegion(t *testing.T) {
+	t.Parallel()
+	m, err := mapOf(t, pinned("patients", "eu", "ap")).Remove("eu", "us", time.Time{})
+	if err != nil || !m.Guards("eu", "us") || m.Guards("eu", "eu") || m.Guards("eu", "ap") {
+		t.Errorf("want the edges of eu closed to us alone: %+v, %v", m, err)
+	}
+	if m.MayRenew("us", "eu", []string{"patients"}) || m.MayRenew("ap", "eu", []string{"shop"}) || !m.MayRenew("us", "eu", []string{"shop"}) {
+		t.Error("want new certificates only from the heir, and not for a pinned space")
+	}
+}

@@ -65,6 +65,7 @@ func TestTake(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		who.Region = "main"
 		if !reflect.DeepEqual(own.Who, who) || len(own.Issuers()) != 1 || !reflect.DeepEqual(own.Settings.Cores, i.Cores) ||
 			(own.Issuer.Key != nil) != (who.Role == peers.Core) {
 			t.Errorf("%s is %+v with settings %+v", who.Name, own.Who, own.Settings)

@@ -50,6 +50,9 @@ func (s *Set) Renew(data string, certificate, issuer []byte) error {
 	if who.Name != s.Who.Name || who.Role != s.Who.Role || string(chain[0].RawSubjectPublicKeyInfo) != string(s.Chain[0].RawSubjectPublicKeyInfo) {
 		return fmt.Errorf("new certificate of %s: %w", who.Name, ErrOther)
 	}
+	if was := s.Rights(); !s.Map().MayRenew(who.Region, was.Region, was.Named()) {
+		return fmt.Errorf("new certificate from region %s: %w", who.Region, ErrOther)
+	}
 	if err := WriteFile(filepath.Join(data, Dir), nodeFile, encodeCertificates(chain...)); err != nil {
 		return fmt.Errorf("new certificate: %w", err)
 	}

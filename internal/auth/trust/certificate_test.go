@@ -87,7 +87,7 @@ func TestVerify(t *testing.T) {
 		for _, now := range []time.Time{day, day.AddDate(-50, 0, 0), day.AddDate(70, 0, 0)} {
 			chain := acme.chain(t, now, who)
 			got, err := trust.Verify(acme.root.Certificate, chain)
-			if err != nil || !reflect.DeepEqual(got, who) {
+			if who.Region = "main"; err != nil || !reflect.DeepEqual(got, who) {
 				t.Errorf("%s of %v: got %+v, %v, want %+v", name, now, got, err, who)
 			}
 			if n := len(chain[0].Raw); n > 500 {
@@ -191,6 +191,7 @@ func FuzzCertificateNames(f *testing.F) {
 			t.Fatalf("%+v stands in a certificate", who)
 		}
 		got, err := trust.Verify(acme.root.Certificate, []*x509.Certificate{c, acme.issuer.Certificate})
+		who.Region = "main"
 		foreign := cluster != "acme" || role == peers.Core && name != "core-1"
 		if foreign != errors.Is(err, trust.ErrCertificate) || !foreign && (err != nil || !reflect.DeepEqual(got, who)) {
 			t.Fatalf("%+v came back as %+v, %v", who, got, err)

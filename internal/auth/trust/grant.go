@@ -83,6 +83,9 @@ func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byt
 	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
 		return nil, nil
 	}
+	if !l.placed.MayRenew(last.Region, who.Region, who.Named()) {
+		return nil, nil
+	}
 	return last.Certificate.Raw, last.issuer
 }
 

@@ -69,7 +69,7 @@ func (l *Ledger) Ask() NewsAsk {
 func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
 	secured, isSecured := l.records[SecuredRecord]
 	told.Map = l.MapBeside(ask.Map)
-	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured
+	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured || ask.Map != "" && !l.Has(ask.Map)
 	if isSecured && (told.Wants || !ask.Secured) {
 		told.Secured = &secured
 	}
@@ -111,7 +111,7 @@ func (t NewsTold) All() []Record {
 
 // Lacking returns the messages with which an edge sends back its records, apart from those that the core has listed.
 func (l *Ledger) Lacking(listed map[string]bool) (asks []NewsAsk) {
-	rest := slices.DeleteFunc(l.Records(), func(r Record) bool { return listed[r.Name] || !fromEdges(r.Name) })
+	rest := slices.DeleteFunc(l.Records(), func(r Record) bool { return listed[r.Name] || !fromEdges(r.Name) && r.Name != l.mapName })
 	for len(rest) > 0 {
 		ask := l.Ask()
 		ask.Records = firstPage(rest)
@@ -146,7 +146,7 @@ func (l *Ledger) Returned(records []Record) (good []Record, refused error) {
 			refused = fmt.Errorf("record %.80q is signed by a revoked core node: %w", r.Name, ErrRecord)
 			continue
 		}
-		if !fromEdges(r.Name) {
+		if !fromEdges(r.Name) && !r.isMap() { // only the root key signs a map
 			return good, fmt.Errorf("record %.80q is not taken from an edge: %w", r.Name, ErrRecord)
 		}
 		if _, err := r.Check(l.root); err != nil {

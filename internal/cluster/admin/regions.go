@@ -52,6 +52,14 @@ func (s *Service) changeMap(ctx context.Context, change func(*region.Map) (*regi
 	if err != nil || next == now {
 		return err
 	}
+	if err := now.CheckSigner(s.cfg.Own.Who.Region, next); err != nil {
+		return err
+	}
+	for _, r := range s.cfg.Regions() {
+		if r.Placement > now.Number {
+			return fmt.Errorf("region %s has a newer placement than this node; try again in a moment", r.Name)
+		}
+	}
 	root, err := s.cfg.RootKey(ctx)
 	if err != nil {
 		return fmt.Errorf("regions and placement are signed with the root key: %w", err)

@@ -27,7 +27,8 @@ type asker = func(subject string, data []byte, wait time.Duration, then func(ans
 
 // Files has the core node's files; see package filekeeper.
 type Files interface {
-	ExchangeAbroad(came func(protocol.File), holders func(space string) []asker)
+	ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders func(space string) []asker)
+	Unspread(f protocol.File) bool
 	Import(ctx context.Context, ask asker, listed []protocol.FileListed) (gone bool, err error)
 	Page(after string) (protocol.FileList, error)
 	OfSpace(space string) ([]protocol.File, error)
@@ -112,11 +113,17 @@ func (s *Service) giveFile(to string, m trust.Message) error {
 	return nil
 }
 
+func (s *Service) holds(space string) bool { return s.cfg.Own.Map().Holds(s.region, space) }
+
 // holders returns the ways to the regions that may have a file which this region lacks.
 func (s *Service) holders(space string) (ways []asker) {
 	placed := s.cfg.Own.Map()
-	for _, name := range placed.Partners(s.region, space) {
-		if p := s.peer(name); p != nil && p.link.Up() && placed.Holds(s.region, space) {
+	names := placed.Partners(s.region, space)
+	if rule := placed.Rule(space); !rule.Pinned { // the question names the session
+		names = append(names, rule.Former...)
+	}
+	for _, name := range names {
+		if p := s.peer(name); p != nil && p.link.Up() && s.holds(space) {
 			ways = append(ways, p.link.Ask)
 		}
 	}

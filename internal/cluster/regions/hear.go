@@ -37,6 +37,13 @@ func (s *Service) Hear(from trust.Identity, m trust.Message) error {
 	return nil
 }
 
+// stopAnswering waits for the answers that are being made, and leaves no room for more.
+func (s *Service) stopAnswering() {
+	for range cap(s.slots) {
+		s.slots <- struct{}{}
+	}
+}
+
 func (s *Service) answer(to string, m trust.Message) error {
 	switch m.Subject {
 	case namesSubject:

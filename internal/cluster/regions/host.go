@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
@@ -74,7 +75,7 @@ func (h host) Files(space string, then func([]protocol.File, error)) {
 	})
 }
 
-func (h host) Fetch(from string, files []protocol.File, then func(bool)) {
+func (h host) Fetch(from string, files []protocol.File, everywhere bool, then func(bool)) {
 	p := h.peer(from)
 	if p == nil {
 		then(false)
@@ -85,7 +86,8 @@ func (h host) Fetch(from string, files []protocol.File, then func(bool)) {
 		if err != nil {
 			h.Failed("fetch files of region "+from, err)
 		}
-		return func() { then(!gone && err == nil) }
+		stored := !gone && err == nil && (!everywhere || !slices.ContainsFunc(files, h.cfg.Files.Unspread))
+		return func() { then(stored) }
 	})
 }
 

@@ -75,8 +75,6 @@ type Config struct {
 
 // Service is a core node's part in the exchange between regions.
 type Service struct {
-	stranded sync.Map // names of spaces
-
 	cfg          Config
 	name, region string
 	run          uint64 // names this process in the cursors of other nodes
@@ -87,6 +85,7 @@ type Service struct {
 	ready, leads atomic.Bool
 	view         atomic.Pointer[view] // nil until the first tick
 	recent       recentFiles
+	stranded     sync.Map   // names of spaces
 	deleting     sync.Mutex // the uplink deletes one space at a time
 
 	mu    sync.Mutex // guards peers
@@ -114,6 +113,7 @@ func (s *Service) RecordsMoved() {
 
 // Run does the exchange until ctx ends.
 func (s *Service) Run(ctx context.Context) (err error) {
+	defer s.stopAnswering()
 	for s.cfg.Own.Map() == nil {
 		select {
 		case <-ctx.Done():
@@ -129,7 +129,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	if s.node, err = regionlink.New(host{s}, cfg, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))); err != nil {
 		return fmt.Errorf("list the spaces: %w", err)
 	}
-	s.cfg.Files.ExchangeAbroad(s.recent.add, s.holders)
+	s.cfg.Files.ExchangeAbroad(s.recent.add, s.holds, s.holders)
 	for subject, hear := range map[string]func(subject, reply string, data []byte){sharedSubject + "*": s.hearShared, "cw.sig.>": s.passSignal} {
 		stop, err := s.cfg.Bus.Subscribe(subject, hear)
 		if err != nil {

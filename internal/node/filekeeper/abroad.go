@@ -22,15 +22,24 @@ const abroadWindow = 512 << 10
 type Asker = func(subject string, data []byte, wait time.Duration, then func(answer []byte, err error))
 
 // ExchangeAbroad has came called with each file that is stored from now on. A file that no core node of this region has is
-// fetched from the regions that holders returns for its space.
-func (k *Keeper) ExchangeAbroad(came func(protocol.File), holders func(space string) []Asker) {
-	k.abroad.Store(&abroad{came, holders})
+// fetched from the regions that holders returns for its space. The refill takes only files of spaces that this region holds.
+func (k *Keeper) ExchangeAbroad(came func(protocol.File), holds func(space string) bool, holders func(space string) []Asker) {
+	k.abroad.Store(&abroad{came, holds, holders})
 }
 
 type abroad struct {
 	came    func(protocol.File)
+	holds   func(space string) bool
 	holders func(space string) []Asker
 }
+
+func (k *Keeper) placedElsewhere(f protocol.FileListed) bool {
+	a := k.abroad.Load()
+	return a != nil && !a.holds(f.Space)
+}
+
+// Unspread reports whether a stored file has yet to reach the other core nodes of this region.
+func (k *Keeper) Unspread(f protocol.File) bool { return k.peers() > 0 && k.disk.Waits(f) }
 
 func (k *Keeper) came(f protocol.File) {
 	if a := k.abroad.Load(); a != nil {
@@ -73,6 +82,11 @@ func (k *Keeper) Import(ctx context.Context, ask Asker, listed []protocol.FileLi
 	missing, err := k.missingOf(listed, true)
 	if err != nil {
 		return false, err
+	}
+	for _, f := range listed {
+		if k.disk.Wanted(f.File) { // damaged here
+			missing = append(missing, f.File)
+		}
 	}
 	var notThere atomic.Bool
 	err = eachFile(missing, func(f protocol.File) error {

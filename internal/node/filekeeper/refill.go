@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -121,7 +122,7 @@ func (r *refill) compareWith(ctx context.Context, peer string, filling bool) err
 		if err != nil {
 			return err
 		}
-		missing, err := k.missingOf(page.Files, filling)
+		missing, err := k.missingOf(slices.DeleteFunc(page.Files, k.placedElsewhere), filling)
 		if err == nil && len(missing) > 0 {
 			if r.short == nil {
 				r.short = make(map[string]bool)

@@ -80,7 +80,7 @@ type ClaimVerdict struct {
 // JudgeTold decides about a claim of do under key; told is nil if the core
 // could not be asked. With coreOnly the claim is then refused.
 func JudgeTold(do session.ClaimTool, key string, told *protocol.ClaimTold, coreOnly bool) ClaimVerdict {
-	switch unsure := told == nil || told.Regional && told.Outcome == protocol.ClaimWon; {
+	switch unsure := told == nil || told.Outcome == protocol.ClaimRegional; {
 	case unsure && coreOnly:
 		return ClaimVerdict{Err: ErrNoArbiter}
 	case unsure:

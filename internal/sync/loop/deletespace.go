@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // ErrBusy says that the uplink is changing feeds, and that the caller is to try again.
@@ -16,11 +18,12 @@ var ErrBusy = errors.New("loop: feeds are being changed")
 // DeleteSpace removes all records of a space in one commit, unless check returns an error in that commit. If the node has
 // written there, it takes a new origin: the space may come back, and no number must be used twice.
 func (u *Uplink) DeleteSpace(space string, check func(session.Reader) error, then func(error)) {
-	if !u.started || u.Busy() {
+	if !u.started || u.ended || u.Busy() {
 		then(ErrBusy)
 		return
 	}
 	u.begin(KindDelete)
+	maps.DeleteFunc(u.cursors.seqs, func(f protocol.Feed, _ vclock.Seq) bool { return f.Space == space }) // or they are stored afterwards
 	before := u.host.Origin()
 	r := Rewrite{Kind: KindDelete, At: protocol.FeedSeq{Feed: protocol.Feed{Space: space}}}
 	r.Do = func(tx session.Tx, rep *replica.Replica, _ replica.Now, id Identity) (done Reissued, err error) {

@@ -350,9 +350,6 @@ func (c *Cursors) Take() []protocol.FeedSeq {
 // it without asking. Losing the last ones only costs a question.
 func KeepCursors(tx session.Tx, list []protocol.FeedSeq) error {
 	for _, k := range list {
-		if head, err := replica.HeadOf(tx, k.Feed); err == nil && head.Seq == 0 && k.Seq > 0 {
-			continue // the space was deleted meanwhile
-		}
 		if err := replica.KeepReleased(tx, k.Feed, k.Seq); err != nil {
 			return err
 		}

@@ -124,7 +124,7 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 		})
 	}
 	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
-		if told != nil && told.Regional {
+		if told != nil && told.Outcome == protocol.ClaimRegional {
 			why = RegionAway
 		}
 		v := JudgeTold(do, key, told, do.CoreOnly)

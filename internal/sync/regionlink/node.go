@@ -59,8 +59,9 @@ type Host interface {
 	Decide(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 	// Files lists the stored files of a space.
 	Files(space string, then func([]protocol.File, error))
-	// Fetch gets files from another region, and tells whether all that are needed are stored here.
-	Fetch(from string, files []protocol.File, then func(stored bool))
+	// Fetch gets files from another region, and tells whether all that are needed are stored here, and with
+	// everywhere at the other core nodes of this region too.
+	Fetch(from string, files []protocol.File, everywhere bool, then func(stored bool))
 	// Strand notes the answer for [loop.Placement.Stranded].
 	Strand(space string, is bool)
 	// Delete removes these files of a space, and calls [loop.Uplink.DeleteSpace].

@@ -136,13 +136,14 @@ func (n *Node) await(space string, ask *loop.RemoteAsk, applied bool, then func(
 	})
 }
 
+// awaitWithFiles answers Shows if applied is set, and else Keeps, after which the other region deletes its files.
 func (n *Node) awaitWithFiles(from *peer, space string, ask *loop.RemoteAsk, applied bool, then func(bool)) {
 	n.await(space, ask, applied, func(stored bool) {
 		if !stored || len(ask.Files) == 0 {
 			then(stored)
 			return
 		}
-		n.host.Fetch(from.name, ask.Files, then)
+		n.host.Fetch(from.name, ask.Files, !applied, then)
 	})
 }
 
@@ -212,12 +213,12 @@ func (n *Node) Claim(ask protocol.ClaimAsk, then func(told *protocol.ClaimTold))
 	n.Wake()
 	regional := func() {
 		if ask.Strict {
-			then(&protocol.ClaimTold{Core: n.cfg.Node, Outcome: protocol.ClaimWon, Regional: true}) // the asker refuses it
+			then(&protocol.ClaimTold{Core: n.cfg.Node, Outcome: protocol.ClaimRegional}) // the asker refuses it
 			return
 		}
 		n.host.Decide(ask, func(told *protocol.ClaimTold) {
-			if told != nil {
-				told.Regional = true
+			if told != nil && told.Outcome == protocol.ClaimWon {
+				told.Outcome = protocol.ClaimRegional
 			}
 			then(told)
 		})
@@ -245,7 +246,7 @@ func (n *Node) settled(space string) bool {
 	return time.UnixMilli(int64(n.host.Wall())).Sub(handover.At) >= settleFor && (old == nil || old.report.Map >= handover.Number)
 }
 
-// Forgettable picks the sessions that this region may forget: it is their home, and each other region that serves them
+// Forgettable picks the sessions that this region may forget: it is their home, and each other region that holds them
 // has just shown the same version.
 func (n *Node) Forgettable(due []session.Over, then func([]session.Over)) {
 	n.Wake()
@@ -257,12 +258,12 @@ func (n *Node) Forgettable(due []session.Over, then func([]session.Over)) {
 		}
 	}
 	for _, o := range due {
-		if !n.placed.IsHome(n.cfg.Region, o.Space) || !n.settled(o.Space) {
+		if !n.placed.IsHome(n.cfg.Region, o.Space) || !n.settled(o.Space) || !n.handedOver(o.Space) {
 			done()
 			continue
 		}
 		q := question{Space: o.Space, Idle: &idle{o.Session, fingerprint(o.Version)}}
-		n.askAll(n.placed.Partners(n.cfg.Region, o.Space), q, questionWait, func(same bool) {
+		n.askAll(n.placed.Rule(o.Space).Holders()[1:], q, questionWait, func(same bool) {
 			if same {
 				picked = append(picked, o)
 			}
@@ -270,6 +271,14 @@ func (n *Node) Forgettable(due []session.Over, then func([]session.Over)) {
 		})
 	}
 	done()
+}
+
+// handedOver reports whether the regions that once held a space have stopped serving it, and have nothing left to send.
+func (n *Node) handedOver(space string) bool {
+	return !slices.ContainsFunc(n.placed.Rule(space).Former, func(name string) bool {
+		p := n.peer(name)
+		return p != nil && (p.report.Map != n.placed.Number || p.report.Leaving > 0)
+	})
 }
 
 // fingerprint names a version in few bytes, however many origins it has.
