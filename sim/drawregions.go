@@ -38,6 +38,9 @@ func drawRegions(seed uint64, shape Shape) *Plan {
 	}
 	lost := d.regionFaults(names, cores)
 	d.placements(names, lost)
+	if lost == "" && d.one(6) {
+		d.moveInCut(names, cores)
+	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b Placement) int { return cmp.Compare(a.At, b.At) })
 	return p
@@ -115,4 +118,15 @@ func (d *drawing) placements(names []string, lost string) {
 			p.Place = append(p.Place, move)
 		}
 	}
+}
+
+// moveInCut takes a space from a region that is cut off from everybody, and that has writes of which there is no other copy.
+func (d *drawing) moveInCut(names []string, cores map[string][]string) {
+	p, at, node := &d.plan, d.upTo(d.plan.Length/4), cores[names[0]][0]
+	p.Faults = append(p.Faults, Fault{Kind: Partition, At: at, For: 40 * time.Second, Nodes: cores[names[0]]})
+	p.Calls = append(p.Calls,
+		Call{At: at + 2*time.Second, Client: "mover", Node: node, Kind: CallOpen, Space: "depot", Session: "s0"},
+		Call{At: at + 3*time.Second, Client: "mover", Node: node, Kind: CallAppend, Space: "depot", Session: "s0", Core: true})
+	slices.SortStableFunc(p.Calls, func(a, b Call) int { return cmp.Compare(a.At, b.At) })
+	p.Place = append(p.Place, Placement{At: at + 8*time.Second, Pattern: "depot", Regions: names[1:2]})
 }

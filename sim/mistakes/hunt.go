@@ -3,6 +3,7 @@ package mistakes
 import (
 	"context"
 	"fmt"
+	"strings"
 )
 
 // Hunt says how to look for the seeds that catch a mistake.
@@ -53,8 +54,11 @@ func (h *Hunt) Again(ctx context.Context, r *Runner, c Catch) (Catch, error) {
 // a mistake fails count for nothing.
 func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error) {
 	c := Catch{Mistake: mistake}
-	last := h.Last
-	for next := h.First; next <= last && len(c.Seeds) <= h.More; {
+	first, last := h.First, h.Last
+	if strings.HasPrefix(mistake, "region-") {
+		first, last = first+regionSeeds, last+regionSeeds
+	}
+	for next := first; next <= last && len(c.Seeds) <= h.More; {
 		list, err := r.Run(ctx, mistake, next, last)
 		if err != nil {
 			return c, err
@@ -73,7 +77,7 @@ func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error
 			continue
 		}
 		if len(c.Seeds) == 0 {
-			c.Needed, c.Check, c.Text = found.Seed-h.First+1, found.Check, found.Text
+			c.Needed, c.Check, c.Text = found.Seed-first+1, found.Check, found.Text
 			last = min(last, found.Seed+h.MoreWithin)
 		}
 		c.Seeds = append(c.Seeds, found.Seed)

@@ -2,8 +2,14 @@ package mistakes
 
 import "github.com/causeway-sync/causeway/sim"
 
+// regionSeeds is added to the seeds that are tried for a mistake whose name begins with "region-". Their plans have regions.
+const regionSeeds = 1_000_000
+
 // PlanOf is the plan of a seed: three core nodes and five edges, as causeway sim explore draws it. Only every seventh
 // may have sessions come ahead of their spaces: that changes when nearly everything happens, and so which seeds catch what.
 func PlanOf(seed uint64) *sim.Plan {
+	if seed > regionSeeds {
+		return sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5, Regions: 3})
+	}
 	return sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5, WholeSpaces: seed%7 != 0})
 }
