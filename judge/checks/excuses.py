@@ -143,7 +143,7 @@ class Excuse(Enum):
 NAME_IN_CERTIFICATE = Ground(
     "another region has the name of a pinned space in the certificate of an edge",
     "REGIONS.md",
-    "An edge's certificate names the spaces that the edge was invited to, and all regions have that certificate.",
+    "The patterns of the rules, and the names of spaces in edges' certificates, are known in all regions.",
 )
 
 
