@@ -1,8 +1,11 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -84,9 +87,17 @@ func (b *builder) share(f, e placed) bool {
 
 // majority checks that enough core nodes are there when all shall agree.
 func (b *builder) majority() {
+	for _, name := range b.plan.Regions() {
+		if !slices.ContainsFunc(b.plan.Place, func(p sim.Placement) bool { return p.Remove == name }) {
+			b.majorityIn(name)
+		}
+	}
+}
+
+func (b *builder) majorityIn(in string) {
 	cores, lost := 0, map[string]placed{}
 	for _, n := range b.plan.Nodes {
-		if n.Core {
+		if n.Core && cmp.Or(n.Region, region.Main) == in {
 			cores++
 		}
 	}
@@ -95,7 +106,7 @@ func (b *builder) majority() {
 			continue
 		}
 		for _, name := range f.Nodes {
-			if n, _ := b.node(name); n.Core {
+			if n, _ := b.node(name); n.Core && cmp.Or(n.Region, region.Main) == in {
 				lost[name] = f
 			}
 		}

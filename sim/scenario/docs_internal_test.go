@@ -127,6 +127,12 @@ var facts = [...]struct{ names, noticed string }{
 		"a follower got a retried write as a repeat; got it again, at a node that lacked the op which it had got first"},
 	{"early_written_ahead early_cause_overdue early_after_repair",
 		"a follower of a space got a change marked `early`: the node's own; after a minute; after damage or a fork"},
+	{"op_crossed op_crossed_twice fork_overruled region_step_failed write_at_remote",
+		"an op came from another region; it was there already; a region gave way in a fork; something is tried again; a write reached level `remote`"},
+	{"failed_over region_changed region_removed",
+		"an edge left a region that failed; it returned, or followed a space; the administrator removed a region"},
+	{"space_elsewhere space_deleted space_not_deleted",
+		"a client asked in the wrong region; a core node deleted a space that has moved, or will try again"},
 	{"read_in_fork read_of_remains op_in_between excuse_unreadable books_unreadable",
 		"what checkers are not shown"},
 }

@@ -113,6 +113,9 @@ func (d *draw) plan() *sim.Plan {
 		}
 		p.Expect.Counts = append(p.Expect.Counts, c)
 	}
+	if d.flag("place") {
+		p.Place = []sim.Placement{{Pattern: d.word("spaces") + "*", Regions: []string{"eu", "us"}, Pin: d.flag("pin")}, {At: d.span("at"), Remove: "us"}}
+	}
 	for range d.times("links", 2) {
 		p.Links = append(p.Links, sim.LinkPlan{
 			Nodes: d.some("nodes"), Peers: d.some("peers"), Direction: d.direction(), Quality: d.quality(),
@@ -161,7 +164,7 @@ func (d *draw) plannedNodes() []sim.NodePlan {
 		n := sim.NodePlan{
 			Name: name, Core: d.flag("core"), Spaces: d.texts("spaces"), Join: d.span("join"), Guests: d.span("guests"),
 			Drift: float64(d.shift("drift")) / 7, Offset: d.shift("offset"), Compress: d.flag("compress"),
-			NTP: d.flag("ntp"), Site: d.text("site"),
+			NTP: d.flag("ntp"), Site: d.text("site"), Region: rapid.SampledFrom([]string{"", "eu", "us"}).Draw(d.t, "region"),
 		}
 		if d.flag("attach") {
 			n.Attach = d.node("attach")
@@ -189,7 +192,7 @@ func (d *draw) call() sim.Call {
 	c := sim.Call{
 		At: d.span("at"), Client: d.text("client"), Node: d.node("node"), Space: d.text("space"), Session: d.text("session"),
 		Kind: sim.CallKind(d.times("kind", int(sim.CallText))), Target: d.count("target"), Batch: d.count("batch"), Bytes: d.count("bytes"),
-		Core: d.flag("core"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
+		Core: d.flag("core"), Remote: d.flag("remote"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
 		IfMatch: d.flag("if match"), To: d.text("to"), Order: d.text("order"), TTL: d.span("ttl"),
 	}
 	for range d.times("retries", 2) {
@@ -207,7 +210,7 @@ func (d *draw) workload() *sim.Workload {
 		Clients: 1 + d.count("clients"), Sessions: 1 + d.count("sessions"), Spaces: d.texts("spaces"),
 		Every: 1 + d.span("every"), Until: d.span("until"), Turnover: d.span("turnover"), Roam: d.part("roam"),
 		Same: d.part("same"), Keyed: d.part("keyed"), Reuse: d.part("reuse"),
-		Late: d.part("late"), Match: d.part("match"), Core: d.part("core"),
+		Late: d.part("late"), Match: d.part("match"), Core: d.part("core"), Remote: d.part("remote"),
 		Batch: d.count("batch"), TTL: d.span("ttl"), AtCores: d.flag("at cores"), Nodes: d.some("nodes"),
 	}
 	if d.flag("mix") {

@@ -14,6 +14,7 @@ faults:
   - {at: 15s, for: 20s, partition: {nodes: eu-1, from: us-1}}
   - {at: 30s, for: 60s, crash: eu-1}
 expect:
+  acked: 100
   counts:
     - {of: failed_over, at_least: 1}
     - {of: write_at_remote, at_least: 1}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -253,6 +254,7 @@ func nameRefusals() []badInput {
 		{"removal of an unknown core node", 404, "node_not_found", on("DELETE", "/v1/cluster/nodes/core-9", "")},
 		{"removal of a core node that runs", 409, "node_needed", on("DELETE", "/v1/cluster/nodes/core-3", "")},
 		{"space that was never here while the core is away", 503, "space_away", failing(refusal.ErrSpaceAway)},
+		{"space of another region", 421, "space_elsewhere", failing(&region.ElsewhereError{Space: "shop", Here: "eu"})},
 		{"method that the route does not have", 405, "method_not_allowed", on("PUT", at("s-1", ""), `{}`)},
 	}
 }

@@ -1,11 +1,13 @@
 package trust
 
 import (
+	"cmp"
 	"crypto/x509"
 	"fmt"
 	"slices"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -83,7 +85,7 @@ func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byt
 	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
 		return nil, nil
 	}
-	if !l.placed.MayRenew(last.Region, who.Region, who.Named()) {
+	if !l.placed.MayRenew(last.Region, cmp.Or(who.Region, region.Main), who.Named()) {
 		return nil, nil
 	}
 	return last.Certificate.Raw, last.issuer
