@@ -19,8 +19,8 @@ import (
 type opsHolding struct{ *Node }
 
 // Report implements [inventory.Holding].
-func (n opsHolding) Report(ctx context.Context, st *service.Status) (stock service.Stock, err error) {
-	spaces, err := n.Spaces(ctx)
+func (n opsHolding) Report(_ context.Context, st *service.Status) (stock service.Stock, err error) {
+	spaces, err := n.storedSpaces()
 	if err != nil {
 		return stock, err
 	}

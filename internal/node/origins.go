@@ -23,7 +23,7 @@ const (
 // lookAtAllSpaces has the sweep look for checkpoints also in spaces that do not change: checkpoints may just have been
 // switched on.
 func (n *Node) lookAtAllSpaces(ctx context.Context) {
-	spaces, err := n.Spaces(ctx)
+	spaces, err := n.storedSpaces()
 	if err != nil {
 		sweepHost{n, ctx}.PutOff(err)
 	}

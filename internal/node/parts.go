@@ -19,6 +19,8 @@ func (h partHost) Show(ctx context.Context, read func(session.Reader) error) err
 	return h.show(ctx, read)
 }
 
+func (h partHost) StoredSpaces() ([]string, error) { return h.storedSpaces() }
+
 func (h partHost) Carried(space string) error { return h.carried(space) }
 
 func (h partHost) Notify(space, id string) { h.hub.Notify(space, id) }

@@ -364,8 +364,14 @@ func (n *Node) durability(space string, d vclock.Dot) string {
 	return string(service.Local)
 }
 
-// Spaces implements [service.Service]: the configured spaces and those held.
+// Spaces implements [service.Service]: the configured spaces and those held, unless clients must use them in another region.
 func (n *Node) Spaces(context.Context) ([]string, error) {
+	spaces, err := n.storedSpaces()
+	return slices.DeleteFunc(spaces, func(s string) bool { return n.regions.Serves(s) != nil }), err
+}
+
+// storedSpaces lists the configured spaces and those held, also those that are moving into or out of this region.
+func (n *Node) storedSpaces() ([]string, error) {
 	spaces := []string{"default"}
 	err := n.View(func(r session.Reader) error {
 		held, err := replica.Spaces(r)

@@ -24,7 +24,6 @@ import (
 
 // Node is what a [Manager] needs of the node. A rollout is a session, which it reads and writes as a client does.
 type Node interface {
-	Spaces(ctx context.Context) ([]string, error)
 	Write(ctx context.Context, cmd session.Command, level service.Durability) (service.Answer, error)
 	Messages(ctx context.Context, space, id string, q service.MessageQuery) (page []session.Message, next string, err error)
 	MessageByID(ctx context.Context, space, id, message string) (session.Message, error)
@@ -35,6 +34,8 @@ type Node interface {
 	Show(ctx context.Context, read func(session.Reader) error) error
 	// Update runs do in the next commit.
 	Update(ctx context.Context, do func(session.Tx) error) error
+	// StoredSpaces includes the spaces that clients cannot use here.
+	StoredSpaces() ([]string, error)
 	// Carried returns an error for a space that clients cannot use here.
 	Carried(space string) error
 	// Notify wakes the followers of a session.
@@ -329,10 +330,14 @@ func (r *Manager) Rollout(ctx context.Context, space, id string) (service.Rollou
 const namesPage = 64
 
 // Names implements [service.Rollouts].
-func (r *Manager) Names(_ context.Context, space string) (names []string, err error) {
+func (r *Manager) Names(_ context.Context, space string) ([]string, error) {
 	if err := r.node.Carried(space); err != nil {
 		return nil, err
 	}
+	return r.storedNames(space)
+}
+
+func (r *Manager) storedNames(space string) (names []string, err error) {
 	err = r.node.View(func(v session.Reader) error {
 		for _, first := range rollout.Stored {
 			for after := first; ; {
@@ -369,9 +374,9 @@ func (r *Manager) Changed(space string, sessions ...string) {
 
 // Spread decides about rollouts until ctx ends. leads tells of which spaces this node does.
 func (r *Manager) Spread(ctx context.Context, leads func() func(space string) bool) error {
-	spaces, err := r.node.Spaces(ctx)
+	spaces, err := r.node.StoredSpaces() // a space that is still being copied here may get its home here
 	for _, space := range spaces {
-		names, readErr := r.Names(ctx, space)
+		names, readErr := r.storedNames(space)
 		err = errors.Join(err, readErr)
 		r.Changed(space, names...)
 	}
