@@ -117,7 +117,11 @@ func (s *Service) answerAdmin(ctx context.Context, _ string, data []byte) any {
 	var told trust.AdminTold
 	err := json.Unmarshal(data, &ask)
 	if err == nil {
+		before := s.placed().Number
 		told, err = s.Administer(ctx, ask)
+		if err == nil && told.Waits != "" && told.Map.Number == before {
+			return told // a placing asks each second while the spaces are copied; only its steps are audited
+		}
 		line := audit.Line{By: ask.By, Via: audit.Command, Answer: audit.Answer(err)}
 		line.Call, line.Target = audit.Administration(&ask)
 		s.cfg.Audit.Act(line)
