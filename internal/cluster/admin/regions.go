@@ -104,7 +104,14 @@ func (s *Service) removeRegion(ctx context.Context, name string) (told trust.Adm
 	told.Regions = s.cfg.Regions() // with what the region had not passed on
 	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) {
 		for _, r := range told.Regions {
-			if r.Name == name && !r.Own && !r.Away && r.Spaces > 0 {
+			if r.Name != name || r.Own || r.Away {
+				continue
+			}
+			// The count of its spaces is some seconds old, and it can take writes for as long as a rule names it.
+			if i := slices.IndexFunc(m.Rules, func(rule region.Rule) bool { return m.Holds(name, rule.Pattern) }); i >= 0 {
+				return nil, fmt.Errorf("region %s is running and holds %s; place that elsewhere first, or stop its core nodes", name, m.Rules[i].Pattern)
+			}
+			if r.Spaces > 0 {
 				return nil, fmt.Errorf("region %s is running and stores %d spaces; place them elsewhere first, or stop its core nodes", name, r.Spaces)
 			}
 		}
