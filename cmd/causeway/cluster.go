@@ -186,6 +186,9 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	if *at != "" {
 		addrs = strings.Split(*at, ",")
 	}
+	if err := checkKnowsRegions(ctx, *data, i); err != nil {
+		return err
+	}
 	for _, name := range names {
 		i.Node = name
 		told, err := administer(ctx, *data, trust.AdminAsk{Invite: &i, At: addrs})

@@ -57,6 +57,18 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 
 var errNoRegions = errors.New("the core node runs a version without regions; restart it with this one")
 
+// checkKnowsRegions refuses an invitation with a region at an older core node, which would invite into its own region.
+func checkKnowsRegions(ctx context.Context, data string, i trust.Invited) error {
+	if i.Region == "" {
+		return nil
+	}
+	told, err := administer(ctx, data, trust.AdminAsk{Regions: true})
+	if err == nil && told.Map == nil {
+		return errNoRegions
+	}
+	return err
+}
+
 // unconfirmed names the regions that are not known to have the newest placement.
 func unconfirmed(told trust.AdminTold) (names []string) {
 	for _, r := range told.Regions {
