@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -85,6 +86,15 @@ func Permit(who *token.Claims, actions ...Action) error {
 		}
 	}
 	return nil
+}
+
+// SamePins returns an error if spaces were pinned or unpinned against a token between two checks of it. What the earlier
+// claims have permitted must end then. The error makes clients ask again, since most of them are still allowed.
+func SamePins(earlier, now *token.Claims) error {
+	if earlier == nil || now == nil || earlier.Outsider.BarsSame(now.Outsider) {
+		return nil
+	}
+	return fmt.Errorf("the pinned spaces have changed; ask again: %w", refusal.ErrUnavailable)
 }
 
 func inScope(who *token.Claims, action Action) error {

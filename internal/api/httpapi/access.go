@@ -109,6 +109,7 @@ func (a *api) authorized(r *http.Request, want scope) (*http.Request, error) {
 	if err != nil {
 		return r, err
 	}
+	noteGranted(r.Context(), who)
 	r = r.WithContext(service.WithClient(r.Context(), who))
 	name, _ := session.NameOf(r.PathValue("session"))
 	return r, may(who, want, r.PathValue("space"), name)

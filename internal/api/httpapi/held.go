@@ -1,22 +1,36 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
 // endGrace is how long a client whose token has ended may take to read what was already written.
 const endGrace = time.Second
 
-// watch returns a context that ends when the token of the request is revoked or expires. ok is false, and there is
-// nothing to stop, if the request has no token.
+// grantedKey is the key under which a watched context has the claims by which its request was authorized.
+type grantedKey struct{}
+
+// noteGranted tells the watch of a request, if it has one, which claims the handler acts on.
+func noteGranted(ctx context.Context, who *token.Claims) {
+	if granted, ok := ctx.Value(grantedKey{}).(*atomic.Pointer[token.Claims]); ok {
+		granted.CompareAndSwap(nil, who)
+	}
+}
+
+// watch returns a context that ends when the token of the request is revoked or expires, or when the pins against it
+// change. ok is false, and there is nothing to stop, if the request has no token.
 func (a *api) watch(ctx context.Context, r *http.Request) (watched context.Context, stop func(), ok bool) {
 	if a.tokens == nil {
 		return ctx, func() {}, false
@@ -25,9 +39,11 @@ func (a *api) watch(ctx context.Context, r *http.Request) (watched context.Conte
 	if !ok {
 		return ctx, func() {}, false
 	}
-	watched, stop = tokenwatch.Context(ctx, func() error {
-		_, err := a.tokens.Check(text)
-		return err
+	granted := new(atomic.Pointer[token.Claims])
+	watched, stop = tokenwatch.Context(context.WithValue(ctx, grantedKey{}, granted), func() error {
+		earlier := granted.Load()
+		now, err := a.tokens.Check(text)
+		return cmp.Or(err, service.SamePins(earlier, now))
 	})
 	return watched, stop, true
 }

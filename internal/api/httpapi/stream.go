@@ -157,6 +157,7 @@ func (s *stream) serve(r *http.Request, rest *bufio.Reader) error {
 		defer stop()
 		watched, unwatch, _ := s.api.watch(context.Background(), s.request)
 		defer unwatch()
+		noteGranted(watched, whoOf(r))
 		defer context.AfterFunc(watched, func() {
 			if why := tokenwatch.Ended(watched); why != nil {
 				s.conn.End(closeToken, asProblem(why).Code)

@@ -1,6 +1,7 @@
 package redisapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -45,8 +46,8 @@ func (c *conn) become(text string, who *token.Claims) error {
 	c.server.admit(c)
 	if text != "" {
 		watch, stop := tokenwatch.Context(c.life, func() error {
-			_, err := c.server.check(text)
-			return err
+			now, err := c.server.check(text)
+			return cmp.Or(err, service.SamePins(who, now))
 		})
 		c.stopWatch = stop
 		context.AfterFunc(watch, func() {

@@ -58,6 +58,16 @@ func (o *Outsider) Bars(space string) error {
 	return nil
 }
 
+// BarsSame reports whether two checks of a token have barred the same spaces. Either may be nil.
+func (o *Outsider) BarsSame(other *Outsider) bool {
+	if o == nil || other == nil {
+		return o == other
+	}
+	return o.Map == other.Map || !slices.ContainsFunc(slices.Concat(o.Map.Rules, other.Map.Rules), func(r region.Rule) bool {
+		return o.Map.Entitles(o.Region, r.Pattern) != other.Map.Entitles(other.Region, r.Pattern)
+	})
+}
+
 // Errors of checks, wrapped with what was found.
 var (
 	ErrNeeded  = errors.New("token is needed")
