@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -13,6 +14,35 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
+
+// TestTwoRegions runs its cases, each with a cluster of its own, the longest first. They mostly wait for timers, so more of
+// them run at a time than t.Parallel would allow on a small machine.
+func TestTwoRegions(t *testing.T) {
+	t.Parallel()
+	var running sync.WaitGroup
+	defer running.Wait()
+	slots := make(chan struct{}, 4)
+	for _, c := range []struct {
+		name string
+		run  func(*testing.T)
+	}{
+		{"MoveSpace", regionsMoveSpace},
+		{"KeepLiveSessions", regionsKeepLiveSessions},
+		{"RestoreAndRemove", regionsRestoreAndRemove},
+		{"DecideOnce", regionsDecideOnce},
+		{"ShareContent", regionsShareContent},
+		{"ServeTravellers", regionsServeTravellers},
+		{"PinnedSpace", regionsPinnedSpace},
+		{"InterruptedMove", regionsInterruptedMove},
+		{"LatePin", regionsLatePin},
+	} {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(c.name, c.run)
+		})
+	}
+}
 
 // sharedRegions is a cluster with all spaces in both regions, and an edge in each.
 type sharedRegions struct {
@@ -28,9 +58,8 @@ func shareRegions(t *testing.T) sharedRegions {
 	return sharedRegions{t, eu, us, eu.edge("till", "default"), us.edge("desk", "default")}
 }
 
-// TestRegionsShareContent: files, large values and erasures cross.
-func TestRegionsShareContent(t *testing.T) {
-	t.Parallel()
+// regionsShareContent: files, large values and erasures cross.
+func regionsShareContent(t *testing.T) {
 	c := shareRegions(t)
 	s := c.till.open("default", "s", "Hello")
 	c.desk.shows(s+"/messages", "Hello")
@@ -56,9 +85,8 @@ func TestRegionsShareContent(t *testing.T) {
 	}
 }
 
-// TestRegionsServeTravellers: what a client got in one region works in the other one, until it is revoked.
-func TestRegionsServeTravellers(t *testing.T) {
-	t.Parallel()
+// regionsServeTravellers: what a client got in one region works in the other one, until it is revoked.
+func regionsServeTravellers(t *testing.T) {
 	c := shareRegions(t)
 	c.versionsCursorsAndKeys()
 	c.signals(c.till, c.desk, "westward")
@@ -153,9 +181,8 @@ func (c sharedRegions) revokedEdge() {
 	within(c.t, "the edge is put out", func() bool { return c.desk.status().Link.State != "attached" })
 }
 
-// TestRegionsDecideOnce: the home of a space decides about rollouts and tool calls for the edges of both regions.
-func TestRegionsDecideOnce(t *testing.T) {
-	t.Parallel()
+// regionsDecideOnce: the home of a space decides about rollouts and tool calls for the edges of both regions.
+func regionsDecideOnce(t *testing.T) {
 	c := shareRegions(t)
 	c.rollout()
 	c.claims()
@@ -202,9 +229,8 @@ func (c sharedRegions) claims() {
 	}
 }
 
-// TestRegionsKeepLiveSessions: a session expires in its home while the other region, cut off, keeps it alive.
-func TestRegionsKeepLiveSessions(t *testing.T) {
-	t.Parallel()
+// regionsKeepLiveSessions: a session expires in its home while the other region, cut off, keeps it alive.
+func regionsKeepLiveSessions(t *testing.T) {
 	eu, us := twoRegions(t, func(cfg *core.Config) { cfg.Retention = config.Duration(time.Second) })
 	eu.place("shared", "eu,us")
 	till := eu.edge("till", "shared,local") // a core node would write the expiry only a minute later

@@ -33,9 +33,8 @@ func withRedis(t *testing.T) func(*core.Config) {
 	}
 }
 
-// TestRegionsPinnedSpace: no token and no invitation of us opens a space that is pinned to eu.
-func TestRegionsPinnedSpace(t *testing.T) {
-	t.Parallel()
+// regionsPinnedSpace: no token and no invitation of us opens a space that is pinned to eu.
+func regionsPinnedSpace(t *testing.T) {
 	eu, us := twoRegions(t, withRedis(t))
 	eu.place("patients-*", "eu", "--pin")
 	eu.place("*", "eu,us")
@@ -142,7 +141,7 @@ func pinHoldsAgainstEdges(eu, us *regionCore, pinned string) {
 	us.refuses("cluster invite desk --spaces "+pinnedSpace, "desk", pinnedSpace+" pinned to eu")
 	us.refuses("cluster invite desk --region eu", "eu")
 	us.refuses("cluster invite eu-2 --core --region eu", "root")
-	us.refuses("cluster place patients-* us --unpin", "root key")
+	us.refuses("cluster place patients-* us --unpin", "ask a core node of eu")
 	for in, spaces := range map[string]string{"us": "*", "eu": "*,east"} {
 		all := us.edge("all-"+in, spaces)
 		within(t, "the edge uses "+in, func() bool { return all.status().Region == in })
@@ -168,9 +167,8 @@ func badRulesAreExplained(eu, us *regionCore) {
 	us.refuses("cluster grant ward shop", "ward", "region eu")
 }
 
-// TestRegionsLatePin: a pin also holds against the clients and edges of us that are connected already.
-func TestRegionsLatePin(t *testing.T) {
-	t.Parallel()
+// regionsLatePin: a pin also holds against the clients and edges of us that are connected already.
+func regionsLatePin(t *testing.T) {
 	eu, us := twoRegions(t, withRedis(t))
 	s, public := eu.open(pinnedSpace, "s", "Hello"), eu.open("east", "s", "Hello")
 	all := us.edge("all", "*,east")

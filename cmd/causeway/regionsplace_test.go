@@ -16,9 +16,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// TestRegionsMoveSpace moves a space with files to us and back, while an edge writes.
-func TestRegionsMoveSpace(t *testing.T) {
-	t.Parallel()
+// regionsMoveSpace moves a space with files to us and back, while an edge writes.
+func regionsMoveSpace(t *testing.T) {
 	eu, us := twoRegions(t)
 	till := eu.edge("till", "shop")
 	busy, s := till.open("shop", "busy", "Hello"), eu.open("shop", "files", largeText("stock"))
@@ -59,9 +58,8 @@ func TestRegionsMoveSpace(t *testing.T) {
 	till.shows(s+"/messages", "Now in eu").is(200, "Now in us")
 }
 
-// TestRegionsInterruptedMove restarts a region that stores a space but does not serve it yet. It then becomes the home.
-func TestRegionsInterruptedMove(t *testing.T) {
-	t.Parallel()
+// regionsInterruptedMove restarts a region that stores a space but does not serve it yet. It then becomes the home.
+func regionsInterruptedMove(t *testing.T) {
 	eu, us := twoRegions(t)
 	eu.open("shop", "s", "Hello")
 	setLinked(false, eu, us)
@@ -105,9 +103,8 @@ func (c *regionCore) audited(call string, target audit.Target) (answers []string
 	return answers
 }
 
-// TestRegionsRestoreAndRemove restores the core node of us from a backup. Then us is lost for good.
-func TestRegionsRestoreAndRemove(t *testing.T) {
-	t.Parallel()
+// regionsRestoreAndRemove restores the core node of us from a backup. Then us is lost for good.
+func regionsRestoreAndRemove(t *testing.T) {
 	eu, us := twoRegions(t)
 	eu.place("shared", "eu,us")
 	eu.place("west", "us", "--pin")
