@@ -278,10 +278,14 @@ func (l *Ledger) Nodes() []Node {
 }
 
 // Core is what a core node said last of itself; zero if it said nothing.
-func (l *Ledger) Core(name string) (last Coring) {
+func (l *Ledger) Core(name string) Coring { return l.cores[l.lastOfCore(name)] }
+
+// lastOfCore returns the key in l.cores of a core node's last record. The key cannot be computed from the content: earlier
+// versions wrote it without a hash.
+func (l *Ledger) lastOfCore(name string) (last string) {
 	for _, record := range slices.Sorted(maps.Keys(l.cores)) {
-		if core, _, _ := strings.Cut(record, "."); core == name && l.cores[record].Turn > last.Turn {
-			last = l.cores[record]
+		if core, _, _ := strings.Cut(record, "."); core == name && l.cores[record].Turn > l.cores[last].Turn {
+			last = record
 		}
 	}
 	return last

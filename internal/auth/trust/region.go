@@ -175,7 +175,7 @@ func (l *Ledger) Welcome(told *JoinTold, who Identity, here string) {
 
 // Introduction returns the record in which a core node told of itself last.
 func (l *Ledger) Introduction(core string) []Record {
-	return l.Pick([]string{CoreRecord(core, l.Core(core))})
+	return l.Pick([]string{coreRecord + l.lastOfCore(core)})
 }
 
 // NamesAfter lists the records that other regions may have, in the order in which this process got them, after the first so many.

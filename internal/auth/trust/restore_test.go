@@ -290,3 +290,14 @@ func TestRestoredCoreUsesATurnAgain(t *testing.T) {
 		t.Errorf("the edge has %v", addrs)
 	}
 }
+
+// TestIntroductionOfUpgradedCore: a new region learns the address of a core node whose record has no hash in its name.
+func TestIntroductionOfUpgradedCore(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	chain := acme.chain(t, day, trust.Identity{Cluster: "acme", Role: peers.Core, Name: "core-1"})
+	l := acme.ledger(t, acme.record(t, "core.core-1.1", trust.Coring{Issuer: chain[1].Raw, Node: chain[0].Raw, Cores: []string{"old:1"}, Turn: 1}))
+	if got := acme.ledger(t, l.Introduction("core-1")...).Addresses("main"); !slices.Equal(got, []string{"old:1"}) {
+		t.Errorf("the new region has the addresses %q", got)
+	}
+}
