@@ -38,6 +38,35 @@ func TestSecurityOfDocs(t *testing.T) {
 	}
 }
 
+// TestRegionsOfDocs does what docs/REGIONS.md says: a region is added, spaces are placed, and the first region is lost.
+func TestRegionsOfDocs(t *testing.T) {
+	t.Parallel()
+	us := newMachines(t)
+	if !t.Run("while eu runs", func(t *testing.T) {
+		eu := newMachines(t)
+		for _, step := range slices.Concat(stepsOf(t, "REGIONS", "cluster found", 7), stepsOf(t, "REGIONS", "store-2", 1), stepsOf(t, "REGIONS", "--pin", 1)) {
+			on := *eu
+			if strings.HasPrefix(step, "us-1") {
+				if on.root, on.nats = us.root, us.nats; strings.Contains(step, "causeway core") {
+					on.t = us.t // the node outlives eu
+				}
+			}
+			on.does(strings.ReplaceAll(step, "'", ""))
+			eu.invitation = on.invitation
+		}
+		if err := os.Rename(filepath.Join(eu.root, "eu-1/eu-1/trust/root.key"), filepath.Join(us.root, "us-1/us-1/trust/root.key")); err != nil {
+			t.Fatal(err)
+		}
+	}) {
+		return
+	}
+	us.does(stepsOf(t, "REGIONS", "regions remove", 1)[0])
+	const want = "* is in us\npatients-* is pinned to eu, which was removed\nstore-2* is in us\n"
+	if got := us.succeeds("us-1", []string{"cluster", "regions", "--data", "us-1"}, ""); !strings.HasSuffix(got, want) {
+		t.Errorf("after the removal:\n%swant\n%s", got, want)
+	}
+}
+
 // stepsOf gives the lines of the example of a page that has the command.
 func stepsOf(t *testing.T, page, command string, count int) (steps []string) {
 	t.Helper()
@@ -125,7 +154,7 @@ func (m *machines) does(step string) {
 // succeeds gives what a command prints, when it succeeds and, for status, prints want.
 func (m *machines) succeeds(host string, args []string, want string) string {
 	m.t.Helper()
-	ctx, cancel := context.WithTimeout(m.t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(m.t.Context(), fleetPatience)
 	defer cancel()
 	for {
 		var errs strings.Builder
