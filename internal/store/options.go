@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -27,6 +28,8 @@ const (
 type Options struct {
 	// Dir holds everything; it is made if absent. No two processes can use it.
 	Dir string
+	// Keys encrypt the values. Nil means no encryption.
+	Keys *keyring.Ring
 	// Profile chooses the memory use.
 	Profile Profile
 	// Log receives what the store and Badger have to say. Nil means silence.
