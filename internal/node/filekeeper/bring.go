@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
 )
 
 // Way is a way to core nodes for files.
@@ -169,9 +170,11 @@ func (k *Keeper) Answer(data []byte, reply string, publish func(subject string, 
 // take stores a part of a file of another node.
 func (k *Keeper) take(part protocol.FilePart) protocol.FileHeld {
 	_, before, _ := k.disk.Held(part.File) // a fault is met again below
-	held, whole, err := k.disk.Add(part, k.peers() > 0)
+	held, whole, err := k.add(part, k.peers() > 0)
 	told := protocol.FileHeld{File: part.File, Held: uint64(held)}
 	switch {
+	case errors.Is(err, session.ErrSessionErased): // nobody needs the file, so the sender may stop
+		told.Held, told.Cores = part.Size, max(k.cfg.Cores, 1)
 	case errors.Is(err, files.ErrOtherSum):
 		k.cfg.Log.Warn("file came damaged, and is fetched again", slog.String("file", part.ID))
 	case err != nil:

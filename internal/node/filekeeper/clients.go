@@ -59,8 +59,8 @@ func (k *Keeper) PutFile(ctx context.Context, space, id string, from io.Reader, 
 	if err := k.roomFor(0); err != nil { // before the session gets a directory
 		return service.File{}, k.told(err)
 	}
-	f, size, err := k.disk.Put(space, id, from, k.Largest(), want)
-	if err != nil {
+	f, size, err := k.disk.Put(space, id, untilErased{k, space, id, from}, k.Largest(), want)
+	if err = k.unlessErased(space, id, err); err != nil {
 		return service.File{}, k.told(err)
 	}
 	k.stored(f, size)
@@ -141,7 +141,7 @@ func (k *Keeper) BeginUpload(ctx context.Context, space, id string, size int64) 
 		return "", err
 	}
 	upload, err := k.disk.Begin(space, id, size)
-	return upload, k.told(err)
+	return upload, k.told(k.unlessErased(space, id, err))
 }
 
 // Upload implements [service.FileStore].
@@ -152,7 +152,7 @@ func (k *Keeper) Upload(ctx context.Context, space, id, upload string, at int64,
 		return 0, "", err
 	}
 	held, f, err := k.disk.Upload(space, id, upload, at, from)
-	if err != nil {
+	if err = k.unlessErased(space, id, err); err != nil {
 		return held, "", k.toldUpload(err)
 	}
 	if f.ID != "" {
@@ -168,7 +168,7 @@ func (k *Keeper) DescribeUpload(ctx context.Context, space, id, upload string, s
 	if err := k.takes(ctx, space, id); err != nil {
 		return err
 	}
-	return k.toldUpload(k.disk.Describe(space, id, upload, size, metadata))
+	return k.toldUpload(k.unlessErased(space, id, k.disk.Describe(space, id, upload, size, metadata)))
 }
 
 // UploadMetadata implements [service.FileStore].

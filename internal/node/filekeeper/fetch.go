@@ -220,5 +220,5 @@ func (h *fetchHost) Ask(ask protocol.FileAsk, then func(*protocol.FilePart, erro
 }
 
 func (h *fetchHost) Add(part protocol.FilePart) (int64, bool, error) {
-	return h.k.disk.Add(part, false)
+	return h.k.add(part, false)
 }

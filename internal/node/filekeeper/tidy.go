@@ -122,6 +122,9 @@ func (k *Keeper) dropUnneeded(space, id string) error {
 	if err != nil {
 		return err
 	}
+	if need.gone {
+		return k.dropAllBut(space, id, need.named)
+	}
 	for _, e := range entries {
 		if f := (protocol.File{Space: space, Session: id, ID: e.ID}); !need.keeps(e.ID, time.Since(e.Since)) {
 			k.forget(f)
@@ -133,18 +136,7 @@ func (k *Keeper) dropUnneeded(space, id string) error {
 	if len(damaged) > 0 {
 		nudge(k.mending)
 	}
-	if need.gone && len(need.named) == 0 {
-		return k.disk.DropAll(space, id)
-	}
 	return nil
-}
-
-// erased reports whether a session is known to be erased or forgotten.
-func (k *Keeper) erased(space, id string) bool {
-	return errors.Is(k.node.View(func(r session.Reader) error {
-		_, err := session.View(r, space, id)
-		return err
-	}), session.ErrSessionErased)
 }
 
 // fileNeed says which files a session needs.

@@ -64,6 +64,9 @@ func (k *Keeper) Store(f protocol.File, from io.Reader, size int64) error {
 
 // Send has a file of [Keeper.Store] brought to the core.
 func (k *Keeper) Send(f protocol.File) {
+	if k.erased(f.Space, f.Session) { // while the file was stored
+		k.Tidy(f.Space, f.Session)
+	}
 	if size, err := k.disk.Size(f); err == nil { // else it was erased or found damaged meanwhile
 		k.stored(f, size)
 	}

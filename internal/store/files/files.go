@@ -34,8 +34,9 @@ type Store struct {
 	// Damaged is told of each file that is found damaged, whoever reads it. The file is out of use then. It may be nil.
 	Damaged func(f protocol.File, why error)
 
-	naming sync.Mutex // is held while a whole file comes or goes; it guards tally
-	tally  tally
+	naming      sync.Mutex // is held while a whole file comes or goes; it guards what follows
+	tally       tally
+	dropsSynced bool // no directory of a session was removed since Dir was synced
 
 	mu   sync.Mutex      // guards busy
 	busy map[string]bool // paths that somebody writes to

@@ -98,26 +98,6 @@ func (s *Store) Touch(f protocol.File, now time.Time) error {
 	return nil
 }
 
-// Drop removes a file, and all that is noted about it.
-func (s *Store) Drop(f protocol.File) error {
-	s.naming.Lock()
-	defer s.naming.Unlock()
-	_, err := s.takeAway(f, os.Remove)
-	for _, suffix := range []string{partSuffix, waitingSuffix, damagedSuffix, evictedSuffix} {
-		err = errors.Join(err, remove(s.path(f)+suffix))
-	}
-	return err
-}
-
-// DropAll removes all that a session has.
-func (s *Store) DropAll(space, session string) error {
-	entries, err := s.List(space, session)
-	for _, e := range entries {
-		err = errors.Join(err, s.Drop(protocol.File{Space: space, Session: session, ID: e.ID}))
-	}
-	return errors.Join(err, os.RemoveAll(s.place(space, session)))
-}
-
 // install gives a whole file its name, in place of an earlier copy. One that waits is marked first.
 func (s *Store) install(from string, f protocol.File, size int64, waits bool) error {
 	s.naming.Lock()
