@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -22,8 +23,9 @@ import (
 
 // Config is what a [Keeper] needs.
 type Config struct {
-	Node    string // the node's name
-	Dir     string // of the files
+	Node    string        // the node's name
+	Dir     string        // of the files
+	Keys    *keyring.Ring // nil: files are not encrypted
 	Edge    bool
 	Alone   bool   // the node has no core
 	Cores   int    // how many core nodes there are; at a core node
@@ -108,7 +110,7 @@ func New(cfg Config, n Node) *Keeper {
 		come: make(map[chan struct{}]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
-	k.disk = &files.Store{Dir: cfg.Dir, Room: k.roomFor, Damaged: k.foundDamaged}
+	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged}
 	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
 		k.lacks = notCompared
 	}
@@ -125,6 +127,9 @@ func (k *Keeper) Parts() []lifecycle.Part {
 		{Name: "room for files", Run: k.keepRoom},
 	}
 }
+
+// Rekey encrypts all that is plain or under the previous key, while the node runs; see [files.Store.Rekey].
+func (k *Keeper) Rekey(ctx context.Context) error { return k.disk.Rekey(ctx) }
 
 // running is the time for the objects of package loop.
 func (k *Keeper) running() protocol.Instant { return protocol.Instant(time.Since(k.born)) }

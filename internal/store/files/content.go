@@ -18,16 +18,17 @@ var ErrDamaged = errors.New("files: file is damaged")
 type Content struct {
 	file  *os.File
 	size  int64
-	table []byte
+	keyID string // empty: the file is plain
 	at    int64
 	block []byte // that was read last
 	first int64  // where it begins; -1: none was read
 
-	damaged func(why error) error // takes the file out of use
+	fill    func(block []byte, first int64) error // reads and checks a block
+	damaged func(why error) error                 // takes the file out of use
 }
 
 // open opens a file. Whenever damage is found, now or in a later read, the error goes through damaged.
-func open(path string, damaged func(opened fs.FileInfo, why error) error) (c *Content, err error) {
+func (s *Store) open(path string, damaged func(opened fs.FileInfo, why error) error) (c *Content, err error) {
 	file, err := openQuietly(path)
 	if err != nil {
 		return nil, err
@@ -44,6 +45,19 @@ func open(path string, damaged func(opened fs.FileInfo, why error) error) (c *Co
 	if info, err = file.Stat(); err != nil {
 		return nil, err
 	}
+	if isSealed(file, info.Size()) {
+		c, err = s.openSealed(file, info.Size(), path)
+	} else {
+		c, err = openPlain(file, info)
+	}
+	if err == nil {
+		c.damaged = func(why error) error { return damaged(info, why) }
+	}
+	return c, err
+}
+
+// openPlain checks the footer of a file that is not encrypted.
+func openPlain(file *os.File, info fs.FileInfo) (*Content, error) {
 	var footer [footerBytes]byte
 	if _, err := file.ReadAt(footer[:], info.Size()-footerBytes); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
@@ -59,7 +73,23 @@ func open(path string, damaged func(opened fs.FileInfo, why error) error) (c *Co
 	if crc32.Checksum(table, castagnoli) != binary.LittleEndian.Uint32(footer[:]) {
 		return nil, fmt.Errorf("%w: its checksums do not match", ErrDamaged)
 	}
-	return &Content{file: file, size: size, table: table, first: -1, damaged: func(why error) error { return damaged(info, why) }}, nil
+	return &Content{file: file, size: size, first: -1, fill: func(block []byte, first int64) error {
+		err := readAt(file, block, first)
+		if err == nil && crc32.Checksum(block, castagnoli) != binary.LittleEndian.Uint32(table[first/blockBytes*4:]) {
+			err = fmt.Errorf("%w at byte %d", ErrDamaged, first)
+		}
+		return err
+	}}, nil
+}
+
+// readAt fills b. A bad sector and a file that ends too early are [ErrDamaged].
+func readAt(file *os.File, b []byte, at int64) error {
+	if _, err := file.ReadAt(b, at); errors.Is(err, syscall.EIO) || errors.Is(err, io.EOF) {
+		return fmt.Errorf("%w: %s", ErrDamaged, err.Error()) // not wrapped: no reader may take it for the end of the content
+	} else if err != nil {
+		return fmt.Errorf("read file: %w", err)
+	}
+	return nil
 }
 
 // Size is that of the content.
@@ -123,13 +153,10 @@ func (c *Content) load() error {
 		c.block = make([]byte, blockBytes)
 	}
 	c.block = c.block[:min(blockBytes, c.size-first)]
-	if _, err := c.file.ReadAt(c.block, first); errors.Is(err, syscall.EIO) { // a bad sector
-		return c.damaged(fmt.Errorf("%w: %w", ErrDamaged, err))
+	if err := c.fill(c.block, first); errors.Is(err, ErrDamaged) {
+		return c.damaged(err)
 	} else if err != nil {
-		return fmt.Errorf("read file: %w", err)
-	}
-	if crc32.Checksum(c.block, castagnoli) != binary.LittleEndian.Uint32(c.table[first/blockBytes*4:]) {
-		return c.damaged(fmt.Errorf("%w at byte %d", ErrDamaged, first))
+		return err
 	}
 	c.first = first
 	return nil

@@ -14,8 +14,11 @@ import (
 func (s *Store) Drop(f protocol.File) error {
 	s.naming.Lock()
 	defer s.naming.Unlock()
-	_, err := s.takeAway(f, os.Remove)
-	for _, suffix := range []string{partSuffix, waitingSuffix, damagedSuffix, evictedSuffix} {
+	_, err := s.takeAway(s.path(f), os.Remove)
+	for _, id := range s.keyIDs() {
+		err = errors.Join(err, remove(withKey(s.path(f), id)+partSuffix))
+	}
+	for _, suffix := range []string{waitingSuffix, damagedSuffix, evictedSuffix} {
 		err = errors.Join(err, remove(s.path(f)+suffix))
 	}
 	return err
@@ -44,7 +47,7 @@ func (s *Store) dropAllBut(space, session string, keep map[string]bool) error {
 		switch id, _, _ := strings.Cut(e.Name(), "."); {
 		case keep[id] || e.Name() == labelName: // the label goes last: after a crash it leads to what is left
 		case protocol.ValidFileID(e.Name()):
-			_, err = s.takeAway(protocol.File{Space: space, Session: session, ID: id}, remove)
+			_, err = s.takeAway(filepath.Join(dir, id), remove)
 		default:
 			err = remove(filepath.Join(dir, e.Name()))
 		}

@@ -1,5 +1,5 @@
 // Package files keeps the files of sessions on disk: each once in a session, under the hash of its
-// content. A file that is reported as stored is synced.
+// content. A file that is reported as stored is synced. With keys, no content reaches the disk unencrypted.
 package files
 
 import (
@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -29,6 +30,8 @@ var (
 // Store keeps files under a directory.
 type Store struct {
 	Dir string
+	// Keys encrypt all that is written; nil: nothing is encrypted. See [Store.Rekey] for what was written before.
+	Keys *keyring.Ring
 	// Room says whether so many more bytes may be written. Its error is passed on.
 	Room func(bytes int64) error
 	// Damaged is told of each file that is found damaged, whoever reads it. The file is out of use then. It may be nil.
@@ -40,6 +43,34 @@ type Store struct {
 
 	mu   sync.Mutex      // guards busy
 	busy map[string]bool // paths that somebody writes to
+
+	rekeying sync.Mutex // is held while an upload is brought under the first key
+
+	once sync.Once // sets what follows
+	ids  []string
+	temp string
+}
+
+func (s *Store) prepare() { s.ids, s.temp = append(s.Keys.IDs(), ""), newPrefix+rand.Text()+"-" }
+
+// keyIDs names the keys that files may be under, the one for new files first. The last id is empty, for plain files.
+func (s *Store) keyIDs() []string {
+	s.once.Do(s.prepare)
+	return s.ids
+}
+
+func (s *Store) keyID() string { return s.keyIDs()[0] }
+
+// tempPrefix begins the names of the temporary files of this run.
+func (s *Store) tempPrefix() string {
+	s.once.Do(s.prepare)
+	return s.temp
+}
+
+func (s *Store) createTemp(dir string) (*os.File, error) {
+	s.naming.Lock() // not while the directory is being emptied
+	defer s.naming.Unlock()
+	return os.CreateTemp(dir, s.tempPrefix())
 }
 
 // place is where the files of a session are.
@@ -60,21 +91,23 @@ func (s *Store) enter(space, session string) (string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", err
 	}
-	if err := writeSynced(label, space+"\n"+session); err != nil {
+	if err := s.writeSynced(label, space+"\n"+session); err != nil {
 		return "", err
 	}
 	return dir, errors.Join(syncDir(dir), syncDir(s.Dir), syncDir(filepath.Dir(s.Dir)))
 }
 
 // writeSynced writes a small file, whole or not at all.
-func writeSynced(path, text string) error {
-	file, err := os.CreateTemp(filepath.Dir(path), newPrefix)
+func (s *Store) writeSynced(path, text string) error {
+	file, err := s.createTemp(filepath.Dir(path))
 	if err != nil {
 		return err
 	}
 	_, err = file.WriteString(text)
 	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
+		s.naming.Lock() // see [Store.rewrite]
 		err = os.Rename(file.Name(), path)
+		s.naming.Unlock()
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(file.Name()))
@@ -119,7 +152,14 @@ func (s *Store) Put(space, session string, from io.Reader, most int64, want stri
 	if err != nil {
 		return f, 0, err
 	}
-	file, err := os.OpenFile(filepath.Join(dir, newPrefix+rand.Text()), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	return s.write(protocol.File{Space: space, Session: session, ID: want}, most, true, func(to io.Writer) error {
+		return s.copy(to, io.LimitReader(from, most+1))
+	})
+}
+
+// write stores the content that fill writes as a whole file.
+func (s *Store) write(want protocol.File, most int64, waits bool, fill func(io.Writer) error) (f protocol.File, size int64, err error) {
+	file, err := s.createTemp(s.place(want.Space, want.Session))
 	if err != nil {
 		return f, 0, err
 	}
@@ -128,14 +168,19 @@ func (s *Store) Put(space, session string, from io.Reader, most int64, want stri
 			err = errors.Join(err, file.Close(), os.Remove(file.Name()))
 		}
 	}()
-	made := newSums()
-	if err := s.copy(io.MultiWriter(file, made), io.LimitReader(from, most+1)); err != nil {
+	var sealed *sealer
+	made, to := newSums(), io.Writer(file)
+	if s.Keys != nil {
+		sealed = s.newSealer(file)
+		to = sealed
+	}
+	if err := fill(io.MultiWriter(to, made)); err != nil {
 		return f, 0, err
 	}
 	if made.size > most {
 		return f, 0, ErrTooBig
 	}
-	f, err = s.finish(file, made, protocol.File{Space: space, Session: session, ID: want}, true)
+	f, err = s.finish(file, made, sealed, want, waits)
 	return f, made.size, err
 }
 
@@ -171,14 +216,21 @@ func (s *Store) copy(to io.Writer, from io.Reader) error {
 // onlyWriter hides ReadFrom, which would pass the buffer by.
 type onlyWriter struct{ io.Writer }
 
-// finish gives a file its name once it is on disk, and closes it. One that waits is marked.
-func (s *Store) finish(file *os.File, made *sums, f protocol.File, waits bool) (protocol.File, error) {
+// finish gives a file its name once it is on disk, and closes it. One that waits is marked. sealed has written
+// the file, or is nil for a plain one.
+func (s *Store) finish(file *os.File, made *sums, sealed *sealer, f protocol.File, waits bool) (protocol.File, error) {
 	id := made.id()
 	if f.ID != "" && f.ID != id {
 		return f, fmt.Errorf("%w: %s", ErrOtherSum, id)
 	}
 	f.ID = id
-	if _, err := file.WriteAt(made.end(), made.size); err != nil {
+	var err error
+	if sealed != nil {
+		err = sealed.end(s.path(f))
+	} else {
+		_, err = file.WriteAt(made.end(), made.size)
+	}
+	if err != nil {
 		return f, err
 	}
 	if err := file.Sync(); err != nil {
@@ -192,7 +244,13 @@ func (s *Store) finish(file *os.File, made *sums, f protocol.File, waits bool) (
 
 // Open opens a file; [ErrUnknown] if it is not here.
 func (s *Store) Open(f protocol.File) (*Content, error) {
-	c, err := open(s.path(f), func(opened fs.FileInfo, why error) error { return s.setAside(f, opened, why) })
+	c, err := s.open(s.path(f), func(opened fs.FileInfo, why error) error {
+		moved, err := s.setAside(s.path(f), opened)
+		if moved && s.Damaged != nil {
+			s.Damaged(f, why)
+		}
+		return errors.Join(why, err)
+	})
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: %w", f.ID, ErrUnknown)
 	}
@@ -232,21 +290,21 @@ func (s *Store) Held(f protocol.File) (held int64, whole bool, err error) {
 	if !errors.Is(err, ErrUnknown) && !errors.Is(err, ErrDamaged) {
 		return 0, false, err
 	}
-	info, err := os.Stat(s.path(f) + partSuffix)
+	p, err := openPartial(withKey(s.path(f), s.keyID())+partSuffix, os.O_RDONLY, s.Keys)
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, false, nil
 	}
 	if err != nil {
 		return 0, false, err
 	}
-	return info.Size(), false, nil
+	return p.held, false, p.file.Close()
 }
 
 // Add takes a part of a file from another node, if it follows on what is here, and says how much
 // that is then. The last part has the whole checked: if it is not what its name says, nothing is left.
 // waits says that other core nodes may lack it.
 func (s *Store) Add(part protocol.FilePart, waits bool) (held int64, whole bool, err error) {
-	path := s.path(part.File) + partSuffix
+	path := withKey(s.path(part.File), s.keyID()) + partSuffix
 	if !s.lock(path) {
 		return 0, false, nil // it is being checked
 	}
@@ -271,29 +329,53 @@ func (s *Store) Add(part protocol.FilePart, waits bool) (held int64, whole bool,
 	if _, err := s.enter(part.Space, part.Session); err != nil {
 		return held, false, err
 	}
-	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	p, err := openPartial(path, os.O_RDWR|os.O_CREATE, s.Keys)
 	if err != nil {
 		return held, false, err
 	}
-	if err = file.Truncate(held); err == nil {
-		var n int
-		n, err = file.WriteAt(data, held)
-		held += int64(n)
+	if p.held != held { // it begins again, or was dropped meanwhile
+		err = p.cut(extent{})
 	}
-	if err != nil || held < size {
-		return held, false, errors.Join(err, file.Close())
+	if err == nil && p.held == held {
+		_, err = p.Write(data)
 	}
-	if _, err = s.name(file, size, part.File, waits); err != nil {
-		return 0, false, errors.Join(err, file.Close(), os.Remove(path))
+	if err == nil && p.held >= size {
+		err = s.roomToName(size)
 	}
-	return held, true, nil
+	if err != nil || p.held < size {
+		return p.held, false, errors.Join(err, p.file.Close())
+	}
+	if _, err = s.name(p, size, part.File, waits); err != nil {
+		return 0, false, errors.Join(err, p.file.Close(), os.Remove(path))
+	}
+	return p.held, true, remove(path)
 }
 
-// name reads a file that is whole, and gives it its name.
-func (s *Store) name(file *os.File, size int64, f protocol.File, waits bool) (protocol.File, error) {
+// roomToName returns an error unless [Store.name] has room for a file of so many bytes.
+func (s *Store) roomToName(size int64) error {
+	if s.Keys == nil {
+		return nil
+	}
+	return s.Room(size)
+}
+
+// name makes a whole file of p, and closes p if that succeeds. A plain p is renamed. An encrypted p is copied, and the
+// caller removes it.
+func (s *Store) name(p *partial, size int64, f protocol.File, waits bool) (protocol.File, error) {
+	fill := func(to io.Writer) error {
+		_, err := io.Copy(to, p.content(size))
+		return err
+	}
+	if p.keys != nil {
+		f, _, err := s.write(f, size, waits, fill)
+		if err != nil {
+			return f, err
+		}
+		return f, p.file.Close()
+	}
 	made := newSums()
-	if _, err := io.Copy(made, io.NewSectionReader(file, 0, size)); err != nil {
+	if err := fill(made); err != nil {
 		return f, err
 	}
-	return s.finish(file, made, f, waits)
+	return s.finish(p.file, made, nil, f, waits)
 }

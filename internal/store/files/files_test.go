@@ -44,6 +44,10 @@ func read(t testing.TB, s *Store, f protocol.File) []byte {
 // Files come in one piece, in parts of a client and in parts of a node, and are the same afterwards.
 func TestWays(t *testing.T) {
 	t.Parallel()
+	plainAndEncrypted(t, testWays)
+}
+
+func testWays(t *testing.T, newStore func(testing.TB) *Store) {
 	for _, size := range []int{0, 1, blockBytes - 1, blockBytes, blockBytes + 1, 3*blockBytes + 7} {
 		content := bytes.Repeat([]byte("causeway "), size/9+1)[:size]
 		s := newStore(t)
@@ -103,6 +107,10 @@ func TestWays(t *testing.T) {
 // What is not right leaves nothing behind.
 func TestRefusals(t *testing.T) {
 	t.Parallel()
+	plainAndEncrypted(t, testRefusals)
+}
+
+func testRefusals(t *testing.T, newStore func(testing.TB) *Store) {
 	s := newStore(t)
 	content := strings.Repeat("x", 100)
 	if _, _, err := s.Put("default", "s", strings.NewReader(content), 99, ""); !errors.Is(err, ErrTooBig) {
@@ -133,6 +141,10 @@ func TestRefusals(t *testing.T) {
 // A byte that changed on the disk is noticed wherever it is, and nothing of its block is given.
 func TestDamage(t *testing.T) {
 	t.Parallel()
+	plainAndEncrypted(t, testDamage)
+}
+
+func testDamage(t *testing.T, newStore func(testing.TB) *Store) {
 	s := newStore(t)
 	content := bytes.Repeat([]byte("0123456789abcdef"), blockBytes/8)
 	f, _, err := s.Put("default", "s", bytes.NewReader(content), 1<<20, "")

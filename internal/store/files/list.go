@@ -38,7 +38,7 @@ func (s *Store) ListDamaged(space, session string) ([]Entry, error) {
 }
 
 func (s *Store) listOf(space, session, suffix string) ([]Entry, error) {
-	list, err := list(s.place(space, session), suffix)
+	list, err := s.list(s.place(space, session), suffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -46,7 +46,7 @@ func (s *Store) listOf(space, session, suffix string) ([]Entry, error) {
 }
 
 // list gives the files of a directory whose names are an id and the suffix.
-func list(dir, suffix string) ([]Entry, error) {
+func (s *Store) list(dir, suffix string) ([]Entry, error) {
 	found, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,8 @@ func list(dir, suffix string) ([]Entry, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", e.Name(), err)
 		}
-		all = append(all, Entry{ID: id, Size: sizeOf(st.Size), Since: time.Unix(st.Mtim.Unix()), Used: time.Unix(st.Atim.Unix())})
+		size := s.sizeAt(filepath.Join(dir, e.Name()), st.Size)
+		all = append(all, Entry{ID: id, Size: size, Since: time.Unix(st.Mtim.Unix()), Used: time.Unix(st.Atim.Unix())})
 	}
 	for i := range all {
 		all[i].Waits = waits[all[i].ID]
@@ -108,7 +109,27 @@ func takesMore(dir string) error {
 	return nil
 }
 
-// sizeOf gives the size of the content of a stored file.
+// sizeAt gives the size of the content of a whole file of so many bytes. For a file that cannot be opened the size is
+// an estimate; whoever reads that file gets the error.
+func (s *Store) sizeAt(path string, stored int64) int64 {
+	if s.Keys == nil {
+		return sizeOf(stored)
+	}
+	file, err := openQuietly(path)
+	if err != nil {
+		return max(sealedSizeOf(stored), 0)
+	}
+	defer func() { _ = file.Close() }()       // it was only read
+	if info, err := file.Stat(); err == nil { // it may have been encrypted since the caller looked
+		stored = info.Size()
+	}
+	if isSealed(file, stored) {
+		return sealedSizeOf(stored)
+	}
+	return sizeOf(stored)
+}
+
+// sizeOf gives the size of the content of a plain whole file.
 func sizeOf(stored int64) int64 {
 	blocks := (stored - footerBytes + blockBytes + 4 - 1) / (blockBytes + 4)
 	return stored - footerBytes - 4*blocks
@@ -144,20 +165,26 @@ func (s *Store) sessionsFrom(from string) iter.Seq2[Session, error] {
 			return
 		}
 		for _, name := range names {
-			label, err := os.ReadFile(filepath.Join(s.Dir, name, labelName))
+			at, err := s.sessionOf(name)
 			if errors.Is(err, fs.ErrNotExist) {
 				continue // it is being made
-			}
-			var at Session
-			at.Space, at.ID, _ = strings.Cut(string(label), "\n")
-			if errors.Is(err, syscall.EIO) || err == nil && filepath.Base(s.place(at.Space, at.ID)) != name {
-				err = fmt.Errorf("%w: the label of directory %s, which names its session", ErrDamaged, name)
 			}
 			if !yield(at, err) || err != nil && !errors.Is(err, ErrDamaged) {
 				return
 			}
 		}
 	}
+}
+
+// sessionOf reads the label of a directory.
+func (s *Store) sessionOf(name string) (Session, error) {
+	label, err := os.ReadFile(filepath.Join(s.Dir, name, labelName))
+	var at Session
+	at.Space, at.ID, _ = strings.Cut(string(label), "\n")
+	if errors.Is(err, syscall.EIO) || err == nil && filepath.Base(s.place(at.Space, at.ID)) != name {
+		err = fmt.Errorf("%w: the label of directory %s, which names its session", ErrDamaged, name)
+	}
+	return at, err
 }
 
 // Stored is a whole file and its session.
@@ -213,7 +240,7 @@ func (s *Store) Stale(space, session string, after time.Duration) error {
 	}
 	for _, e := range slices.DeleteFunc(found, func(e os.DirEntry) bool { return !begun(e.Name()) }) {
 		info, err := e.Info()
-		if err == nil && time.Since(info.ModTime()) > after && !describesUpload(filepath.Join(dir, e.Name())) {
+		if err == nil && time.Since(info.ModTime()) > after && !s.describesUpload(filepath.Join(dir, e.Name())) {
 			err = os.Remove(filepath.Join(dir, e.Name()))
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

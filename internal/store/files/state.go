@@ -35,7 +35,7 @@ func (s *Store) Unsettle(f protocol.File) (size int64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	return sizeOf(info.Size()), os.WriteFile(s.path(f)+waitingSuffix, nil, 0o600)
+	return s.sizeAt(s.path(f), info.Size()), os.WriteFile(s.path(f)+waitingSuffix, nil, 0o600)
 }
 
 // Evict removes a file to make room, and reports whether it did. It never removes a file that waits for the core.
@@ -45,7 +45,7 @@ func (s *Store) Evict(f protocol.File) (bool, error) {
 	if _, err := os.Lstat(s.path(f) + waitingSuffix); !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
-	if gone, err := s.takeAway(f, os.Remove); err != nil || !gone {
+	if gone, err := s.takeAway(s.path(f), os.Remove); err != nil || !gone {
 		return false, err
 	}
 	return true, os.WriteFile(s.path(f)+evictedSuffix, nil, 0o600)
@@ -61,23 +61,15 @@ func (s *Store) Wanted(f protocol.File) bool {
 	return exists(s.path(f)+evictedSuffix) || exists(s.path(f)+damagedSuffix)
 }
 
-// setAside takes a damaged file out of use, so that a good copy can take its place, and tells [Store.Damaged]. opened
+// setAside takes a damaged file out of use, so that a good copy can take its place, and reports whether it did. opened
 // is the damaged copy: a good one that has come meanwhile stays.
-func (s *Store) setAside(f protocol.File, opened fs.FileInfo, why error) error {
+func (s *Store) setAside(path string, opened fs.FileInfo) (bool, error) {
 	s.naming.Lock()
-	now, err := os.Lstat(s.path(f))
-	moved := false
-	if err == nil && os.SameFile(now, opened) {
-		moved, err = s.takeAway(f, func(path string) error { return os.Rename(path, path+damagedSuffix) })
+	defer s.naming.Unlock()
+	if now, err := os.Lstat(path); err != nil || !os.SameFile(now, opened) {
+		return false, unlessGone(path, err)
 	}
-	s.naming.Unlock()
-	if moved && s.Damaged != nil {
-		s.Damaged(f, why)
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		return why
-	}
-	return errors.Join(why, err)
+	return s.takeAway(path, func(path string) error { return os.Rename(path, path+damagedSuffix) })
 }
 
 // Check reads a whole file. It returns [ErrDamaged] or [ErrUnknown] unless the file is here and good.
@@ -119,18 +111,16 @@ func (s *Store) install(from string, f protocol.File, size int64, waits bool) er
 }
 
 // takeAway removes or renames a whole file, and reports whether the file was there. The caller holds s.naming.
-func (s *Store) takeAway(f protocol.File, how func(path string) error) (bool, error) {
-	info, err := os.Lstat(s.path(f))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err == nil {
-		err = how(s.path(f))
-	}
+func (s *Store) takeAway(path string, how func(path string) error) (bool, error) {
+	info, err := os.Lstat(path)
 	if err != nil {
+		return false, unlessGone(path, err)
+	}
+	size := s.sizeAt(path, info.Size())
+	if err := how(path); err != nil {
 		return false, err
 	}
-	s.tally.add(filepath.Dir(s.path(f)), -1, -sizeOf(info.Size()))
+	s.tally.add(filepath.Dir(path), -1, -size)
 	return true, nil
 }
 
@@ -152,6 +142,11 @@ func (s *Store) WasComplete(incarnation string) bool {
 func exists(path string) bool {
 	_, err := os.Lstat(path)
 	return err == nil
+}
+
+func isRegular(path string) bool {
+	info, err := os.Lstat(path)
+	return err == nil && info.Mode().IsRegular()
 }
 
 func remove(path string) error {

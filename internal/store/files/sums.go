@@ -8,7 +8,7 @@ import (
 	"hash/crc32"
 )
 
-// A stored file is its content, then the CRC-32C of each block of it, then that of these checksums,
+// A plain whole file is its content, then the CRC-32C of each block of it, then that of these checksums,
 // and the size of the content: so each part can be checked when it is read.
 const (
 	blockBytes  = 64 << 10

@@ -49,7 +49,7 @@ func (s *Store) count(dir string) error {
 	if s.tally.counted[dir] {
 		return nil
 	}
-	entries, err := list(dir, "")
+	entries, err := s.list(dir, "")
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

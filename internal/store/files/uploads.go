@@ -1,6 +1,7 @@
 package files
 
 import (
+	"bytes"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -8,14 +9,17 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 
 	"github.com/causeway-sync/causeway/protocol"
 )
 
 // An upload is a file named upload-TOKEN-SIZE, which becomes a link to the stored file when it is
-// whole. Its metadata, and a size that was given later, are in a file beside it.
+// whole. Its metadata, and a size that was given later, are in a file beside it. An encrypted upload
+// has the id of its key behind that name until it is whole; see [partial].
 const (
 	infoSuffix = ".info" // has the size, a newline, and the metadata
 	sizeLater  = "later" // in place of the size in the name
@@ -33,7 +37,11 @@ type Verifier interface {
 // Begin begins an upload that may come in several parts, and names it. A negative size is given
 // later, by [Store.Describe].
 func (s *Store) Begin(space, session string, size int64) (upload string, err error) {
-	if err := s.Room(max(size, 0)); err != nil {
+	need := max(size, 0)
+	if s.Keys != nil {
+		need *= 2 // see [Store.name]
+	}
+	if err := s.Room(need); err != nil {
 		return "", err
 	}
 	dir, err := s.enter(space, session)
@@ -47,7 +55,7 @@ func (s *Store) Begin(space, session string, size int64) (upload string, err err
 	if size >= 0 {
 		upload = rand.Text() + "-" + strconv.FormatInt(size, 10)
 	}
-	file, err := os.OpenFile(filepath.Join(dir, upPrefix+upload), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
+	file, err := os.OpenFile(withKey(filepath.Join(dir, upPrefix+upload), s.keyID()), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return "", err
 	}
@@ -64,20 +72,61 @@ func (s *Store) uploadAt(space, session, upload string) (path string, size int64
 	}
 	path = filepath.Join(s.place(space, session), upPrefix+upload)
 	if length == sizeLater {
-		size, _, err = readInfo(path)
+		size, _, err = s.readInfo(path)
 	}
 	return path, size, err
 }
 
-func readInfo(path string) (size int64, metadata string, err error) {
-	text, err := os.ReadFile(path + infoSuffix)
+// sealInfo gives what is stored for the size and metadata of an upload. A plain text begins with the size, never with the mark.
+func (s *Store) sealInfo(path, text string) string {
+	if s.Keys == nil {
+		return text
+	}
+	return string(s.Keys.Seal([]byte(sealedMark+s.keyID()), []byte(text), placeOf("info", boundTo(path), 0)))
+}
+
+// openInfo undoes [Store.sealInfo]. Its only error is [ErrDamaged].
+func (s *Store) openInfo(path string, stored []byte) (string, error) {
+	sealed, ok := bytes.CutPrefix(stored, []byte(sealedMark))
+	if !ok {
+		return string(stored), nil
+	}
+	text, err := s.Keys.Open(nil, sealed[min(keyIDBytes, len(sealed)):], placeOf("info", boundTo(path), 0))
+	if err != nil {
+		return "", fmt.Errorf("%w: the metadata of the upload %w", ErrDamaged, err)
+	}
+	return string(text), nil
+}
+
+// openUpload opens an unfinished upload for reading, under whichever key it is.
+func (s *Store) openUpload(path string) (*partial, error) {
+	// The first key twice: the upload may be brought under that key during the search.
+	for _, id := range append(slices.Clone(s.keyIDs()), s.keyID()) {
+		keys := s.Keys
+		if id == "" {
+			keys = nil
+		}
+		p, err := openPartial(withKey(path, id), os.O_RDONLY|syscall.O_NOFOLLOW, keys)
+		if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ELOOP) {
+			return p, err
+		}
+	}
+	return nil, fs.ErrNotExist
+}
+
+func (s *Store) readInfo(path string) (size int64, metadata string, err error) {
+	stored, err := os.ReadFile(path + infoSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return -1, "", nil
 	}
 	if err != nil {
 		return 0, "", err
 	}
-	length, metadata, _ := strings.Cut(string(text), "\n")
+	text, err := s.openInfo(path, stored)
+	if err != nil {
+		return 0, "", err
+	}
+	length, metadata, _ := strings.Cut(text, "\n")
 	size, err = strconv.ParseInt(length, 10, 64)
 	return size, metadata, err
 }
@@ -110,11 +159,11 @@ func (s *Store) Describe(space, session, upload string, size int64, metadata str
 		return fmt.Errorf("%w: %d bytes are here", ErrSize, held)
 	}
 	if metadata == "" {
-		if _, metadata, err = readInfo(path); err != nil || size == known {
+		if _, metadata, err = s.readInfo(path); err != nil || size == known {
 			return err
 		}
 	}
-	if err := writeSynced(path+infoSuffix, strconv.FormatInt(size, 10)+"\n"+metadata); err != nil {
+	if err := s.writeSynced(path+infoSuffix, s.sealInfo(path, strconv.FormatInt(size, 10)+"\n"+metadata)); err != nil {
 		return err
 	}
 	return syncDir(filepath.Dir(path))
@@ -124,7 +173,7 @@ func (s *Store) Describe(space, session, upload string, size int64, metadata str
 func (s *Store) Metadata(space, session, upload string) (metadata string, err error) {
 	path, _, err := s.uploadAt(space, session, upload)
 	if err == nil {
-		_, metadata, err = readInfo(path)
+		_, metadata, err = s.readInfo(path)
 	}
 	return metadata, err
 }
@@ -136,17 +185,20 @@ func (s *Store) Uploaded(space, session, upload string) (held, size int64, f pro
 	if err != nil {
 		return 0, 0, f, err
 	}
+	p, err := s.openUpload(path)
+	if err == nil {
+		held, err = p.held, p.file.Close()
+	}
 	if id, err := os.Readlink(path); err == nil {
 		return size, size, protocol.File{Space: space, Session: session, ID: id}, nil
 	}
-	info, err := os.Lstat(path)
-	if err != nil {
-		return 0, 0, f, fmt.Errorf("upload %.80q: %w: %w", upload, ErrUnknown, err)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENAMETOOLONG) {
+		return 0, 0, f, fmt.Errorf("upload %.80q: %w", upload, ErrUnknown)
 	}
-	if size < 0 {
-		return info.Size(), size, f, nil
+	if size >= 0 {
+		held = min(held, size)
 	}
-	return min(info.Size(), size), size, f, nil
+	return held, size, f, err
 }
 
 // Upload goes on with an upload, and says how much is here then, and which file it became if that is
@@ -158,6 +210,9 @@ func (s *Store) Upload(space, session, upload string, at int64, from io.Reader) 
 		return 0, f, err
 	}
 	defer s.unlock(path)
+	if err := s.rekeyUpload(path); err != nil {
+		return 0, f, err
+	}
 	held, size, f, err := s.Uploaded(space, session, upload)
 	switch {
 	case err != nil || f.ID != "" && at == held:
@@ -170,65 +225,69 @@ func (s *Store) Upload(space, session, upload string, at int64, from io.Reader) 
 		if err != nil {
 			return held, f, err
 		}
-		defer func() { _ = verified.Close() }() // it is only read, and has no name
-		from = verified
+		defer func() { _ = verified.file.Close() }() // it is only read, and has no name
+		from = verified.content(verified.held)
 	}
-	file, err := os.OpenFile(path, os.O_RDWR, 0o600)
+	p, err := openPartial(withKey(path, s.keyID()), os.O_RDWR, s.Keys)
 	if err != nil {
 		return held, f, err
 	}
-	if held, err = s.extend(file, held, size, from); err != nil || held != size {
-		return held, f, errors.Join(err, file.Close())
+	if held, err = s.extend(p, held, size, from); err == nil && held == size {
+		err = s.roomToName(size)
 	}
-	if f, err = s.name(file, size, protocol.File{Space: space, Session: session}, true); err != nil {
-		return held, f, errors.Join(err, file.Close())
+	if err != nil || held != size {
+		return held, f, errors.Join(err, p.file.Close())
 	}
-	return held, f, os.Symlink(f.ID, path) // the client may ask again
+	f, err = s.name(p, size, protocol.File{Space: space, Session: session}, true)
+	if errors.Is(err, ErrDamaged) { // the client sends again what follows the damage
+		var sound extent
+		if sound, err = p.sound(); err == nil {
+			held, err = sound.held, errors.Join(fmt.Errorf("%w: at %d", ErrOffset, sound.held), p.cut(sound))
+		}
+	}
+	if err != nil {
+		return held, f, errors.Join(err, p.file.Close())
+	}
+	if err := os.Symlink(f.ID, path); err != nil || p.keys == nil { // the client may ask again
+		return held, f, err
+	}
+	return held, f, remove(p.file.Name())
 }
 
 // spool copies a part into a temporary file and verifies it. So an upload never holds bytes that
 // were not verified, not even after a crash.
-func (s *Store) spool(dir string, part Verifier) (*os.File, error) {
-	file, err := os.CreateTemp(dir, newPrefix)
+func (s *Store) spool(dir string, part Verifier) (*partial, error) {
+	file, err := s.createTemp(dir)
 	if err != nil {
 		return nil, err
 	}
+	p := &partial{file: file, keys: s.Keys, owner: boundTo(file.Name())}
 	if err = os.Remove(file.Name()); err == nil {
-		err = s.copy(file, part)
+		err = s.appendTo(p, part)
 	}
 	if err == nil {
 		err = part.Verify()
 	}
-	if err == nil {
-		_, err = file.Seek(0, io.SeekStart)
-	}
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	return file, nil
+	return p, nil
 }
 
-// extend writes a part at an offset, syncs the file, and returns how much the file holds then.
-func (s *Store) extend(file *os.File, at, size int64, from io.Reader) (held int64, err error) {
-	if _, err := file.Seek(at, io.SeekStart); err != nil {
-		return at, err
-	}
+// extend appends a part to an upload that holds so many bytes, syncs the file, and returns how much it holds then.
+func (s *Store) extend(p *partial, at, size int64, from io.Reader) (held int64, err error) {
+	before := p.extent
 	if size < 0 {
-		err = s.copy(file, from)
-	} else if err = s.copy(file, io.LimitReader(from, size-at)); err == nil {
+		err = s.appendTo(p, from)
+		return p.held, errors.Join(err, p.file.Sync())
+	}
+	if err = s.appendTo(p, io.LimitReader(from, size-at)); err == nil {
 		// The error of this read does not matter: the bytes that belong to the upload have come.
 		if n, _ := io.ReadFull(from, make([]byte, 1)); n > 0 {
-			return at, errors.Join(fmt.Errorf("%w: the part goes beyond its %d bytes", ErrSize, size), file.Truncate(at), file.Sync())
+			err = errors.Join(fmt.Errorf("%w: the part goes beyond its %d bytes", ErrSize, size), p.cut(before))
 		}
 	}
-	info, statErr := file.Stat()
-	if err = errors.Join(err, statErr, file.Sync()); statErr != nil {
-		return at, err
-	}
-	if size < 0 {
-		return info.Size(), err
-	}
-	return min(info.Size(), size), err
+	return min(p.held, size), errors.Join(err, p.file.Sync())
 }
 
 // Cancel drops an upload.
@@ -237,21 +296,23 @@ func (s *Store) Cancel(space, session, upload string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.Remove(path); err != nil {
-		return fmt.Errorf("upload %.80q: %w: %w", upload, ErrUnknown, err)
+	s.naming.Lock() // see [Store.rewrite]
+	defer s.naming.Unlock()
+	known := false
+	for _, id := range s.keyIDs() {
+		if exists(withKey(path, id)) {
+			known, err = true, errors.Join(err, remove(withKey(path, id)))
+		}
 	}
-	if err := os.Remove(path + infoSuffix); !errors.Is(err, fs.ErrNotExist) {
-		return err
+	if !known {
+		return fmt.Errorf("upload %.80q: %w", upload, ErrUnknown)
 	}
-	return nil
+	return errors.Join(err, remove(path+infoSuffix))
 }
 
 // describesUpload reports whether path is the metadata of an upload that is still there.
-func describesUpload(path string) bool {
+func (s *Store) describesUpload(path string) bool {
 	upload, ok := strings.CutSuffix(path, infoSuffix)
-	if !ok {
-		return false
-	}
-	_, err := os.Lstat(upload)
-	return err == nil
+	return ok && (slices.ContainsFunc(s.keyIDs(), func(id string) bool { return exists(withKey(upload, id)) }) ||
+		exists(withKey(upload, s.keyID()))) // see [Store.openUpload]
 }
