@@ -26,15 +26,16 @@ const loopback = "127.0.0.1"
 
 // ports hands out addresses that nobody uses, below those that systems take for
 // outgoing connections: a node must find its port free when it starts again.
+// A listener guardStep above each port keeps other runs away, and the tests that use porttest.
 type ports struct {
-	mu   sync.Mutex // guards what follows
-	rng  *rand.Rand
-	used map[int]bool
+	mu     sync.Mutex // guards what follows
+	rng    *rand.Rand
+	guards []net.Listener
 }
 
 const (
 	firstPort = 10000
-	lastPort  = 32000
+	guardStep = 10000
 	portTries = 200
 )
 
@@ -43,21 +44,34 @@ func (p *ports) free(ctx context.Context, host string) (string, error) {
 	defer p.mu.Unlock()
 	var last error
 	for range portTries {
-		port := firstPort + p.rng.IntN(lastPort-firstPort)
-		if p.used[port] {
-			continue
-		}
+		port := firstPort + p.rng.IntN(guardStep)
 		var lc net.ListenConfig
-		addr := net.JoinHostPort(host, fmt.Sprint(port))
-		l, err := lc.Listen(ctx, "tcp", addr)
+		guard, err := lc.Listen(ctx, "tcp", net.JoinHostPort(loopback, fmt.Sprint(port+guardStep)))
 		if err != nil {
 			last = err
 			continue
 		}
-		p.used[port] = true
+		addr := net.JoinHostPort(host, fmt.Sprint(port))
+		l, err := lc.Listen(ctx, "tcp", addr)
+		if err != nil {
+			last = errors.Join(err, guard.Close())
+			continue
+		}
+		p.guards = append(p.guards, guard)
 		return addr, l.Close()
 	}
 	return "", fmt.Errorf("find a free port on %s: %w", host, last)
+}
+
+// release gives all ports back.
+func (p *ports) release() (err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, guard := range p.guards {
+		err = errors.Join(err, guard.Close())
+	}
+	p.guards = nil
+	return err
 }
 
 // addresses are where a node listens.

@@ -72,7 +72,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 		return nil, err
 	}
 	result, err := r.all(ctx)
-	if err = errors.Join(err, r.cleanUp(ctx)); err != nil {
+	if err = errors.Join(err, r.cleanUp(ctx), r.ports.release()); err != nil {
 		return nil, err
 	}
 	result.Plan, result.Real = plan, time.Since(began)
@@ -82,7 +82,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, error) {
 	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, maps: f.maps, log: opt.Log, web: newWeb(), rec: newRecorder(),
 		dice:  rand.New(rand.NewPCG(seed, 0x64696365)),
-		ports: ports{rng: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid()))), used: map[int]bool{}}}
+		ports: ports{rng: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))}}
 	if opt.Netns {
 		ns, err := newNetns(ctx)
 		if err != nil {
