@@ -40,6 +40,8 @@ dev: build
 PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/region ./internal/rollout/...
 # These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
 WORLDS := ./sim/scenario ./sim/check
+# The tests of package sim that run many drawn worlds, each in one goroutine. Its other tests keep the race detector.
+SWARMS := ^Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits)$$
 
 # Property tests draw the same cases each time; `make soak` draws new ones.
 quick test: export RAPID_SEED ?= 1
@@ -53,7 +55,9 @@ test:
 	@[ -n "$(RACE)" ] || echo "no C compiler here: testing WITHOUT the race detector"
 	$(GO) vet ./...
 	$(GO) test -shuffle=on -timeout 20m $(WORLDS) $(PURE)
-	$(GO) test $(RACE) -shuffle=on -timeout 20m $$($(GO) list ./... | grep -vxF "$$($(GO) list $(WORLDS) $(PURE))")
+	$(GO) test -shuffle=on -timeout 20m -run '$(SWARMS)' ./sim
+	$(GO) test $(RACE) -shuffle=on -timeout 20m -skip '$(SWARMS)' ./sim
+	$(GO) test $(RACE) -shuffle=on -timeout 20m $$($(GO) list ./... | grep -vxF "$$($(GO) list ./sim $(WORLDS) $(PURE))")
 	$(GO) test -run ReviveInCluster ./internal/cluster/bus
 	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
 	cd integrations/telemetry && $(GO) test ./...
