@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -316,10 +316,8 @@ func TestFollowTellsRefusals(t *testing.T) {
 func TestFollowTellsRefusalsBesideSilence(t *testing.T) {
 	t.Parallel()
 	for _, status := range []int{431, 403} {
-		dead := httptest.NewServer(nil)
-		dead.Close()
 		c, _ := dial(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "no", status) }))
-		c.nodes = append(c.nodes, dead.URL)
+		c.nodes = append(c.nodes, "http://"+porttest.Address(t))
 		for _, err := range c.Session("default", "s").Follow(t.Context(), "") {
 			if p, ok := errors.AsType[*Problem](err); !ok || p.Status != status {
 				t.Errorf("%d: the changes ended with %v", status, err)

@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // chronyd runs a real chronyd with its own NTP and command ports; more are lines
@@ -28,7 +29,7 @@ func chronyd(t *testing.T, more string) (ntp, command string) {
 	if os.Geteuid() != 0 {
 		t.Skip("chronyd starts as root only: run this test as root")
 	}
-	ntpPort, cmdPort := freePort(t), freePort(t)
+	ntpPort, cmdPort := porttest.Base(t), porttest.Base(t)
 	dir := t.TempDir()
 	conf := filepath.Join(dir, "chrony.conf")
 	text := fmt.Sprintf("%s\nport %d\ncmdport %d\nbindaddress 127.0.0.1\nbindcmdaddress 127.0.0.1\n"+
@@ -132,14 +133,4 @@ func waitFor(t *testing.T, address string) {
 		t.Fatal(err)
 	}
 	_, _ = conn.Read(make([]byte, 1)) // nothing was asked: the deadline ends it
-}
-
-func freePort(t *testing.T) int {
-	t.Helper()
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	return conn.LocalAddr().(*net.UDPAddr).Port
 }

@@ -147,9 +147,8 @@ const tests = {
   },
 
   async "what waits goes to the nodes that it was made for"() {
-    const [own, stranger, storage] = [await serve(takes), await serve(takes), new Storage()];
+    const [own, stranger, storage] = [await serve((response) => response.destroy()), await serve(takes), new Storage()];
     const away = new Client({ nodes: [dead, own.url], storage });
-    own.close();
     away.session("s").append({ role: "user", content: "my card ends in 4711" });
     away.close();
 
@@ -167,6 +166,7 @@ const tests = {
     assert.equal(both.waiting.length, 1);
     both.close();
     stranger.close();
+    own.close();
   },
 
   async "what an earlier version kept is sent"() {

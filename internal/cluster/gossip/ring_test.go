@@ -18,6 +18,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -322,7 +323,7 @@ func TestOpenLeavesNothing(t *testing.T) {
 	long := settings(t, "core-1", peers.Core)
 	long.Advertise = strings.Repeat("a", 200)
 	long.Card.API, long.Card.NATS = long.Advertise+":1", long.Advertise+":2"
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", porttest.Address(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
@@ -27,7 +28,7 @@ func startNATS(t *testing.T) *server.Server {
 func startNATSAs(t *testing.T, name string) *server.Server {
 	t.Helper()
 	s, err := server.NewServer(&server.Options{
-		ServerName: name, Host: "127.0.0.1", Port: server.RANDOM_PORT, NoLog: true, NoSigs: true,
+		ServerName: name, Host: "127.0.0.1", Port: porttest.Base(t), NoLog: true, NoSigs: true,
 		JetStream: true, StoreDir: t.TempDir(), MaxPayload: 1 << 20,
 	})
 	if err != nil {

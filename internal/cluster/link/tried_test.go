@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
@@ -67,24 +68,18 @@ func TestLinkTellsWhyNot(t *testing.T) {
 	t.Parallel()
 	p := runProxy(t, startNATS(t).Addr().String())
 	p.Set(linkproxy.State{})
-	gone, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := gone.Close(); err != nil {
-		t.Fatal(err)
-	}
+	gone := porttest.Address(t)
 	var lines lockedLog
 	l := runLink(t, func(c *Config) {
-		c.Servers = []string{"nats://" + gone.Addr().String(), "nats://" + p.Addr()}
+		c.Servers = []string{"nats://" + gone, "nats://" + p.Addr()}
 		c.Log = slog.New(slog.NewTextHandler(&lines, nil))
 	})
-	for began := time.Now(); !strings.Contains(l.Failure(), gone.Addr().String()+": connect: connection refused"); {
+	for began := time.Now(); !strings.Contains(l.Failure(), gone+": connect: connection refused"); {
 		if <-time.After(5 * time.Millisecond); time.Since(began) > linkPatience {
 			t.Fatalf("the last failure is %q", l.Failure())
 		}
 	}
-	if got := lines.String(); strings.Contains(got, "no servers") || !strings.Contains(got, gone.Addr().String()) {
+	if got := lines.String(); strings.Contains(got, "no servers") || !strings.Contains(got, gone) {
 		t.Errorf("the log says\n%s", got)
 	}
 	p.Set(linkproxy.State{Up: true})

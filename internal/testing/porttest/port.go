@@ -1,4 +1,5 @@
-// Package porttest finds ports for test servers that must know each other's before they start.
+// Package porttest finds ports for test servers that must know each other's before they start, or that start again,
+// and addresses where nobody answers. A port that ":0" gave is anybody's once it is closed.
 package porttest
 
 import (
@@ -9,7 +10,7 @@ import (
 	"testing"
 )
 
-// The ports lie below those that outgoing connections get. Each has a guard, so many above it.
+// The ports lie below those that outgoing connections get. Each has a guard, so many above it. Package sim/live keeps the same guards.
 const (
 	first     = 10000
 	guardStep = 10000

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // patience bounds every wait of these tests for something that must happen.
@@ -250,12 +252,7 @@ func TestHoldDeliversLater(t *testing.T) {
 
 func TestDeadTargetResets(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close()
-	wantNoUse(t, startTo(t, l.Addr().String()))
+	wantNoUse(t, startTo(t, porttest.Address(t)))
 }
 
 func TestAddressInUse(t *testing.T) {

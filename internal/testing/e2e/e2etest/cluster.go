@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -98,7 +99,7 @@ func newCluster(t testing.TB, edges int, identities bool) *Cluster {
 	c := &Cluster{t: t, Dir: t.TempDir(), identities: identities}
 	c.CoreConfig = core.DefaultConfig()
 	c.CoreConfig.Node, c.CoreConfig.Data = "core-1", filepath.Join(c.Dir, "core-1")
-	c.CoreConfig.API, c.CoreConfig.NATS = "127.0.0.1:0", "127.0.0.1:0"
+	c.CoreConfig.API, c.CoreConfig.NATS = porttest.Address(t), porttest.Address(t)
 	c.StartCore()
 	for i := 1; i <= edges; i++ {
 		c.AddSite(fmt.Sprintf("edge-%d", i))
@@ -120,7 +121,6 @@ func (c *Cluster) StartCore() {
 		c.t.Fatalf("open core: %v", err)
 	}
 	c.CoreURL, c.NATS = "http://"+n.Addr(), strings.TrimPrefix(n.NATS(), "nats://")
-	c.CoreConfig.API, c.CoreConfig.NATS = n.Addr(), c.NATS // the same again after a restart
 	c.Core = Start(n.Run)
 }
 
@@ -140,7 +140,7 @@ func (c *Cluster) AddSiteWith(name string, change func(*edge.Config)) *Site {
 	}
 	s.Link = Start(s.Proxy.Run)
 	s.Config = edge.DefaultConfig()
-	s.Config.Node, s.Config.Data, s.Config.API = name, s.Dir, "127.0.0.1:0"
+	s.Config.Node, s.Config.Data, s.Config.API = name, s.Dir, porttest.Address(c.t)
 	s.Config.Core, s.Config.Spaces = []string{"nats://" + s.Proxy.Addr()}, []string{"*"}
 	change(&s.Config)
 	if c.identities && !credentials.Exist(s.Dir) {
@@ -179,7 +179,6 @@ func (c *Cluster) StartSite(s *Site) {
 		c.t.Fatalf("open %s: %v", s.Name, err)
 	}
 	s.URL = "http://" + e.Addr()
-	s.Config.API = e.Addr()
 	s.Run = Start(e.Run)
 }
 

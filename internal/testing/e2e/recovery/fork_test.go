@@ -14,6 +14,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -36,7 +37,7 @@ func newSnapshot(t *testing.T, c *e2etest.Cluster) *snapshot {
 	twin.Run.End(t)
 	edge.Run.End(t)
 	e2etest.CopyTo(t, dir, edge.Dir)
-	twin.Dir, twin.Config.Data, twin.Config.Node, twin.Config.API = dir, dir, edge.Name, "127.0.0.1:0"
+	twin.Dir, twin.Config.Data, twin.Config.Node, twin.Config.API = dir, dir, edge.Name, porttest.Address(t)
 	c.StartSite(edge)
 	return &snapshot{t, c, edge, twin, e2etest.StatusOf(t, edge.URL).Origin}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // A core node that lost its store reads it from the stream again; one that
@@ -119,7 +120,7 @@ func TestClonedEdge(t *testing.T) {
 	c.StartSite(one)
 	two := c.AddSite("edge-3")
 	two.Run.End(t)
-	two.Dir, two.Config.Data, two.Config.Node, two.Config.API = clone, clone, one.Name, "127.0.0.1:0"
+	two.Dir, two.Config.Data, two.Config.Node, two.Config.API = clone, clone, one.Name, porttest.Address(t)
 	c.StartSite(two)
 	if a, b := e2etest.StatusOf(t, one.URL).Origin, e2etest.StatusOf(t, two.URL).Origin; a == b {
 		t.Fatalf("both write under %s", a)
