@@ -62,7 +62,7 @@ func mostlyDead(t *testing.T) *running {
 // compactAndLook checks that record 0 of run 0 is there after a compaction, and that record 1 is not.
 func (r *running) compactAndLook(t *testing.T, when string) {
 	t.Helper()
-	if err := r.Compact(); err != nil {
+	if err := r.Flatten(); err != nil {
 		t.Fatal(err)
 	}
 	key, _ := runRecord(0, 1)

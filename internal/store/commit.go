@@ -80,7 +80,7 @@ func (s *Store) prepare(next uint64, b *kv.Batch) error {
 			return err
 		}
 	}
-	if err := s.journal.Prepare(next, b.All()); err != nil {
+	if err := s.journal.Prepare(next, s.codec.forJournal(next, b.All())); err != nil {
 		return disk.Short(err)
 	}
 	return nil

@@ -12,14 +12,14 @@ import (
 // RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release
 // collected the value log without the workaround in badgerdb, so such a record could still come back. It needs [Store.Run].
 func (s *Store) RenewTombstones(ctx context.Context) error {
-	if err := s.db.Check().Await(ctx); err != nil {
+	if err := s.db().Check().Await(ctx); err != nil {
 		return fmt.Errorf("renew tombstones: %w", err)
 	}
 	for from := []byte{}; from != nil; {
 		var keys [][]byte
-		err := s.View(func(session.Reader) (err error) { // keeps the store open
+		err := s.View(func(r session.Reader) (err error) { // keeps the database open
 			defer func() { err = caught(recover(), from, err) }()
-			keys, from = s.db.Shadowed(from)
+			keys, from = r.(reader).snap.base.db.Shadowed(from)
 			return nil
 		})
 		if err = cmp.Or(err, context.Cause(ctx)); err == nil {

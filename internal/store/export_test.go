@@ -13,18 +13,18 @@ func (s *Store) Collect(ctx context.Context) { s.CollectAround(ctx, func() {}, f
 
 // CollectAround is Collect with calls before and after Badger rewrites each file.
 func (s *Store) CollectAround(ctx context.Context, before, after func()) {
-	s.db.CollectAll(ctx, func(file badgerdb.ValueFile) error {
+	s.db().CollectAll(ctx, func(file badgerdb.ValueFile) error {
 		before()
 		s.awaitFlush()
 		defer after()
-		return s.db.Rewrite(file)
+		return s.db().Rewrite(file)
 	})
 }
 
 // Rewrite has Badger collect, as if the value log file of that number had been prepared.
 func (s *Store) Rewrite(id int) error {
 	s.awaitFlush()
-	return s.db.Rewrite(badgerdb.ValueFile{ID: id})
+	return s.db().Rewrite(badgerdb.ValueFile{ID: id})
 }
 
 // awaitFlush waits until Badger has the last full memtable, for the race detector: see rewrite.
@@ -45,22 +45,22 @@ func (s *Store) Queued() int { return len(s.queue) }
 // BreakNextCommit does what Badger does when the value log cannot be synced: it
 // logs the error.
 func (s *Store) BreakNextCommit() {
-	s.db.Opts().Logger.Errorf("Error while curlf sync: %v\n", errors.New("injected"))
+	s.db().Opts().Logger.Errorf("Error while curlf sync: %v\n", errors.New("injected"))
 }
 
 // BreakHighwater closes the high-water file under the store.
 func (s *Store) BreakHighwater() { _ = s.high.file.Close() }
 
-// Compact has Badger compact all its tables into one level, as it does piece by piece in the background.
-func (s *Store) Compact() error {
+// Flatten has Badger compact all its tables into one level, as it does piece by piece in the background.
+func (s *Store) Flatten() error {
 	if err := s.AwaitCheck(context.Background()); err != nil {
 		return err
 	}
-	return s.db.Flatten(1)
+	return s.db().Flatten(1)
 }
 
 // AwaitCheck waits until the background check of the tables has ended.
-func (s *Store) AwaitCheck(ctx context.Context) error { return s.db.Check().Await(ctx) }
+func (s *Store) AwaitCheck(ctx context.Context) error { return s.db().Check().Await(ctx) }
 
 // AwaitFlush waits until Badger has the last full memtable.
 func (s *Store) AwaitFlush() { s.awaitFlush() }
@@ -84,4 +84,4 @@ func (o Options) WithCheckPauseUntil(pause time.Duration, hurry <-chan struct{})
 }
 
 // TablesOnLevelZero counts the memtables that Badger has written out and not compacted.
-func (s *Store) TablesOnLevelZero() int { return s.db.Levels()[0].NumTables }
+func (s *Store) TablesOnLevelZero() int { return s.db().Levels()[0].NumTables }

@@ -42,8 +42,8 @@ func (s *Store) Fill() (*Filler, error) {
 		return nil, errUsed
 	}
 	s.retire() // Badger begins anew
-	s.db.BeginFill()
-	f := &Filler{store: s, writer: s.db.NewStreamWriter(), part: z.NewBuffer(fillBytes, "fill")}
+	s.db().BeginFill()
+	f := &Filler{store: s, writer: s.db().NewStreamWriter(), part: z.NewBuffer(fillBytes, "fill")}
 	s.filling = f.writer
 	if err := f.writer.Prepare(); err != nil {
 		return nil, fmt.Errorf("fill store: %w", err)
@@ -57,7 +57,7 @@ func (f *Filler) Put(e session.Entry) error {
 		return fmt.Errorf("%w: %q after %q", errOrder, e.Key, f.last)
 	}
 	f.last = append(f.last[:0], e.Key...)
-	sealed := kv.Seal(e.Key, e.Value)
+	sealed := f.store.codec.seal(nil, e.Key, e.Value)
 	badger.KVToBuffer(&pb.KV{Key: e.Key, Value: sealed, Version: fillVersion}, f.part)
 	f.outside += kv.Outside(len(e.Key), len(sealed), f.store.limits.threshold)
 	if f.part.LenNoPadding() < fillBytes {
@@ -67,7 +67,7 @@ func (f *Filler) Put(e session.Entry) error {
 }
 
 func (f *Filler) write() error {
-	if err := f.store.db.MakeRoom(f.outside); err != nil {
+	if err := f.store.db().MakeRoom(f.outside); err != nil {
 		return err
 	}
 	if err := f.await(func() error { return f.writer.Write(f.part) }); err != nil {
@@ -94,7 +94,7 @@ func (f *Filler) await(do func() error) error {
 			return err
 		case <-look.C:
 		}
-		err := f.store.db.Ready()
+		err := f.store.db().Ready()
 		if err == nil {
 			short = 0
 		} else if short++; short == fillPatience {
@@ -115,9 +115,9 @@ func (f *Filler) End() error {
 		return fmt.Errorf("fill store: %w", err)
 	}
 	f.store.filling = nil
-	f.store.db.EndFill()
+	f.store.db().EndFill()
 	f.store.show(func(*snapshot) *snapshot {
-		return &snapshot{base: &base{txn: f.store.db.NewTransaction(false)}, tables: []*memtable{f.store.active}}
+		return &snapshot{base: f.store.db().newBase(), tables: []*memtable{f.store.active}}
 	})
 	return nil
 }

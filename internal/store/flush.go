@@ -75,7 +75,7 @@ func (s *Store) flushed() error {
 		if cause := s.stuck.Load(); cause != nil {
 			return *cause
 		}
-		if err := s.db.Ready(); err != nil {
+		if err := s.db().Ready(); err != nil {
 			return err
 		}
 		select {
@@ -93,11 +93,14 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 	if large {
 		s.lengthy.Add(1)
 	}
-	job := &flushJob{ended: ended}
+	job, wipe := &flushJob{ended: ended}, m.wipe
 	s.flushing = job
 	go func() {
 		defer close(ended)
 		job.taken = s.flush(m, salt)
+		if job.taken && wipe {
+			job.wipeErr = file.wipe()
+		}
 		if !large {
 			return
 		}
@@ -112,13 +115,16 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 
 // flushJob is a memtable on its way to Badger. It does not refer to the memtable, whose memory is free once it has ended.
 type flushJob struct {
-	ended chan struct{} // guards what follows
-	taken bool          // Badger has it all
+	ended   chan struct{} // guards what follows
+	taken   bool          // Badger has it all
+	wipeErr error         // see [memtable.wipe]
 }
 
 // flush has Badger take a memtable, as soon as there is room. When the store is closed, what has no
 // room stays in the journal.
 func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
+	s.writing <- struct{}{}
+	defer s.writing.leave()
 	err := s.store(m, salt, s.awaitRoom)
 	if errors.Is(err, ErrClosed) {
 		return false
@@ -129,14 +135,14 @@ func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
 	}
 	s.show(func(now *snapshot) *snapshot {
 		rest := slices.DeleteFunc(slices.Clone(now.tables), func(t *memtable) bool { return t == m })
-		return &snapshot{base: &base{txn: s.db.NewTransaction(false)}, tables: rest, number: now.number}
+		return &snapshot{base: s.db().newBase(), tables: rest, number: now.number}
 	})
 	return true
 }
 
 // awaitRoom waits until the value log has room for so many bytes, or returns [ErrClosed].
 func (s *Store) awaitRoom(bytes int) error {
-	for err := s.db.MakeRoom(bytes); err != nil; err = s.db.MakeRoom(bytes) {
+	for err := s.db().MakeRoom(bytes); err != nil; err = s.db().MakeRoom(bytes) {
 		if s.stuck.Swap(&err) == nil {
 			s.log.Warn("store waits for room", slog.Any("error", err))
 		}
@@ -156,11 +162,14 @@ func (s *Store) awaitRoom(bytes int) error {
 // makeRoom before each transaction; a large commit takes several.
 func (s *Store) store(m *memtable, salt uint64, makeRoom func(bytes int) error) error {
 	write := func(writes iter.Seq[kv.Write], size kv.Size, marks ...kv.Write) error {
-		if err := makeRoom(size.Outside); err != nil {
+		if err := makeRoom(s.codec.outside(size)); err != nil {
 			return err
 		}
-		if err := s.transact(writes, size, marks); err != nil {
+		if err := s.transact(s.db(), writes, size, marks); err != nil {
 			return fmt.Errorf("commit %d: %w", m.last, err)
+		}
+		if s.copy != nil {
+			s.copy.follow(writes, marks)
 		}
 		return nil
 	}
@@ -175,16 +184,16 @@ func (s *Store) store(m *memtable, salt uint64, makeRoom func(bytes int) error) 
 }
 
 // transact writes one transaction of Badger: writes that have so much in them, and the store's own marks.
-func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Write) (err error) {
+func (s *Store) transact(db *database, writes iter.Seq[kv.Write], size kv.Size, marks []kv.Write) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("badger panicked: %v", cause)
 		}
 	}()
 	room := txnRooms.Get().(*txnRoom)
-	txn := s.db.NewTransaction(true)
+	txn := db.NewTransaction(true)
 	defer txn.Discard()
-	entries, buf := slices.Grow(room.entries[:0], size.Entries), slices.Grow(room.buf[:0], size.Payload)
+	entries, buf := slices.Grow(room.entries[:0], size.Entries), slices.Grow(room.buf[:0], size.Payload+size.Entries*s.codec.extra())
 	for w := range writes {
 		at := len(buf)
 		buf = append(buf, w.Key...)
@@ -192,7 +201,7 @@ func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Wri
 		if w.Deleted {
 			err = txn.Delete(key)
 		} else {
-			buf = kv.AppendSealed(buf, key, w.Value)
+			buf = s.codec.seal(buf, key, w.Value)
 			entries = append(entries, badger.Entry{Key: key, Value: slices.Clip(buf[at+len(key):])})
 			err = txn.SetEntry(&entries[len(entries)-1])
 		}
@@ -201,7 +210,7 @@ func (s *Store) transact(writes iter.Seq[kv.Write], size kv.Size, marks []kv.Wri
 		}
 	}
 	for _, w := range marks {
-		if err := txn.Set([]byte(w.Key), kv.Seal([]byte(w.Key), w.Value)); err != nil {
+		if err := txn.Set([]byte(w.Key), s.codec.seal(nil, []byte(w.Key), w.Value)); err != nil {
 			return fmt.Errorf("write %q: %w", w.Key, err)
 		}
 	}

@@ -37,7 +37,7 @@ func openJournalFile(path string, size int64, read bool) (f *journalFile, conten
 	return f, content, nil
 }
 
-// fill writes zeros up to size, a page at a time: see cacheByPage.
+// fill extends the file with zeros.
 func (f *journalFile) fill(size int64) error {
 	if f.size >= size {
 		return nil
@@ -45,8 +45,16 @@ func (f *journalFile) fill(size int64) error {
 	if err := disk.Allocate(int(f.file.Fd()), size); err != nil {
 		return err
 	}
+	return f.zero(f.size, size)
+}
+
+// wipe overwrites all that the file holds.
+func (f *journalFile) wipe() error { return f.zero(0, f.size) }
+
+// zero writes zeros from an offset up to the file's new size, a page at a time: see cacheByPage.
+func (f *journalFile) zero(from, size int64) error {
 	page := make([]byte, os.Getpagesize())
-	for at := f.size; at < size; at += int64(len(page)) {
+	for at := from; at < size; at += int64(len(page)) {
 		if _, err := f.file.WriteAt(page[:min(int64(len(page)), size-at)], at); err != nil {
 			return err
 		}

@@ -80,7 +80,7 @@ func (s *Store) awaitEnd(done <-chan struct{}) bool {
 			return true
 		case <-time.After(s.opt.closeWait()):
 		}
-		if !busy && s.lengthy.Load() == 0 || s.stuck.Load() != nil || s.db.Ready() != nil || s.failure() != nil {
+		if !busy && s.lengthy.Load() == 0 || s.stuck.Load() != nil || s.db().Ready() != nil || s.failure() != nil {
 			return false
 		}
 	}

@@ -101,7 +101,7 @@ func endInLargeCommit(t *testing.T, o Options, transactions int) bool {
 		if transactions--; transactions < 0 {
 			return crash
 		}
-		return s.db.MakeRoom(bytes)
+		return s.db().MakeRoom(bytes)
 	})
 	if err != nil && !errors.Is(err, crash) {
 		t.Fatal(err)

@@ -27,6 +27,7 @@ type snapshot struct {
 
 // base is a read transaction that snapshots share until Badger has more.
 type base struct {
+	db   *database
 	txn  *badger.Txn
 	refs int
 
@@ -116,6 +117,7 @@ func (s *Store) end(snap *snapshot) {
 	}
 	if snap.base.refs--; snap.base.refs == 0 {
 		snap.base.txn.Discard()
+		snap.base.db.bases.Add(-1)
 	}
 }
 
@@ -148,7 +150,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if w, found := r.recent(key); found {
 		return owned(w), nil
 	}
-	err := r.store.db.Check().Cover(key, key)
+	err := r.snap.base.db.Check().Cover(key, key)
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +160,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 			return value, nil
 		}
 	}
-	return nil, r.store.note(r.store.db.Check().Explain(err))
+	return nil, r.store.note(r.snap.base.db.Check().Explain(err))
 }
 
 func (r reader) get(key []byte) (value []byte, err error) {
@@ -171,7 +173,7 @@ func (r reader) get(key []byte) (value []byte, err error) {
 	if item == nil {
 		return nil, nil
 	}
-	return valueOf(key, item)
+	return r.store.codec.valueOf(key, item)
 }
 
 // owned gives the value of a write to a caller, nil if it is deleted.
@@ -238,15 +240,16 @@ type cursor struct {
 	prefix  []byte
 	reverse bool
 	check   *badgerdb.TableCheck
+	codec   *codec
 	at      []byte // the key up to which check has covered the scan
 }
 
 func (r reader) cursor(prefix, from []byte, reverse bool) (*cursor, error) {
 	c, err := r.iterate(prefix, from, reverse)
 	if err != nil {
-		return nil, r.store.db.Check().Explain(err)
+		return nil, r.snap.base.db.Check().Explain(err)
 	}
-	c.reverse, c.check, c.at = reverse, r.store.db.Check(), c.start
+	c.reverse, c.check, c.at, c.codec = reverse, r.snap.base.db.Check(), c.start, &r.store.codec
 	return c, nil
 }
 
@@ -325,7 +328,7 @@ func (c *cursor) step() (e session.Entry, ok bool, err error) {
 	}
 	item := c.it.Item()
 	at = item.KeyCopy(nil)
-	value, err := valueOf(at, item)
+	value, err := c.codec.valueOf(at, item)
 	if err != nil {
 		return session.Entry{Key: at}, false, err
 	}
@@ -333,16 +336,6 @@ func (c *cursor) step() (e session.Entry, ok bool, err error) {
 }
 
 func (c *cursor) close() { c.it.Close() }
-
-// valueOf opens the envelope. Badger gives an empty value and no error for one
-// that it cannot read; the envelope tells that from a value that is empty.
-func valueOf(key []byte, item *badger.Item) ([]byte, error) {
-	raw, err := item.ValueCopy(nil)
-	if err != nil {
-		return nil, kv.Damaged(key, err)
-	}
-	return kv.Open(key, raw)
-}
 
 // caught turns a panic within Badger into damage at key. What is caught is
 // damaged bytes that Badger trusts, and a disk that fails under a mapped file.

@@ -59,10 +59,10 @@ func (s *Store) noteForeign(found bool) error {
 		return err
 	}
 	s.foreign = true
-	if err := s.db.MakeRoom(0); err != nil {
+	if err := s.db().MakeRoom(0); err != nil {
 		return err
 	}
-	err := s.transact(slices.Values([]kv.Write{}), kv.Size{}, []kv.Write{{Key: kv.ForeignKey, Value: []byte{1}}})
+	err := s.transact(s.db(), slices.Values([]kv.Write{}), kv.Size{}, []kv.Write{{Key: kv.ForeignKey, Value: []byte{1}}})
 	return errors.Join(err, s.failure())
 }
 
@@ -85,6 +85,10 @@ func (s *Store) replay(found []journal.Record) error {
 	m := newMemtable(tableBytes(s.opt.Profile), 0)
 	m.last = s.commit
 	for _, r := range found {
+		r, err := s.codec.fromJournal(r)
+		if err != nil {
+			return disk.Damaged(s.opt.Dir, err)
+		}
 		var size kv.Size
 		for w := range r.Writes() {
 			size = size.With(w, s.limits.threshold)
@@ -107,7 +111,7 @@ func (s *Store) replay(found []journal.Record) error {
 
 // take is [Store.flush] while the store is opened.
 func (s *Store) take(m *memtable, salt uint64) error {
-	if err := errors.Join(s.store(m, salt, s.db.MakeRoom), s.failure()); err != nil {
+	if err := errors.Join(s.store(m, salt, s.db().MakeRoom), s.failure()); err != nil {
 		return err
 	}
 	s.commit = m.last

@@ -25,9 +25,9 @@ func (s *Store) Scrub(ctx context.Context, prefix []byte, report func(*session.C
 	if s.closed {
 		return Scrubbed{}, ErrClosed
 	}
-	tables := s.db.VerifyTables()
 	snap := s.hold()
 	defer s.drop(snap)
+	tables := snap.base.db.VerifyTables()
 	done, err := scrubRange(ctx, reader{store: s, snap: snap}, prefix, report)
 	return done, errors.Join(tables, err)
 }

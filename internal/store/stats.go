@@ -48,7 +48,7 @@ func (s *Store) Stats() Stats {
 	st := Stats{
 		Commits: s.counters.commits.Load(), Groups: s.counters.groups.Load(),
 		Refused: s.counters.refused.Load(), Damage: s.counters.damage.Load(),
-		Collected: s.db.Collected(), Failed: s.failure(),
+		Collected: s.db().Collected(), Failed: s.failure(),
 		Unconfirmed: s.unconfirmed, Reserve: ReserveFree,
 	}
 	if left, err := s.space.bytes(); err == nil {

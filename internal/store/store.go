@@ -46,7 +46,7 @@ const (
 type Store struct {
 	opt    Options
 	log    *slog.Logger
-	db     *badgerdb.DB
+	codec  codec
 	lock   *os.File
 	high   *highwater
 	files  [2]*journalFile
@@ -55,6 +55,13 @@ type Store struct {
 	space  *gauge
 	limits limits
 	ready  func() error // [badgerdb.DB.Ready], unless a test holds up a commit with it
+
+	current atomic.Pointer[database] // see [Store.db]
+	upkeep  turnstile                // held by a compaction, or by whoever else needs the database to stay; guards former
+	former  *database                // that is no longer needed, and still to be removed
+	writing turnstile                // held while Badger is written to; guards copy
+	copy    *copying                 // nil unless a compaction copies
+	turns   chan func()              // for the committer to call between two commits; closed by nobody
 
 	queue    chan *request // closed by nobody; readers are Run alone
 	wanted   atomic.Int64  // the length of the queue at which to wake the committer; 0 unless it is in gather
@@ -102,24 +109,26 @@ type limits struct {
 	threshold  int // values of at least this size lie in the value log
 }
 
-// limitsOf leaves room for the commit record and for Badger's own end mark.
-func limitsOf(db *badgerdb.DB) limits {
+// limitsOf leaves room for the commit record and for Badger's own end mark. Each value takes extra bytes more than
+// a batch counts.
+func limitsOf(db *badgerdb.DB, extra int) limits {
 	const spareEntries, spareBytes = 16, 4096
 	// Badger counts 12 bytes more an entry than keys and values have.
 	const entryBytes = 12
 	entries := int(db.MaxBatchCount()) - spareEntries
 	return limits{
 		entries:    entries,
-		entryBytes: entryBytes,
+		entryBytes: entryBytes + extra,
 		inline:     int(db.MaxBatchSize()) - spareBytes,
-		threshold:  int(db.Opts().ValueThreshold),
+		threshold:  int(db.Opts().ValueThreshold) - extra,
 	}
 }
 
 // Open opens or makes the store at o.Dir. Badger's goroutines, and one that
 // verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*RefusedError] if the operating system is in the way, and
-// a [*DamageError] for a store that is damaged. It returns [badgerdb.ErrUnsupported] if the program
+// a [*DamageError] for a store that is damaged. It returns [ErrKey], and changes nothing, if a key is missing.
+// It returns [badgerdb.ErrUnsupported] if the program
 // was built with modules under which data would not be safe.
 func Open(o Options) (*Store, error) {
 	if err := o.Validate(); err != nil {
@@ -156,6 +165,7 @@ func open(o Options) (*Store, error) {
 		opt: o, log: log, lock: lock, space: newGauge(o),
 		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
+		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()),
 	}
 	if err := s.open(); err != nil {
 		return nil, errors.Join(err, s.release())
@@ -165,21 +175,32 @@ func open(o Options) (*Store, error) {
 
 // open goes through the files in the order in which they can be judged.
 func (s *Store) open() error {
-	var err error
+	used, err := checkKeys(s.opt.Dir, s.opt.Keys)
+	if err != nil {
+		return err
+	}
+	s.codec.use(s.opt.Keys, used)
+	if err := badgerdb.Settle(s.opt.Dir); err != nil {
+		return fmt.Errorf("end a compaction: %w", err)
+	}
 	if s.ident, err = openIdentity(s.opt.Dir); err != nil {
 		return err
 	}
-	s.db, err = badgerdb.Open(badgerdb.Config{
+	db, err := badgerdb.Open(badgerdb.Config{
 		Dir: s.opt.Dir, Large: s.opt.Profile == CoreProfile, Log: s.log, Collect: s.opt.CollectEvery > 0, Pause: s.opt.checkPause,
 		Fail: func(cause error) { _ = s.fail(cause) }, Failure: s.failure, DeleteAbsent: s.deleteAbsent,
 	})
 	if err != nil {
 		return err
 	}
-	s.limits, s.ready = limitsOf(s.db), s.db.Ready
-	now := func(*snapshot) *snapshot { return &snapshot{base: &base{txn: s.db.NewTransaction(false)}} }
+	s.current.Store(&database{DB: db})
+	s.limits, s.ready = limitsOf(db, s.codec.extra()), func() error { return s.db().Ready() }
+	now := func(*snapshot) *snapshot { return &snapshot{base: s.db().newBase()} }
 	s.show(now)
 	if s.commit, err = s.readCommit(); err != nil {
+		return err
+	}
+	if err := s.noteKey(used); err != nil {
 		return err
 	}
 	last, err := s.openJournal()
@@ -312,7 +333,7 @@ func (s *Store) Close() error {
 func (s *Store) release() error {
 	var errs []error
 	closed := true
-	if s.db != nil {
+	if s.db() != nil {
 		if s.active == nil || s.failure() != nil || s.settle() {
 			s.retire()
 			var err error
@@ -336,8 +357,8 @@ func (s *Store) release() error {
 	if !closed {
 		return errors.Join(errs...) // the directory stays locked as long as Badger uses it
 	}
-	if s.db != nil {
-		errs = append(errs, s.db.Release())
+	if s.db() != nil {
+		errs = append(errs, s.db().Release(), badgerdb.Settle(s.opt.Dir))
 	}
 	return errors.Join(append(errs, unlockDir(s.lock))...)
 }
@@ -356,7 +377,7 @@ func (s *Store) closeDB() (closed bool, err error) {
 		if s.filling != nil {
 			s.filling.Cancel() // or Badger would not close
 		}
-		done <- s.db.Close()
+		done <- errors.Join(s.db().Close(), s.closeFormer())
 	}()
 	select {
 	case err := <-done:

@@ -134,12 +134,12 @@ func (s *Store) Run(ctx context.Context) error {
 func (s *Store) work(ctx context.Context) {
 	defer close(s.stopped)
 	ended := ctx.Done()
-	if s.db.Collects() {
+	if s.opt.CollectEvery > 0 {
 		collected := make(chan struct{})
 		ended = collected // the collector writes until it has ended
 		go func() {
 			defer close(collected)
-			s.db.Collect(ctx, s.opt.CollectEvery)
+			s.collect(ctx)
 		}()
 	}
 	for {
@@ -152,6 +152,9 @@ func (s *Store) work(ctx context.Context) {
 			s.serve(r)
 		case <-landed:
 			s.land(&group{})
+		case do := <-s.turns:
+			s.awaitLanding()
+			do()
 		case <-ended:
 			s.drain()
 			return
@@ -166,11 +169,16 @@ func (s *Store) drain() {
 		case r := <-s.queue:
 			s.serve(r)
 		default:
-			if s.flight != nil {
-				<-s.flight.done
-				s.land(&group{})
-			}
+			s.awaitLanding()
 			return
 		}
+	}
+}
+
+// awaitLanding waits until no commit is under way.
+func (s *Store) awaitLanding() {
+	if s.flight != nil {
+		<-s.flight.done
+		s.land(&group{})
 	}
 }

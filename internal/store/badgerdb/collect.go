@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
-	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 )
@@ -15,28 +14,14 @@ import (
 // rest is moved out of it.
 const collectRatio = 0.5
 
-// Collects reports whether [DB.Collect] may run. It may not if it is switched off, or if a value log file is damaged.
+// Collects reports whether [DB.CollectAll] may run. It may not if it is switched off, or if a value log file is damaged.
 func (db *DB) Collects() bool { return db.collects }
 
 // Collected returns how many value log files were rewritten.
 func (db *DB) Collected() uint64 { return db.collected.Load() }
 
-// Collect gives space of the value log back, at an interval, until ctx ends.
-func (db *DB) Collect(ctx context.Context, every time.Duration) {
-	if db.hasSmallFiles {
-		db.CollectAll(ctx, db.Rewrite)
-	}
-	timer := time.NewTicker(every)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C:
-		}
-		db.CollectAll(ctx, db.Rewrite)
-	}
-}
+// HasSmallFiles reports whether the start has found small files for [DB.CollectAll] to merge.
+func (db *DB) HasSmallFiles() bool { return db.hasSmallFiles }
 
 // CollectAll has every file rewritten that is worth it. rewrite is [DB.Rewrite], or a test's wrapper of it.
 func (db *DB) CollectAll(ctx context.Context, rewrite func(ValueFile) error) {

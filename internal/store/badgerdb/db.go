@@ -1,6 +1,7 @@
 package badgerdb
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,7 @@ type Config struct {
 	// Large chooses the big write buffers of a core node. It must be false if [Narrow] is true.
 	Large bool
 	Log   *slog.Logger
-	// Collect says that the store means to call [DB.Collect].
+	// Collect says that the store means to call [DB.CollectAll].
 	Collect bool
 	// Pause replaces the pauses of the background check of tables, in tests. It may be nil.
 	Pause func(context.Context) error
@@ -32,10 +33,12 @@ type Config struct {
 	Failure func() error
 	// DeleteAbsent writes, in order with the store's other commits, a tombstone for each of the keys that has no value.
 	DeleteAbsent func(ctx context.Context, keys [][]byte) error
+
+	generation string // empty for the directory db
 }
 
 // path returns the directory of Badger's files.
-func (c Config) path() string { return filepath.Join(c.Dir, "db") }
+func (c Config) path() string { return filepath.Join(c.Dir, cmp.Or(c.generation, usualName)) }
 
 // DB is an open Badger with the workarounds in place. Its user calls [DB.MakeRoom] before each transaction that writes,
 // and passes reads through [DB.Check].

@@ -35,6 +35,11 @@ func Measure(data string) (map[string]uint64, error) {
 func allocated(dir fs.FS, pattern string) (total uint64, err error) {
 	names, err := fs.Glob(dir, pattern)
 	for _, name := range names {
+		if target, err := fs.ReadLink(dir, name); err == nil {
+			if _, listed := OfPath(target); listed { // it is counted under its own name
+				continue
+			}
+		}
 		err = errors.Join(err, fs.WalkDir(dir, name, func(_ string, entry fs.DirEntry, err error) error {
 			var info fs.FileInfo
 			if err == nil {

@@ -16,7 +16,7 @@ const (
 	Personal
 	// Remade data does not come back: the node makes it again, or gets it from the cluster.
 	Remade
-	// Secret data is never in a backup, which is not encrypted.
+	// Secret data is never in a backup.
 	Secret
 )
 
@@ -50,7 +50,7 @@ const NodeKeys = "n/"
 
 // Kinds lists everything that a node stores. A path or a key belongs to the first kind that names it.
 var Kinds = []Kind{
-	{Name: Ops, Fate: Restored, Paths: []string{"db", "journal-*", "highwater"},
+	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
 		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/foreign", "n/kinds", "n/labels", "n/migrations", "n/names",
 			"n/part", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
@@ -62,7 +62,7 @@ var Kinds = []Kind{
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
 	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal"},
-		Paths: []string{"identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json"}},
+		Paths: []string{"encryption*", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json"}},
 }
 
 // OfKey returns the kind of a record of the store. It reports false for a record under [NodeKeys] that no kind lists;

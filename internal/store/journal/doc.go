@@ -17,6 +17,8 @@
 //	writes   for each: length of the key << 1 | deleted, key, and unless it is deleted length of the
 //	         value, value; the lengths as unsigned varints
 //
+// An encrypted store writes bundles in the place of the writes; see [Bundle].
+//
 // A long record is written in pieces, each of them synced, and its head last.
 //
 // The salt is secret and new each time the store is opened. So what a user wrote cannot pass for a

@@ -1,0 +1,80 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
+)
+
+// database is one generation of Badger. [Store.Compact] replaces it with the next one.
+type database struct {
+	*badgerdb.DB
+	bases atomic.Int64 // that still read it
+}
+
+// db returns the database that takes the commits. A caller that holds neither turnstile reads through a snapshot instead.
+func (s *Store) db() *database { return s.current.Load() }
+
+func (d *database) newBase() *base {
+	d.bases.Add(1)
+	return &base{db: d, txn: d.NewTransaction(false)}
+}
+
+// turnstile is a mutex for which one can stop waiting. It has a capacity of one.
+type turnstile chan struct{}
+
+func (t turnstile) enter(ctx context.Context) error {
+	select {
+	case t <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (t turnstile) leave() { <-t }
+
+// collect gives space of the value log back, at an interval, until ctx ends.
+func (s *Store) collect(ctx context.Context) {
+	for due := s.db().HasSmallFiles(); due || sleep(ctx, s.opt.CollectEvery) == nil; due = false {
+		if s.upkeep.enter(ctx) != nil {
+			return
+		}
+		if db := s.db(); db.Collects() {
+			db.CollectAll(ctx, db.Rewrite)
+		}
+		s.upkeep.leave()
+	}
+}
+
+// readersLook is how often a compaction looks whether the former database is still read, for example by a backup.
+const readersLook = 10 * time.Millisecond
+
+// removeFormer removes the former database as soon as nobody reads it.
+func (s *Store) removeFormer(ctx context.Context) error {
+	for s.former != nil && s.former.bases.Load() > 0 {
+		if err := sleep(ctx, readersLook); err != nil {
+			return err
+		}
+	}
+	return errors.Join(s.closeFormer(), badgerdb.RemoveOthers(s.opt.Dir))
+}
+
+func (s *Store) closeFormer() error {
+	former := s.former
+	if s.former = nil; former == nil {
+		return nil
+	}
+	return errors.Join(former.Close(), former.Release())
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return context.Cause(ctx)
+}
