@@ -99,6 +99,12 @@ core_timeout: 2s
 # Free disk space below which new writes are refused; reading and syncing go on.
 reserve: 256MiB
 
+# Time after an erasure within which its bytes leave this node's disk; see docs/PRIVACY.md.
+erase_within: 1h
+
+# Reference to the key that encrypts stored data, such as credential:store-key; see docs/ENCRYPTION.md.
+store_key: ""
+
 # Which writes wait for the core's quorum although they do not ask for it:
 # SPACE/ROLE=LEVEL. The first rule that matches counts; what none matches is
 # local. ROLE is that of a message, or open, state, context, text, tool, erase, or

@@ -24,7 +24,10 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	gc := c.cfg.gossip()
 	gc.Secrets = c.secrets
 	c.cfg.Clock.Check(log)
-	return errors.Join(c.checkSecrets(ctx), front.CheckAccess(ctx, c.accessConfig(), log), gossip.Check(ctx, gc))
+	if !cfg.Privacy.KeyRef().InVault() {
+		_, err = c.storeKeys(ctx)
+	}
+	return errors.Join(err, c.checkSecrets(ctx), front.CheckAccess(ctx, c.accessConfig(), log), gossip.Check(ctx, gc))
 }
 
 // configure does the part of a start that [Check] does too: it validates the configuration and reads who the node is.

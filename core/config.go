@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -91,6 +92,8 @@ type Config struct {
 	CoreTimeout config.Duration `yaml:"core_timeout" help:"how long a write at level core waits for the quorum"`
 	// Reserve is the free disk space below which new writes are refused.
 	Reserve config.Bytes `yaml:"reserve" help:"free disk space below which writes are refused"`
+	// Privacy has the keys erase_within and store_key. In a file they stand beside the others.
+	Privacy compaction.Config `yaml:",inline"`
 	// Durability says which writes wait for the core's quorum although they do
 	// not ask for it: SPACE/ROLE=LEVEL, the first rule that matches counts, else
 	// local. ROLE is that of a message, or open, state, context, text, tool,
@@ -134,7 +137,7 @@ func DefaultConfig() Config {
 		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
-		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(),
+		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(), Privacy: compaction.DefaultConfig(),
 	}
 }
 
@@ -151,7 +154,7 @@ func (c Config) Validate() error {
 		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), c.Vault.Validate(),
-		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
+		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)), c.Privacy.Validate(c.Vault.Address != ""),
 		secret.CheckKey(c.Vault.Address != "", c.RootKeyRef()),
 	}
 	if _, err := admission.ParsePolicy(c.Durability); err != nil {

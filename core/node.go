@@ -97,6 +97,10 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		return err
 	}
 	cfg, log := c.cfg, c.log
+	keys, err := c.storeKeys(ctx)
+	if err != nil {
+		return err
+	}
 	if err := front.AwaitAddress(ctx, "nats", cfg.NATS, log); err != nil {
 		return err
 	}
@@ -114,7 +118,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		}
 	}
 	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
-	opts.Log = log
+	opts.Log, opts.Keys = log, keys
 	opts.ReserveBytes = uint64(cfg.Reserve)
 	policy, err := admission.ParsePolicy(cfg.Durability)
 	if err != nil {
@@ -125,6 +129,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, SweepGrace: loop.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
+		EraseWithin: cfg.Privacy.Within(),
 	})
 	if err != nil {
 		return err

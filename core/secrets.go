@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
@@ -12,6 +13,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/front"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
 // openSecrets logs in to Vault, if the node has one. It waits for Vault only if the start
@@ -42,7 +45,7 @@ func (c *Core) openSecrets(ctx context.Context) error {
 
 // neededOfVault lists the secrets in Vault without which the node cannot start.
 func (c *Core) neededOfVault() (needed []secret.Ref) {
-	for _, ref := range []secret.Ref{c.cfg.TLS.KeyRef(), gossip.KeyRef(c.cfg.GossipKey)} {
+	for _, ref := range []secret.Ref{c.cfg.TLS.KeyRef(), gossip.KeyRef(c.cfg.GossipKey), c.cfg.Privacy.KeyRef()} {
 		if ref.InVault() {
 			needed = append(needed, ref)
 		}
@@ -68,6 +71,11 @@ func (c *Core) checkSecrets(ctx context.Context) error {
 	}
 	c.log.Warn("the node starts, but cannot log in to Vault", slog.Any("error", err))
 	return nil
+}
+
+// storeKeys reads the keys that encrypt the node's data; nil if it has none.
+func (c *Core) storeKeys(ctx context.Context) (*keyring.Ring, error) {
+	return c.cfg.Privacy.Keys(ctx, c.secrets, filepath.Join(c.cfg.Data, inventory.CoreStore))
 }
 
 // rootKey gives the key that lets core nodes in; [credentials.ErrNoRootKey] if this node has none.

@@ -20,5 +20,6 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	gc := e.cfg.gossip()
 	gc.Secrets = e.secrets
 	e.cfg.Clock.Check(log)
-	return errors.Join(front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc))
+	_, err = cfg.Privacy.Keys(ctx, e.secrets, cfg.Data)
+	return errors.Join(err, front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc))
 }

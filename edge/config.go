@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
@@ -97,6 +98,8 @@ type Config struct {
 	// that the store can still sync and close: 64MB holds about an hour of a
 	// busy edge.
 	Reserve config.Bytes `yaml:"reserve" help:"free disk space below which writes are refused"`
+	// Privacy has the keys erase_within and store_key. In a file they stand beside the others.
+	Privacy compaction.Config `yaml:",inline"`
 	// Durability says which writes wait for the core's quorum although they do
 	// not ask for it: SPACE/ROLE=LEVEL, the first rule that matches counts, else
 	// local. ROLE is that of a message, or open, state, context, text, tool,
@@ -135,7 +138,7 @@ func DefaultConfig() Config {
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
-		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(),
+		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(), Privacy: compaction.DefaultConfig(),
 	}
 }
 
@@ -150,7 +153,7 @@ func (c Config) Validate() error {
 		config.CheckRange("core_timeout", time.Duration(c.CoreTimeout), 50*time.Millisecond, time.Minute),
 		config.CheckLog("log", c.Log), c.Clock.Validate(), c.Limits.Validate(), c.TLS.Validate(), c.Tokens.Validate(), c.Sync.Validate(),
 		c.Redis.Validate(c.API, c.Insecure, credentials.Exist(c.Data)),
-		secret.Check(false, c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)),
+		secret.Check(false, c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)), c.Privacy.Validate(false),
 		config.CheckOrigins("allow_origins", c.AllowOrigins), config.CheckSpan("session_ttl", time.Duration(c.SessionTTL)),
 	}
 	if _, err := admission.ParsePolicy(c.Durability); err != nil {

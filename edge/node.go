@@ -69,11 +69,15 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		return nil, err
 	}
 	cfg = e.cfg
+	keys, err := cfg.Privacy.Keys(ctx, e.secrets, cfg.Data)
+	if err != nil {
+		return nil, err
+	}
 	if e.listener, err = front.ListenLater(ctx, "api", cfg.API, log); err != nil {
 		return nil, err
 	}
 	opts := store.DefaultOptions(cfg.Data)
-	opts.Log = log
+	opts.Log, opts.Keys = log, keys
 	opts.ReserveBytes = uint64(cfg.Reserve)
 	policy, err := admission.ParsePolicy(cfg.Durability)
 	if err != nil {
@@ -84,6 +88,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions,
+		EraseWithin: cfg.Privacy.Within(),
 	})
 	if err != nil {
 		return nil, errors.Join(err, e.listener.Close())

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/store"
 )
 
 // Exit codes.
@@ -85,6 +86,7 @@ func commands() []command {
 		{"export", "write a node's conversations into a file", runExport},
 		{"backup", "copy a running node into a file", runBackup},
 		{"restore", "make a data directory of a backup, and say what the core has beyond it", runRestore},
+		{"store", "remove erased data from a node's disk", runStore},
 		{"text", "replay recorded editing histories", runText},
 		{"sim", "put clusters through faults, in virtual time or live", runSim},
 		{"load", "have many clients talk to nodes, and measure how long they wait", runLoad},
@@ -134,7 +136,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}
-	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) {
+	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) || errors.Is(err, store.ErrKey) {
 		return exitUsage
 	}
 	return exitFailed

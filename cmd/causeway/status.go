@@ -153,6 +153,9 @@ func printStatus(out io.Writer, s *service.Status) error {
 	}
 	row("clock", "%s", s.Clock.Summary())
 	row("store", "%.1f GB free, %d commits, %d repairs", float64(s.Store.BytesFree)/1e9, s.Store.Commits, s.Store.Repairs)
+	if c := s.Store.Compaction; c != nil {
+		printCompaction(row, c)
+	}
 	for _, p := range s.Store.Problems {
 		row("problem", "%s", p)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/node/degraded"
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/notify"
@@ -70,6 +71,10 @@ type Config struct {
 	Rights func() trust.Identity
 	// Alone says that the node has no core, and nobody else gets its ops.
 	Alone bool
+	// EraseWithin is the deadline for removing erased bytes from the disk; zero: the default.
+	EraseWithin time.Duration
+	// CompactStreams is [compaction.Options.Streams]; at a core node.
+	CompactStreams func(context.Context) error
 	// Cores is how many core nodes there are; at a core node.
 	Cores int
 }
@@ -132,6 +137,8 @@ type Node struct {
 	live     atomic.Pointer[settings]
 	traces   *telemetry.Tracer // nil: nobody asked for traces
 
+	compactor *compaction.Compactor
+
 	guests *Sync // nil: there are none; set before the API is served
 	uplink *Sync // of an edge, else nil; set before the API is served
 	ahead  atomic.Pointer[ahead.Set]
@@ -150,6 +157,7 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Read == nil {
 		cfg.Read = source.System
 	}
+	cfg.EraseWithin = cmp.Or(cfg.EraseWithin, compaction.DefaultConfig().Within())
 	s, err := store.Open(cfg.Store)
 	if err != nil {
 		return nil, fmt.Errorf("open store: %w", err)
@@ -174,6 +182,7 @@ func Open(cfg Config) (*Node, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	n.files = n.openFiles() // after settle, which may give the store a new identity
+	n.compactor = n.openCompactor()
 	n.inventory.Hold(inventory.Ops, opsHolding{n})
 	n.inventory.Hold(inventory.Files, n.files)
 	if n.rollouts, err = rollouts.Open(cfg.Name, partHost{n}, n.files, cfg.Log); err != nil {
@@ -227,6 +236,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
 		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
+		lifecycle.Part{Name: "compaction", Run: n.compactor.Run},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
 		lifecycle.Part{Name: "intake", Run: n.admission.Run},
 		lifecycle.Part{Name: "core breaker", Run: n.probeCore},

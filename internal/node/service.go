@@ -396,7 +396,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 		Dropped: n.dropped.Load(), Conflicts: n.clashes.Load(),
 		Clock: n.clock.Status(),
 		Store: service.StoreStatus{Commits: stats.Commits, BytesFree: stats.BytesFree, Repairs: n.repairs.Load(),
-			Problems: []string{}},
+			Problems: []string{}, Compaction: new(n.compactor.Status())},
 	}
 	if stats.Failed != nil {
 		n.modes.Set("store_failed", fmt.Sprintf(

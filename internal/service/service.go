@@ -451,4 +451,6 @@ type StoreStatus struct {
 	BytesFree uint64   `json:"bytes_free"`
 	Repairs   uint64   `json:"repairs"`
 	Problems  []string `json:"problems"` // never nil
+
+	Compaction *CompactionStatus `json:"compaction,omitempty"`
 }

@@ -64,6 +64,9 @@ func (s *Store) Stats() Stats {
 	return st
 }
 
+// Commit returns [Stats.Commits] without the walk.
+func (s *Store) Commit() uint64 { return s.counters.commits.Load() }
+
 // Free gives the free space on the disk as it was at most a second ago, without
 // the walk that Stats takes. known is false if the disk cannot be asked.
 func (s *Store) Free() (left uint64, known bool) {

@@ -103,6 +103,9 @@ type Gone struct{ Space, Session string }
 
 var gonePrefix = []byte("g/")
 
+// GoneKey is where the note lies that an erased session is still to be purged.
+func GoneKey(g Gone) []byte { return goneKey(g.Space, g.Session) }
+
 func goneKey(space, id string) []byte {
 	k := append([]byte("g/"), space...)
 	return append(append(k, 0), id...)

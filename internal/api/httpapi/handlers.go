@@ -37,6 +37,7 @@ type api struct {
 	entry      Entry          // likewise
 	administer Administer     // likewise
 	copies     service.Backup
+	compacts   func(context.Context, string) (service.Compacted, error)
 	verifies   func(context.Context, service.CheckAsk) (service.Checked, error)
 	serves     func() error
 	files      service.FileStore

@@ -17,6 +17,7 @@ type description struct{ json, html []byte }
 var queryParams = map[string]struct{ kind, doc string }{
 	"durability": {"string", "local: a core node is ready as soon as it takes writes at level local, also without a quorum"},
 	"partial":    {"boolean", "also copy a core node that is incomplete"},
+	"compaction": {"string", "id of a compaction that is still running, to wait for it"},
 	"dry_run":    {"boolean", "only report what is wrong"},
 	"state":      {"string", "initialized, active, paused or ended"},
 	"label":      {"string", "key=value"},

@@ -21,6 +21,7 @@ var all = list{
 	{number: 2, name: "index sessions by label", atStart: indexLabels, marked: session.HasLabels},
 	{number: 3, name: "index sessions by name", atStart: indexNames, marked: hasNames},
 	{number: 4, name: "audit the data of the first release", inBackground: audit, marked: audited},
+	{number: 5, name: "note the bytes of earlier erasures", atStart: noteRemains},
 }
 
 type list []migration

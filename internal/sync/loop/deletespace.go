@@ -38,7 +38,7 @@ func (u *Uplink) DeleteSpace(space string, check func(session.Reader) error, the
 				}
 			}
 		}
-		return done, deleteSpace(tx, space)
+		return done, errors.Join(deleteSpace(tx, space), NoteUnknownRemains(tx))
 	}
 	u.host.Rewrite(r, func(done Reissued, err error) {
 		if err != nil {

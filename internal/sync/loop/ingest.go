@@ -87,6 +87,9 @@ func IngestIn(tx session.Tx, rep *replica.Replica, now replica.Now, frames []*pr
 		if refused[i] != nil && !isRefusal(refused[i]) {
 			return nil, nil, refused[i]
 		}
+		if err := noteUnstored(tx, f.Space, f.Entries[:max(len(f.Entries)-done[i].Added, 0)]); err != nil {
+			return nil, nil, err
+		}
 	}
 	return done, refused, nil
 }

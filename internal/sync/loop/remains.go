@@ -1,23 +1,135 @@
 package loop
 
 import (
-	"errors"
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"strings"
 
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// remainsPrefix begins the keys of the notes of [Remains].
+// Remains notes that records were deleted whose bytes may still be on the disk. The note is written in the commit of the
+// deletion, and removed after the next compaction, so a crash cannot make a node overlook the bytes.
+type Remains struct {
+	// Gone is the erased session. Two notes have no space, and stand for many sessions: see forgottenRemains.
+	replica.Gone
+	// Since is when the deletion was asked for, in milliseconds since 1970; 0 if that is not known.
+	Since uint64
+	times uint64 // how often the note was written
+}
+
+var (
+	forgottenRemains = replica.Gone{Session: "forgotten"} // sessions that were forgotten or cleared
+	unknownRemains   = replica.Gone{Session: "unknown"}   // see NoteUnknownRemains
+)
+
+// Forgotten reports whether the note is about sessions that were forgotten or cleared, and not erased on request.
+func (n Remains) Forgotten() bool { return n.Gone == forgottenRemains }
+
 const remainsPrefix = "q/"
 
-func remainsKey(space, id string) []byte { return []byte(remainsPrefix + space + "\x00" + id) }
+func remainsKey(g replica.Gone) []byte { return []byte(remainsPrefix + g.Space + "\x00" + g.Session) }
+
+// remainsOf decodes a note. The note is empty after a repair.
+func remainsOf(g replica.Gone, value []byte) Remains {
+	if len(value) < 16 {
+		return Remains{Gone: g}
+	}
+	return Remains{Gone: g, Since: binary.BigEndian.Uint64(value), times: binary.BigEndian.Uint64(value[8:])}
+}
+
+func noteRemains(tx session.Tx, g replica.Gone, since uint64) error {
+	value, err := tx.Get(remainsKey(g))
+	if _, err := apart(err); err != nil { // a damaged note is replaced
+		return err
+	}
+	was := remainsOf(g, value)
+	value = binary.BigEndian.AppendUint64(nil, cmp.Or(was.Since, since))
+	return tx.Put(remainsKey(g), binary.BigEndian.AppendUint64(value, was.times+1))
+}
+
+// NoteUnknownRemains notes that the disk may have bytes of any erased session.
+func NoteUnknownRemains(tx session.Tx) error { return noteRemains(tx, unknownRemains, 0) }
+
+// noteIfErased notes the remains of a session, if the session is erased. It reports whether a client asked for that.
+func noteIfErased(tx session.Tx, g replica.Gone) (asked bool, err error) {
+	at, erased, forgotten, err := session.ErasedAt(tx, g.Space, g.Session)
+	if _, err := apart(err); err != nil || !erased { // a damaged session is built again, and purged then
+		return false, err
+	}
+	if forgotten {
+		g = forgottenRemains
+	}
+	return !forgotten, noteRemains(tx, g, at)
+}
+
+// noteUnstored notes the erased sessions of ops that the store had already, or has refused. Their content is in a stream
+// again, or is kept as evidence.
+func noteUnstored(tx session.Tx, space string, entries []protocol.Entry) error {
+	last := ""
+	for _, e := range entries {
+		op, ok := withContent(e)
+		if !ok || op.Session == last {
+			continue
+		}
+		last = op.Session
+		if _, err := noteIfErased(tx, replica.Gone{Space: space, Session: last}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// withContent decodes an op, unless it is one that an erasure leaves as it is. Bytes that are no op belong to no session.
+func withContent(e protocol.Entry) (op session.Op, ok bool) {
+	op, err := session.DecodeOp(e.Bytes)
+	_, erases := op.Body.(session.Erase)
+	return op, err == nil && !e.Hollow && !erases
+}
+
+// ListRemains returns up to limit notes, in the order of their keys.
+func ListRemains(r session.Reader, limit int) (notes []Remains, err error) {
+	for e, err := range r.Scan([]byte(remainsPrefix), nil, false) {
+		if err != nil {
+			return nil, fmt.Errorf("list the remains of erasures: %w", err)
+		}
+		space, id, _ := strings.Cut(string(e.Key[len(remainsPrefix):]), "\x00")
+		if notes = append(notes, remainsOf(replica.Gone{Space: space, Session: id}, e.Value)); len(notes) == limit {
+			break
+		}
+	}
+	return notes, nil
+}
+
+// ClearRemains removes the notes that were listed before a compaction. A note that was written again since stays.
+func ClearRemains(tx session.Tx, notes []Remains) error {
+	for _, n := range notes {
+		key := remainsKey(n.Gone)
+		value, err := tx.Get(key)
+		switch now := remainsOf(n.Gone, value); {
+		case err != nil || value == nil:
+		case now == n:
+			err = tx.Delete(key)
+		default: // without its time, which was that of the removed bytes
+			err = tx.Put(key, binary.BigEndian.AppendUint64(make([]byte, 8), now.times))
+		}
+		if err != nil {
+			return fmt.Errorf("clear the remains of erasures: %w", err)
+		}
+	}
+	return nil
+}
 
 // HasRemains reports whether this node may still have bytes of a session that it has erased.
 func HasRemains(r session.Reader, space, id string) (bool, error) {
-	for _, key := range [][]byte{[]byte("g/" + space + "\x00" + id), remainsKey(space, id)} {
-		if note, err := r.Get(key); note != nil || errors.Is(err, session.ErrCorrupt) {
-			return true, nil
-		} else if err != nil {
-			return false, err
+	g := replica.Gone{Space: space, Session: id}
+	for _, key := range [][]byte{replica.GoneKey(g), remainsKey(g), remainsKey(unknownRemains)} {
+		note, err := r.Get(key)
+		if damage, err := apart(err); note != nil || damage != nil || err != nil {
+			return true, err
 		}
 	}
 	return false, nil

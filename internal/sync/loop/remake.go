@@ -44,6 +44,7 @@ var remakes = []struct {
 	{"x/", 2, emptyAgain}, // when to look at a session
 	{"v/", 2, emptyAgain}, // that a session is over
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
+	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"m/", 3, emptyAgain}, // that a stand-in was applied
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
 	{"i/", 2, newestAgain},

@@ -260,7 +260,7 @@ func TestRepairOf(t *testing.T) {
 		}
 	}
 	for _, key := range []string{"", "n/commit", "f/shop", "o/shop\x00edge-1~a", "o/shop\x00edge-1~a\x00short",
-		"s/shop", "s/shop\x00s", "z/frame/shop\x00edge-1~a\x0012345678", "q/a\x00b\x00c"} {
+		"s/shop", "s/shop\x00s", "z/frame/shop\x00edge-1~a\x0012345678", "?/a\x00b\x00c"} {
 		if got, err := RepairOf([]byte(key)); !errors.Is(err, ErrNoRepair) {
 			t.Errorf("RepairOf(%q) = %+v, %v, want ErrNoRepair", key, got, err)
 		}

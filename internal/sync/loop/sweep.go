@@ -377,10 +377,17 @@ func holdsAll(space string, version vclock.Vector, holds func(string, vclock.Dot
 }
 
 // Purge removes a part of what an erased session left behind, the answers kept
-// for retries included, and reports whether there is more.
+// for retries included, and reports whether there is more. The last part notes the [Remains].
 func Purge(tx session.Tx, g replica.Gone) (more bool, err error) {
 	if err := dropAnswers(tx, g); err != nil {
 		return false, err
 	}
-	return replica.Purge(tx, g, PurgeBatch)
+	if more, err = replica.Purge(tx, g, PurgeBatch); more || err != nil {
+		return more, err
+	}
+	asked, err := noteIfErased(tx, g)
+	if !asked || err != nil { // what waits in a forgotten session came late, and is kept
+		return false, err
+	}
+	return false, emptyWaiting(tx, g)
 }

@@ -200,6 +200,9 @@ func (out sink) storage(s *service.Status) {
 		items(float64(stock.Items), stock.Kind)
 	}
 	out.gauge("causeway_stored_bytes", "Disk space that each kind of stored data takes.", "kind").each(s.Disk)
+	if c := s.Store.Compaction; c != nil {
+		out.gauge("causeway_erased_sessions_on_disk", "Erased sessions whose bytes the next compaction removes; at most 1000.")(float64(c.Sessions))
+	}
 	if s.Retention != nil {
 		out.gauge("causeway_sessions_forgotten", "Sessions that this node had forgotten.")(float64(s.Retention.Forgotten))
 		out.gauge("causeway_late_writes", "Writes that came to forgotten sessions, and are kept.")(float64(s.Retention.Late))

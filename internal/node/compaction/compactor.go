@@ -1,0 +1,174 @@
+// Package compaction removes the bytes of erased sessions from a node's disk, before a deadline.
+//
+// An erasure deletes records, and leaves a note ([loop.Remains]). A compaction reads the notes, rewrites each place where
+// content lies, and then removes the notes. The same work gives disk space back, and converts the data to a new key.
+package compaction
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"math"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/node/degraded"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+)
+
+const (
+	lookEvery   = time.Second
+	lookAtNotes = 1000 // at most, to decide; a compaction takes all
+	lookShare   = 100  // looking takes one part in so many of the time, at most
+	delayedMode = "compaction_delayed"
+)
+
+// Files are the files of sessions.
+type Files interface {
+	// Erase removes those of an erased session.
+	Erase(space, id string) error
+	// Rekey encrypts all with the present key.
+	Rekey(ctx context.Context) error
+}
+
+// Options are what a [Compactor] works with.
+type Options struct {
+	Within time.Duration
+	Store  *store.Store
+	Files  Files
+	// Streams removes from this node's streams all that its store has applied. It is nil at an edge.
+	Streams func(context.Context) error
+	// Seen has damage repaired that an error names, and returns the error.
+	Seen  func(error) error
+	Wall  func() time.Time
+	Modes *degraded.Modes
+	Log   *slog.Logger
+}
+
+// Compactor runs the compactions of one node.
+type Compactor struct {
+	opt   Options
+	born  time.Time
+	asked chan *request // holds the request that has not begun; closed by nobody
+
+	plan     schedule       // owned by Run, as what follows
+	copied   []loop.Remains // the notes that the store was last compacted for, if a later step has failed
+	measured uint64         // the store's commit when its usage was last measured
+	measure  time.Duration  // when it may be measured again
+
+	mu       sync.Mutex // guards what follows
+	requests []*request // the latest ones
+	status   service.CompactionStatus
+}
+
+type outcome struct {
+	service.Compacted
+	err error
+}
+
+// New returns a compactor that does nothing before Run.
+func New(o Options) *Compactor {
+	return &Compactor{opt: o, born: time.Now(), asked: make(chan *request, 1), plan: schedule{within: o.Within}, measured: math.MaxUint64}
+}
+
+func (c *Compactor) now() time.Duration { return time.Since(c.born) }
+
+// Run compacts whenever that is due or asked for, until ctx ends.
+func (c *Compactor) Run(ctx context.Context) error {
+	for pause := lookEvery; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case r := <-c.asked:
+			c.serve(ctx, r)
+		case <-time.After(pause):
+			began := c.now()
+			notes, err := c.notes(lookAtNotes)
+			pause = max(lookEvery, min(lookShare*(c.now()-began), c.opt.Within/8))
+			if err != nil {
+				c.delayed(ctx, err)
+			} else if c.wanted(ctx, notes) {
+				c.attempt(ctx, false)
+			}
+		}
+	}
+}
+
+// wanted reports whether to compact now.
+func (c *Compactor) wanted(ctx context.Context, notes []loop.Remains) bool {
+	now := c.now()
+	c.plan.see(now, c.opt.Wall(), notes)
+	if c.plan.failures == 0 {
+		c.opt.Modes.Clear(delayedMode)
+	}
+	if c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0 || c.opt.Store.Converting()) {
+		return true
+	}
+	return len(notes) > 0 && c.plan.failures == 0 && c.mostlyDead(ctx)
+}
+
+// mostlyDead reports whether a compaction would give back more than it has to copy.
+func (c *Compactor) mostlyDead(ctx context.Context) bool {
+	began, commit := c.now(), c.opt.Store.Commit()
+	if began < c.measure || commit == c.measured {
+		return false
+	}
+	use, err := c.opt.Store.Usage(ctx)
+	c.measured, c.measure = commit, began+lookShare*(c.now()-began)
+	if err != nil {
+		c.delayed(ctx, err)
+	}
+	return err == nil && use.Dead > use.Live
+}
+
+// attempt compacts once, and tells the operator how that went.
+func (c *Compactor) attempt(ctx context.Context, hurry bool) (o outcome) {
+	began := c.now()
+	c.change(func(st *service.CompactionStatus) { st.Running = true })
+	o.Compacted, o.err = c.compact(ctx, func(worked time.Duration) time.Duration {
+		if c.plan.overdue(c.now()) {
+			c.delayed(ctx, errors.New("the compaction takes longer than erase_within allows"))
+		}
+		if hurry || len(c.asked) > 0 {
+			return 0
+		}
+		return c.plan.rest(c.now()-began, worked)
+	})
+	c.plan.ended(began, c.now(), o.err)
+	c.change(func(st *service.CompactionStatus) {
+		if st.Running = false; o.err == nil {
+			st.Last = new(c.opt.Wall().UTC())
+		}
+	})
+	if o.err != nil {
+		c.delayed(ctx, o.err)
+		return o
+	}
+	c.opt.Modes.Clear(delayedMode)
+	c.opt.Log.Info("compacted", slog.Int("erased_sessions", o.Sessions), slog.Uint64("bytes_before", o.BytesBefore),
+		slog.Uint64("bytes_after", o.BytesAfter), slog.Duration("took", c.now()-began))
+	return o
+}
+
+func (c *Compactor) delayed(ctx context.Context, why error) {
+	if ctx.Err() == nil {
+		c.opt.Modes.Note(delayedMode, true, "erased or unconverted data stays on the disk for now: %v", c.opt.Seen(why))
+	}
+}
+
+func (c *Compactor) change(do func(*service.CompactionStatus)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	do(&c.status)
+}
+
+// Status says what is still to be done.
+func (c *Compactor) Status() service.CompactionStatus {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	st := c.status
+	st.Within, st.Key, st.Converting = c.opt.Within.String(), c.opt.Store.Key(), c.opt.Store.Converting()
+	return st
+}

@@ -1,0 +1,100 @@
+package loop
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// An erased session can have ops outside its log, which [session.Purge] does not reach: ops that wait for a lost op, and
+// ops in the evidence of a fork.
+
+// emptyWaiting takes the content out of the ops that wait in an erased session.
+func emptyWaiting(tx session.Tx, g replica.Gone) error {
+	waits, err := entriesAt(tx, session.WaitPrefix(g.Space, g.Session))
+	if err != nil {
+		return err
+	}
+	for _, wait := range waits {
+		dot, err := session.ParseWaitKey(g.Space, g.Session, wait.Key)
+		if err != nil {
+			return err
+		}
+		rec, _, err := session.RecordAt(tx, g.Space, dot)
+		if err != nil {
+			return err
+		}
+		op, ok := withContent(protocol.Entry{Bytes: rec.Known(), Hollow: rec.Hollow})
+		if !ok {
+			continue
+		}
+		if rec, err = session.KeptOf(tx, g.Space, &op, rec); err == nil {
+			err = session.PutRecord(tx, g.Space, dot, rec)
+		}
+		if err != nil {
+			return fmt.Errorf("empty waiting op %v: %w", dot, err)
+		}
+	}
+	return nil
+}
+
+// EmptyEvidence takes the content of erased sessions out of the evidence of forks. The hashes stay, and still prove the
+// fork. Damaged evidence is deleted, since nothing can repair it.
+func EmptyEvidence(tx session.Tx) error {
+	prefix := []byte("z/frame/")
+	frames, err := entriesAt(tx, prefix)
+	if damage, ok := errors.AsType[*session.CorruptError](err); ok && len(damage.Key) > len(prefix) {
+		if err := tx.Delete(damage.Key); err != nil {
+			return err
+		}
+		return EmptyEvidence(tx)
+	}
+	for i := 0; i < len(frames) && err == nil; i++ {
+		err = emptyFrame(tx, frames[i])
+	}
+	return err
+}
+
+func emptyFrame(tx session.Tx, stored session.Entry) error {
+	frame, err := DecodeUpload(stored.Value)
+	if err != nil {
+		return tx.Delete(stored.Key)
+	}
+	changed := false
+	for i, e := range frame.Entries {
+		op, ok := withContent(e)
+		if !ok {
+			continue
+		}
+		kept, err := session.KeptOf(tx, frame.Space, &op, session.Record{Bytes: e.Bytes})
+		if err != nil {
+			return err
+		}
+		if kept.Hollow {
+			frame.Entries[i], changed = protocol.Entry{Bytes: kept.Bytes, Hash: e.Hash, Hollow: true}, true
+		}
+	}
+	if !changed {
+		return nil
+	}
+	data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: *frame})
+	if err != nil {
+		return fmt.Errorf("empty evidence: %w", err)
+	}
+	return tx.Put(stored.Key, data)
+}
+
+// entriesAt copies the records below a prefix, so that the caller can write.
+func entriesAt(r session.Reader, prefix []byte) (all []session.Entry, err error) {
+	for e, err := range r.Scan(prefix, nil, false) {
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, session.Entry{Key: bytes.Clone(e.Key), Value: bytes.Clone(e.Value)})
+	}
+	return all, nil
+}
