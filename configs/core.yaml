@@ -64,8 +64,9 @@ partitions: 4
 # core nodes counts: see docs/operations/disk.md.
 stream_bytes: 16GiB
 
-# How long frames stay in the streams. A core node that was away for longer is
-# filled by its peers and the edges.
+# How long frames stay in the streams at most; the compaction after an erasure
+# drops them sooner. A core node that has missed frames is filled by its peers
+# and the edges.
 stream_age: 30d
 
 # Puts small frames of many edges into one message of a stream: for thousands of edges

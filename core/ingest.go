@@ -23,6 +23,7 @@ type ingest struct {
 	bus       *bus.Bus
 	delivery  *delivery
 	partition int
+	hasPeers  bool
 	log       *slog.Logger
 	made      time.Time
 	applied   atomic.Uint64 // position in the stream
@@ -31,6 +32,7 @@ type ingest struct {
 	mu    sync.Mutex // guards what follows
 	goal  loop.Goal  // where the stream ended when reading began
 	begun bool       // goal is known
+	done  Position   // behind the last batch that was dealt with in full
 
 	ctx    context.Context // of Run, which owns what follows
 	next   func()          // to be done after the pause; nil: nothing
@@ -124,6 +126,7 @@ func (g *ingest) Run(ctx context.Context) error {
 	}
 	for {
 		g.applied.Store(from.Seq)
+		g.setTaken(from)
 		if err := g.begin(ctx); err != nil {
 			return err
 		}
@@ -171,7 +174,23 @@ func (g *ingest) take(ctx context.Context, b Batch) error {
 			next()
 		}
 	}
+	if g.failed == nil {
+		g.setTaken(b.End())
+	}
 	return g.failed
+}
+
+// taken returns the position up to which all messages are committed, and all doubts about them are raised.
+func (g *ingest) taken() Position {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.done
+}
+
+func (g *ingest) setTaken(p Position) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.done = p
 }
 
 // View implements [loop.StreamHost], as do the methods that follow.
@@ -195,7 +214,13 @@ func (g *ingest) Seen(f protocol.FrameSeen) { g.delivery.input(g.ctx, f) }
 func (g *ingest) Overruled(after protocol.FeedSeq) { g.delivery.onOverruled(after) }
 
 func (g *ingest) Gone(messages uint64) {
-	g.log.Error("messages are gone from the stream; what they held is asked of who is attached",
+	level, text := slog.LevelError, "messages are gone from the stream; what they held is asked of who is attached"
+	if g.hasPeers { // it is usual that they compact the stream while this node is away
+		if first, err := g.bus.Begin(g.ctx, g.partition); err == nil && g.taken().Seq+messages < first {
+			level, text = slog.LevelInfo, "the stream does not reach back to this store; the other nodes fill it"
+		}
+	}
+	g.log.Log(g.ctx, level, text,
 		slog.Int("partition", g.partition), slog.Uint64("missing", messages), slog.Uint64("before", g.applied.Load()))
 	g.delivery.greetAgain()
 }

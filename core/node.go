@@ -165,6 +165,9 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.openSync(); err != nil {
 		return err
 	}
+	if err := c.bus.AnswerProgress(c.progress); err != nil {
+		return err
+	}
 	return c.openGossip(ctx)
 }
 
@@ -209,7 +212,8 @@ func (c *Core) openDelivery() error {
 	}
 	c.delivery.onFact = c.onFact
 	for p := range c.cfg.Partitions {
-		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, log: c.log, made: time.Now()})
+		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
+			log: c.log, made: time.Now()})
 	}
 	return nil
 }

@@ -249,6 +249,12 @@ func (s *Sync) CaughtUp() { s.call((*loop.Uplink).CaughtUp) }
 // Doubt says that this node may lack what its peers hold.
 func (s *Sync) Doubt() { s.call((*loop.Uplink).Doubt) }
 
+// Refilled reports whether a peer has filled this node since its last doubt; see [loop.Refill.Refilled].
+func (s *Sync) Refilled() (yes bool) {
+	s.call(func(u *loop.Uplink) { yes = u.Refilled() })
+	return yes
+}
+
 // Admits reports whether a node's attach may be granted; see [loop.Refill.Admits].
 func (s *Sync) Admits(node string) (yes bool) {
 	s.call(func(u *loop.Uplink) { yes = u.Admits(node) })

@@ -15,6 +15,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 )
 
@@ -83,6 +85,9 @@ func New(cfg Config) (*Bus, error) {
 	}
 	return newBus(cfg), nil
 }
+
+// UseKeys sets [Config.Keys], for keys that are not known yet when the bus is made. Call it before Start.
+func (b *Bus) UseKeys(keys *keyring.Ring) { b.cfg.Keys = keys }
 
 // Start starts the server and connects to it inside the process. It returns
 // when the listeners are open; the streams may need a quorum that comes later
@@ -163,6 +168,9 @@ func (b *Bus) startServer(ctx context.Context, gate Gate) error {
 	srv, err := server.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("core: nats server options: %w", err)
+	}
+	if err := streamfiles.Convert(ctx, b.cfg.Dir, b.cfg.Keys, b.log); err != nil {
+		return fmt.Errorf("core: streams: %w", err)
 	}
 	if err := b.dropSingleStreams(); err != nil {
 		return err

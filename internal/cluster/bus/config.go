@@ -15,6 +15,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
 // Sizes of the bus. A frame has at most 512 KiB; the stream's limit leaves room
@@ -59,6 +61,9 @@ type Config struct {
 	// Credentials are what this node shows and whom it lets in, if the cluster has
 	// identities; nil: whoever reaches the listeners may do everything.
 	Credentials *credentials.Set
+	// Keys encrypt the streams; nil: they are not encrypted. Streams that are plain, or have the previous key, are
+	// converted at the start.
+	Keys *keyring.Ring
 	// Log takes the server's messages too.
 	Log *slog.Logger
 }
@@ -189,6 +194,9 @@ func (c Config) serverOptions() (*server.Options, error) {
 		JetStreamMaxStore:      serverStoreBytes,
 		JetStreamMaxMemory:     64 << 20,
 		DisableJetStreamBanner: true,
+	}
+	if c.Keys != nil {
+		o.JetStreamKey, o.JetStreamCipher = streamfiles.Secret(c.Keys), server.AES
 	}
 	if c.Credentials != nil {
 		c.secure(o)

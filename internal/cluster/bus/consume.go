@@ -274,6 +274,10 @@ func (r *reader) Put(stream StreamID, m *loop.Message, recovered bool) error {
 }
 
 func (r *reader) LeftOut(from, to, missing uint64) {
-	r.bus.log.LogAttrs(r.ctx, slog.LevelWarn, "consumer left out messages", slog.Int("partition", r.partition),
+	level := slog.LevelWarn
+	if to <= r.stream.CachedInfo().State.FirstSeq { // the stream has dropped them, which is no fault of the consumer
+		level = slog.LevelDebug
+	}
+	r.bus.log.LogAttrs(r.ctx, level, "consumer left out messages", slog.Int("partition", r.partition),
 		slog.Uint64("from", from), slog.Uint64("to", to), slog.Uint64("missing", missing))
 }

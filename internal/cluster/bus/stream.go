@@ -158,6 +158,17 @@ func (b *Bus) End(ctx context.Context, partition int) (uint64, error) {
 	return s.CachedInfo().State.LastSeq, nil
 }
 
+// Begin asks a partition's leader for the number of its first message. The stream has dropped the messages before it.
+func (b *Bus) Begin(ctx context.Context, partition int) (uint64, error) {
+	ctx, cancel := context.WithTimeout(ctx, APITimeout)
+	defer cancel()
+	s, err := b.js.Stream(ctx, StreamName(partition))
+	if err != nil {
+		return 0, fmt.Errorf("beginning of stream %s: %w", StreamName(partition), err)
+	}
+	return s.CachedInfo().State.FirstSeq, nil
+}
+
 // Store puts a message into the stream of its subject, with one try, and returns its number there.
 func (b *Bus) Store(ctx context.Context, subject string, data []byte) (seq uint64, err error) {
 	ack, err := b.js.Publish(ctx, subject, data, jetstream.WithRetryAttempts(0))
@@ -291,7 +302,7 @@ type StreamProblem struct {
 }
 
 // CheckStreams looks at this server's own copies, without asking other nodes.
-// Messages are never deleted or purged, so a copy without damage has no holes:
+// Only the oldest messages are ever dropped, so a copy without damage has no holes:
 // it holds last-first+1 messages. Cheap enough for every few seconds. Damage
 // that the server itself has not noticed, inside a message block that it did
 // not read since, does not show here: the chain of each feed finds that.
@@ -355,7 +366,7 @@ func clientConfig(c *server.StreamConfig) (jetstream.StreamConfig, error) {
 }
 
 func (b *Bus) localStreams() (map[string]server.StreamDetail, error) {
-	info, err := b.srv.Jsz(&server.JSzOptions{Streams: true, Config: true})
+	info, err := b.srv.Jsz(&server.JSzOptions{Streams: true, Config: true, RaftGroups: true})
 	if err != nil {
 		return nil, fmt.Errorf("look at own streams: %w", err)
 	}

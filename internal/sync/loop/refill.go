@@ -46,6 +46,8 @@ type Refill struct {
 	forks    map[protocol.Feed]bool       // feeds whose fork is not repaired
 	answered bool                         // a visit was made to its end
 	settled  bool
+	doubted  bool // since the last visit began
+	refilled bool // see [Refill.Refilled]
 	broken   bool // a visit that was filling the node came to nothing, and none was made to its end since
 }
 
@@ -98,6 +100,7 @@ func (r *Refill) knows(name string) bool {
 
 // Doubt has all peers visited: a stream was made again, or messages are missing.
 func (r *Refill) Doubt(at protocol.Instant) {
+	r.doubted, r.refilled = true, false
 	soon := at.Later(r.about(RefillSpread))
 	for _, h := range r.peers {
 		if h.due != 0 && (h.again || h.failures > 0) {
@@ -117,6 +120,9 @@ func (r *Refill) Admits(node string) bool { return r.caught && (r.settled || r.k
 
 // Settled reports whether the peers were asked since the start.
 func (r *Refill) Settled() bool { return r.settled }
+
+// Refilled reports whether a visit that began after the last doubt was made to its end.
+func (r *Refill) Refilled() bool { return r.refilled }
 
 // Told takes note of what the edge half is told, after it.
 func (r *Refill) Told(at protocol.Instant, in protocol.EdgeInput) {
@@ -198,6 +204,7 @@ func (r *Refill) look(at protocol.Instant) {
 	switch {
 	case r.granted && len(r.lacks) == 0 && len(r.forks) == 0 && (r.unlisted == 0 || at >= r.patience):
 		r.answered, r.broken = true, false
+		r.refilled = !r.doubted
 		r.at.failures, r.at.asked, r.at.visited = 0, true, at
 		if r.at.again && r.at.due == 0 {
 			r.at.again, r.at.due = false, at.Later(r.about(RefillAgain))
@@ -274,6 +281,7 @@ func (r *Refill) begin(at protocol.Instant) {
 		return
 	}
 	r.at = due[r.rng.IntN(len(due))]
+	r.doubted = false
 	r.at.due, r.granted, r.unlisted, r.patience = 0, false, 0, at.Later(RefillPatience)
 	clear(r.lacks)
 }

@@ -362,3 +362,21 @@ func TestRefillFilling(t *testing.T) {
 		t.Error("a node that is incomplete is not being filled")
 	}
 }
+
+// A visit that was under way when the doubt came may not have brought what the stream has lost.
+func TestRefilledNeedsAVisitAfterTheDoubt(t *testing.T) {
+	t.Parallel()
+	v := newVisitor(t, 1)
+	v.r.CaughtUp(v.at)
+	v.turn()
+	v.r.Doubt(v.at)
+	if v.grant(); v.r.Refilled() {
+		t.Error("refilled by a visit that began before the doubt")
+	}
+	if v.grant(); !v.r.Refilled() {
+		t.Error("not refilled by the next visit")
+	}
+	if v.r.Doubt(v.at); v.r.Refilled() {
+		t.Error("still refilled after another doubt")
+	}
+}

@@ -56,6 +56,9 @@ func (u *Uplink) Admits(node string) bool { return u.refill == nil || u.refill.A
 // Settled reports whether other core nodes were asked since the start.
 func (u *Uplink) Settled() bool { return u.refill != nil && u.refill.Settled() }
 
+// Refilled is [Refill.Refilled].
+func (u *Uplink) Refilled() bool { return u.refill != nil && u.refill.Refilled() }
+
 // tellRefill says what the machine was told and what it noticed.
 func (u *Uplink) tellRefill(in protocol.EdgeInput, facts []protocol.Fact) {
 	if u.refill == nil {

@@ -1,0 +1,211 @@
+package streamfiles
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/minio/highwayhash"
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
+)
+
+// The server's own conversion is not safe. It writes a block's key and then overwrites the block in place, so a crash
+// loses the block. It cannot open a Raft log with the previous secret. And it deletes a block whose key does not open.
+//
+// Convert therefore does the work before the server starts. It writes the encrypted content beside a file, then the
+// key file, and then renames. After a crash, the key file says which of the two contents counts.
+
+// staged ends the name of content that is to replace a file.
+const staged = ".sealed"
+
+// Convert encrypts all logs in root with the first key of the ring. It needs room for one block, and the next call
+// finishes what a crash or ctx has interrupted. A change of keys rewrites only the key files. If the ring, which may be
+// nil, does not open every key file, Convert changes nothing and returns [ErrKey].
+//
+// HAZARD: the server must not be running.
+func Convert(ctx context.Context, root string, keys *keyring.Ring, log *slog.Logger) error {
+	logs, err := Logs(root, keys)
+	if err != nil {
+		return err
+	}
+	outdated := map[string][]byte{}
+	for _, l := range logs {
+		if err := l.checkKeys(outdated); err != nil {
+			return err
+		}
+	}
+	if keys == nil {
+		return nil
+	}
+	if err := Supported(); err != nil {
+		return err
+	}
+	for path, sealed := range outdated {
+		if err := replace(ctx, path, sealed); err != nil {
+			return err
+		}
+	}
+	for _, l := range logs {
+		if err := l.encrypt(ctx, log); err != nil {
+			return fmt.Errorf("encrypt %s: %w", l.Dir, err)
+		}
+	}
+	return nil
+}
+
+// liveFiles lists the block files that the server may use at its next start.
+func (l Log) liveFiles() ([]blockFile, error) {
+	files, err := l.blockFiles(blockDir)
+	next, nextErr := l.blockFiles(nextDir)
+	return append(files, next...), errors.Join(err, nextErr)
+}
+
+// checkKeys opens each key file. For those of the previous secret, it puts the new content into outdated, by path.
+func (l Log) checkKeys(outdated map[string][]byte) error {
+	files, err := l.liveFiles()
+	if err != nil {
+		return err
+	}
+	for _, f := range append(files, blockFile{path: filepath.Join(l.Dir, server.JetStreamMetaFileKey), kind: "key"}) {
+		if f.kind != "key" {
+			continue
+		}
+		k, err := l.readKey(f.path)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if k.outdated {
+			outdated[f.path] = l.sealKey(f.path, k)
+		}
+	}
+	return nil
+}
+
+// encrypt encrypts a plain log. The settings come last, so their key says that all blocks are done.
+func (l Log) encrypt(ctx context.Context, log *slog.Logger) error {
+	settings, sum := filepath.Join(l.Dir, server.JetStreamMetaFile), filepath.Join(l.Dir, server.JetStreamMetaFileSum)
+	if !disk.Exists(keyPath(settings)) {
+		log.Info("encrypting a stream", slog.String("directory", l.Dir))
+		if err := l.encryptBlocks(ctx); err != nil {
+			return err
+		}
+		if err := l.stageSettings(ctx, settings, sum); err != nil {
+			return err
+		}
+	}
+	return errors.Join(install(ctx, settings), install(ctx, sum))
+}
+
+func (l Log) encryptBlocks(ctx context.Context) error {
+	files, err := l.liveFiles()
+	if err != nil {
+		return err
+	}
+	for _, f := range files {
+		if f.kind != "blk" {
+			continue
+		}
+		if err := l.stageBlock(ctx, f.path); err != nil {
+			return err
+		}
+		if err := install(ctx, f.path); err != nil {
+			return err
+		}
+	}
+	for _, f := range files {
+		if f.temporary() {
+			err = errors.Join(err, disk.RemoveIfThere(f.path))
+		}
+	}
+	return errors.Join(err, disk.RemoveIfThere(filepath.Join(l.Dir, blockDir, "index.db")), os.RemoveAll(filepath.Join(l.Dir, purgedDir)))
+}
+
+func (l Log) stageBlock(ctx context.Context, path string) error {
+	if _, err := os.Stat(keyPath(path)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	block, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	k := l.newKey()
+	l.crypt(k, block)
+	if err := stage(ctx, path, block); err != nil {
+		return err
+	}
+	return replace(ctx, keyPath(path), l.sealKey(keyPath(path), k))
+}
+
+func (l Log) stageSettings(ctx context.Context, path, sumPath string) error {
+	plain, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) { // a crash came while the server made the log, and the server writes them again
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	sum, err := os.ReadFile(sumPath)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	k := l.newKey()
+	nonce := random(len(k.nonce))
+	sealed := l.aead(k.seed).Seal(nonce, nonce, plain, nil)
+	if string(sum) == l.checksum(plain) { // damaged settings must not get a good checksum
+		sum = []byte(l.checksum(sealed))
+	}
+	if err := errors.Join(stage(ctx, path, sealed), stage(ctx, sumPath, sum)); err != nil {
+		return err
+	}
+	return replace(ctx, keyPath(path), l.sealKey(keyPath(path), k))
+}
+
+func (l Log) checksum(settings []byte) string {
+	key := sha256.Sum256([]byte(l.Name()))
+	h := must(highwayhash.New64(key[:]))
+	h.Write(settings)
+	return hex.EncodeToString(h.Sum(nil))
+}
+
+// stage durably writes the content that is to replace a file.
+func stage(ctx context.Context, path string, content []byte) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path+staged, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(content)
+	return errors.Join(err, f.Sync(), f.Close(), disk.SyncDir(filepath.Dir(path)))
+}
+
+// install replaces a file by its staged content, if there is any.
+func install(ctx context.Context, path string) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	switch err := os.Rename(path+staged, path); {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	}
+	return disk.SyncDir(filepath.Dir(path))
+}
+
+func replace(ctx context.Context, path string, content []byte) error {
+	if err := stage(ctx, path, content); err != nil {
+		return err
+	}
+	return install(ctx, path)
+}
