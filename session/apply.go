@@ -167,12 +167,20 @@ func (a *applier) apply() error {
 		if err != nil {
 			return err
 		}
-		if err := a.merge(known); err != nil {
+		if _, _, labels := labelsOf(a.op.Body); labels {
+			err = a.mergeLabelling(known)
+		} else {
+			err = a.merge(known)
+		}
+		if err != nil {
 			return err
 		}
 		if err := a.remember(known); err != nil {
 			return err
 		}
+	}
+	if x, erase := a.op.Body.(Erase); erase && x.Earlier && !x.Forget {
+		a.m.earlier = true
 	}
 	if err := putEntry(a.tx, a.op.Space, a.op.Session, a.slot, a.at); err != nil {
 		return err
@@ -260,9 +268,6 @@ func (a *applier) open(x *Open) error {
 	o := opening{rank: rankOf(a.op), actor: a.op.Actor, order: x.Order, ttl: x.TTL, labels: x.Labels}
 	at, _ := slices.BinarySearchFunc(m.opens, o.rank, func(o opening, r conflict.Rank) int { return o.rank.Compare(r) })
 	m.opens = slices.Insert(m.opens, at, o)
-	if err := listLabels(a.tx, a.op.Space, a.op.Session, m.opens[at:at+1]); err != nil {
-		return err
-	}
 	if after := m.order(); after != before {
 		if err := reorder(a.tx, a.op.Space, a.op.Session, m); err != nil {
 			return err
@@ -278,7 +283,7 @@ func (a *applier) open(x *Open) error {
 // deletes the records themselves.
 func (a *applier) erase(x Erase) error {
 	m := a.m
-	if err := unlistLabels(a.tx, a.op.Space, a.op.Session, m.opens); err != nil {
+	if err := unlistLabels(a.tx, a.op.Space, a.op.Session, m.labelHashes()); err != nil {
 		return err
 	}
 	m.coverAll(vclock.Vector{}) // Purge leaves only the head record

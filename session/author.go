@@ -43,12 +43,23 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	if _, carries := cmd.Do.(CarryLate); carries {
 		return carryLate(tx, env, cmd, m)
 	}
+	if do, due := cmd.Do.(EraseDue); due {
+		return eraseDue(tx, env, cmd.Space, do)
+	}
+	if m != nil && cmd.erasesEarlier() {
+		return eraseName(tx, env, new(cmd), m)
+	}
 	if m != nil && m.gone() && !cmd.clears(m) {
 		return Written{}, ErrSessionErased
 	}
 	if do, ok := cmd.Do.(Import); ok {
-		return importCopy(tx, env, &cmd, new(do), m)
+		return importCopy(tx, env, new(cmd), new(do), m)
 	}
+	return authorOnce(tx, env, cmd, m, patch)
+}
+
+// authorOnce carries out a command unless its idempotency key is known. patch is what [Command.check] gave.
+func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch map[string]any) (Written, error) {
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = importedPrefix+cmd.Said.Op, Digest{}
 	}
@@ -66,6 +77,9 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	}
 	if m == nil {
 		m = &meta{}
+	}
+	if do, erases := cmd.Do.(EraseLabel); erases {
+		return eraseLabel(tx, env, &cmd, m, do.Label)
 	}
 	if err := admit(m, &cmd); err != nil {
 		return Written{}, err
@@ -121,6 +135,8 @@ func (cmd *Command) check() (patch map[string]any, err error) {
 
 func (cmd *Command) checkNames() error {
 	_, checkpoint := cmd.Do.(Checkpoint)
+	_, request := cmd.Do.(EraseLabel)
+	_, due := cmd.Do.(EraseDue)
 	switch {
 	case !ValidName(cmd.Space):
 		return fmt.Errorf("space %.140q: %w", cmd.Space, ErrInvalid)
@@ -128,6 +144,8 @@ func (cmd *Command) checkNames() error {
 		return fmt.Errorf("session %.140q: %w", cmd.Session, ErrInvalid)
 	case checkpoint != (cmd.Session == CheckpointSession):
 		return fmt.Errorf("the name %s is for checkpoints, and no other is: %w", CheckpointSession, ErrInvalid)
+	case (request || due) != (cmd.Session == ErasureSession):
+		return fmt.Errorf("the name %s is for erasures by label, and no other is: %w", ErasureSession, ErrInvalid)
 	case len(cmd.Actor) > MaxActorBytes || len(cmd.Subject) > MaxActorBytes:
 		return &LimitError{Err: ErrTooBig, What: "actor", Got: max(len(cmd.Actor), len(cmd.Subject)), Max: MaxActorBytes}
 	case len(cmd.Key) > MaxKeyBytes:
@@ -160,7 +178,11 @@ func checkAction(do Action) error {
 		return do.check()
 	case SetExpiry:
 		return do.check()
-	case PatchContext, Move, RedactMessage, ExpireSession, EraseSession, ClearLate, ClearSession, CarryLate, Checkpoint:
+	case PatchLabels:
+		return Relabel{Set: do.Set, Remove: do.Remove}.validate()
+	case EraseLabel:
+		return do.check()
+	case PatchContext, Move, RedactMessage, ExpireSession, EraseSession, ClearLate, ClearSession, CarryLate, Checkpoint, EraseDue:
 		return nil
 	}
 	return fmt.Errorf("no action: %w", ErrInvalid)
@@ -274,7 +296,7 @@ func admit(m *meta, cmd *Command) error {
 		case Append, EditMessage, PatchContext, AdjustContext, EditText, ClaimTool: // what was claimed may be completed
 			return ErrSessionEnded
 		case OpenSession, Move, RedactMessage, CompleteTool, ExpireSession, SetExpiry, EraseSession, ClearLate, ClearSession,
-			CarryLate, Import, Checkpoint:
+			CarryLate, Import, Checkpoint, PatchLabels, EraseLabel, EraseDue:
 		}
 	}
 	return nil
@@ -341,7 +363,9 @@ func (w *author) bodies() ([]Body, error) {
 		return one(Erase{Forget: true}), nil
 	case Checkpoint:
 		return w.takeCheckpoint(do)
-	case Import, ClearSession, CarryLate: // see Author
+	case PatchLabels:
+		return w.patchLabels(do)
+	case Import, ClearSession, CarryLate, EraseLabel, EraseDue: // see Author
 	}
 	panic("session: action of no known type")
 }
@@ -354,6 +378,9 @@ func (w *author) open(do *OpenSession) ([]Body, error) {
 		return nil, err
 	}
 	x := Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
+	if x.Knew, err = knownErasures(w.tx, w.cmd.Space, x.Labels); err != nil {
+		return nil, err
+	}
 	if len(do.Context) > 0 {
 		object, err := parseObject(do.Context)
 		if err != nil {

@@ -76,7 +76,7 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 func Uncovered(r Reader, space, session string, since vclock.Vector) iter.Seq2[vclock.Dot, error] {
 	return func(yield func(vclock.Dot, error) bool) {
 		m, err := shownMeta(r, space, session)
-		if session == CheckpointSession && m != nil && errors.Is(err, ErrNoSession) { // it is never opened
+		if (session == CheckpointSession || session == ErasureSession) && m != nil && errors.Is(err, ErrNoSession) { // it is never opened
 			err = nil
 		}
 		if err != nil && !errors.Is(err, ErrSessionExpired) {
@@ -231,6 +231,19 @@ func (x Deadline) describe(op *Op, c *Change) {
 		c.ExpiresAt = new(op.Made().Time().Add(x.After))
 	}
 }
+
+func (x Relabel) describe(_ *Op, c *Change) {
+	patch := map[string]any{}
+	for key, value := range x.Set {
+		patch[key] = value
+	}
+	for _, key := range x.Remove {
+		patch[key] = nil
+	}
+	c.Type, c.Labels = "labels", mustEncode(patch)
+}
+
+func (LabelErasure) describe(_ *Op, c *Change) { c.Type, c.Session = "erasure", "" }
 
 func (Checkpoint) describe(_ *Op, c *Change) { c.Type, c.Session = "checkpoint", "" }
 

@@ -45,7 +45,7 @@ func clearSession(tx Tx, env Env, cmd Command, m *meta) (Written, error) {
 		return Written{}, cmp.Or(err, ErrSessionExists)
 	}
 	first := m.opens[0]
-	open.Do, open.IfMatch, open.IfMatchToo = OpenSession{Order: first.order, TTL: first.ttl, Labels: first.labels}, nil, nil
+	open.Do, open.IfMatch, open.IfMatchToo = OpenSession{Order: first.order, TTL: first.ttl, Labels: m.shownLabels()}, nil, nil
 	cmd.Do, cmd.Key, cmd.Request = EraseSession{Forget: true, Cleared: true}, "", Digest{}
 	cleared, err := Author(tx, env, cmd)
 	if err != nil {
@@ -114,6 +114,13 @@ func carryLate(tx Tx, env Env, cmd Command, m *meta) (Written, error) {
 	if m == nil || !m.cleared {
 		return Written{}, nil
 	}
+	if due, err := m.anyErasureDue(tx, cmd.Space, cmd.Session); err != nil {
+		return Written{}, err
+	} else if due != nil {
+		e := erasing{tx: tx, env: env, space: cmd.Space}
+		err := e.eraseFor(due, cmd.Session)
+		return Written{Ops: e.ops}, err
+	}
 	target, to, err := goesOn(tx, cmd.Space, cmd.Session)
 	if errors.Is(err, ErrSessionExpired) {
 		open := Command{Space: cmd.Space, Session: target, Actor: cmd.Actor, Subject: cmd.Subject, Do: OpenSession{Renew: true}}
@@ -142,6 +149,15 @@ func carryLate(tx Tx, env Env, cmd Command, m *meta) (Written, error) {
 	if more {
 		return written, nil
 	}
+	for _, patch := range c.labels {
+		labelled, err := Author(tx, env, patch)
+		if err != nil {
+			return Written{}, err
+		}
+		if !labelled.Replayed {
+			written.Ops = append(written.Ops, labelled.Ops...)
+		}
+	}
 	cmd.Do = ClearLate{}
 	cleared, err := Author(tx, env, cmd)
 	written.Ops = append(written.Ops, cleared.Ops...)
@@ -158,6 +174,8 @@ type carrying struct {
 	ids   map[string]string // of messages there, by the ids that they had
 	do    Import
 	bytes int
+
+	labels []Command // changes of labels, which are written with the last part
 
 	present clocksync.Stamp
 }
@@ -198,6 +216,11 @@ func (c *carrying) take(op *Op, last string) (string, error) {
 	switch x := op.Body.(type) {
 	case Put:
 		return c.message(op, &x, last)
+	case Relabel:
+		c.labels = append(c.labels, Command{
+			Space: c.space, Session: c.to, Said: &change.Said, Do: PatchLabels{Set: x.Set, Remove: x.Remove, carried: true},
+		})
+		return last, nil
 	case Set:
 		change.Set = map[string]json.RawMessage{}
 		for _, l := range x.Leaves {
@@ -218,7 +241,7 @@ func (c *carrying) take(op *Op, last string) (string, error) {
 			case SetRemove:
 			}
 		}
-	case Open, Transition, Edit, Redact, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	case Open, Transition, Edit, Redact, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, LabelErasure, Unknown:
 		return last, nil
 	}
 	known, err := commandsAt(c.tx, c.space, c.to, importedPrefix+change.Op)

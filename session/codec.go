@@ -29,24 +29,26 @@ const (
 	fieldImported = 14
 	fieldSubject  = 15
 
-	fieldBodyMin    = 16 // all numbers from here to fieldBodyMax are bodies
-	fieldOpen       = 16
-	fieldTransition = 17
-	fieldPut        = 18
-	fieldEdit       = 19
-	fieldRedact     = 20
-	fieldSet        = 21
-	fieldAdjust     = 22
-	fieldExpire     = 23
-	fieldErase      = 24
-	fieldErased     = 25
-	fieldTextEdit   = 26
-	fieldClaim      = 27
-	fieldComplete   = 28
-	fieldDeadline   = 29
-	fieldCheckpoint = 30
-	fieldLast       = fieldCheckpoint // the last that is known
-	fieldBodyMax    = 127
+	fieldBodyMin      = 16 // all numbers from here to fieldBodyMax are bodies
+	fieldOpen         = 16
+	fieldTransition   = 17
+	fieldPut          = 18
+	fieldEdit         = 19
+	fieldRedact       = 20
+	fieldSet          = 21
+	fieldAdjust       = 22
+	fieldExpire       = 23
+	fieldErase        = 24
+	fieldErased       = 25
+	fieldTextEdit     = 26
+	fieldClaim        = 27
+	fieldComplete     = 28
+	fieldDeadline     = 29
+	fieldCheckpoint   = 30
+	fieldRelabel      = 31
+	fieldLabelErasure = 32
+	fieldLast         = fieldLabelErasure // the last that is known
+	fieldBodyMax      = 127
 
 	fieldBase           = 128
 	fieldSeenCheckpoint = 129
@@ -132,7 +134,7 @@ func checkContent(body Body) error {
 		err = checkParts("edit", part{"content", x.Content}, part{"metadata", x.Metadata})
 	case Complete:
 		err = checkParts("complete", part{"result", x.Result})
-	case Open, Transition, Redact, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	case Open, Transition, Redact, Set, Adjust, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
@@ -203,6 +205,10 @@ func decodeBody(kind protowire.Number, raw []byte) (Body, error) {
 		return readBody(&c, (*Deadline).fields)
 	case fieldCheckpoint:
 		return readBody(&c, (*Checkpoint).fields)
+	case fieldRelabel:
+		return readBody(&c, (*Relabel).fields)
+	case fieldLabelErasure:
+		return readBody(&c, (*LabelErasure).fields)
 	}
 	return Unknown{Kind: uint32(kind), Raw: raw}, nil
 }

@@ -84,7 +84,22 @@ func sampleOps() []Op {
 	dated.Dot.Seq, dated.Body = short.Dot.Seq+1, Checkpoint{Of: 1, Held: ops[0].Deps, At: 1_760_000_000_000}
 	based := ops[1]
 	based.Dot.Seq, based.Body = dated.Dot.Seq+1, Checkpoint{Held: ops[0].Deps, Base: CheckpointID{1, 7: 2}, Total: 1 << 41, Chains: [][32]byte{{1}, {31: 2}}}
-	return append(ops, short, dated, based)
+	ops = append(ops, short, dated, based)
+	knew := KnownErasures{Listed: true, IDs: []ErasureID{{1, 15: 2}, {3}}}
+	for _, body := range []Body{
+		Open{Labels: map[string]string{"user": "ann"}, Knew: knew},
+		Relabel{Set: map[string]string{"user": "ann", "a": ""}, Remove: []string{"guest", "z"}, Knew: knew},
+		LabelErasure{
+			ID: ErasureID{1, 15: 9}, Key: "user", Label: Digest{1, 15: 7}, Sessions: 3, Follows: knew.IDs, Held: ops[0].Deps,
+			At: clocksync.Stamp{Wall: 1_760_000_000_000, Logical: 2, Trust: clocksync.Synced},
+		},
+		Erase{Cause: ops[0].Dot, Earlier: true, Implied: true},
+	} {
+		op := ops[1]
+		op.Dot.Seq, op.Body = vclock.Seq(len(ops)+1), body
+		ops = append(ops, op)
+	}
+	return ops
 }
 
 func encode(tb testing.TB, op *Op) []byte {

@@ -38,7 +38,7 @@ func (cmd *Command) subjectBeside(actor string) string {
 // Action is the closed set of requests: [OpenSession], [Move], [Append],
 // [EditMessage], [RedactMessage], [PatchContext], [AdjustContext],
 // [EditText], [ClaimTool], [CompleteTool], [ExpireSession], [SetExpiry], [EraseSession],
-// [ClearLate], [ClearSession], [CarryLate], [Import], [Checkpoint].
+// [ClearLate], [ClearSession], [CarryLate], [Import], [Checkpoint], [PatchLabels], [EraseLabel], [EraseDue].
 //
 //sumtype:decl
 type Action interface{ isAction() }
@@ -93,6 +93,7 @@ type ExpireSession struct{}
 type EraseSession struct {
 	Forget  bool // no client asked for it: the session had been over for a long time
 	Cleared bool // see [Erase]; for [ClearSession]
+	Earlier bool // without Forget: erase all earlier sessions of the name too
 }
 
 // ClearLate deletes the late ops of a forgotten session that are here. Ops that

@@ -227,14 +227,22 @@ func (c *copying) head() (*CopiedSession, error) {
 	if err != nil {
 		return nil, err
 	}
+	opening := first.copied()
+	if c.m.relabelled() {
+		opening.Labels = c.m.shownLabels()
+	}
 	return &CopiedSession{
-		ID: c.session, Said: saidBy(&op), CopiedOpening: first.copied(), State: doc.State, Context: doc.Context,
+		ID: c.session, Said: saidBy(&op), CopiedOpening: opening, State: doc.State, Context: doc.Context,
 		UpdatedAt: doc.UpdatedAt, Texts: doc.Texts,
 	}, nil
 }
 
 func (o *opening) copied() CopiedOpening {
-	return CopiedOpening{Order: o.order.String(), TTL: ttlText(o.ttl), Labels: o.labels}
+	copied := CopiedOpening{Order: o.order.String(), TTL: ttlText(o.ttl), Labels: o.labels}
+	if len(o.replaced) > 0 {
+		copied.Labels = withoutKeys(o.labels, o.replaced)
+	}
+	return copied
 }
 
 // message adds to a message, as it is shown, what its put says and the view does not show.

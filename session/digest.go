@@ -37,6 +37,9 @@ func StateDigest(r Reader, space, session string) ([sha256.Size]byte, error) {
 		d.part('o', m.opens[i].append(nil))
 	}
 	d.part('l', m.life.AppendBinary(nil), packStamp(nil, m.updated), binary.AppendUvarint(nil, m.messages))
+	if m.relabelled() {
+		d.part('L', m.appendRelabels(nil))
+	}
 	if m.expired() {
 		d.part('X')
 	}

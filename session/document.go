@@ -98,7 +98,7 @@ func (m *meta) document(r Reader, space, session string, context []byte, conflic
 	doc = Document{
 		ID: session, Space: space, State: state.String(), Order: m.order().String(), Version: m.vector.String(),
 		Context: context, Conflicts: conflicts, MessageCount: int(m.messages),
-		CreatedAt: m.opens[0].rank.Stamp.Time(), UpdatedAt: m.active().Time(), Labels: maps.Clone(m.opens[0].labels),
+		CreatedAt: m.opens[0].rank.Stamp.Time(), UpdatedAt: m.active().Time(), Labels: m.shownLabels(),
 		Owner: m.owner.view(),
 	}
 	if m.texts {
@@ -108,9 +108,6 @@ func (m *meta) document(r Reader, space, session string, context []byte, conflic
 	}
 	if doc.Conflicts == nil {
 		doc.Conflicts = []Conflict{}
-	}
-	if doc.Labels == nil {
-		doc.Labels = map[string]string{}
 	}
 	if at := m.expiresAt(); at != 0 {
 		doc.ExpiresAt = new(time.UnixMilli(int64(at)).UTC())
@@ -290,6 +287,6 @@ func (p *place) matches(q ListQuery) bool {
 		return true
 	}
 	k, v := cutLabel(q.Label)
-	have, ok := p.m.opens[0].labels[k]
+	have, ok := p.m.shownLabels()[k]
 	return ok && have == v
 }

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/format/wire"
 	"github.com/causeway-sync/causeway/vclock"
@@ -36,6 +37,10 @@ func (x Deadline) append(b []byte) []byte {
 func (x Checkpoint) append(b []byte) []byte {
 	return appendBody(b, fieldCheckpoint, &x, (*Checkpoint).fields)
 }
+func (x Relabel) append(b []byte) []byte { return appendBody(b, fieldRelabel, &x, (*Relabel).fields) }
+func (x LabelErasure) append(b []byte) []byte {
+	return appendBody(b, fieldLabelErasure, &x, (*LabelErasure).fields)
+}
 func (x Erase) append(b []byte) []byte  { return appendBody(b, fieldErase, &x, (*Erase).fields) }
 func (x Expire) append(b []byte) []byte { return appendBody(b, fieldExpire, &x, (*Expire).fields) }
 func (x Erased) append(b []byte) []byte { return appendBody(b, fieldErased, &x, (*Erased).fields) }
@@ -60,17 +65,48 @@ func (x Unknown) append(b []byte) []byte {
 func (x *Open) fields(c *wire.Codec) {
 	wire.Uint(c, 1, &x.Order, math.MaxUint8)
 	c.Millis(2, &x.TTL, math.MaxInt64)
-	var labels []label
+	labelFields(c, 3, &x.Labels)
+	wire.List(c, 4, &x.Context, MaxLeaves, (*Leaf).fields)
+	x.Knew.fields(c, 5)
+}
+
+func (x *Relabel) fields(c *wire.Codec) {
+	labelFields(c, 1, &x.Set)
+	wire.List(c, 2, &x.Remove, MaxLabels, func(key *string, c *wire.Codec) { wire.Text(c, 1, key, MaxLabelBytes) })
+	x.Knew.fields(c, 3)
+}
+
+// fields are field num and the one behind it.
+func (k *KnownErasures) fields(c *wire.Codec, num protowire.Number) {
+	c.Bit(num, &k.Listed)
+	wire.Hashes(c, num+1, &k.IDs, maxErasureIDs, func(id *ErasureID) []byte { return id[:] })
+}
+
+func (x *LabelErasure) fields(c *wire.Codec) {
+	c.Hash(1, x.ID[:])
+	wire.Text(c, 2, &x.Key, MaxLabelBytes)
+	c.Hash(3, x.Label[:])
+	wire.Uint(c, 4, &x.At.Wall, clocksync.MaxWall)
+	wire.Uint(c, 5, &x.At.Logical, math.MaxUint16)
+	wire.Uint(c, 6, &x.At.Trust, clocksync.Synced)
+	wire.Uint(c, 7, &x.Sessions, math.MaxUint64)
+	wire.Hashes(c, 8, &x.Follows, maxErasureIDs, func(id *ErasureID) []byte { return id[:] })
+	if !c.Writing() || !x.Held.IsEmpty() {
+		c.WideVector(9, &x.Held)
+	}
+}
+
+func labelFields(c *wire.Codec, num protowire.Number, labels *map[string]string) {
+	var list []label
 	if c.Writing() {
-		for _, key := range slices.Sorted(maps.Keys(x.Labels)) {
-			labels = append(labels, label{key, x.Labels[key]})
+		for _, key := range slices.Sorted(maps.Keys(*labels)) {
+			list = append(list, label{key, (*labels)[key]})
 		}
 	}
-	wire.List(c, 3, &labels, MaxLabels, (*label).fields)
+	wire.List(c, num, &list, MaxLabels, (*label).fields)
 	if !c.Writing() {
-		c.Fail(x.label(labels))
+		c.Fail(addLabels(labels, list))
 	}
-	wire.List(c, 4, &x.Context, MaxLeaves, (*Leaf).fields)
 }
 
 type label struct{ key, value string }
@@ -80,13 +116,13 @@ func (l *label) fields(c *wire.Codec) {
 	wire.Text(c, 2, &l.value, MaxLabelBytes)
 }
 
-// label adds labels that were read.
-func (x *Open) label(labels []label) error {
+// addLabels adds labels that were read.
+func addLabels(to *map[string]string, labels []label) error {
 	for _, l := range labels {
-		if _, twice := x.Labels[l.key]; twice || len(x.Labels) >= MaxLabels {
+		if _, twice := (*to)[l.key]; twice || len(*to) >= MaxLabels {
 			return fmt.Errorf("label twice or one too many: %w", ErrMalformed)
 		}
-		assign(&x.Labels, l.key, l.value)
+		assign(to, l.key, l.value)
 	}
 	return nil
 }
@@ -179,6 +215,9 @@ func (x *Erase) fields(c *wire.Codec) {
 	c.Bool(1, &x.Forget)
 	c.Bool(2, &x.Cleared)
 	c.Bool(3, &x.More)
+	dotFields(c, 4, &x.Cause)
+	c.Bit(6, &x.Earlier)
+	c.Bit(7, &x.Implied)
 }
 
 func (*Expire) fields(*wire.Codec) {}

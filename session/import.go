@@ -239,6 +239,9 @@ func (im *importer) open() error {
 		return err
 	}
 	x := Open{Order: do.Order, TTL: ttl, Labels: do.Labels}
+	if x.Knew, err = knownErasures(im.tx, im.cmd.Space, x.Labels); err != nil {
+		return err
+	}
 	for i := range im.do.Changes { // what the opening said of the context
 		if c := &im.do.Changes[i]; do.Op != "" && c.Op == do.Op {
 			if x.Context, err = c.leaves(); err != nil {

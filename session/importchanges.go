@@ -234,6 +234,9 @@ func (im *importer) change(c *CopiedChange, fresh bool, written map[string]bool,
 		}
 		if c.Open != nil {
 			open, err := c.Open.open()
+			if err == nil {
+				open.Knew, err = knownErasures(im.tx, im.cmd.Space, open.Labels)
+			}
 			if err != nil {
 				return err
 			}

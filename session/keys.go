@@ -39,6 +39,8 @@ const (
 	recTextShown   = 'v' // + name: text of the same
 	recCheckpoint  = 'f' // + id, in CheckpointSession: dot of the op
 	recCheckpoints = 'g' // + whose; + whose, sum, id; likewise
+	recErasure     = 'E' // + id, in ErasureSession: the request is known
+	recInForce     = 'L' // + hash of a label, likewise: its requests that no later one has replaced
 )
 
 // OpKey is where the op record of (origin, seq) in the space lies.

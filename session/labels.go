@@ -8,7 +8,7 @@ import (
 )
 
 // Sessions are listed by their labels: the record at labelKey is empty. Who reads the list looks at the
-// session too, since it may be over, or another opening decides about its labels.
+// session too, since it may be over, or a concurrent value of the label may be shown.
 
 const labelPrefixAll = "b/"
 
@@ -18,37 +18,47 @@ const labelBytes = 16
 
 func labelsPrefix(space string) []byte { return append([]byte(labelPrefixAll+space), 0) }
 
-// labelPrefix begins the keys of the sessions with a label, "key=value".
-func labelPrefix(space, label string) []byte {
+// LabelHash stands for a label, "key=value", in the index and in a [LabelErasure].
+func LabelHash(label string) Digest {
 	sum := sha256.Sum256([]byte(label))
-	return append(labelsPrefix(space), sum[:labelBytes]...)
+	return Digest(sum[:labelBytes])
 }
 
-func labelKey(space, label, session string) []byte {
+func (l *label) hash() Digest { return LabelHash(l.key + "=" + l.value) }
+
+func hashesOf(labels map[string]string) (hashes []Digest) {
+	for _, key := range sortedKeys(labels) {
+		hashes = append(hashes, (&label{key, labels[key]}).hash())
+	}
+	return hashes
+}
+
+// labelPrefix begins the keys of the sessions with a label.
+func labelPrefix(space string, label Digest) []byte { return append(labelsPrefix(space), label[:]...) }
+
+func labelKey(space string, label Digest, session string) []byte {
 	return append(labelPrefix(space, label), session...)
 }
 
 // labelledKey says that all sessions of the store are listed by their labels.
 var labelledKey = []byte("n/labels")
 
-// eachLabel calls do with the key of each label of some openings.
-func eachLabel(space, session string, opens []opening, do func(key []byte) error) error {
-	for i := range opens {
-		for _, k := range sortedKeys(opens[i].labels) {
-			if err := do(labelKey(space, k+"="+opens[i].labels[k], session)); err != nil {
-				return fmt.Errorf("list labels of session %s: %w", session, err)
-			}
+// eachLabel calls do with the key of each label.
+func eachLabel(space, session string, labels []Digest, do func(key []byte) error) error {
+	for _, label := range labels {
+		if err := do(labelKey(space, label, session)); err != nil {
+			return fmt.Errorf("list labels of session %s: %w", session, err)
 		}
 	}
 	return nil
 }
 
-func listLabels(tx Tx, space, session string, opens []opening) error {
-	return eachLabel(space, session, opens, func(key []byte) error { return tx.Put(key, nil) })
+func listLabels(tx Tx, space, session string, labels []Digest) error {
+	return eachLabel(space, session, labels, func(key []byte) error { return tx.Put(key, nil) })
 }
 
-func unlistLabels(tx Tx, space, session string, opens []opening) error {
-	return eachLabel(space, session, opens, tx.Delete)
+func unlistLabels(tx Tx, space, session string, labels []Digest) error {
+	return eachLabel(space, session, labels, tx.Delete)
 }
 
 // NoteLabels lists a session by its labels, for a store that was written by a version which did not; see
@@ -58,10 +68,8 @@ func NoteLabels(tx Tx, space, session string) (labels int, err error) {
 	if err != nil || m == nil {
 		return 0, err
 	}
-	for i := range m.opens {
-		labels += len(m.opens[i].labels)
-	}
-	return labels, listLabels(tx, space, session, m.opens)
+	hashes := m.labelHashes()
+	return len(hashes), listLabels(tx, space, session, hashes)
 }
 
 // LabelsNoted notes that all sessions of the store are listed by their labels.
@@ -92,7 +100,7 @@ func labelled(r Reader, space, label string) (list []place, ok bool, err error) 
 		return nil, false, err
 	}
 	k, v := cutLabel(label)
-	prefix := labelPrefix(space, k+"="+v)
+	prefix := labelPrefix(space, LabelHash(k+"="+v))
 	var names []string
 	for e, err := range r.Scan(prefix, nil, false) {
 		if err != nil {

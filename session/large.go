@@ -62,7 +62,7 @@ func (op *Op) JSON() (texts [][]byte) {
 		leaves = x.Context
 	case Set:
 		leaves = x.Leaves
-	case Transition, Redact, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	case Transition, Redact, TextEdit, Claim, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	for _, l := range leaves {
 		texts = append(texts, l.Value)

@@ -20,7 +20,7 @@ func (m *meta) cameLate(op *Op) bool {
 	switch op.Body.(type) {
 	case Expire, Erase, Erased:
 		return false
-	case Open, Transition, Put, Edit, Redact, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Unknown:
+	case Open, Transition, Put, Edit, Redact, Set, Adjust, TextEdit, Claim, Complete, Deadline, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	return m.forgotten && !m.known.Covers(op.Dot)
 }

@@ -52,6 +52,8 @@ type meta struct {
 	over      uint64        // where it stands in the index of sessions that are over; 0 nowhere
 	forgotten bool          // it was erased because it was over for long, and by nobody else
 	deadlines []deadline    // by dot
+	relabels  []labelValue  // what changes of labels have set and not replaced; see [labelValue.compare]
+	earlier   bool          // with erased: so are all earlier sessions of the name
 	erasing   bool          // with forgotten: further parts of the erasure are to come, see [Erase.More]
 	cleared   bool          // with forgotten: the next session of the name goes on
 	known     vclock.Vector // with forgotten, until it is purged: the ops that were held then; others came late
@@ -64,6 +66,8 @@ type opening struct {
 	order  Order
 	ttl    time.Duration
 	labels map[string]string
+
+	replaced []string // keys of the labels that were changed since, sorted
 }
 
 // tail is the message of the highest slot.
@@ -157,6 +161,8 @@ const (
 	metaRepeats   = 1 << 19
 	metaWide      = 1 << 20
 	metaErasing   = 1 << 21
+	metaRelabels  = 1 << 22
+	metaEarlier   = 1 << 23
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -208,6 +214,9 @@ func (m *meta) append(b []byte) []byte {
 	if m.wide.is() {
 		b = m.wide.followed.AppendBinary(append(b, m.wide.id[:]...))
 	}
+	if m.relabelled() {
+		b = m.appendRelabels(b)
+	}
 	return b
 }
 
@@ -237,6 +246,8 @@ func (m *meta) flags() uint64 {
 	set(metaSystems, m.systems && !m.erased)
 	set(metaCleared, m.cleared)
 	set(metaErasing, m.erasing)
+	set(metaRelabels, m.relabelled())
+	set(metaEarlier, m.earlier)
 	set(metaWide, m.wide.is())
 	set(metaDeadline, len(m.deadlines) > 0 && !m.erased)
 	set(metaOlder, m.older.apart && !m.erased)
@@ -271,6 +282,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
 		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0, erasing: flags&metaErasing != 0,
+		earlier: flags&metaEarlier != 0,
 	}
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)
@@ -316,6 +328,9 @@ func decodeMeta(key, b []byte) (*meta, error) {
 	if flags&metaWide != 0 {
 		copy(m.wide.id[:], p.take(uint64(len(m.wide.id))))
 		m.wide.recent, m.wide.followed = m.vector, p.vector()
+	}
+	if flags&metaRelabels != 0 {
+		m.readRelabels(&p)
 	}
 	return m, p.end(key)
 }

@@ -178,7 +178,7 @@ func (w *author) needed(body Body) (dots []vclock.Dot, err error) {
 		return w.putsOf(x.Message)
 	case Edit:
 		dots, err = w.putsOf(x.Message)
-	case Open, Set, Adjust, Transition, Deadline, Expire, Erase, Erased, Checkpoint, Unknown:
+	case Open, Set, Adjust, Transition, Deadline, Expire, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	_, clears := cellsOf(body)
 	for i := 0; i < len(clears) && err == nil; i++ {
@@ -258,6 +258,9 @@ func (w *author) itemsIn(c cell) (dots []vclock.Dot, err error) {
 			}
 		}
 	case recMeta:
+		if c.part == partLabel {
+			return w.m.writersOf(c.name), nil
+		}
 		for _, move := range w.m.life.Moves {
 			dots = append(dots, move.Dot)
 		}

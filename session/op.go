@@ -39,7 +39,7 @@ type Digest [16]byte
 
 // Body is the closed set of changes: [Open], [Transition], [Put], [Edit],
 // [Redact], [Set], [Adjust], [TextEdit], [Claim], [Complete], [Expire], [Deadline],
-// [Erase], [Erased], [Checkpoint] and [Unknown].
+// [Erase], [Erased], [Checkpoint], [Relabel], [LabelErasure] and [Unknown].
 //
 //sumtype:decl
 type Body interface {
@@ -89,6 +89,7 @@ type Open struct {
 	TTL     time.Duration // idle time after which the session expires; 0 never
 	Labels  map[string]string
 	Context []Leaf
+	Knew    KnownErasures
 }
 
 // Transition moves a session to a state. Epoch is the lifecycle epoch in which
@@ -180,6 +181,12 @@ type Erase struct {
 	// More says that the session has more origins than one op can list: the next op of the
 	// feed is an erasure too, and lists others. Until the last one, nothing counts as late.
 	More bool
+	// Cause is the [LabelErasure] that this erasure carries out; zero if there is none.
+	Cause vclock.Dot
+	// Earlier says that the earlier sessions of the name are erased too.
+	Earlier bool
+	// Implied marks the erasure of such an earlier session. In its feed it precedes the one with Earlier.
+	Implied bool
 }
 
 // Unknown is a body of a later version: stored and forwarded, not applied.

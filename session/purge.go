@@ -102,6 +102,9 @@ func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, er
 			if err := tx.Put(lateKey(space, session, e.dot), rec.Bytes); err != nil {
 				return 0, fmt.Errorf("keep late op %v: %w", e.dot, err)
 			}
+			if err := noteLabelled(tx, space, session, op.labelHashes()); err != nil {
+				return 0, err
+			}
 		}
 		if rec, err = hollow(&op, rec); err != nil {
 			return 0, err
@@ -299,7 +302,7 @@ func forget(tx Tx, space, session string) error {
 		if err := moveKey(tx, m.over, 0, func(n uint64) []byte { return overKey(n, space, session) }); err != nil {
 			return err
 		}
-		if err := unlistLabels(tx, space, session, m.opens); err != nil {
+		if err := unlistLabels(tx, space, session, m.labelHashes()); err != nil {
 			return err
 		}
 	}

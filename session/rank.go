@@ -31,7 +31,7 @@ func ranked(body Body) bool {
 	switch body.(type) {
 	case Open, Set, Edit:
 		return true
-	case Transition, Put, Redact, Adjust, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	case Transition, Put, Redact, Adjust, TextEdit, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Relabel, LabelErasure, Unknown:
 	}
 	return false
 }

@@ -54,7 +54,11 @@ func recallFromMeta(r Reader, space, session string, dot vclock.Dot) (Recalled, 
 	for _, o := range m.opens {
 		if o.rank.Dot == dot {
 			op.Stamp, op.Actor = o.rank.Stamp, o.actor
-			op.Body = Open{Order: o.order, TTL: o.ttl, Labels: o.labels}
+			knew, err := knownErasures(r, space, o.labels) // no less than its author knew, so no old request covers it
+			if err != nil {
+				return Recalled{}, err
+			}
+			op.Body = Open{Order: o.order, TTL: o.ttl, Labels: o.labels, Knew: knew}
 			if err := recallKey(r, op); err != nil && !errors.Is(err, ErrCorrupt) { // else it goes without its key
 				return Recalled{}, err
 			}

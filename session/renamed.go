@@ -45,15 +45,21 @@ func (x Complete) renamed(r Renaming) Body {
 	return x
 }
 
+func (x Erase) renamed(r Renaming) Body {
+	x.Cause = r.Op(x.Cause)
+	return x
+}
+
 // These refer to nothing, or to what nobody here can read.
 
-func (x Open) renamed(Renaming) Body       { return x }
-func (x Transition) renamed(Renaming) Body { return x }
-func (x Set) renamed(Renaming) Body        { return x }
-func (x Adjust) renamed(Renaming) Body     { return x }
-func (x Expire) renamed(Renaming) Body     { return x }
-func (x Deadline) renamed(Renaming) Body   { return x }
-func (x Checkpoint) renamed(Renaming) Body { return x }
-func (x Erase) renamed(Renaming) Body      { return x }
-func (x Erased) renamed(Renaming) Body     { return x }
-func (x Unknown) renamed(Renaming) Body    { return x }
+func (x Open) renamed(Renaming) Body         { return x }
+func (x Transition) renamed(Renaming) Body   { return x }
+func (x Set) renamed(Renaming) Body          { return x }
+func (x Adjust) renamed(Renaming) Body       { return x }
+func (x Expire) renamed(Renaming) Body       { return x }
+func (x Deadline) renamed(Renaming) Body     { return x }
+func (x Checkpoint) renamed(Renaming) Body   { return x }
+func (x Relabel) renamed(Renaming) Body      { return x }
+func (x LabelErasure) renamed(Renaming) Body { return x }
+func (x Erased) renamed(Renaming) Body       { return x }
+func (x Unknown) renamed(Renaming) Body      { return x }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -21,7 +22,9 @@ func (op *Op) repeats(other *Op) bool {
 		return false
 	}
 	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
-		return x == other.Body.(Erase) && (op.Key != "" || x.Cleared)
+		y := other.Body.(Erase)
+		y.Earlier = x.Earlier // earlier releases do not set it
+		return x == y && (op.Key != "" || x.Cleared)
 	}
 	return op.Key != "" && sameTarget(op.Body, other.Body)
 }
@@ -40,11 +43,13 @@ func sameTarget(a, b Body) bool {
 		return x.To == b.(Transition).To
 	case TextEdit:
 		return x.Name == b.(TextEdit).Name
+	case Relabel:
+		return maps.Equal(x.Set, b.(Relabel).Set) && slices.Equal(x.Remove, b.(Relabel).Remove)
 	case Adjust:
 		return slices.EqualFunc(x.Changes, b.(Adjust).Changes, func(c, d Adjustment) bool {
 			return c.Kind == d.Kind && c.Path == d.Path && c.By == d.By && bytes.Equal(c.Value, d.Value)
 		})
-	case Open, Set, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, Unknown:
+	case Open, Set, Claim, Complete, Expire, Deadline, Erase, Erased, Checkpoint, LabelErasure, Unknown:
 	}
 	return true
 }

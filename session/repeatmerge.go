@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// Values, additions, set elements, states and deadlines are items: a write leaves one in a cell, and a later write
+// Values, additions, set elements, states, deadlines and labels are items: a write leaves one in a cell, and a later write
 // that clears the cell removes it. Without repeats, "later" means that the op's Deps cover the item's dot, and package
 // conflict does all the work. With repeats the rule is this:
 //
@@ -20,8 +20,8 @@ import (
 
 // cell is a place in a session where items lie.
 type cell struct {
-	kind byte   // the kind of its record; recMeta for the state and the deadline
-	name string // path or message id
+	kind byte   // the kind of its record; recMeta for the state, the deadline and labels
+	name string // path, message id or key of a label
 	part string // element of a set, or one of the parts below; empty: the whole record
 }
 
@@ -31,6 +31,7 @@ const (
 	partMetadata = "metadata"
 	partState    = "state"
 	partDeadline = "deadline"
+	partLabel    = "label"
 )
 
 // contains reports whether clearing c clears d.
@@ -61,6 +62,11 @@ func cellsOf(body Body) (fills, clears []cell) {
 			}
 		}
 		return fills, clears
+	case Relabel:
+		for _, key := range x.keys() {
+			clears = append(clears, cell{recMeta, key, partLabel})
+		}
+		return clears[:len(x.Set)], clears
 	case Edit:
 		if fills = []cell{{recEdits, x.Message, partContent}}; len(x.Metadata) > 0 {
 			fills = append(fills, cell{recEdits, x.Message, partMetadata})
@@ -69,7 +75,7 @@ func cellsOf(body Body) (fills, clears []cell) {
 		fills = []cell{{kind: recMeta, part: partState}}
 	case Deadline:
 		fills = []cell{{kind: recMeta, part: partDeadline}}
-	case Put, Redact, TextEdit, Claim, Complete, Expire, Erase, Erased, Checkpoint, Unknown:
+	case Put, Redact, TextEdit, Claim, Complete, Expire, Erase, Erased, Checkpoint, LabelErasure, Unknown:
 	}
 	return fills, fills
 }
@@ -77,9 +83,9 @@ func cellsOf(body Body) (fills, clears []cell) {
 // mergesByOrder reports whether the effect of a body depends on which other writes it follows.
 func mergesByOrder(body Body) bool {
 	switch body.(type) {
-	case Open, Set, Adjust, Edit, Transition, Deadline:
+	case Open, Set, Adjust, Edit, Transition, Deadline, Relabel:
 		return true
-	case Put, Redact, TextEdit, Claim, Complete, Expire, Erase, Erased, Checkpoint, Unknown:
+	case Put, Redact, TextEdit, Claim, Complete, Expire, Erase, Erased, Checkpoint, LabelErasure, Unknown:
 	}
 	return false
 }
@@ -300,6 +306,8 @@ func (r *repeatMerge) remove(c cell, gone func(vclock.Dot) bool) error {
 			}
 			return e
 		})
+	case c.part == partLabel:
+		r.m.relabels = without(r.m.relabels, func(v labelValue) bool { return v.key == c.name && gone(v.dot) })
 	case c.part == partState:
 		r.m.life.Moves = without(r.m.life.Moves, func(m conflict.Move) bool { return gone(m.Dot) })
 	default:

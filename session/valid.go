@@ -2,6 +2,7 @@ package session
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -127,7 +128,16 @@ func validBody(body Body) error {
 		return nil
 	case Checkpoint:
 		return x.validate()
-	case Expire, Erase, Erased:
+	case Relabel:
+		return x.validate()
+	case LabelErasure:
+		return x.validate()
+	case Erase:
+		if x.Cause != (vclock.Dot{}) && (x.Cause.Seq == 0 || !ValidName(string(x.Cause.Origin)) || len(x.Cause.Origin) > vclock.MaxOriginBytes) {
+			return errors.New("the cause of an erasure is no op")
+		}
+		return nil
+	case Expire, Erased:
 		return nil
 	case Unknown:
 		if x.Kind <= fieldLast || x.Kind > fieldBodyMax {
@@ -152,7 +162,7 @@ func (x *Open) validate() error {
 			return errors.New("a label is empty, too long or not UTF-8")
 		}
 	}
-	return validLeaves(x.Context)
+	return cmp.Or(x.Knew.validate(), validLeaves(x.Context))
 }
 
 func (x *Put) validate() error {

@@ -83,7 +83,7 @@ type Message struct {
 
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
-	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "expiry", "expire", "erase", "erased", "repeat", "unknown"; of spaces also "forgotten", "checkpoint"; of late writes also "damaged"
+	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry", "expire", "erase", "erased", "repeat", "unknown"; of spaces also "forgotten", "checkpoint", "erasure"; of late writes also "damaged"
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
 	Version string          `json:"version"` // cursor: everything up to and including this change
@@ -97,6 +97,8 @@ type Change struct {
 	Context json.RawMessage `json:"context,omitempty"` // open, context: merge patch; adjust: list of ops
 	Text    *TextChange     `json:"text,omitempty"`
 	Tool    *ToolChange     `json:"tool,omitempty"` // claim, complete
+	// Labels is the merge patch of a change of the type "labels".
+	Labels json.RawMessage `json:"labels,omitempty"`
 	// ExpiresAt is the deadline of an expiry; absent for never.
 	ExpiresAt *time.Time `json:"expires_at,omitempty"`
 	// Traceparent is the change's place in a trace of OpenTelemetry (W3C Trace Context), where the node makes traces.

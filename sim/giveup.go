@@ -168,7 +168,8 @@ func aboutMessage(op *session.Op) string {
 	case session.Redact:
 		return b.Message
 	case session.Open, session.Transition, session.Set, session.Adjust, session.TextEdit, session.Claim,
-		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.Unknown:
+		session.Complete, session.Expire, session.Deadline, session.Erase, session.Erased, session.Checkpoint, session.Unknown,
+		session.Relabel, session.LabelErasure:
 	}
 	return ""
 }

@@ -172,7 +172,8 @@ func valuesOf(op *session.Op) []string {
 		}
 		return list
 	case session.Open, session.Transition, session.Redact, session.Claim, session.Complete, session.Expire, session.Deadline,
-		session.Erase, session.Erased, session.Checkpoint, session.Unknown:
+		session.Erase, session.Erased, session.Checkpoint, session.Unknown,
+		session.Relabel, session.LabelErasure:
 	}
 	return nil
 }

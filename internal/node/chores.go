@@ -21,6 +21,9 @@ func (n *Node) sweep(ctx context.Context) error {
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
 	}
+	if n.caughtUp != nil || n.cfg.Alone {
+		s.Whole = n.holdsWhole
+	}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
 		return err

@@ -30,7 +30,7 @@ func rolesOf(cmd *session.Command) []string {
 	switch do := cmd.Do.(type) {
 	case session.OpenSession:
 		return []string{intake.KindOpen}
-	case session.Move, session.SetExpiry:
+	case session.Move, session.SetExpiry, session.PatchLabels:
 		return []string{intake.KindState}
 	case session.PatchContext, session.AdjustContext:
 		return []string{intake.KindContext}
@@ -38,7 +38,7 @@ func rolesOf(cmd *session.Command) []string {
 		return []string{intake.KindText}
 	case session.ClaimTool, session.CompleteTool:
 		return []string{intake.KindTool}
-	case session.EraseSession, session.ClearLate, session.ClearSession:
+	case session.EraseSession, session.ClearLate, session.ClearSession, session.EraseLabel:
 		return []string{intake.KindErase}
 	case session.Append:
 		var roles []string
@@ -48,7 +48,7 @@ func rolesOf(cmd *session.Command) []string {
 		return roles
 	case session.EditMessage, session.RedactMessage:
 		return []string{"*"} // of a message whose role is not looked up: rules for all roles count
-	case session.ExpireSession, session.CarryLate, session.Import, session.Checkpoint: // no rule is for them
+	case session.ExpireSession, session.CarryLate, session.Import, session.Checkpoint, session.EraseDue: // no rule is for them
 	}
 	return nil
 }

@@ -88,6 +88,9 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	w.Do(func(out loop.Outcome, e error) {
 		a, id, err = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback), cmp.Or(out.Session, id), e
 	})
+	if _, erases := cmd.Do.(session.EraseLabel); erases && err == nil {
+		return a, n.finishErasures(ctx, cmd.Space)
+	}
 	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, id, &a, err)
 	return a, err
 }
@@ -107,7 +110,8 @@ func (n *Node) usual(cmd session.Command) session.Command {
 		}
 	case session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext,
 		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.ExpireSession, session.SetExpiry,
-		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint:
+		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint,
+		session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return cmd
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// A node keeps state of its own in sessions: rollouts, the updates of their models, the positions of feeds, and
-// checkpoints. This file has the rules for them.
+// A node keeps state of its own in sessions: rollouts, the updates of their models, the positions of feeds,
+// checkpoints, and the requests to erase by label. This file has the rules for them.
 
 // feedPrefix begins the names of the sessions in which feeds keep their positions. Other sessions may begin so too.
 const feedPrefix = "feed "
@@ -46,7 +46,7 @@ func rolloutPrefix(name string) string {
 }
 
 func mayUploadOwn(who *token.Claims, space, name string) error {
-	if name == session.CheckpointSession {
+	if name == session.CheckpointSession || name == session.ErasureSession {
 		return errNodesOnly
 	}
 	if prefix := rolloutPrefix(name); prefix != "" {
@@ -59,9 +59,16 @@ var errNodesOnly = fmt.Errorf("only nodes write this: %w", token.ErrMore)
 
 // mayWriteOwn refuses a command that changes the node's own state through the routes of sessions.
 func mayWriteOwn(who *token.Claims, space, name string, do session.Action) error {
+	if _, erases := do.(session.EraseLabel); erases {
+		if who.Say != nil {
+			return fmt.Errorf("a label may mark state of the node, so erasing by label takes a token with all roles: %w", token.ErrRole)
+		}
+		return nil
+	}
 	_, checkpoint := do.(session.Checkpoint)
 	_, carries := do.(session.CarryLate)
-	if checkpoint || carries || name == session.CheckpointSession {
+	_, due := do.(session.EraseDue)
+	if checkpoint || carries || due || name == session.CheckpointSession || name == session.ErasureSession {
 		return errNodesOnly
 	}
 	if prefix := rolloutPrefix(name); prefix != "" {
@@ -84,7 +91,8 @@ func mayKeepRollout(who *token.Claims, space, name, prefix string, do session.Ac
 	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.SetExpiry, session.Import:
 		return mayOwn(who, token.Erase, space, name, prefix)
 	case session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext, session.AdjustContext,
-		session.EditText, session.ClaimTool, session.CompleteTool, session.CarryLate, session.Checkpoint:
+		session.EditText, session.ClaimTool, session.CompleteTool, session.CarryLate, session.Checkpoint,
+		session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return fmt.Errorf("%.140q changes only through the calls of rollouts: %w", name, token.ErrMore)
 }
@@ -95,10 +103,11 @@ func movesFeed(do session.Action) bool {
 	switch do := do.(type) {
 	case session.OpenSession:
 		return do.TTL != 0 || len(do.Context) > 0 || do.Labels["kind"] == "feed"
+	case session.PatchLabels: // any label exposes the session to an erasure by label
 	case session.Append, session.EditMessage, session.RedactMessage, session.EditText, session.ClaimTool, session.CompleteTool:
 		return false
 	case session.Move, session.PatchContext, session.AdjustContext, session.SetExpiry, session.ExpireSession, session.EraseSession,
-		session.ClearLate, session.ClearSession, session.CarryLate, session.Import, session.Checkpoint:
+		session.ClearLate, session.ClearSession, session.CarryLate, session.Import, session.Checkpoint, session.EraseLabel, session.EraseDue:
 	}
 	return true
 }

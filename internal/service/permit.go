@@ -109,6 +109,9 @@ func inScope(who *token.Claims, action Action) error {
 	case Read:
 		return need(who, token.Read, a.Space, nameOf(a.Session))
 	case Write:
+		if _, erases := a.Command.Do.(session.EraseLabel); erases {
+			return need(who, token.Erase, a.Command.Space, "")
+		}
 		return need(who, RightFor(a.Command.Do), a.Command.Space, nameOf(a.Command.Session))
 	case Upload:
 		return need(who, token.Write, a.Space, nameOf(a.Session))
@@ -166,10 +169,11 @@ func withinRules(who *token.Claims, action Action) error {
 func RightFor(do session.Action) token.Right {
 	switch do.(type) {
 	case session.OpenSession, session.Move, session.Append, session.EditMessage, session.RedactMessage, session.PatchContext,
-		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Import:
+		session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Import,
+		session.PatchLabels:
 		return token.Write
 	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate,
-		session.Checkpoint:
+		session.Checkpoint, session.EraseLabel, session.EraseDue:
 	}
 	return token.Erase
 }
@@ -231,7 +235,9 @@ func removal(do session.Action) string {
 				return fmt.Sprintf("changes[%d]", i)
 			}
 		}
-	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession:
+	case session.PatchLabels: // labels decide what an erasure by label removes
+		return "labels"
+	case session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.EraseLabel, session.EraseDue:
 		return "erasure"
 	case session.Append, session.EditMessage, session.RedactMessage: // see [session.Protection]
 	case session.Move, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,

@@ -10,7 +10,7 @@ import (
 
 // Removal describes a command that removes or hides content, for the audit log.
 type Removal struct {
-	Effect         string // erase, clear, clear-late, expiry, redact, import, edit, branch or open
+	Effect         string // erase, erase-label, labels, clear, clear-late, expiry, redact, import, edit, branch or open
 	Space, Session string // Session is the name
 	Message        string // with redact and edit
 	// Erasing says that the command needs the right to erase, or may need it depending on what the session holds.
@@ -26,6 +26,10 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	switch do := cmd.Do.(type) {
 	case session.EraseSession:
 		r.Effect, ok = "erase", true
+	case session.EraseLabel:
+		r.Effect, r.Session, ok = "erase-label", "", true
+	case session.PatchLabels:
+		r.Effect, ok = "labels", relies
 	case session.ClearSession:
 		r.Effect, ok = "clear", true
 	case session.ClearLate:
@@ -44,7 +48,7 @@ func RemovalOf(who *token.Claims, cmd *session.Command) (r Removal, ok bool) {
 	case session.OpenSession:
 		r.Effect, ok = "open", relies && (removal(do) != "" || !do.Renew && session.IsExact(cmd.Session))
 	case session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.ClaimTool, session.CompleteTool,
-		session.CarryLate, session.Checkpoint:
+		session.CarryLate, session.Checkpoint, session.EraseDue:
 	}
 	return r, ok
 }

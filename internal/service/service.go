@@ -120,6 +120,8 @@ type Answer struct {
 	Edits      []text.Edit       // for EditText: the others' edits since its base
 	Tool       *session.Tool     // for ClaimTool and CompleteTool
 	Imported   *session.Imported // for Import
+	Request    vclock.Dot        // for EraseLabel: the op of the request
+	Erased     uint64            // for EraseLabel: how many sessions had the label
 	// Fallback says why the answer is Degraded; see [loop.Outcome].
 	Fallback string
 
@@ -143,6 +145,9 @@ func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
 		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if len(w.Ops) > 0 {
 		a.Last = w.Ops[len(w.Ops)-1].Dot
+		if x, is := w.Ops[0].Body.(session.LabelErasure); is {
+			a.Request, a.Erased = w.Ops[0].Dot, x.Sessions
+		}
 	}
 	if a.Document != nil {
 		a.Document.ID, _ = session.NameOf(a.Document.ID) // it was written to under that

@@ -41,7 +41,8 @@ func maySpeak(who *token.Claims, cmd *session.Command) error {
 		return mayImport(who, &do)
 	case session.EditMessage, session.RedactMessage: // see mayChange
 	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.EditText, session.SetExpiry,
-		session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate, session.Checkpoint:
+		session.EraseSession, session.ClearLate, session.ClearSession, session.ExpireSession, session.CarryLate, session.Checkpoint,
+		session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ var kinds = map[string]Action{
 	"move": Move, "transition": Move, "erase": Erase, "text": Text,
 	"expire": expires, "erased": hollow, "unknown": foreign, "claim": foreign, "complete": foreign,
 	"deadline": foreign, "expiry": foreign, "checkpoint": foreign,
+	"relabel": foreign, "labels": foreign, "labelerasure": foreign, "erasure": foreign,
 }
 
 // Kinds of ops that no client asks for, or that may be one of several.

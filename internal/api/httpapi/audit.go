@@ -22,6 +22,7 @@ type detailsKey struct{}
 type details struct {
 	token    *audit.Token
 	target   *audit.Target
+	erasure  string // id of a request to erase by label
 	removals []service.Removal
 }
 
@@ -49,7 +50,7 @@ func (a auditor) note(r *http.Request, call string, want scope, space, id string
 		return
 	}
 	who, d := whoOf(r), detailsOf(r.Context())
-	line := audit.Line{Via: audit.HTTP, Call: call, Space: space, Token: d.token, Target: d.target}.Of(who, r.RemoteAddr)
+	line := audit.Line{Via: audit.HTTP, Call: call, Space: space, Token: d.token, Target: d.target, Erasure: d.erasure}.Of(who, r.RemoteAddr)
 	if via, ok := r.Context().Value(viaKey{}).(audit.Via); ok {
 		line.Via = via
 	}

@@ -13,6 +13,8 @@ write-together {"writes": [{"session": "hello", "type": "append", "body": {"role
 list-sessions ?state=active&label=shop=42&limit=10
 import-session {"messages": []}
 move-session {"to": "active"}
+patch-labels {"user": "ann", "guest": null}
+erase-by-label {"label": "user=bob"}
 set-expiry {"in": "30m"}
 patch-context {"parcel": {"shelf": 3}}
 adjust-context {"ops": [{"op": "add", "path": "/visits", "by": 1}, {"op": "insert", "path": "/tags", "value": "new"}]}

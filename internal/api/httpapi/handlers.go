@@ -159,7 +159,9 @@ func (a *api) unnamed(ctx context.Context, cmd *session.Command) string {
 }
 
 func (a *api) eraseSession(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, func([]byte, *session.Command) (session.Action, error) { return session.EraseSession{}, nil })
+	ans, err := a.write(w, r, func([]byte, *session.Command) (session.Action, error) {
+		return session.EraseSession{Earlier: r.PathValue(exactName) == ""}, nil
+	})
 	if err != nil {
 		return err
 	}

@@ -38,8 +38,14 @@ func (a *api) locate(r *http.Request, name string) error {
 		return err
 	}
 	r.SetPathValue("session", stored)
+	if session.IsExact(name) {
+		r.SetPathValue(exactName, name)
+	}
 	return nil
 }
+
+// exactName is a path value that is set if the client named one session, and not the latest of a name.
+const exactName = "exact"
 
 // called is what the client calls the session of a request.
 func called(r *http.Request) string {

@@ -224,6 +224,8 @@ var schemaNames = map[reflect.Type]string{
 	reflect.TypeFor[session.Document](): "Session",
 	reflect.TypeFor[messageAnswer]():    "MessageAnswer",
 	reflect.TypeFor[batchAnswer]():      "MessagesAnswer",
+	reflect.TypeFor[eraseLabelSchema](): "LabelToErase",
+	reflect.TypeFor[eraseLabelAnswer](): "LabelErased",
 	reflect.TypeFor[eraseAnswer]():      "Erased",
 	reflect.TypeFor[prefetchAnswer]():   "Prefetched",
 	reflect.TypeFor[textEditSchema]():   "NewTextEdit",

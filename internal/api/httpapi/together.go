@@ -18,7 +18,7 @@ const MaxTogether = 64
 type (
 	writeSchema struct {
 		Session string `json:"session"`
-		Type    string `json:"type" enum:"open,append,edit,redact,move,patch,adjust,expiry,clear,erase"`
+		Type    string `json:"type" enum:"open,append,edit,redact,move,patch,adjust,labels,expiry,clear,erase"`
 		Message string `json:"message,omitempty" doc:"of edit and redact: the id"`
 		Body    any    `json:"body,omitempty" doc:"as the call for this alone has it"`
 		IfMatch string `json:"if_match,omitempty" doc:"version of the session; if it has moved on, nothing is written"`
@@ -175,6 +175,9 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		open.Renew = !session.IsExact(name)
 		cmd.Do = open
 	}
+	if _, erases := cmd.Do.(session.EraseSession); erases {
+		cmd.Do = session.EraseSession{Earlier: !session.IsExact(name)}
+	}
 	if err != nil {
 		return err
 	}
@@ -202,6 +205,8 @@ func readAction(kind, message string, body []byte) (session.Action, error) {
 		return readPatch(body)
 	case "adjust":
 		return readAdjust(body)
+	case "labels":
+		return readLabels(body)
 	case "expiry":
 		return readExpiry(body)
 	case "clear":
@@ -209,5 +214,5 @@ func readAction(kind, message string, body []byte) (session.Action, error) {
 	case "erase":
 		return session.EraseSession{}, nil
 	}
-	return nil, problem("invalid_body", "type is %.40q, want one of open, append, edit, redact, move, patch, adjust, expiry, clear and erase", kind).at("type")
+	return nil, problem("invalid_body", "type is %.40q, want one of open, append, edit, redact, move, patch, adjust, labels, expiry, clear and erase", kind).at("type")
 }

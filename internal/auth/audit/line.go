@@ -53,6 +53,7 @@ type Line struct {
 	Space   string    `json:"space,omitempty"`
 	Session string    `json:"session,omitempty"`
 	Message string    `json:"message,omitempty"` // id of the message that the act concerns
+	Erasure string    `json:"erasure,omitempty"` // id of a request to erase by label
 	Answer  string    `json:"answer"`            // ok, or the code of the refusal
 	Token   *Token    `json:"token,omitempty"`
 	Target  *Target   `json:"target,omitempty"`

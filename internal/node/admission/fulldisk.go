@@ -20,7 +20,7 @@ import (
 // erasures. Everything else stops at the reserve.
 func ClassOf(do session.Action) store.Class {
 	switch do := do.(type) {
-	case session.EraseSession, session.ClearSession, session.ClearLate:
+	case session.EraseSession, session.ClearSession, session.ClearLate, session.EraseLabel, session.EraseDue:
 		return store.Erase
 	case session.ExpireSession, session.RedactMessage, session.CarryLate:
 		return store.Sync
@@ -29,7 +29,7 @@ func ClassOf(do session.Action) store.Class {
 			return store.Sync
 		}
 	case session.OpenSession, session.Import, session.Move, session.Append, session.EditMessage, session.AdjustContext,
-		session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Checkpoint:
+		session.EditText, session.ClaimTool, session.CompleteTool, session.SetExpiry, session.Checkpoint, session.PatchLabels:
 	}
 	return store.Intake
 }
@@ -115,7 +115,8 @@ func (a *Controller) ClassOfFrames(frames []*protocol.Frame) store.Class {
 				return store.Sync
 			}
 			op, err := session.DecodeOp(f.Entries[i].Bytes) // what is wrong with an op is for the replica to say
-			if _, is := op.Body.(session.Erase); is && err == nil {
+			_, request := op.Body.(session.LabelErasure)
+			if _, is := op.Body.(session.Erase); (is || request) && err == nil {
 				erases = true
 			}
 		}

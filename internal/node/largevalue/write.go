@@ -88,7 +88,8 @@ func (w *Writer) Pack(cmd session.Command) (_ session.Command, err error) {
 		}
 		cmd.Do = do
 	case session.Move, session.RedactMessage, session.EditText, session.ClaimTool, session.ExpireSession, session.SetExpiry,
-		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint:
+		session.EraseSession, session.ClearLate, session.ClearSession, session.CarryLate, session.Checkpoint,
+		session.PatchLabels, session.EraseLabel, session.EraseDue:
 	}
 	return cmd, p.err
 }

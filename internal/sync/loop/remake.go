@@ -41,6 +41,7 @@ var remakes = []struct {
 	{"w/", 3, emptyAgain}, // that an op waits; without the time, followers get it at once
 	{"a/", 2, emptyAgain}, // that a session was active
 	{"b/", 2, emptyAgain}, // that a session has a label
+	{"d/", 2, emptyAgain}, // that sessions with a label may be due for erasure; the check begins anew
 	{"x/", 2, emptyAgain}, // when to look at a session
 	{"v/", 2, emptyAgain}, // that a session is over
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged

@@ -45,7 +45,7 @@ type SweepHost interface {
 	PutOff(err error)
 }
 
-// Sweep writes the expiry of idle sessions, removes what erased sessions left behind, and
+// Sweep writes the expiry of idle sessions, erases by label, removes what erased sessions left behind, and
 // forgets sessions that have been over for a long time. It may also leave out history, and write
 // checkpoints.
 type Sweep struct {
@@ -56,6 +56,11 @@ type Sweep struct {
 	Settings syncconfig.Settings
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
+	// Whole reports whether the node has all of a space, and so may decide which sessions a request to erase by label
+	// covers. It is nil at a node that leaves this to the core.
+	Whole func(space string) bool
+
+	erasuresSince map[string]time.Duration // by space: since when such sessions wait to be checked
 
 	idle         IdleSessions
 	nextRound    time.Duration // through all sessions, for History
@@ -84,7 +89,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.purge, s.carry, s.settle, s.forget, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.settle, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	repeat(func(again func(bool)) {
 		s.more, s.failed = false, false

@@ -247,12 +247,12 @@ func answerTool(r session.Reader, cmd session.Command, w session.Written) (*sess
 func shown(do session.Action) (document, tool bool) {
 	switch do.(type) {
 	case session.OpenSession, session.Move, session.PatchContext, session.AdjustContext, session.ClearSession,
-		session.SetExpiry:
+		session.SetExpiry, session.PatchLabels:
 		return true, false
 	case session.ClaimTool, session.CompleteTool:
 		return false, true
 	case session.Append, session.EditText, session.EditMessage, session.RedactMessage, session.EraseSession,
-		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import, session.Checkpoint:
+		session.ClearLate, session.CarryLate, session.ExpireSession, session.Import, session.Checkpoint, session.EraseLabel, session.EraseDue:
 	}
 	return false, false
 }
