@@ -128,6 +128,7 @@ func TestCompactKeepsWhatTheStoreLacks(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cfg := testConfig(t.TempDir())
+			cfg.Keys = ringOf(t, "a")
 			b, stop := runBus(t, cfg)
 			keep(t, b, 1, 2)
 			ctx, cancel := context.WithCancel(t.Context())
@@ -149,6 +150,9 @@ func TestCompactKeepsWhatTheStoreLacks(t *testing.T) {
 			keep(t, b, 3, 3)
 			got, _ := follow(t, b, Position{}).wait(t, 3)
 			wantRun(t, got, 1, 3)
+			if found := streamtest.Find(t, cfg.Dir, cfg.Keys, opSubject); len(found) != 2 || streamtest.Find(t, cfg.Dir, nil, opSubject) != nil {
+				t.Errorf("the messages are in %v, want two encrypted blocks", found)
+			}
 		})
 	}
 }

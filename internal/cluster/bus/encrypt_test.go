@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +81,20 @@ func TestConversionStopsAtEachStep(t *testing.T) {
 	}
 }
 
+func TestCrashBeforeANewBlockHasItsKey(t *testing.T) {
+	t.Parallel()
+	cfg := written(t, ringOf(t, "a"))
+	if err := os.WriteFile(filepath.Join(streamfiles.Stream(cfg.Dir, StreamName(0), nil).Dir, "msgs", "2.blk"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b, _ := runBus(t, cfg)
+	if seq := put(t, b, "m4"); seq != 4 {
+		t.Fatalf("the stream goes on at %d, want 4", seq)
+	}
+	got, _ := follow(t, b, Position{}).wait(t, 4)
+	wantRun(t, got, 1, 4)
+}
+
 func TestWrongKeyChangesNothing(t *testing.T) {
 	t.Parallel()
 	cfg := written(t, ringOf(t, "a"))
@@ -103,18 +118,20 @@ func TestKeysInClusterOfThree(t *testing.T) {
 		return !b.srv.JetStreamIsLeader() && !b.srv.GlobalAccount().JetStreamIsStreamLeader(StreamName(0))
 	})
 	cfg, text := configs[i], strings.Repeat("forget me", 1000) // so long that the Raft log compresses it
-	last := put(t, buses[i], text)
+	put(t, buses[i], text)
 	await(t, "the text is in the stream and in its Raft log", func() bool { return len(streamtest.Find(t, cfg.Dir, nil, text)) == 2 })
-	for _, cfg.Keys = range []*keyring.Ring{ringOf(t, "a"), ringOf(t, "b", "a")} {
-		if err := stops[i](); err != nil {
-			t.Fatal(err)
-		}
-		buses[i], stops[i] = runBus(t, cfg)
-		last = put(t, buses[i], text)
-		await(t, "the key opens the stream and its Raft log", func() bool { return len(streamtest.Find(t, cfg.Dir, cfg.Keys, text)) >= 2 })
-		if found := streamtest.Find(t, cfg.Dir, nil, "forget me"); len(found) > 0 {
-			t.Errorf("%v are plain", found)
-		}
+	if err := stops[i](); err != nil {
+		t.Fatal(err)
+	}
+	if err := streamfiles.Convert(t.Context(), cfg.Dir, ringOf(t, "a"), slog.New(slog.DiscardHandler)); err != nil {
+		t.Fatal(err)
+	}
+	cfg.Keys = ringOf(t, "b", "a")
+	buses[i], _ = runBus(t, cfg)
+	last := put(t, buses[i], text)
+	await(t, "the new key opens the stream and its Raft log", func() bool { return len(streamtest.Find(t, cfg.Dir, ringOf(t, "b"), text)) >= 2 })
+	if found := streamtest.Find(t, cfg.Dir, nil, "forget me"); len(found) > 0 {
+		t.Errorf("%v are plain", found)
 	}
 	if err := buses[i].AddRoutes(configs[(i+1)%3].Peers); err != nil { // the server loads its options again
 		t.Fatal(err)

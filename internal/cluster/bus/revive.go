@@ -1,10 +1,12 @@
 package bus
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/store"
 )
 
@@ -32,6 +34,9 @@ func (b *Bus) revive() error {
 	}
 	if err := b.srv.ShutdownJetStream(); err != nil {
 		return fmt.Errorf("core: stop jetstream: %w", err)
+	}
+	if err := streamfiles.Convert(context.Background(), b.cfg.Dir, b.cfg.Keys, b.log); err != nil {
+		return fmt.Errorf("core: streams: %w", err)
 	}
 	b.lg.gaveUp.Store(false) // it may do so again
 	b.routing.Lock()

@@ -31,7 +31,7 @@ const staged = ".sealed"
 // finishes what a crash or ctx has interrupted. A change of keys rewrites only the key files. If the ring, which may be
 // nil, does not open every key file, Convert changes nothing and returns [ErrKey].
 //
-// HAZARD: the server must not be running.
+// HAZARD: JetStream must not be running. Call Convert before each start of JetStream, also if the keys are the same.
 func Convert(ctx context.Context, root string, keys *keyring.Ring, log *slog.Logger) error {
 	logs, err := Logs(root, keys)
 	if err != nil {
@@ -102,7 +102,30 @@ func (l Log) encrypt(ctx context.Context, log *slog.Logger) error {
 			return err
 		}
 	}
-	return errors.Join(install(ctx, settings), install(ctx, sum))
+	return errors.Join(install(ctx, settings), install(ctx, sum), l.keyEmptyBlocks(ctx))
+}
+
+// keyEmptyBlocks gives a key to each empty block that has none. The server creates a block before its key file. After
+// a crash or a full disk between the two, the server would take the whole log for corrupt, and delete it.
+func (l Log) keyEmptyBlocks(ctx context.Context) error {
+	files, err := l.liveFiles()
+	if err != nil {
+		return err
+	}
+	for _, f := range files {
+		key := keyPath(f.path)
+		if f.kind != "blk" || disk.Exists(key) {
+			continue
+		}
+		info, err := os.Stat(f.path)
+		if err == nil && info.Size() == 0 {
+			err = errors.Join(disk.RemoveIfThere(key+".tmp"), replace(ctx, key, l.sealKey(key, l.newKey())))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (l Log) encryptBlocks(ctx context.Context) error {
