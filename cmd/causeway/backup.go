@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -57,6 +58,8 @@ type looking struct {
 	backup.Head
 	backup.End
 	Beyond []beyond `json:"beyond,omitempty"`
+
+	withKey bool // the command was given a store_key
 }
 
 // Begin implements [backup.Target].
@@ -75,6 +78,14 @@ func (l *looking) print(out io.Writer, done string, asJSON bool) error {
 	_, err := fmt.Fprintf(out, "%s %s %s of %s as of %s: %s, %s, %s\n", done, l.Role, plain(l.Node), plain(l.Cluster),
 		printTime(l.At), plural(len(l.Spaces), "space"), plural(int(l.Entries), "record"), plural(int(l.Files), "file"))
 	var notes []string
+	switch {
+	case l.Key != "" && l.withKey:
+		notes = append(notes, "decrypted with the key "+l.Key)
+	case l.Key != "":
+		notes = append(notes, "encrypted with the key "+l.Key+"; only the checksums were compared")
+	case l.withKey:
+		notes = append(notes, "NOT ENCRYPTED: the backup was made without a key, so nothing proves that it is unchanged")
+	}
 	if l.Partial != "" {
 		notes = append(notes, "PARTIAL: "+l.Partial)
 	}
@@ -96,6 +107,8 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	var with nodeFlags
 	fs := newFlags("restore", "[flags] FILE [DIRECTORY]\n\nWithout a directory the file is only checked.", std)
 	with.credentialFlags.bind(fs)
+	var storeKey storeKeyFlags
+	storeKey.bind(fs)
 	fs.StringVar(&with.node, "with", "", "address of the API of a core node: say what it has beyond the backup")
 	newNode := fs.Bool("new-node", false, "for a new node of the same kind: it begins with what the node of the backup had")
 	keys := fs.String("keys", "", "file of causeway cluster keys: the directory is for the node of these keys")
@@ -107,12 +120,16 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	if *keys != "" && len(rest) == 1 {
 		return usagef("restore: --keys needs a directory")
 	}
+	ring, err := storeKey.read(ctx, fs, std)
+	if err != nil {
+		return err
+	}
 	var look *looking
 	done := "restored"
 	if *keys != "" {
-		look, err = restoreWithKeys(rest[0], rest[1], *keys, *newNode)
+		look, err = restoreWithKeys(rest[0], rest[1], *keys, ring, *newNode)
 	} else {
-		look, done, err = restore(rest, *newNode)
+		look, done, err = restore(rest, ring, *newNode)
 	}
 	if err != nil {
 		return fmt.Errorf("restore %s: %w", rest[0], err)
@@ -127,18 +144,18 @@ func runRestore(ctx context.Context, args []string, std streams) error {
 	return errors.Join(look.print(std.out, done, *asJSON), err)
 }
 
-func restore(args []string, newNode bool) (look *looking, done string, err error) {
-	look = &looking{}
+func restore(args []string, ring *keyring.Ring, newNode bool) (look *looking, done string, err error) {
+	look = &looking{withKey: ring != nil}
 	plain, file, err := openPacked(args[0])
 	if err != nil {
 		return look, "", err
 	}
 	defer func() { _ = file.Close() }() // it was only read
 	if len(args) == 1 {
-		look.End, err = backup.Read(plain, look)
+		look.End, err = backup.ReadWith(ring, plain, look)
 		return look, "checked", err
 	}
-	look.Head, look.End, err = backup.Restore(plain, args[1], newNode)
+	look.Head, look.End, err = backup.RestoreWith(ring, plain, args[1], newNode)
 	return look, "restored", err
 }
 
@@ -161,8 +178,11 @@ func openPacked(name string) (io.Reader, io.Closer, error) {
 
 // restoreWithKeys restores a backup for the node whose keys are in a file. That may be another node of the same kind and cluster.
 // The directory gets the keys only if the backup is whole.
-func restoreWithKeys(name, dir, keysFile string, newNode bool) (look *looking, err error) {
-	head, err := headOf(name)
+func restoreWithKeys(name, dir, keysFile string, ring *keyring.Ring, newNode bool) (look *looking, err error) {
+	head, err := headOf(name, ring)
+	if err == nil {
+		err = head.CheckKey(ring)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -182,21 +202,21 @@ func restoreWithKeys(name, dir, keysFile string, newNode bool) (look *looking, e
 	if head.Role != keys.Who.Role {
 		return nil, fmt.Errorf("the backup is of %s %s, and the keys are of %s %s", plain(head.Role), plain(head.Node), keys.Who.Role, keys.Who.Name)
 	}
-	if look, _, err = restore([]string{name, dir}, newNode || head.Node != keys.Who.Name); err != nil {
+	if look, _, err = restore([]string{name, dir}, ring, newNode || head.Node != keys.Who.Name); err != nil {
 		return nil, err
 	}
 	return look, keys.Install()
 }
 
 // headOf reads only the beginning of a backup.
-func headOf(name string) (backup.Head, error) {
+func headOf(name string, ring *keyring.Ring) (backup.Head, error) {
 	from, file, err := openPacked(name)
 	if err != nil {
 		return backup.Head{}, err
 	}
 	defer func() { _ = file.Close() }() // it was only read
 	var look headOnly
-	if _, err := backup.Read(from, &look); !errors.Is(err, errEnough) {
+	if _, err := backup.ReadWith(ring, from, &look); !errors.Is(err, errEnough) {
 		return backup.Head{}, err
 	}
 	return look.Head, nil

@@ -33,7 +33,7 @@ func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 		head.Partial = err.Error()
 	}
 	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))
-	return backup.Write(ctx, to, head, n.inventory.Save)
+	return backup.Write(ctx, to, head, n.cfg.Store.Keys, n.inventory.Save)
 }
 
 // ServesWhile sets what else a core node needs, beside being complete, to be of use to edges. Call it before the API

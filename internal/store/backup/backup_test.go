@@ -58,7 +58,7 @@ func write(t *testing.T, s *store.Store, disk *files.Store) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	err := s.View(func(r session.Reader) error {
-		return backup.Write(t.Context(), &b, backup.Head{Node: "till-7", Role: "edge"}, func(_ context.Context, to inventory.Backup) error {
+		return backup.Write(t.Context(), &b, backup.Head{Node: "till-7", Role: "edge"}, nil, func(_ context.Context, to inventory.Backup) error {
 			if err := backup.SaveStore(r, to); err != nil {
 				return err
 			}

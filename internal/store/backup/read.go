@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -18,15 +19,31 @@ type Target interface {
 
 // Read gives all that a backup holds to the target, checked. Only when it returns
 // without an error was the backup whole. It returns [ErrDamaged].
-func Read(from io.Reader, to Target) (c End, err error) {
+//
+// Of an encrypted backup the target gets only the head, and only the checksums are compared.
+func Read(from io.Reader, to Target) (End, error) { return ReadWith(nil, from, to) }
+
+// ReadWith is [Read], but decrypts an encrypted backup unless keys is nil. It also returns [ErrKey].
+func ReadWith(keys *keyring.Ring, from io.Reader, to Target) (c End, err error) {
+	_, inside := from.(*opener)
 	r := &reader{from: from}
 	k, key, value, err := r.next()
-	if err != nil || k != aHead || string(key) != magic {
+	if err != nil && inside {
+		return c, err
+	}
+	if err != nil || k != aHead || string(key) != magic && string(key) != sealedMagic {
 		return c, fmt.Errorf("this is no backup that this version can read: %w", orDamaged(err))
 	}
 	var h Head
 	if err := json.Unmarshal(value, &h); err != nil {
 		return c, fmt.Errorf("%w: its head: %w", ErrDamaged, err)
+	}
+	sealed := string(key) == sealedMagic
+	if (h.Key != "") != (sealed || inside) {
+		return c, fmt.Errorf("%w: its head is wrong about its encryption", ErrDamaged)
+	}
+	if sealed {
+		return r.readEnvelope(value, h, keys, to)
 	}
 	if err := to.Begin(h); err != nil {
 		return c, err

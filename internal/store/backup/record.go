@@ -22,6 +22,7 @@ const (
 	aPart  kind = 'p' // bytes of the file; an empty one ends it
 	anEnd  kind = 'e' // value: [Counts] as JSON
 	anErr  kind = 'x' // value: why the rest is missing
+	aPiece kind = 'c' // in an envelope: sealed bytes of the backup inside
 )
 
 const (

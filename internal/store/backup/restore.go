@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -23,8 +24,14 @@ var ErrOccupied = errors.New("there is a store already; move the directory aside
 // Restore makes a data directory of a backup, or fills one that has no store. What else is
 // there stays. A store appears only when the backup was read to its end and found whole. For a
 // new node of the cluster it leaves out what is about the old one.
-func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
-	t := &restoring{dir: dir, newNode: newNode, trust: make(map[string][][]byte)}
+func Restore(from io.Reader, dir string, newNode bool) (Head, End, error) {
+	return RestoreWith(nil, from, dir, newNode)
+}
+
+// RestoreWith is [Restore] for a node with keys, which decrypt an encrypted backup and encrypt the new store. If the key of
+// the backup is missing, it returns [ErrKey] before it writes anything.
+func RestoreWith(keys *keyring.Ring, from io.Reader, dir string, newNode bool) (h Head, c End, err error) {
+	t := &restoring{keys: keys, dir: dir, newNode: newNode, trust: make(map[string][][]byte)}
 	defer func() {
 		if t.db != nil {
 			err = errors.Join(err, t.db.Close())
@@ -33,7 +40,7 @@ func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error
 			err = errors.Join(err, os.RemoveAll(t.temp))
 		}
 	}()
-	if c, err = Read(from, t); err != nil {
+	if c, err = ReadWith(keys, from, t); err != nil {
 		return t.head, c, err
 	}
 	return t.head, c, t.finish()
@@ -41,6 +48,7 @@ func Restore(from io.Reader, dir string, newNode bool) (h Head, c End, err error
 
 // restoring writes a store beside the place where it is to be.
 type restoring struct {
+	keys       *keyring.Ring
 	head       Head
 	dir, place string // data directory; directory of the store
 	newNode    bool
@@ -53,6 +61,9 @@ type restoring struct {
 
 // Begin opens the new store.
 func (t *restoring) Begin(h Head) (err error) {
+	if err := h.CheckKey(t.keys); err != nil {
+		return err
+	}
 	t.head, t.place = h, t.dir
 	if h.Role == "core" {
 		t.place = filepath.Join(t.dir, inventory.CoreStore)
@@ -72,8 +83,9 @@ func (t *restoring) Begin(h Head) (err error) {
 	if h.Role == "core" {
 		o = store.CoreOptions(t.temp)
 	}
+	o.Keys = t.keys
 	o.ReserveBytes = 0 // the disk says when it is full
-	t.disk = files.Store{Dir: filepath.Join(t.temp, "files"), Room: func(int64) error { return nil }}
+	t.disk = files.Store{Dir: filepath.Join(t.temp, "files"), Keys: t.keys, Room: func(int64) error { return nil }}
 	if t.db, err = store.Open(o); err == nil {
 		t.records, err = t.db.Fill()
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -24,6 +25,7 @@ type Head struct {
 	At      time.Time         `json:"at"`
 	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
 	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete
+	Key     string            `json:"key,omitempty"`     // id of the key that encrypts the backup; empty: none
 }
 
 // Counts are of what came after the head.
@@ -42,13 +44,22 @@ type End struct {
 // maxLeftOut bounds how many things an [End] names.
 const maxLeftOut = 1000
 
-// Write writes a backup of all that save gives it. If that fails, the stream says so.
-func Write(ctx context.Context, to io.Writer, h Head, save func(context.Context, inventory.Backup) error) error {
-	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h}
+// Write writes a backup of all that save gives it, encrypted unless keys is nil. If that fails, the stream says so.
+func Write(ctx context.Context, to io.Writer, h Head, keys *keyring.Ring, save func(context.Context, inventory.Backup) error) error {
+	w := &writer{recorder: recorder{to: bufio.NewWriterSize(to, partSize)}, ctx: ctx, head: h, keys: keys}
 	err := save(ctx, w)
 	if w.unnamed > 0 {
 		w.end.LeftOut = append(w.end.LeftOut, fmt.Sprintf("%d more", w.unnamed))
 	}
+	if err = w.finish(err); w.sealer != nil {
+		w.recorder = w.sealer.envelope
+		err = w.finish(err)
+	}
+	return err
+}
+
+// finish writes the last record, which depends on the error so far.
+func (w *writer) finish(err error) error {
 	if err == nil {
 		err = w.json(anEnd, "", w.end)
 	} else {
@@ -61,6 +72,8 @@ func Write(ctx context.Context, to io.Writer, h Head, save func(context.Context,
 type writer struct {
 	recorder
 	ctx     context.Context
+	keys    *keyring.Ring
+	sealer  *sealer // nil unless an envelope is begun
 	head    Head
 	end     End
 	unnamed int // things that were left out beyond maxLeftOut
@@ -76,6 +89,11 @@ func (w *writer) json(k kind, key string, v any) error {
 
 func (w *writer) Begin(spaces map[string]string) error {
 	w.head.Spaces = spaces
+	if w.keys != nil {
+		if err := w.beginEnvelope(); err != nil {
+			return err
+		}
+	}
 	return w.json(aHead, magic, w.head)
 }
 
