@@ -3,16 +3,22 @@ package edge
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"path/filepath"
 
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // Check gives the errors that [Open] would give for the configuration, the edge's certificates and the files that the
 // configuration names. Faults with which an edge starts all the same go to the log as warnings. Check writes nothing,
 // uses no network and does not open the store, so the edge may be running.
 func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
+	if inventory.Ordered(cfg.Data) {
+		return fmt.Errorf("%w: it does not start while %s is there", inventory.ErrOrdered, filepath.Join(cfg.Data, inventory.OrderFile))
+	}
 	e, err := configure(cfg, log)
 	if err != nil {
 		return err

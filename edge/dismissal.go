@@ -52,8 +52,8 @@ func (e *Edge) applyDismissal() {
 	}
 }
 
-// runDismissal asks core nodes that refuse the edge whether it is out for good, until ctx ends. A refusal alone proves
-// nothing: the core node may be starting, or lack records.
+// runDismissal asks core nodes that refuse the edge whether it is out for good, until ctx ends or the edge is
+// ordered to erase its data. A refusal alone proves nothing: the core node may be starting, or lack records.
 func (e *Edge) runDismissal(ctx context.Context) error {
 	for pause := dismissalPause; ; pause = min(2*pause, dismissalLongest) {
 		var addr string
@@ -66,10 +66,12 @@ func (e *Edge) runDismissal(ctx context.Context) error {
 		if time.Since(waited) > dismissalLongest { // the earlier refusals have ended
 			pause = dismissalPause
 		}
-		if !e.node.Revoked() {
-			if err := e.askDismissal(ctx, addr); err != nil && ctx.Err() == nil {
-				e.log.Debug("not heard whether this node was revoked", slog.Any("error", err)) // earlier versions do not answer
-			}
+		// Also an edge that knows of its revocation asks: an order to erase may follow.
+		if err := e.askDismissal(ctx, addr); err != nil && ctx.Err() == nil {
+			e.log.Debug("not heard whether this node was revoked", slog.Any("error", err)) // earlier versions do not answer
+		}
+		if e.order != nil {
+			return nil // Run destroys the data when all parts have ended
 		}
 		select {
 		case <-ctx.Done():
@@ -83,7 +85,8 @@ func (e *Edge) askDismissal(ctx context.Context, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, dismissalTimeout)
 	defer cancel()
 	id := trust.DismissalID(e.own.Certificate())
-	answer, err := link.Ask(ctx, link.Question{Addr: addr, TLS: e.own.ToCore(), Proxy: e.proxy, Token: trust.DismissalToken,
+	answer, err := link.Ask(ctx, link.Question{Addr: addr, TLS: e.own.ToCore(), Proxy: e.proxy,
+		Token: trust.DismissalToken, Data: []byte(trust.DismissalAsk),
 		Inbox: trust.DismissalInbox(id), Subject: func(core string) string { return trust.DismissalSubject(core, id) }})
 	if err != nil {
 		return err
@@ -98,6 +101,16 @@ func (e *Edge) askDismissal(ctx context.Context, addr string) error {
 	e.news.records.Read(func(b *trust.Ledger) { err = b.CheckDismissal(*told.Dismissal, e.own.Certificate()) })
 	if err != nil {
 		return err
+	}
+	if told.Dismissal.OrdersErasure() {
+		e.order = told.Dismissal
+		e.log.Warn("the node was revoked with the order to erase its data: it stops, and destroys the data")
+		if err := keepOrder(e.cfg.Data, e.order); err != nil {
+			e.log.Warn("a crash would interrupt the destruction of the data", slog.Any("error", err))
+		}
+	}
+	if e.order != nil || e.node.Revoked() {
+		return nil
 	}
 	text, err := json.Marshal(told.Dismissal)
 	if err == nil {

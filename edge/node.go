@@ -26,6 +26,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -47,6 +48,7 @@ type Edge struct {
 	news        *news                        // nil likewise
 	regions     *regions                     // nil likewise
 	dismissal   atomic.Pointer[trust.Record] // says that the edge was revoked; nil: there is none
+	order       *trust.Record                // to erase the data; nil: none. Owned by runDismissal until all parts have ended
 	follows     bool                         // the edge carries what its certificate names
 	learnsCores bool                         // the edge dials the core nodes that it hears of, since its configuration names none
 	proxy       *link.Proxy                  // nil: the environment names none
@@ -65,6 +67,9 @@ type Edge struct {
 // Open opens the store and the API's listener; version is that of the program.
 // Errors name the key or the address that is wrong. Nothing runs before Run.
 func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e *Edge, err error) {
+	if inventory.Ordered(cfg.Data) {
+		return nil, resumeDestruction(cfg.Data)
+	}
 	if e, err = configure(cfg, log); err != nil {
 		return nil, err
 	}
@@ -247,7 +252,8 @@ func (e *Edge) Addr() string { return e.listener.Addr().String() }
 func (e *Edge) Listening() bool { return front.Listens(e.listener) }
 
 // Run serves the API and syncs until ctx ends; then it lets requests finish,
-// commits what they wrote and closes the store.
+// commits what they wrote and closes the store. An edge that is revoked with the order
+// to erase its data ends too, destroys the data, and returns an error that says so.
 func (e *Edge) Run(ctx context.Context) error {
 	var around func(http.Handler) http.Handler
 	if e.near != nil {
@@ -287,7 +293,11 @@ func (e *Edge) Run(ctx context.Context) error {
 	}
 	e.log.Info(state, slog.String("node", e.cfg.Node), slog.String("api", e.Addr()),
 		slog.String("origin", string(e.node.Origin())))
-	return e.node.Around(ctx, parts...)
+	err := e.node.Around(ctx, parts...)
+	if e.order != nil {
+		return errors.Join(err, destroy(e.cfg.Data, e.order))
+	}
+	return err
 }
 
 func (e *Edge) runLink(ctx context.Context) error {

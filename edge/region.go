@@ -205,6 +205,7 @@ func (r *regions) askReady(ctx context.Context, name, url string) (bool, error) 
 	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(func() string { return name }), Proxy: e.proxy,
 		Token: trust.RegionsToken, Inbox: trust.Inbox(e.cfg.Node), Data: data,
 		Subject: func(core string) string { return trust.ViaSubject(core, e.cfg.Node, trust.ReadySubject) }})
+	e.link.Asked(url, err) // a revoked edge may reach no other region than this one
 	var told trust.ReadyTold
 	if err == nil {
 		err = json.Unmarshal(data, &told)

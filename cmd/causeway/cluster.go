@@ -23,6 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	wire "github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -279,7 +280,7 @@ const envInvitation = "CAUSEWAY_INVITATION"
 // joinAtStart joins if that is due. The node's name is needed only for an invitation for several.
 func joinAtStart(ctx context.Context, data, name string, std io.Writer) error {
 	line := os.Getenv(envInvitation)
-	if line == "" || credentials.Exist(data) {
+	if line == "" || credentials.Exist(data) || inventory.Ordered(data) { // a stolen edge must not come back with an invitation for several
 		return nil
 	}
 	own, err := join(ctx, data, line, "", std)
@@ -315,6 +316,9 @@ func clusterNodes(ctx context.Context, args []string, std streams) error {
 		seen := "-"
 		if !n.Seen.IsZero() {
 			seen = howLong(time.Since(n.Seen))
+		}
+		if n.Erase != "" {
+			n.State += ", erase " + n.Erase
 		}
 		if n.Region != "" {
 			n.Role += " of " + n.Region
@@ -362,12 +366,13 @@ func clusterGrant(ctx context.Context, args []string, std streams) error {
 func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster revoke", "[flags] NAME", std)
 	data := bindData(fs, core.DefaultConfig().Data)
+	erase := fs.Bool("erase", false, "have the edge destroy its data, with its unsent writes, when it is next heard from")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}
-	told, err := administer(ctx, *data, trust.AdminAsk{Revoke: names[0], Unknown: *unknown})
+	told, err := administer(ctx, *data, trust.AdminAsk{Revoke: names[0], Unknown: *unknown, Erase: *erase})
 	if err != nil && !*unknown && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
 		return fmt.Errorf("%w. If the core was restored from a backup that is older than this edge, add --unknown", err)
 	}
@@ -381,6 +386,13 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 		}
 	}
 	_, err = fmt.Fprintf(std.out, "%s is out, %d of %d core nodes know. What it sent before stays\n", names[0], told.Known.By, told.Known.Of)
+	if err != nil || !*erase {
+		return err
+	}
+	if !told.Erase {
+		return errors.New("the order to erase was not given, because this core node runs an earlier version. Upgrade the node, and repeat the command")
+	}
+	_, err = fmt.Fprintf(std.out, "%s destroys its data when it is next heard from. causeway cluster nodes shows whether it got the order\n", names[0])
 	return err
 }
 

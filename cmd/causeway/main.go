@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // Exit codes.
@@ -136,7 +137,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}
-	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) || errors.Is(err, store.ErrKey) {
+	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) {
 		return exitUsage
 	}
 	return exitFailed

@@ -80,6 +80,7 @@ type Target struct {
 	Key     string    `json:"key,omitempty"` // fingerprint
 	Uses    int       `json:"uses,omitempty"`
 	Approve bool      `json:"approve,omitempty"`
+	Erase   bool      `json:"erase,omitempty"`
 	Regions string    `json:"regions,omitempty"`
 	Pin     bool      `json:"pin,omitempty"`
 	Unpin   bool      `json:"unpin,omitempty"`

@@ -30,7 +30,7 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 	case ask.Grant != nil:
 		return "grant-node", &Target{Name: ask.Grant.Node, Spaces: trust.FormatGrants(ask.Grant.Spaces)}
 	case ask.Revoke != "":
-		return "revoke-node", &Target{Name: ask.Revoke}
+		return "revoke-node", &Target{Name: ask.Revoke, Erase: ask.Erase}
 	case ask.Retire != "":
 		return "retire-node", &Target{Name: ask.Retire}
 	case ask.Place != nil:

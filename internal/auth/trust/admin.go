@@ -15,6 +15,7 @@ type AdminAsk struct {
 	Approve *Approving `json:"approve,omitempty"`
 	Grant   *Granting  `json:"grant,omitempty"`
 	Revoke  string     `json:"revoke,omitempty"`
+	Erase   bool       `json:"erase,omitempty"` // for Revoke: the edge is to destroy its data
 	// Unknown has Revoke take out an edge of which the core has no record.
 	Unknown      bool            `json:"unknown,omitempty"`
 	Retire       string          `json:"retire,omitempty"` // revoke it when the core has what it wrote
@@ -33,7 +34,8 @@ type AdminTold struct {
 	Error       string      `json:"error,omitempty"`
 	Invitations []string    `json:"invitations,omitempty"`
 	Nodes       []AdminNode `json:"nodes,omitempty"`
-	Known       Known       `json:"known"` // not of Invite
+	Known       Known       `json:"known"`           // not of Invite
+	Erase       bool        `json:"erase,omitempty"` // the order was taken; earlier versions only revoke
 
 	Regions []region.Status `json:"regions,omitempty"`
 	Map     *region.Map     `json:"map,omitempty"`
@@ -54,6 +56,7 @@ type AdminNode struct {
 	Spaces string    `json:"spaces,omitempty"`
 	Region string    `json:"region,omitempty" doc:"to which it belongs; absent in a cluster that never had a second region"`
 	State  string    `json:"state,omitempty" doc:"connected, away, waiting (for approval), retired, revoked, elsewhere (of another region), or plain (no certificate)"`
+	Erase  string    `json:"erase,omitempty" doc:"of an edge that was revoked with the order to erase its data: ordered, or delivered once a core node has sent the order to the edge"`
 	Joined time.Time `json:"joined_at,omitzero"`
 	Seen   time.Time `json:"seen_at,omitzero" doc:"when it was connected last; absent: not known"`
 }

@@ -28,6 +28,15 @@ func DismissalSubject(core, id string) string {
 // DismissalInbox begins the subject of the answer.
 func DismissalInbox(id string) string { return "_INBOX.dismissal." + id }
 
+// DismissalAsk is the question at [DismissalSubject] of an edge that can erase its data. Earlier versions send no body.
+const DismissalAsk = "erases"
+
+// dismissed is the body of a dismissal.
+type dismissed struct {
+	At    time.Time `json:"at"`
+	Erase bool      `json:"erase,omitempty"`
+}
+
 // DismissalTold answers the question at [DismissalSubject].
 type DismissalTold struct {
 	Dismissal *Record `json:"dismissal,omitempty"` // nil: the core node does not know the certificate to be out
@@ -43,11 +52,9 @@ func (l *Ledger) Out(id string) bool {
 	return known && l.InForce(j.Identity, j.Certificate) != nil
 }
 
-// SignDismissal makes the statement that the certificate with this id is out.
-func SignDismissal(rand io.Reader, issuer Signer, id string, now time.Time) (Record, error) {
-	body, err := json.Marshal(struct {
-		At time.Time `json:"at"`
-	}{now})
+// SignDismissal makes the statement that the certificate with this id is out, and whether its edge must erase its data.
+func SignDismissal(rand io.Reader, issuer Signer, id string, now time.Time, erase bool) (Record, error) {
+	body, err := json.Marshal(dismissed{now, erase})
 	if err != nil {
 		return Record{}, fmt.Errorf("dismissal: %w", err)
 	}

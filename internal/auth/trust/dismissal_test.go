@@ -30,6 +30,33 @@ func TestOut(t *testing.T) {
 	}
 }
 
+// An order to erase follows a revocation, and counts until its signer is revoked.
+func TestOrderToErase(t *testing.T) {
+	t.Parallel()
+	acme := found(t, "acme")
+	edge, core := acme.chain(t, day, till("acme"))[0], acme.newIssuer(t, "core-2")
+	l, id := trust.NewLedger(acme.root.Certificate), trust.DismissalID(edge)
+	add := func(name string, body any, want string) {
+		t.Helper()
+		if _, err := l.Add(acme.record(t, name, body)); err != nil || l.Erasure(id) != want {
+			t.Fatalf("after %s the order is %q, want %q; %v", name, l.Erasure(id), want, err)
+		}
+	}
+	add("use.a.0", trust.Joined{Node: edge.Raw, Turn: 1}, "")
+	add("use.b.0", trust.Joined{Node: core.Certificate.Raw, Turn: 1}, "")
+	add("revoked."+id, trust.Revoked{At: day}, "")
+	if _, _, err := l.RevokeAndErase("core-2", day, false); !errors.Is(err, trust.ErrInvalid) {
+		t.Errorf("a core node: %v", err)
+	}
+	records, order, err := l.RevokeAndErase(l.NameOf(id), day, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	add(records[0], order, trust.EraseOrdered)
+	add(trust.DeliveredRecord(id), trust.Revoked{}, trust.EraseDelivered)
+	add("revoked."+trust.DismissalID(acme.issuer.Certificate), trust.Revoked{Node: "core-1"}, "")
+}
+
 func TestForgedDismissals(t *testing.T) {
 	t.Parallel()
 	acme := found(t, "acme")
@@ -40,7 +67,7 @@ func TestForgedDismissals(t *testing.T) {
 		t.Fatal(err)
 	}
 	sign := func(by trust.Signer, id string) trust.Record {
-		r, err := trust.SignDismissal(rand.Reader, by, id, day)
+		r, err := trust.SignDismissal(rand.Reader, by, id, day, false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -59,8 +59,9 @@ type Node struct {
 	Identity
 	Certificate *x509.Certificate
 	Revoked     bool
-	Retired     bool // see [Ledger.Retired]
-	Waiting     bool // for approval; see [Ledger.Doubts]
+	Retired     bool   // see [Ledger.Retired]
+	Waiting     bool   // for approval; see [Ledger.Doubts]
+	Erase       string // see [Ledger.Erasure]
 }
 
 // Ledger is the state that the records of a cluster add up to. The order in which they
@@ -82,6 +83,7 @@ type Ledger struct {
 
 	revokedBefore map[string]time.Time // by name of the node; see [Revoked.Before]
 	retiredBefore map[string]time.Time // likewise
+	eraseOrders   map[string][]string  // likewise: keys of revoked
 
 	order     []string // names of the records, as they were added
 	news      []string // names of those that edges may have, sorted
@@ -107,7 +109,7 @@ func NewLedger(root *x509.Certificate) *Ledger {
 		cores: make(map[string]Coring), revoked: make(map[string]Revoked),
 		retired: make(map[string]Revoked), asked: make(map[string]Asked),
 		shown: make(map[string]joined), shownBy: make(map[string][]joined), namedBy: make(map[string][]string),
-		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time)}
+		revokedBefore: make(map[string]time.Time), retiredBefore: make(map[string]time.Time), eraseOrders: make(map[string][]string)}
 }
 
 // Add takes a record, and reports whether it is new. Of two with one name the first counts.
@@ -138,6 +140,9 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		}
 	case revokedRecord:
 		err = addOut(l.revoked, l.revokedBefore, rest, r.Body)
+		if out := l.revoked[rest]; out.Erase {
+			l.eraseOrders[out.Node] = append(l.eraseOrders[out.Node], rest)
+		}
 	case retiredRecord:
 		err = addOut(l.retired, l.retiredBefore, rest, r.Body)
 	case shownRecord:
@@ -271,7 +276,7 @@ func (l *Ledger) Nodes() []Node {
 		}
 		n := last.Node
 		n.Revoked, n.Waiting = l.isRevoked(n.Certificate), l.inDoubt(last)
-		n.Retired = l.Retired(n.Certificate)
+		n.Retired, n.Erase = l.Retired(n.Certificate), l.Erasure(hashOf(n.Certificate))
 		list = append(list, n)
 	}
 	return list

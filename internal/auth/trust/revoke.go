@@ -25,6 +25,8 @@ type Revoked struct {
 	At   time.Time `json:"at"`
 	// Before extends the record to all certificates of the edge Node that have an earlier date. A restored core may not know them all.
 	Before time.Time `json:"before,omitzero"`
+	// Erase orders the edges with those certificates to destroy their data.
+	Erase bool `json:"erase,omitempty"`
 }
 
 // addOut takes the record of a revocation or retirement.

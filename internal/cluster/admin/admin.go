@@ -142,6 +142,11 @@ func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trus
 		return s.approve(ctx, *ask.Approve)
 	case ask.Grant != nil:
 		told, err = s.grant(ctx, *ask.Grant)
+	case ask.Revoke != "" && ask.Erase:
+		told, err = s.dismiss(ctx, ask.Revoke, func(b *trust.Ledger) ([]string, trust.Revoked, error) {
+			return b.RevokeAndErase(ask.Revoke, time.Now(), ask.Unknown)
+		})
+		told.Erase = err == nil
 	case ask.Revoke != "":
 		return s.revoke(ctx, ask.Revoke, ask.Unknown)
 	case ask.Retire != "":

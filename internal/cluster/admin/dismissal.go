@@ -7,21 +7,29 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
-// answerDismissal tells an edge that is not let in whether its certificate is out for good.
-func (s *Service) answerDismissal(_ context.Context, subject string, _ []byte) any {
+// answerDismissal tells an edge that is not let in whether its certificate is out for good, and whether to erase its data.
+func (s *Service) answerDismissal(_ context.Context, subject string, ask []byte) any {
 	id, out := subject[strings.LastIndexByte(subject, '.')+1:], false
 	s.cfg.Ledger.RecordStrangers() // the edge was refused a moment ago, perhaps without a record
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { out = b.Out(id) })
+	var name, erasure string
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { out, name, erasure = b.Out(id), b.NameOf(id), b.Erasure(id) })
 	if !out {
 		return trust.DismissalTold{}
 	}
-	dismissal, err := trust.SignDismissal(rand.Reader, s.cfg.Own.Issuer, id, time.Now())
+	dismissal, err := trust.SignDismissal(rand.Reader, s.cfg.Own.Issuer, id, time.Now(), erasure != "")
 	if err != nil {
 		s.cfg.Log.Warn("a revoked edge is not told so", slog.Any("error", err)) // it asks again
 		return trust.DismissalTold{}
+	}
+	if erasure == trust.EraseOrdered && string(ask) == trust.DismissalAsk {
+		s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "erase-node", Target: &audit.Target{Name: name}, Answer: audit.Answer(nil)})
+		if _, err := s.cfg.Ledger.Note(trust.DeliveredRecord(id), trust.Revoked{Node: name, At: time.Now()}); err != nil {
+			s.cfg.Log.Warn("delivery of an order to erase not recorded", slog.String("node", name), slog.Any("error", err))
+		}
 	}
 	return trust.DismissalTold{Dismissal: &dismissal}
 }

@@ -120,7 +120,7 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 // adminNode shows a node as the records have it.
 func adminNode(n trust.Node) trust.AdminNode {
 	shown := trust.AdminNode{Name: n.Name, Role: n.Role, Key: trust.KeyID(n.Certificate), Spaces: trust.FormatGrants(n.Spaces),
-		Joined: n.Certificate.NotBefore}
+		Joined: n.Certificate.NotBefore, Erase: n.Erase}
 	switch {
 	case n.Revoked:
 		shown.State = "revoked"

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/nats-io/nats.go"
+
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
@@ -84,10 +86,21 @@ func (t *tried) summary() string {
 func (l *Link) turnedAway(at string, err error) {
 	l.tried.failed(time.Now(), at, err, l.log)
 	if errors.Is(err, errNotLetIn) {
-		select {
-		case l.refusals <- strings.TrimPrefix(at, "nats://"):
-		default: // one waits already
-		}
+		l.refusedBy(at)
+	}
+}
+
+// Asked takes the outcome of an [Ask] with this node's certificate, so that [Link.Refusals] yields its refusal too.
+func (l *Link) Asked(at string, err error) {
+	if errors.Is(err, nats.ErrAuthorization) {
+		l.refusedBy(at)
+	}
+}
+
+func (l *Link) refusedBy(at string) {
+	select {
+	case l.refusals <- strings.TrimPrefix(at, "nats://"):
+	default: // one waits already
 	}
 }
 
