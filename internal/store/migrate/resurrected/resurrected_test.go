@@ -75,7 +75,9 @@ func (s *store) records() map[string]string {
 			if err != nil {
 				return err
 			}
-			all[string(e.Key)] = string(e.Value)
+			if all[string(e.Key)] = string(e.Value); strings.HasPrefix(string(e.Key), "q/") {
+				all[string(e.Key)] = "" // the note for the next compaction counts the purges
+			}
 		}
 		return nil
 	})
