@@ -21,16 +21,35 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// The folder testdata/aff21b2 has the data directories that a core node and two edges of the
+// The folders testdata/aff21b2 and testdata/0d759e8 have the data directories that a core node and two edges of each
 // released version wrote, and what each of them showed of every session.
+const secondRelease = "0d759e8"
 
 // TestReleasedDataOpens: each node opens the directory that its released version wrote, shows
 // everything that was shown, and goes on. Nobody else is there to fill what is missing.
 func TestReleasedDataOpens(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	unpack(t, filepath.Join("testdata", releasedCommit, "data.tar.gz"), dir)
-	text, err := os.ReadFile(filepath.Join("testdata", releasedCommit, "shown.json"))
+	for _, release := range []string{releasedCommit, secondRelease} {
+		dir := t.TempDir()
+		unpack(t, filepath.Join("testdata", release, "data.tar.gz"), dir)
+		for _, name := range []string{"core-1", "edge-1", "edge-2"} {
+			t.Run(release+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				node := startStored(t, name, filepath.Join(dir, name))
+				showsAsReleased(t, release, name, node)
+				e2etest.Say(t, node, "s-01", "user", "after the upgrade")
+				if all := e2etest.Texts(e2etest.Messages(t, node, "default", "s-01")); !slices.Contains(all, `"after the upgrade"`) {
+					t.Errorf("s-01 has %q, want what was said after the upgrade", all)
+				}
+			})
+		}
+	}
+}
+
+// showsAsReleased compares all sessions of a node with what the release showed.
+func showsAsReleased(t *testing.T, release, name, node string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", release, "shown.json"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,23 +59,13 @@ func TestReleasedDataOpens(t *testing.T) {
 	if err := json.Unmarshal(text, &shown); err != nil || len(shown.Sessions) == 0 {
 		t.Fatalf("shown.json has %d sessions: %v", len(shown.Sessions), err)
 	}
-	for _, name := range []string{"core-1", "edge-1", "edge-2"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			node := startStored(t, name, filepath.Join(dir, name))
-			for id, was := range shown.Sessions {
-				if name != "core-1" { // an edge hears from the core what is there
-					was = bytes.ReplaceAll(was, []byte(`"durability": "core",`), nil)
-				}
-				for _, fault := range lost(id, value(t, was), view(t, node, id)) {
-					t.Error(fault)
-				}
-			}
-			e2etest.Say(t, node, "s-01", "user", "after the upgrade")
-			if all := e2etest.Texts(e2etest.Messages(t, node, "default", "s-01")); !slices.Contains(all, `"after the upgrade"`) {
-				t.Errorf("s-01 has %q, want what was said after the upgrade", all)
-			}
-		})
+	for id, was := range shown.Sessions {
+		if name != "core-1" { // an edge hears from the core what is there
+			was = bytes.ReplaceAll(was, []byte(`"durability": "core",`), nil)
+		}
+		for _, fault := range lost(id, value(t, was), view(t, node, id)) {
+			t.Error(fault)
+		}
 	}
 }
 

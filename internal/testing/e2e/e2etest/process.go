@@ -22,6 +22,7 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
@@ -44,6 +45,7 @@ type NodeConfig struct {
 	Retention             config.Duration // of a core node
 	StreamBytes           config.Bytes    // of a core node; 0: as always
 	Sync                  syncconfig.Keys
+	Privacy               compaction.Config
 	Log                   string
 }
 
@@ -101,7 +103,7 @@ func runNode(ctx context.Context, text string) error {
 func (c NodeConfig) coreConfig() core.Config {
 	cfg := core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API = c.Node, c.Data, c.API
-	cfg.Sync = c.Sync
+	cfg.Sync, cfg.Privacy = c.Sync, c.Privacy
 	cfg.NATS, cfg.Cluster, cfg.Peers, cfg.Size = c.NATS, c.Cluster, c.Peers, c.Nodes
 	cfg.Gossip, cfg.Join, cfg.Retention = c.Gossip, c.Join, c.Retention
 	cfg.StreamBytes = cmp.Or(c.StreamBytes, cfg.StreamBytes)
@@ -111,7 +113,7 @@ func (c NodeConfig) coreConfig() core.Config {
 func (c NodeConfig) edgeConfig() edge.Config {
 	cfg := edge.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API = c.Node, c.Data, c.API
-	cfg.Sync = c.Sync
+	cfg.Sync, cfg.Privacy = c.Sync, c.Privacy
 	cfg.Core, cfg.Spaces = c.Core, []string{"*"}
 	cfg.Gossip, cfg.Join, cfg.Site = c.Gossip, c.Join, "shop"
 	if c.Spaces != nil {
