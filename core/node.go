@@ -119,6 +119,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	}
 	opts := store.CoreOptions(filepath.Join(cfg.Data, inventory.CoreStore))
 	opts.Log, opts.Keys = log, keys
+	c.bus.UseKeys(keys)
 	opts.ReserveBytes = uint64(cfg.Reserve)
 	policy, err := admission.ParsePolicy(cfg.Durability)
 	if err != nil {
@@ -129,7 +130,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, SweepGrace: loop.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
 		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
-		EraseWithin: cfg.Privacy.Within(),
+		EraseWithin: cfg.Privacy.Within(), CompactStreams: c.compactStreams,
 	})
 	if err != nil {
 		return err
