@@ -62,7 +62,7 @@ var Kinds = []Kind{
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
 	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal"},
-		Paths: []string{"encryption*", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
+		Paths: []string{"encryption", "encryption.new", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
 			"restoring-*", OrderFile}},
 }
 

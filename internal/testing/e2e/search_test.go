@@ -75,39 +75,53 @@ func withoutZeros(path string) (content []byte, err error) {
 // decryptAll appends to each file what stands behind anything that looks like a salt and a nonce. It follows the manual's
 // description of a sealed value and knows no file format, so it also finds deleted values and fragments.
 func decryptAll(contents map[string][]byte, key string) error {
-	const salt, nonce, longest = 4, 12, 4 << 10
-	nonces := map[string]map[string]bool{}
-	for _, content := range contents {
-		for i := bytes.IndexByte(content, 2); i >= 0 && len(content) > i+salt+nonce; i = bytes.IndexByte(content, 2) {
-			content = content[i+1:]
-			if s := string(content[:salt]); bytes.Count(content[:salt+nonce], []byte{0}) < 4 {
-				if nonces[s] == nil {
-					nonces[s] = map[string]bool{}
-				}
-				nonces[s][string(content[salt:salt+nonce])] = true
+	const smallFile, longest = 1 << 10, 4 << 10
+	salts := saltsIn(contents)
+	for path, content := range contents {
+		var places []int
+		for at := 0; len(content) < smallFile && at < len(content); at++ {
+			places = append(places, at)
+		}
+		for salt := range salts {
+			for at, i := 0, bytes.Index(content, salt[:]); i >= 0; i = bytes.Index(content[at:], salt[:]) {
+				places, at = append(places, at+i), at+i+1
 			}
 		}
-	}
-	raw := maps.Clone(contents)
-	for s, seen := range nonces {
-		if len(seen) < 2 {
-			continue
-		}
-		derived, err := hkdf.Key(sha256.New, []byte(key), []byte(s), "causeway values", 32)
-		block, other := aes.NewCipher(derived)
-		if err := errors.Join(err, other); err != nil {
-			return err
-		}
-		for path, content := range raw {
-			for i := bytes.Index(content, []byte(s)); i >= 0 && len(content) > i+salt+nonce; i = bytes.Index(content, []byte(s)) {
-				content = content[i+salt:]
-				plain := bytes.Clone(content[nonce:min(longest, len(content))])
-				cipher.NewCTR(block, append(content[:nonce:nonce], 0, 0, 0, 2)).XORKeyStream(plain, plain) // GCM without its tag
-				contents[path] = append(contents[path], plain...)
+		for _, at := range places {
+			sealed := bytes.Clone(content[at:min(at+longest, len(content))])
+			if len(sealed) <= sealedHead {
+				continue
 			}
+			derived, err := hkdf.Key(sha256.New, []byte(key), sealed[:saltBytes], "causeway values", 32)
+			block, other := aes.NewCipher(derived)
+			if err := errors.Join(err, other); err != nil {
+				return err
+			}
+			counter, text := append(sealed[saltBytes:sealedHead:sealedHead], 0, 0, 0, 2), sealed[sealedHead:]
+			cipher.NewCTR(block, counter).XORKeyStream(text, text) // GCM without its tag
+			contents[path] = append(contents[path], text...)
 		}
 	}
 	return nil
+}
+
+const saltBytes, sealedHead = 4, 4 + 12
+
+// saltsIn finds the salts of a store: bytes that follow the version 2, before different nonces.
+func saltsIn(contents map[string][]byte) map[[saltBytes]byte]bool {
+	salts, last := map[[saltBytes]byte]bool{}, map[[saltBytes]byte][]byte{}
+	for _, content := range contents {
+		for i := bytes.IndexByte(content, 2); i >= 0 && len(content) > i+sealedHead; i = bytes.IndexByte(content, 2) {
+			content = content[i+1:]
+			if salt, head := [saltBytes]byte(content), content[:sealedHead]; bytes.Count(head, []byte{0}) < 4 {
+				if last[salt] != nil && !bytes.Equal(last[salt], head) {
+					salts[salt] = true
+				}
+				last[salt] = head
+			}
+		}
+	}
+	return salts
 }
 
 // holding lists the files that hold a text.
