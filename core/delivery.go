@@ -27,6 +27,7 @@ type delivery struct {
 	inputs      chan protocol.CoreInput // closed by nobody
 	ready       func(node string) bool  // a node's attach may be granted
 	onFact      func(protocol.Fact)
+	onAttach    func(protocol.Attach)                // a node asks to attach
 	onWant      func(context.Context, protocol.Want) // another core node lacks something
 	onDoubt     func()                               // the streams hid frames, or were made again
 	doubt       chan struct{}                        // has a value when the stream hid frames; closed by nobody
@@ -47,7 +48,7 @@ func newDelivery(n *node.Node, b *bus.Bus, cfg protocol.CoreConfig, log *slog.Lo
 		node: n, bus: b, log: log, progress: n.Watch(), ready: ready,
 		inputs: make(chan protocol.CoreInput, loop.MaxDeliveryInputs), onFact: func(protocol.Fact) {}, started: time.Now(),
 		onWant: func(context.Context, protocol.Want) {}, onDoubt: func() {}, doubt: make(chan struct{}, 1),
-		timer: time.NewTimer(time.Hour), drops: make(chan struct{}, 1),
+		timer: time.NewTimer(time.Hour), drops: make(chan struct{}, 1), onAttach: func(protocol.Attach) {},
 	}
 	var err error
 	d.loop, err = loop.NewDelivery(deliveryHost{d}, cfg, 0, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())))
@@ -235,6 +236,9 @@ func (h deliveryHost) Told(protocol.CoreInput) {
 }
 
 func (h deliveryHost) Stepped(in protocol.CoreInput, _ *protocol.CoreOutput, err error) {
+	if asked, ok := in.(protocol.AttachAsked); ok && err == nil {
+		h.d.onAttach(asked.Attach)
+	}
 	if err == nil {
 		return
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/admin"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/claims"
+	"github.com/causeway-sync/causeway/internal/cluster/erasures"
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
@@ -68,11 +69,13 @@ type Core struct {
 	claims   *claims.Judge
 	quotas   *relay.Quotas    // of edges
 	reports  *reports.Reports // likewise
+	erasures *erasures.Service
 	secrets  *secret.Reader
 	started  time.Time
 	cutOff   atomic.Bool // most core nodes do not answer; the streams notice that later
 
 	othersSilent atomic.Bool // the disk is full, and a stream has no leader at the other core nodes either
+	returning    returning
 
 	mu         sync.Mutex // guards what follows
 	attached   map[string]bool
@@ -138,8 +141,11 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if c.access, err = front.OpenAccess(ctx, c.node, c.accessConfig()); err != nil {
 		return err
 	}
+	if err := c.openErasures(); err != nil {
+		return err
+	}
 	c.reports, err = reports.Open(reports.Config{Node: cfg.Node, Store: c.node, Bus: c.bus, Attached: c.attachedNodes,
-		Revoked: c.revokedNodes, Dropped: c.node.MessageDropped, Log: log})
+		Revoked: c.revokedNodes, Erasures: c.erasures.Hear, Dropped: c.node.MessageDropped, Log: log})
 	if err != nil {
 		return err
 	}
@@ -160,6 +166,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.RemoveThrough(c.bus.Remove)
 	c.node.Files().TellEdgesThrough(c.bus.Publish)
 	c.node.ServesWhile(c.serves)
+	c.node.CatchUpBy(c.catchUp)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}
@@ -211,7 +218,7 @@ func (c *Core) openDelivery() error {
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
 	}
-	c.delivery.onFact = c.onFact
+	c.delivery.onFact, c.delivery.onAttach = c.onFact, c.noteHeads
 	for p := range c.cfg.Partitions {
 		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
 			log: c.log, made: time.Now()})
@@ -318,6 +325,7 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 		{Name: "disk", Run: c.watchDisk},
 		{Name: "stream size", Run: c.followStreamBytes},
 		{Name: "reports", Run: c.reports.Run},
+		{Name: "erasures", Run: c.erasures.Run},
 		{Name: "files of edges", Run: c.carryFiles},
 		{Name: "rollouts", Run: func(ctx context.Context) error { return c.node.Rollouts().Spread(ctx, c.leads) }},
 	}
@@ -419,6 +427,7 @@ func (c *Core) onFact(f protocol.Fact) {
 	switch f := f.(type) {
 	case protocol.NodeAttached:
 		c.attached[f.Node] = true
+		c.erasures.Attached(f)
 		c.tellLoad()
 		c.log.Log(context.Background(), c.levelOf(f.Node), "node attached", slog.String("node", f.Node))
 	case protocol.NodeGone:

@@ -20,7 +20,7 @@ func (c *Core) openRegions() {
 		DeleteSpace: func(ctx context.Context, space string, check func(session.Reader) error) error {
 			return c.sync.DeleteSpace(ctx, space, check)
 		},
-		Through: func(addr string) string { return c.through(addr) }, Log: c.log})
+		Erasures: c.erasures.Region, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
 	c.claims.Abroad = c.regions.Claim
 	c.node.UseRegions(c.regions)
 	c.node.Rollouts().DecideBy(c.regions.Edges)
@@ -35,6 +35,14 @@ func (c *Core) region() string {
 		return region.Main
 	}
 	return c.own.Who.Region
+}
+
+// placed returns the placement of spaces; nil without regions.
+func (c *Core) placed() *region.Map {
+	if c.own == nil {
+		return nil
+	}
+	return c.own.Map()
 }
 
 func (c *Core) placement() protocol.Placement {

@@ -41,6 +41,7 @@ type Edge struct {
 	link        *link.Link       // nil when no core is configured and no gossip
 	signals     *link.SignalWire // nil likewise
 	sync        *node.Sync       // nil likewise
+	statements  *statements      // nil likewise
 	near        *near            // nil unless neighbours are synced with
 	listener    net.Listener
 	access      *front.Access
@@ -232,6 +233,8 @@ func (e *Edge) openLink() error {
 	mc.Spaces, mc.Everything = e.carried()
 	mc.Packs, mc.Unchecked = true, lc.TLS == nil
 	sc := node.SyncConfig{Machine: mc, Classify: link.Classify, Compression: e.compression, OnFact: e.onFact}
+	e.statements = newStatements(e.instance)
+	sc.OnStatementWanted = func() { e.statements.wanted.Store(true) }
 	if e.node.Near() {
 		e.near = newNear(e.cfg, e.node, e.access, e.log)
 		sc.Near = e.near
@@ -269,6 +272,7 @@ func (e *Edge) Run(ctx context.Context) error {
 			lifecycle.Part{Name: "incoming", Run: e.watchIncoming},
 			lifecycle.Part{Name: "signals", Run: e.signals.Run},
 			lifecycle.Part{Name: "report", Run: e.tellCore},
+			lifecycle.Part{Name: "erasures", Run: e.watchErasures},
 			lifecycle.Part{Name: "files up", Run: func(ctx context.Context) error { return e.node.Files().Bring(ctx, e.fileWay()) }},
 			lifecycle.Part{Name: "offered files", Run: e.node.Files().RunOffers},
 			lifecycle.Part{Name: "sync", Run: e.sync.Run})
@@ -416,6 +420,7 @@ func (e *Edge) onFact(f protocol.Fact) {
 		e.node.CoreAnswers()
 		e.node.Files().EnoughCores(f.Required)
 		e.setState(service.LinkStatus{State: "attached", Core: f.Core})
+		e.statements.granted(f.Attachment)
 	case protocol.AttachmentLost:
 		if f.Reason != "link" && !e.shared.Has(e.cfg.Node, time.Now()) { // that the link is lost was told
 			e.log.Warn("attachment lost", slog.String("core", f.Core), slog.String("reason", f.Reason))

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"slices"
 	"strings"
@@ -21,11 +22,14 @@ func (e *Edge) tellCore(ctx context.Context) error {
 	timer := time.NewTimer(time.Second)
 	defer timer.Stop()
 	for {
+		extra := false // beside those of the timer
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timer.C:
 		case <-e.node.Rollouts().Moved():
+		case <-e.statements.due:
+			reports, extra = loop.Reports{}, true
 		}
 		core, begun := e.attachedTo(), time.Now()
 		if core == "" {
@@ -35,7 +39,9 @@ func (e *Edge) tellCore(ctx context.Context) error {
 		if err := e.tellReport(ctx, core, &reports); err != nil && ctx.Err() == nil {
 			e.log.Warn("the core is not told how this node is", slog.Any("error", err))
 		}
-		timer.Reset(max(loop.ReportEvery, shareOfStatus*time.Since(begun)))
+		if !extra {
+			timer.Reset(max(loop.ReportEvery, shareOfStatus*time.Since(begun)))
+		}
 	}
 }
 
@@ -50,13 +56,19 @@ func (e *Edge) tellReport(ctx context.Context, core string, reports *loop.Report
 	if !reports.Due(protocol.Instant(time.Since(e.started)), core, report) {
 		return nil
 	}
-	data, err := protocol.AppendMessage(nil, report)
-	if err != nil {
-		return err
-	}
-	if err := e.link.Publish(protocol.ReportSubject(e.cfg.Node), data); err != nil {
-		e.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
-		*reports = loop.Reports{}
+	for _, note := range e.statements.take(e.regionInUse()) {
+		if report.Erasures, err = json.Marshal(note); err != nil {
+			return err
+		}
+		data, err := protocol.AppendMessage(nil, report)
+		if err != nil {
+			return err
+		}
+		if err := e.link.Publish(protocol.ReportSubject(e.cfg.Node), data); err != nil {
+			e.log.Debug("report not sent", slog.Any("error", err)) // the link is down: another one follows the next attach
+			*reports = loop.Reports{}
+			break
+		}
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func samples() []Message {
 			Text: "schöne ", Ended: true},
 		SignalAsk{"s1", "s-1"},
 		NodeReport{"edge-1", "v1.2.3", "shop 42", 7, 1_767_366_245_678, 12, math.MaxUint64, []Mode{{"disk_low", 1_767_366_245_000}}, "core-1",
-			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0},
+			[]RolloutUse{{"default", "rollout:prompt", "v2", true, "v1", "too slow"}}, 0, nil},
 		FilePart{File{"default", "s", fileID}, 7, 2, []byte("hello")},
 		FileHeld{File{"default", "s", fileID}, 7, 2, true},
 		FileAsk{File{"default", "s", fileID}, 5, MaxFilePart},
@@ -106,6 +106,7 @@ func moreSamples() []Message {
 		DigestAsk{Node: "edge-1", Space: "s1", Brief: true},
 		Heartbeat{Attachment: 3, N: 1, Elected: 4, CutOff: true},
 		NodeReport{Node: "edge-1", Files: 3},
+		NodeReport{Node: "edge-1", Erasures: []byte(`{"sum":1}`)},
 	}
 }
 

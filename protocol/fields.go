@@ -230,6 +230,7 @@ func (m *NodeReport) fields(c *wire.Codec) {
 	wire.Text(c, 9, &m.Core, MaxNameBytes)
 	wire.List(c, 10, &m.Rollouts, MaxRollouts, (*RolloutUse).fields)
 	wire.Uint(c, 11, &m.Files, MaxSeq)
+	c.Bytes(12, &m.Erasures, maxErasuresBytes)
 }
 
 // fileFields are the first three of a message about a file.

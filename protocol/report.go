@@ -1,6 +1,7 @@
 package protocol
 
-// NodeReport tells the core nodes how an edge is. It is no question, and passes by both machines.
+// NodeReport tells the core nodes how an edge is. It passes by both machines. A core node sends one with
+// only Node to ask that edge for its whole statement about erasures.
 // Times are milliseconds since 1970.
 type NodeReport struct {
 	Node         string
@@ -14,7 +15,12 @@ type NodeReport struct {
 	Core         string       // core node to which it is attached; empty: of an earlier version
 	Rollouts     []RolloutUse // at most MaxRollouts
 	Files        uint64       // stored there that too few core nodes hold
+	// Erasures says which erasures the edge has finished, in JSON; empty: of an earlier version.
+	Erasures []byte
 }
+
+// maxErasuresBytes bounds [NodeReport.Erasures].
+const maxErasuresBytes = 32 << 10
 
 // RolloutUse says which version of a rollout the applications of an edge use, and what they said of it.
 type RolloutUse struct {
@@ -37,7 +43,7 @@ func checkNodeReport(m NodeReport) error {
 	for _, d := range m.Degraded {
 		err = first(err, name(d.Name, "mode"))
 	}
-	err = first(err, most(len(m.Rollouts), MaxRollouts, "rollouts"))
+	err = first(err, most(len(m.Rollouts), MaxRollouts, "rollouts"), most(len(m.Erasures), maxErasuresBytes, "bytes about erasures"))
 	for _, u := range m.Rollouts {
 		err = first(err, name(u.Space, "space"), name(u.Session, "session"), need(len(u.Version) <= MaxNameBytes, "version of a rollout"),
 			need(len(u.Refused) <= MaxNameBytes, "refused version"), need(len(u.Why) <= MaxNameBytes, "why a version was refused"))

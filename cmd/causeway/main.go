@@ -95,6 +95,7 @@ func commands() []command {
 		{"cluster", "let nodes into the cluster, and take them out", runCluster},
 		{"token", "make and revoke the tokens of clients", runToken},
 		{"verify", "compare a node with the core, and repair what differs", runVerify},
+		{"erasures", "show which nodes have finished erasures", runErasures},
 		{"version", "show which causeway this is", runVersion},
 		{"completion", "have a shell complete commands and flags", runCompletion},
 	}

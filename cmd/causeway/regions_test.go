@@ -35,6 +35,7 @@ func TestTwoRegions(t *testing.T) {
 		{"PinnedSpace", regionsPinnedSpace},
 		{"InterruptedMove", regionsInterruptedMove},
 		{"LatePin", regionsLatePin},
+		{"ReportErasures", regionsReportErasures},
 	} {
 		slots <- struct{}{}
 		running.Go(func() {

@@ -40,6 +40,17 @@ func (n *Node) Carry(space string) (bool, error) {
 
 // Visit implements [service.Host].
 func (n *Node) Visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error) {
+	if seen, leave, err = n.visit(ctx, space, id); err != nil {
+		return seen, nil, err
+	}
+	if err := n.gate.Await(ctx, space); err != nil {
+		leave()
+		return seen, nil, err
+	}
+	return seen, leave, nil
+}
+
+func (n *Node) visit(ctx context.Context, space, id string) (seen time.Time, leave func(), err error) {
 	s, guest := n.uplink, n.isGuest(space)
 	if !guest && (s == nil || s.complete.Load()) || !n.mayRead(space) {
 		return seen, func() {}, nil // what is not carried is refused when it is asked for

@@ -3,12 +3,14 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"maps"
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
@@ -26,7 +28,11 @@ func (n *Node) HoldTrust(root string, records inventory.Holding) {
 // Backup implements [service.Backup]. Others read and write meanwhile.
 func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}
-	if err := n.inventory.Complete(); err != nil {
+	err := n.inventory.Complete()
+	if err == nil && n.gate.Ready() != nil {
+		err = fmt.Errorf("%w: it was restored, and has yet to fetch the erasures made since", refusal.ErrIncomplete)
+	}
+	if err != nil {
 		if !partial {
 			return err
 		}

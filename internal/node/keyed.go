@@ -41,6 +41,9 @@ func (s KeyStore) Look(ctx context.Context, space string, read func(session.Read
 	if err := s.node.carried(space); err != nil {
 		return err
 	}
+	if err := s.node.gate.Await(ctx, space); err != nil {
+		return err
+	}
 	return largevalue.Read(ctx, s.node.files, space, func(x *largevalue.Reader) error {
 		if s.node.mayHide(space) {
 			set := s.node.ahead.Load()
@@ -58,6 +61,9 @@ func (s KeyStore) Together(ctx context.Context, space, client string, do func(lo
 			return err
 		}
 		leave()
+	}
+	if err := s.node.gate.Await(ctx, space); err != nil {
+		return err
 	}
 	leave, _, err := s.node.Admit(ctx, space, client, intake.Live)
 	if err != nil {

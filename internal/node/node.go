@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/filekeeper"
 	"github.com/causeway-sync/causeway/internal/node/notify"
 	"github.com/causeway-sync/causeway/internal/node/recent"
+	"github.com/causeway-sync/causeway/internal/node/restored"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
@@ -145,6 +146,10 @@ type Node struct {
 
 	incomplete func() bool // nil: see [Node.LacksWhile]
 	refilling  atomic.Bool // see [loop.Uplink.Refilling]
+
+	gate        restored.Gate
+	coreCatchUp func() loop.CatchUp // nil at an edge; see [Node.CatchUpBy]
+	survey      Survey              // nil at an edge
 }
 
 // Requester sends a request over NATS and returns the first answer.
@@ -207,8 +212,8 @@ func (n *Node) settle() error {
 	if run.Near != n.cfg.Sync.Neighbours {
 		n.Degrade(run.Crowded.Name, run.Crowded.Detail)
 	}
-	if why == "" {
-		return nil
+	if err := n.openGate(); err != nil || why == "" {
+		return err
 	}
 	n.Degrade(doubt.Name, doubt.Detail)
 	if err := n.store.AdoptIdentity(); err != nil {
@@ -242,6 +247,8 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "core breaker", Run: n.probeCore},
 		lifecycle.Part{Name: "repair", Run: n.repairLoop},
 		lifecycle.Part{Name: "lost ops", Run: n.seekLoop},
+		lifecycle.Part{Name: "restore", Run: n.gate.Run},
+		lifecycle.Part{Name: "released spaces", Run: n.refreshGuests},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
 		lifecycle.Part{Name: "migrations", Run: n.runMigrations})...)
 }

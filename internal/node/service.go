@@ -456,7 +456,7 @@ func (n *Node) Ready(context.Context) error {
 	if err := n.member(); err != nil {
 		return err
 	}
-	return n.admission.Ready()
+	return cmp.Or(n.gate.Ready(), n.admission.Ready())
 }
 
 // showLarge is [Node.show] with an reader that shows the large values of messages. The allowance of the page counts the memory.

@@ -38,6 +38,8 @@ type SyncConfig struct {
 	Compression func() protocol.Compression
 	// OnFact sees every fact; may be nil.
 	OnFact func(protocol.Fact)
+	// OnStatementWanted is called when a core node asks which erasures the edge has finished; may be nil.
+	OnStatementWanted func()
 	// Refill has the node visit other core nodes, once they are known by [Sync.Meet];
 	// the machine is told LinkUp without a core node then.
 	Refill bool
@@ -137,6 +139,11 @@ func (s *Sync) Receive(ctx context.Context, data []byte) {
 	switch m := m.(type) {
 	case protocol.Receipts:
 		s.node.Receipted()
+	case protocol.NodeReport:
+		if s.cfg.OnStatementWanted != nil {
+			s.cfg.OnStatementWanted()
+		}
+		return
 	case protocol.FileHeld:
 		s.node.files.LostAtCore(m.File)
 		return

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -167,6 +168,9 @@ func (a *appender) fold(f *protocol.Frame) (Ingested, error) {
 // take stores one op and applies it, and whatever waited for it, if it can. If the op has to wait, came is noted;
 // see [WaitsSince].
 func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Ingested) error {
+	if err := erasureindex.Note(a.tx, &op); err != nil {
+		return err
+	}
 	applied, err := a.apply(op)
 	if errors.Is(err, session.ErrNotReady) {
 		a.space.waiting++

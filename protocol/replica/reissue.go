@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -352,6 +353,9 @@ func (r *Replica) again(tx session.Tx, now Now, c *cutting) error {
 		b, err := moved.Append(nil)
 		if err != nil {
 			return fmt.Errorf("encode op %v again as %v: %w", op.Dot, moved.Dot, err)
+		}
+		if err := erasureindex.Note(a.tx, &moved); err != nil {
+			return err
 		}
 		_, hollow := op.Body.(session.Erased)
 		if err := a.store(protocol.Entry{Bytes: b, Hash: protocol.HashOp(b), Hollow: hollow}, 0); err != nil {

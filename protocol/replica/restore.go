@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -342,6 +343,9 @@ func restoreTold(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.
 func restore(tx session.Tx, f protocol.Feed, dot vclock.Dot, chain protocol.Chain, e protocol.Entry) error {
 	op, err := session.DecodeOp(e.Bytes)
 	if err != nil {
+		return err
+	}
+	if err := erasureindex.Note(tx, &op); err != nil {
 		return err
 	}
 	rec := session.Record{Chain: chain, Hollow: e.Hollow, Bytes: e.Bytes}

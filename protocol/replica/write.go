@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -264,6 +265,9 @@ func (a *appender) append(op session.Op) error {
 	a.encoded = b
 	if len(b) > session.MaxOpBytes {
 		return &session.LimitError{Err: session.ErrTooBig, What: "op", Got: len(b), Max: session.MaxOpBytes}
+	}
+	if err := erasureindex.Note(a.tx, &op); err != nil {
+		return err
 	}
 	done, err := a.apply(op)
 	if err != nil {

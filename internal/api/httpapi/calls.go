@@ -10,7 +10,8 @@ import (
 
 // routes are all calls, in the order of the API description.
 func (a *api) routes() []route {
-	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(), a.clusterRoutes(), a.nodeRoutes())
+	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(), a.erasureReportRoutes(),
+		a.clusterRoutes(), a.nodeRoutes())
 }
 
 func (a *api) sessionRoutes() []route {

@@ -40,6 +40,7 @@ steer-rollout {"back": "customers complain"}
 get-rollout-version ?wait=30s
 send-rollout-update ?base=v8c294dd9b20a&examples=200
 judge-rollout-version {"version": "v8c294dd9b20a", "ok": true}
+list-erasures ?label=user=ann
 list-nodes ?unseen=90d
 grant-node {"spaces": "store-43,customers-eu:read"}
 invite-node {"node": "till-7", "spaces": "store-42", "for": "1h"}
@@ -51,7 +52,8 @@ revoke-tokens ?subject=ann
 
 // exampleOf gives the address of a call, with names in it, and a body.
 func exampleOf(rt *route) (path, body string) {
-	path = strings.NewReplacer("{space}", "default", "{session}", "hello", "{id}", "m-1", "{call}", "c-1", "{file}", "sha256-…", "{upload}", "u-1", "{rollout}", "prompt").
+	path = strings.NewReplacer("{space}", "default", "{session}", "hello", "{id}", "m-1", "{call}", "c-1", "{file}", "sha256-…", "{upload}", "u-1", "{rollout}", "prompt",
+		"{erasure}", "edge-1~k3x9a0qz.17").
 		Replace(rt.path)
 	name := "notes"
 	if strings.HasPrefix(path, "/v1/cluster") {

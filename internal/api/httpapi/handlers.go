@@ -39,6 +39,7 @@ type api struct {
 	copies     service.Backup
 	compacts   func(context.Context, string) (service.Compacted, error)
 	verifies   func(context.Context, service.CheckAsk) (service.Checked, error)
+	erasures   service.Erasures
 	serves     func() error
 	files      service.FileStore
 	rollouts   service.Rollouts

@@ -43,6 +43,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"at":         {"string", "core for any core node, or the name of one: its digest, asked for over the link"},
 	"through":    {"string", "the last session of the run; absent: as many as fit"},
 	"subject":    {"string", "whose tokens"},
+	"session":    {"string", "the name of a session"},
 	"unseen":     {"string", "only nodes that were not connected for so long, like 90d"},
 	"past":       {"boolean", "at a core node: also how the edges were in the last hour"},
 	"words":      {"string", "only sessions in which these words stand: all in one message, or in the name and the labels"},
@@ -123,7 +124,7 @@ func operation(registry huma.Registry, rt *route, failure *huma.Response) *huma.
 		if name, ok := strings.CutPrefix(part, "{"); ok {
 			name = strings.TrimSuffix(name, "}")
 			schema := &huma.Schema{Type: "string"}
-			if name != "session" && name != "call" {
+			if name != "session" && name != "call" && name != "erasure" {
 				schema.Pattern = "^[A-Za-z0-9][A-Za-z0-9._~:-]{0,127}$"
 			}
 			op.Parameters = append(op.Parameters, &huma.Param{Name: name, In: "path", Required: true, Schema: schema})

@@ -72,6 +72,8 @@ type Options struct {
 	Backup service.Backup
 	// Verify checks a part of the node's stored data; nil: the node does not.
 	Verify func(context.Context, service.CheckAsk) (service.Checked, error)
+	// Erasures reports which nodes have finished erasures; nil: the node does not.
+	Erasures service.Erasures
 	// Compact removes erased bytes from the node's disk; nil: the node does not.
 	Compact func(context.Context, string) (service.Compacted, error)
 	// Serving returns an error if the node is a core node that has no quorum, or is incomplete. It may be nil.
@@ -125,7 +127,7 @@ func newAPI(svc service.Service, o Options) *api {
 		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
 		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
 		verifies: service.ForAdministrators(o.Verify), serves: o.Serving, metrics: metrics.NewRegistry(o.Log),
-		digesting: make(chan struct{}, 1), compacts: service.ForAdministrators(o.Compact),
+		digesting: make(chan struct{}, 1), erasures: service.GuardErasures(o.Erasures), compacts: service.ForAdministrators(o.Compact),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
 	if o.Files == nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -54,6 +55,8 @@ func (s *Service) answer(to string, m trust.Message) error {
 		return reply(s, m, func(ask filesAsk) (filesTold, error) { return s.tellFiles(to, ask) })
 	case edgesSubject:
 		return reply(s, m, func(after string) (edgesTold, error) { return s.tellEdges(to, after), nil })
+	case erasuresSubject:
+		return reply(s, m, func(ask erasure.Ask) (erasure.Told, error) { return s.tellErasures(to, ask) })
 	case protocol.FileSubject(protocol.AllCores):
 		return s.giveFile(to, m)
 	}

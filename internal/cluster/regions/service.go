@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol"
@@ -25,11 +26,12 @@ import (
 
 // Subjects at which a core node hears the nodes of other regions, through the relay.
 const (
-	linkSubject    = "cw.region.link"
-	namesSubject   = "cw.region.names"
-	recordsSubject = "cw.region.records"
-	filesSubject   = "cw.region.files"
-	edgesSubject   = "cw.region.edges"
+	linkSubject     = "cw.region.link"
+	namesSubject    = "cw.region.names"
+	recordsSubject  = "cw.region.records"
+	filesSubject    = "cw.region.files"
+	edgesSubject    = "cw.region.edges"
+	erasuresSubject = "cw.region.erasures"
 	// sharedSubject is for the core nodes of one region; the name of the sender follows.
 	sharedSubject = "cw.region.shared."
 )
@@ -68,6 +70,8 @@ type Config struct {
 	// DeleteSpace is [loop.Uplink.DeleteSpace].
 	DeleteSpace func(ctx context.Context, space string, check func(session.Reader) error) error
 	Edges       func() []service.EdgeStatus // of this region
+	// Erasures asks the core nodes of this region.
+	Erasures func(context.Context, erasure.Ask) (erasure.Told, error)
 	// Through gives the address by which a core node is reached that says it listens at addr.
 	Through func(addr string) string
 	Log     *slog.Logger

@@ -41,9 +41,10 @@ type Config struct {
 	Node     string // name of this core node
 	Store    Store
 	Bus      Bus
-	Attached func() map[string]bool // the edges that are attached to this node
-	Revoked  func() map[string]bool // the edges whose reports are to be forgotten
-	Dropped  func()                 // counts a message that is no report
+	Attached func() map[string]bool    // the edges that are attached to this node
+	Revoked  func() map[string]bool    // the edges whose reports are to be forgotten
+	Dropped  func()                    // counts a message that is no report
+	Erasures func(protocol.NodeReport) // takes what a report says about erasures; may be nil
 	Log      *slog.Logger
 }
 
@@ -79,6 +80,10 @@ func (r *Reports) take(subject, _ string, data []byte) {
 		r.cfg.Log.Warn("report dropped", slog.String("subject", subject), slog.Any("error", err))
 		return
 	}
+	if r.cfg.Erasures != nil {
+		r.cfg.Erasures(report)
+	}
+	report.Erasures = nil
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if _, known := r.heard[report.Node]; !known && len(r.heard) >= maxReports {

@@ -61,7 +61,7 @@ var Kinds = []Kind{
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
-	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal"},
+	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/restored/", "n/erased/"},
 		Paths: []string{"encryption", "encryption.new", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
 			"restoring-*", OrderFile}},
 }

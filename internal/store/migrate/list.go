@@ -22,6 +22,7 @@ var all = list{
 	{number: 3, name: "index sessions by name", atStart: indexNames, marked: hasNames},
 	{number: 4, name: "audit the data of the first release", inBackground: audit, marked: audited},
 	{number: 5, name: "note the bytes of earlier erasures", atStart: noteRemains},
+	{number: erasuresNumber, name: "index erasures", inBackground: indexErasures},
 }
 
 type list []migration

@@ -53,6 +53,7 @@ type guest struct {
 	users   int              // requests under way, and followers
 	used    protocol.Instant // when somebody used it last
 	leaves  bool             // with the next Carry, unless somebody comes
+	brief   bool             // nobody has asked for it; see [Uplink.Refresh]
 	told    bool             // the machine takes deliveries of it
 	shown   bool             // a core node has said what it holds of it
 	lacks   map[protocol.Feed]vclock.Seq
@@ -107,7 +108,7 @@ func (g *Guests) Enter(at protocol.Instant, space string, before uint64) error {
 		}
 		g.list[space] = t
 	}
-	t.leaves = false
+	t.leaves, t.brief = false, false
 	t.users++
 	t.used = at
 	return nil
@@ -130,7 +131,7 @@ func (g *Guests) makeRoom(at protocol.Instant) bool {
 	var oldest *guest
 	for _, name := range staying {
 		t := g.list[name]
-		if t.users > 0 || t.known && at < t.used.Later(GuestStay) {
+		if t.users > 0 || t.known && !t.brief && at < t.used.Later(GuestStay) {
 			continue
 		}
 		if oldest == nil || t.known == oldest.known && t.used < oldest.used || !t.known && oldest.known {
@@ -329,7 +330,7 @@ func (g *Guests) look(at protocol.Instant) (news bool) {
 func (g *Guests) Turn(at protocol.Instant) (*protocol.Carry, protocol.Instant) {
 	wake, owed := protocol.Instant(0), g.adopt(at)
 	for name, t := range g.list { // in any order: each for itself
-		if due := t.used.Later(g.stay(t)); t.users == 0 && !t.leaves && !owed[name] {
+		if due := g.due(t); t.users == 0 && !t.leaves && !owed[name] {
 			if t.leaves = at >= due; !t.leaves && (wake == 0 || due < wake) {
 				wake = due
 			}

@@ -35,6 +35,9 @@ type lack struct {
 	since  protocol.Instant                        // of the attach
 	came   map[string]protocol.Instant             // when spaces were complete that were not at the attach
 
+	linked  bool     // the link is up
+	unshown []string // spaces of which the core node has said nothing
+
 	bare bool // the store had no op of another node at the start, and no core node was heard since
 	// refilled is set by an attach at which the edge is bare or lacks much of a space, until nothing is lacking.
 	refilled bool
@@ -52,7 +55,7 @@ func (l *lack) start(at protocol.Instant, r session.Reader) error {
 }
 
 func (l *lack) granted(at protocol.Instant, g protocol.AttachGranted, held func(protocol.Feed) vclock.Seq, much func(space string) bool) {
-	l.core, l.heard, l.since = g.Core, true, at
+	l.core, l.heard, l.since, l.unshown = g.Core, true, at, g.Unshown
 	l.spaces, l.came = map[string]map[vclock.Origin]vclock.Seq{}, map[string]protocol.Instant{}
 	l.ops = map[string]int{}
 	for _, b := range g.Behind {
@@ -150,8 +153,10 @@ func (u *Uplink) tellFetcher(in protocol.EdgeInput, facts []protocol.Fact) {
 	case protocol.Persisted:
 		u.lack.persisted(u.host.Now(), in)
 		f.moved(in.Space)
+	case protocol.LinkUp:
+		u.lack.linked = true
 	case protocol.LinkDown:
-		u.lack.core = ""
+		u.lack.core, u.lack.linked = "", false
 		f.forget()
 	}
 	for _, fact := range facts {

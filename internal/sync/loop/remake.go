@@ -47,26 +47,29 @@ var remakes = []struct {
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
 	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"m/", 3, emptyAgain}, // that a stand-in was applied
+	{"t/", 3, emptyAgain}, // that an op is an erasure
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
 	{"i/", 2, newestAgain},
 	{"z/fence/", 1, emptyAgain},
 	{"u/", 2, cursorAgain},
-	{"y/", 3, dropIt},            // an answer kept for retries: they get the present state
-	{"n/stream/", 1, dropIt},     // the stream is read from its beginning
-	{"n/age", 1, dropIt},         // notices of sessions that are over tell it, nearly
-	{"n/guest/", 1, dropIt},      // the space is fetched again
-	{"n/report/", 1, dropIt},     // the edge tells it again
-	{"n/rollout/", 1, dropIt},    // applications say again what they think of a version
-	{"n/part", 1, dropIt},        // the core tells it again
-	{"n/contests", 1, dropIt},    // the neighbours' questions tell it again
-	{"n/vote/", 1, dropIt},       // the store grants no run of the origin until it was asked again
-	{"n/ticket", 1, dropIt},      // the next start takes a new origin
-	{"n/names", 1, dropIt},       // the names are noted again
-	{"n/kinds", 1, dropIt},       // the sessions are looked through again
-	{"n/rules", 1, dropIt},       // likewise
-	{"n/labels", 1, dropIt},      // the labels are listed again
-	{"n/migrations", 1, dropIt},  // migrations are safe to repeat
-	{"n/foreign", 1, emptyAgain}, // only its presence counts
+	{"y/", 3, dropIt},              // an answer kept for retries: they get the present state
+	{"n/stream/", 1, dropIt},       // the stream is read from its beginning
+	{"n/age", 1, dropIt},           // notices of sessions that are over tell it, nearly
+	{"n/guest/", 1, dropIt},        // the space is fetched again
+	{"n/report/", 1, dropIt},       // the edge tells it again
+	{"n/erased/", 1, dropIt},       // likewise
+	{"n/rollout/", 1, dropIt},      // applications say again what they think of a version
+	{"n/part", 1, dropIt},          // the core tells it again
+	{"n/contests", 1, dropIt},      // the neighbours' questions tell it again
+	{"n/vote/", 1, dropIt},         // the store grants no run of the origin until it was asked again
+	{"n/ticket", 1, dropIt},        // the next start takes a new origin
+	{"n/names", 1, dropIt},         // the names are noted again
+	{"n/kinds", 1, dropIt},         // the sessions are looked through again
+	{"n/rules", 1, dropIt},         // likewise
+	{"n/labels", 1, dropIt},        // the labels are listed again
+	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
+	{"n/foreign", 1, emptyAgain},   // only its presence counts
+	{"n/restored/", 1, emptyAgain}, // likewise
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},
 	{"n/cluster", 1, ownAgain},

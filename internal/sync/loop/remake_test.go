@@ -80,10 +80,13 @@ func everyKind(t *testing.T) *peer {
 		if err := (&rollout.Own{Version: "v"}).Keep(tx, space, rollout.Prefix+"prompt"); err != nil {
 			return err
 		}
-		for _, key := range []string{"n/part", "n/contests", "n/migrations", "n/foreign"} {
+		for _, key := range []string{"n/part", "n/contests", "n/migrations", "n/foreign", "n/erased/edge-1"} {
 			if err := tx.Put([]byte(key), []byte{1}); err != nil {
 				return err
 			}
+		}
+		if err := tx.Put([]byte("n/restored/mall"), nil); err != nil {
+			return err
 		}
 		if err := tx.Put(ticketKey, []byte("\x00\x00\x00\x00\x00\x00\x00\x01core-1~a")); err != nil {
 			return err
@@ -101,7 +104,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("abcefghilmnopqsuvwxyz") {
+		for _, first := range []byte("abcefghilmnopqstuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

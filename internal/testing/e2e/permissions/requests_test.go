@@ -167,6 +167,10 @@ func httpRequests(s *scene) (list []request) {
 		list = append(list, request{name: "GET the space's " + name, needs: []effect{readSpace},
 			send: get(shopPath + rest)})
 	}
+	for _, rest := range []string{"/erasures", "/erasures/edge-1~a.1"} {
+		list = append(list, request{name: "GET the space's " + rest, needs: []effect{{act: erase, space: shop}}, mayFail: true,
+			send: get(shopPath + rest)})
+	}
 	for _, w := range s.writes() {
 		path := s.path(w.path + w.message)
 		if w.kind == "open" {

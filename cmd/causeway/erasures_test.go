@@ -1,0 +1,75 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+// regionsReportErasures is a case of TestTwoRegions.
+func regionsReportErasures(t *testing.T) {
+	eu, us := twoRegions(t)
+	eu.place("*", "eu,us")
+	eu.edge("desk", "office")
+	path := eu.open("default", "a", "my secret")
+	us.shows(path+"/messages", "my secret")
+	backup, keys := filepath.Join(t.TempDir(), "backup"), filepath.Join(t.TempDir(), "keys")
+	us.admin("cluster", "keys", keys)
+	us.admin("backup", backup)
+	eu.ask("DELETE", path, "", "Causeway-Actor", "dpo").is(200)
+	var page service.ErasuresPage
+	eu.get("/v1/spaces/default/erasures").is(200, `"pending":2`).into(&page)
+	report := []string{"erasures", page.Erasures[0].ID, "--node", eu.url}
+	within(t, "both regions finish", func() bool {
+		for _, c := range []*regionCore{eu, us} {
+			cli(t, "", "store", "compact", "--node", c.url, "--data", c.cfg.Data) // it fails until the erasure has arrived
+		}
+		code, _, _ := cli(t, "", report...)
+		return code == exitOK
+	})
+	if out := ok(t, report...); !containsAll(out, []string{"dpo", "session a", "2 finished", "us-1"}) || strings.Contains(out, "desk") {
+		t.Errorf("report:\n%s", out)
+	}
+	us.stop()
+	if code, out, _ := cli(t, "", report...); code != exitFailed || !strings.Contains(out, "not_heard") {
+		t.Errorf("report without the region us: exit %d\n%s", code, out)
+	}
+
+	e2etest.Remove(t, us.cfg.Data)
+	ok(t, "restore", backup, us.cfg.Data, "--keys", keys)
+	us.start()
+	us.get(path + "/messages").is(410)
+	us.get("/v1/status").lacks("restore_unconfirmed")
+}
+
+func TestErasuresOfAnEdgeWithoutACore(t *testing.T) {
+	t.Parallel()
+	said, stop := startNode(t, "edge", "--data", t.TempDir(), "--api", "127.0.0.1:0", "--core", "")
+	n := &regionNode{t, apiURL.FindString(said), stop}
+	const list, count = "/v1/spaces/default/erasures", 66 // more than a page
+	n.shows(list, `"erasures":[]`)
+	n.ask("POST", n.open("default", "cleared", "hi")+"/clear", "").is(200)
+	for i := range count {
+		n.ask("DELETE", n.open("default", fmt.Sprint("s ", i), "hi"), "").is(200)
+	}
+	exits := func(want int, text string, args ...string) {
+		t.Helper()
+		if code, out, errs := cli(t, "", append([]string{"erasures", "--node", n.url}, args...)...); code != want || !strings.Contains(out+errs, text) {
+			t.Errorf("erasures %q: exit %d, %s%s; want %d and %q", args, code, out, errs, want, text)
+		}
+	}
+	exits(exitFailed, "66 erasures not finished")
+	ok(t, "store", "compact", "--node", n.url)
+	exits(exitOK, "session s 0")
+	exits(exitOK, `"s 7"`, "--session", "s 7", "--json")
+	exits(exitFailed, "no such erasure", "--session", "cleared")
+	exits(exitFailed, "no erasure", "nonsense")
+	exits(exitUsage, "only one", "--session", "a", "--label", "a=b")
+	for _, query := range []string{"label=ann", "label=", "session=", "session=a&label=a=b", "after=x", "limit=0"} {
+		n.get(list+"?"+query).is(400, "bad_query")
+	}
+}

@@ -1,0 +1,120 @@
+package core
+
+import (
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/cluster/erasures"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// quorumWait is how long a restored core node expects the other core nodes after its start, before [loop.RestoreWait] begins.
+const quorumWait = 10 * time.Second
+
+// edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect.
+const edgesWait = 10 * time.Second
+
+// returning is what the edges have that attach to a restored core node. If the whole core was restored, only the edges have
+// the later erasures.
+type returning struct {
+	mu     sync.Mutex      // guards what follows
+	opened time.Time       // when edges could first attach
+	edges  map[string]bool // that have asked to
+	goals  map[protocol.Feed]vclock.Seq
+}
+
+// noteHeads takes note of what a node can give back.
+func (c *Core) noteHeads(a protocol.Attach) {
+	if !c.node.Restored() {
+		return
+	}
+	writes := func(string) bool { return true }
+	if c.gate != nil {
+		if edge, ok := c.gate.Node(a.Node); ok {
+			writes = edge.Who.Writes
+		}
+	}
+	r := &c.returning
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.goals == nil {
+		r.edges, r.goals = map[string]bool{}, map[protocol.Feed]vclock.Seq{}
+	}
+	if !r.opened.IsZero() && time.Since(r.opened) > edgesWait { // or a busy fleet would keep the gate closed
+		return
+	}
+	r.edges[a.Node] = true
+	for _, s := range a.Spaces {
+		if s.Left || !writes(s.Space) || !c.placed().Holds(c.region(), s.Space) {
+			continue
+		}
+		for _, h := range s.Feeds {
+			f := protocol.Feed{Space: s.Space, Origin: h.Origin}
+			r.goals[f] = max(r.goals[f], h.Seq)
+		}
+	}
+}
+
+// catchUp says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
+func (c *Core) catchUp() loop.CatchUp {
+	if !c.admits("") || c.node.Behind("") {
+		quorum := !c.cutOff.Load() && c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero()
+		return loop.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}
+	}
+	all := loop.CatchUp{Level: true}
+	if c.regions != nil {
+		all = c.regions.CatchUp()
+	}
+	if lacks, expected := c.lacksOfEdges(); lacks > 0 || expected {
+		return loop.CatchUp{Reached: true, Lacks: all.Lacks + lacks}
+	}
+	return all
+}
+
+// lacksOfEdges counts the ops that edges have yet to give back, and reports whether further edges are waited for.
+func (c *Core) lacksOfEdges() (lacks uint64, expected bool) {
+	known, r := c.knownEdges(), &c.returning
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.opened.IsZero() {
+		r.opened = time.Now()
+	}
+	err := c.node.View(func(v session.Reader) error {
+		for f, goal := range r.goals {
+			head, err := replica.HeadOf(v, f)
+			if err != nil {
+				return err
+			}
+			if lacks += uint64(goal - min(goal, head.Seq)); head.Seq >= goal {
+				delete(r.goals, f)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		c.log.Warn("not known what the edges have yet to give back", slog.Any("error", err))
+		return lacks, true
+	}
+	return lacks, time.Since(r.opened) < edgesWait && slices.ContainsFunc(known, func(name string) bool { return !r.edges[name] })
+}
+
+// knownEdges names the edges that have reported to this region, or whose certificates lead them here.
+func (c *Core) knownEdges() (names []string) {
+	for _, e := range c.reports.Edges() {
+		names = append(names, e.Node)
+	}
+	for _, m := range c.members() {
+		if m.Role == peers.Edge && erasures.Expects(c.placed(), c.region(), &m) {
+			names = append(names, m.Name)
+		}
+	}
+	revoked := c.revokedNodes()
+	return slices.DeleteFunc(names, func(name string) bool { return revoked[name] })
+}

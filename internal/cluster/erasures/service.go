@@ -1,0 +1,156 @@
+// Package erasures finds out, at a core node, which nodes of its region have finished erasures. It keeps the last statement
+// of each edge, and asks the other core nodes when a report is wanted. Package erasure has the rules.
+package erasures
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/internal/cluster/reports"
+	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// answerWait is how long another core node may take to answer.
+const answerWait = 4 * time.Second
+
+// subject is where a core node answers an [erasure.Ask], in JSON.
+func subject(core string) string { return "cw.erasures." + protocol.Token(core) }
+
+// Config is what a [Service] needs.
+type Config struct {
+	Node, Region string
+	Cores        int // how many core nodes the region has
+	Store        reports.Store
+	Bus          *bus.Bus
+	Map          func() *region.Map
+	Members      func() []trust.Node         // all nodes that have or had a certificate
+	Seen         func(core string) time.Time // when it was heard last; zero: not known
+	Edges        func() []service.EdgeStatus
+	Attached     func() map[string]bool
+	Log          *slog.Logger
+}
+
+// Service is a core node's part in the erasure report.
+type Service struct {
+	cfg     Config
+	changed chan struct{} // has a value when records are to be stored; closed by nobody
+
+	mu      sync.Mutex // guards what follows
+	edges   map[string]erasure.Edge
+	unkept  map[string]bool
+	crowded bool // there was no room for an edge
+}
+
+// Open reads the statements that were stored.
+func Open(cfg Config) (*Service, error) {
+	s := &Service{cfg: cfg, changed: make(chan struct{}, 1), unkept: map[string]bool{}}
+	return s, cfg.Store.View(func(r session.Reader) (err error) {
+		s.edges, err = erasure.EdgesKept(r, time.Now().UnixMilli())
+		return err
+	})
+}
+
+// Run answers the other core nodes and stores statements, until ctx ends.
+func (s *Service) Run(ctx context.Context) error {
+	cancel, err := s.cfg.Bus.Subscribe(subject(s.cfg.Node), func(_, reply string, data []byte) {
+		if err := s.answer(reply, data); err != nil {
+			s.cfg.Log.Warn("question about erasures not answered", slog.Any("error", err))
+		}
+	})
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	return s.keepEdges(ctx)
+}
+
+func (s *Service) answer(reply string, data []byte) error {
+	var ask erasure.Ask
+	if err := json.Unmarshal(data, &ask); err != nil {
+		return err
+	}
+	told, err := s.judge(ask)
+	if err == nil {
+		data, err = json.Marshal(told.Page(ask.After))
+	}
+	if err != nil {
+		return err
+	}
+	return s.cfg.Bus.Publish(reply, data)
+}
+
+// peers names the other core nodes that have copies of the streams.
+func (s *Service) peers() (names []string) {
+	for _, stream := range s.cfg.Bus.Streams() {
+		names = append(names, stream.Leader)
+		for _, p := range stream.Peers {
+			names = append(names, p.Node)
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == s.cfg.Node || !session.ValidName(name) })
+}
+
+// Region asks all core nodes of this region.
+func (s *Service) Region(ctx context.Context, ask erasure.Ask) (erasure.Told, error) {
+	names := s.peers()
+	answers := make([]erasure.Told, len(names))
+	var asking sync.WaitGroup
+	for i, name := range names {
+		asking.Go(func() { answers[i] = s.askCore(ctx, name, ask) })
+	}
+	all, err := s.judge(ask)
+	asking.Wait()
+	for _, told := range answers {
+		all.Nodes, all.Partial = append(all.Nodes, told.Nodes...), all.Partial || told.Partial
+	}
+	all.Nodes, all.Partial = erasure.Merge(all.Nodes), all.Partial || len(names)+1 < s.cfg.Cores
+	return all, err
+}
+
+// askCore returns what a core node says, or only an entry for that node if it does not answer.
+func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) erasure.Told {
+	ctx, cancel := context.WithTimeout(ctx, answerWait)
+	defer cancel()
+	told, err := erasure.Pages(ask, func(ask erasure.Ask) (told erasure.Told, _ error) {
+		data, err := json.Marshal(ask)
+		if err == nil {
+			data, err = s.cfg.Bus.Request(ctx, subject(name), data)
+		}
+		if err == nil {
+			err = json.Unmarshal(data, &told)
+		}
+		return told, err
+	})
+	if err == nil {
+		return told
+	}
+	s.cfg.Log.Debug("core node says nothing about erasures", slog.String("node", name), slog.Any("error", err))
+	n := erasure.Node{Name: name, Core: true, Region: s.cfg.Region, Heard: max(s.cfg.Seen(name).UnixMilli(), 0), Stated: time.Now().UnixMilli()}
+	if n.Old = errors.Is(err, nats.ErrNoResponders) && s.runs(ctx, name, ask.Space); n.Old {
+		n.Heard = n.Stated
+	}
+	return erasure.Told{Nodes: []erasure.Node{n}}
+}
+
+// runs reports whether a core node answers a cheap question that all releases know.
+func (s *Service) runs(ctx context.Context, name, space string) bool {
+	data, err := protocol.AppendMessage(nil, protocol.DigestAsk{Node: s.cfg.Node, Space: space, Session: "causeway~none"})
+	if err == nil {
+		_, err = s.cfg.Bus.Request(ctx, protocol.DigestSubject(name), data)
+	}
+	return err == nil
+}

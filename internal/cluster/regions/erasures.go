@@ -1,0 +1,61 @@
+package regions
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+)
+
+// concerned lists the regions that have or had a space. No other region may hear its name.
+func (s *Service) concerned(space string) []string {
+	placed := s.cfg.Own.Map()
+	if placed == nil {
+		return nil
+	}
+	return slices.DeleteFunc(placed.Others(""), func(name string) bool {
+		return !placed.Holds(name, space) && !slices.Contains(placed.Rule(space).Former, name)
+	})
+}
+
+// Erasures asks the other regions that have or had a space which of their nodes have finished some erasures.
+func (s *Service) Erasures(ctx context.Context, ask erasure.Ask) []erasure.Region {
+	names := slices.DeleteFunc(s.concerned(ask.Space), func(name string) bool { return name == s.region })
+	answers := make([]erasure.Region, len(names))
+	var asking sync.WaitGroup
+	for i, name := range names {
+		asking.Go(func() { answers[i] = s.askErasures(ctx, name, ask) })
+	}
+	asking.Wait()
+	return answers
+}
+
+func (s *Service) askErasures(ctx context.Context, name string, ask erasure.Ask) erasure.Region {
+	if p := s.peer(name); p != nil && p.link.Up() {
+		told, err := erasure.Pages(ask, func(ask erasure.Ask) (erasure.Told, error) {
+			return request[erasure.Told](ctx, p, erasuresSubject, ask)
+		})
+		if err == nil {
+			return erasure.Region{Name: name, Told: told, Heard: time.Now().UnixMilli()}
+		}
+		s.cfg.Log.Debug("region says nothing about erasures", slog.String("region", name), slog.Any("error", err))
+	}
+	silent := erasure.Region{Name: name, Silent: true}
+	if of := s.standing(name); of.Report.Map != 0 {
+		silent.Heard = time.Now().Add(-of.Silent).UnixMilli()
+	}
+	return silent
+}
+
+func (s *Service) tellErasures(to string, ask erasure.Ask) (erasure.Told, error) {
+	if !slices.Contains(s.concerned(ask.Space), to) {
+		return erasure.Told{}, fmt.Errorf("erasures of a space that region %s does not hold: %w", to, trust.ErrForbidden)
+	}
+	told, err := s.cfg.Erasures(context.Background(), ask) // it has a timeout of its own
+	return told.Page(ask.After), err
+}

@@ -1,0 +1,133 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/store/migrate"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/protocol/peers"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Survey asks the regions of the cluster which nodes have finished some erasures.
+type Survey func(context.Context, erasure.Ask) ([]erasure.Region, error)
+
+// SurveyThrough is called at a core node, before the API is served.
+func (n *Node) SurveyThrough(s Survey) { n.survey = s }
+
+// Erasures implements [service.Erasures].
+func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page service.ErasuresPage, err error) {
+	if err := n.carried(q.Space); err != nil {
+		return page, err
+	}
+	var ask erasure.Ask
+	err = n.read(ctx, func(r session.Reader) (err error) {
+		page, ask, err = listErasures(r, q)
+		return err
+	})
+	if err != nil || len(page.Erasures) == 0 {
+		return page, err
+	}
+	regions, nodes, err := n.whoFinished(ctx, ask)
+	if err != nil {
+		return page, err
+	}
+	for i := range page.Erasures {
+		report := &page.Erasures[i]
+		report.Checked, report.OnlyHere = n.Wall().UTC(), n.survey == nil && !n.cfg.Alone
+		noteStates(report, i, regions, nodes, q.ID != "")
+	}
+	return page, nil
+}
+
+// listErasures says what was asked for in the erasures that a query selects.
+func listErasures(r session.Reader, q service.ErasureQuery) (page service.ErasuresPage, ask erasure.Ask, err error) {
+	if indexed, err := migrate.ErasuresIndexed(r); err != nil || !indexed {
+		return page, ask, cmp.Or(err, fmt.Errorf("the node is still looking for the erasures of earlier releases: %w", refusal.ErrUnavailable))
+	}
+	log, err := erasure.Read(r, q.Space)
+	if err != nil {
+		return page, ask, err
+	}
+	var list []*erasure.Entry
+	if q.ID == "" {
+		list = log.Select(q.Session, q.Label)
+	} else if e := log.Find(q.ID); e != nil {
+		list = append(list, e)
+	}
+	after := slices.Index(list, log.Find(q.After))
+	if after < 0 && q.After != "" {
+		return page, ask, fmt.Errorf("the list has no erasure %.80q: %w", q.After, refusal.ErrBadCursor)
+	}
+	list = list[after+1:]
+	if limit := min(max(q.Limit, 1), erasure.MaxAsked); len(list) > limit {
+		list, page.Next = list[:limit], list[limit-1].Dot.String()
+	}
+	page.Erasures, ask.Space = make([]service.ErasureReport, len(list)), q.Space
+	for i, e := range list {
+		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: log.Sessions(e), Actor: e.Actor, Subject: e.Subject,
+			Node: e.Dot.Origin.Node(), At: e.At.Time().UTC()}
+		if report.Session, _ = session.NameOf(e.Session); e.Session == "" {
+			report.LabelKey, report.LabelHash = e.Key, hex.EncodeToString(e.Label[:])
+		} else if e.Cause != (vclock.Dot{}) {
+			report.Cause = e.Cause.String()
+		}
+		page.Erasures[i], ask.Erasures = report, append(ask.Erasures, log.Ref(e))
+	}
+	return page, ask, nil
+}
+
+// whoFinished asks the cluster. An edge looks only at itself.
+func (n *Node) whoFinished(ctx context.Context, ask erasure.Ask) (regions []erasure.Region, nodes []erasure.Node, err error) {
+	if n.survey != nil {
+		regions, err = n.survey(ctx, ask)
+		for _, r := range regions {
+			nodes = append(nodes, r.Nodes...)
+		}
+		return regions, erasure.Merge(nodes), err
+	}
+	own := erasure.Node{Name: n.cfg.Name, Connected: true, Heard: n.Wall().UnixMilli()}
+	err = n.read(ctx, func(r session.Reader) error {
+		j, err := erasure.NewJudge(r, ask)
+		if err == nil {
+			own.Finished, err = j.Own()
+		}
+		return err
+	})
+	return nil, []erasure.Node{own}, err
+}
+
+// noteStates says in the report on the i-th erasure of a question how far the regions and nodes are.
+func noteStates(report *service.ErasureReport, i int, regions []erasure.Region, nodes []erasure.Node, each bool) {
+	report.Finished, report.States = !report.OnlyHere, map[string]int{}
+	for _, r := range regions {
+		state := r.State(i, nodes)
+		report.Finished = report.Finished && !erasure.Open(state)
+		report.Regions = append(report.Regions, service.ErasureRegion{Region: r.Name, State: state, Heard: heardAt(r.Heard)})
+	}
+	for _, n := range nodes {
+		shown := service.ErasureNode{Node: n.Name, Role: peers.Edge, Region: n.Region, State: n.State(i), Heard: heardAt(n.Heard)}
+		if n.Core {
+			shown.Role = peers.Core
+		}
+		report.Finished = report.Finished && !erasure.Open(shown.State)
+		if report.States[shown.State]++; each {
+			report.Nodes = append(report.Nodes, shown)
+		}
+	}
+}
+
+func heardAt(millis int64) time.Time {
+	if millis == 0 {
+		return time.Time{}
+	}
+	return time.UnixMilli(millis).UTC()
+}

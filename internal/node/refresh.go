@@ -1,0 +1,61 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// refreshGuests brings the copies of released spaces up to date until ctx ends, so that erasures reach them in time. A copy
+// is due after a quarter of [Config.EraseWithin], and is found within another eighth.
+func (n *Node) refreshGuests(ctx context.Context) error {
+	if n.guests == nil {
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	var due []loop.GuestRecord
+	for pause := loop.GuestEvery; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+		}
+		if len(due) == 0 {
+			var err error
+			if due, err = n.staleCopies(n.cfg.EraseWithin / 4); err != nil {
+				n.cfg.Log.Warn("released spaces are brought up to date later", slog.Any("error", err))
+			}
+		}
+		n.guests.call(func(u *loop.Uplink) { due = u.Refresh(due) })
+		if pause = loop.GuestEvery; len(due) == 0 {
+			pause = max(pause, n.cfg.EraseWithin/8)
+		}
+	}
+}
+
+// staleCopies lists the stored spaces that the edge could carry for guests, and that were not current for so long.
+func (n *Node) staleCopies(age time.Duration) (stale []loop.GuestRecord, err error) {
+	now := n.Wall()
+	err = n.ViewAround(func(r session.Reader) (damage, err error) {
+		spaces, err := replica.Spaces(r)
+		for _, space := range spaces {
+			if !n.isGuest(space) || !n.regions.Reaches(space) {
+				continue
+			}
+			seen, bad, err := loop.GuestSeen(r, space)
+			if damage = cmp.Or(damage, bad); err != nil {
+				return damage, err
+			}
+			if since := now.Sub(time.UnixMilli(int64(seen))); since >= age || since < 0 { // the clock may have been put back
+				stale = append(stale, loop.GuestRecord{Space: space, Seen: min(seen, uint64(now.UnixMilli()))})
+			}
+		}
+		return damage, err
+	})
+	return stale, err
+}

@@ -1,0 +1,9 @@
+// Package erasure decides which nodes have finished an erasure. It does no IO.
+//
+// A [Log] has the erasures of a space as one store holds them, and says which of them that node has finished. An edge sums
+// its logs up in a [Statement], which it sends to the core nodes when it changes. Each core node keeps an [Edge] with the
+// last statement of each edge. For a report, all core nodes are asked ([Ask]); each judges itself and its edges ([Judge]),
+// and the answers are merged ([Merge]).
+//
+// "Finished" follows from dots and chains alone. A clock only decides which of two runs of an edge was heard later.
+package erasure

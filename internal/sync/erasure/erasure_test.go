@@ -1,0 +1,125 @@
+package erasure
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// erased returns a store in which sessions were opened and erased. The bytes of all but the one named "left" are removed.
+func erased(t *testing.T, names ...string) *memstore.Mem {
+	mem := memstore.New()
+	must(t, mem.Update(func(tx session.Tx) error {
+		rep, err := replica.Open(tx, "edge-1~a")
+		must(t, err)
+		for _, name := range names {
+			for _, do := range []session.Action{session.OpenSession{}, session.EraseSession{}} {
+				_, err := rep.Write(tx, replica.Now{Wall: 1000}, session.Command{Space: "shop", Session: name, Do: do})
+				must(t, err)
+			}
+			if name != "left" {
+				_, err := replica.Purge(tx, replica.Gone{Space: "shop", Session: name}, 100)
+				must(t, err)
+			}
+		}
+		return nil
+	}))
+	return mem
+}
+
+func TestMarksCoverOnlyWhatIsFinished(t *testing.T) {
+	t.Parallel()
+	var marks Marks
+	must(t, erased(t, "a", "left", "b").View(func(r session.Reader) error {
+		log, err := Read(r, "shop")
+		must(t, err)
+		marks, err = log.Marks()
+		return err
+	}))
+	for core, want := range map[string]string{"a left b later": "a b", "a left forked": ""} {
+		must(t, erased(t, strings.Fields(core)...).View(func(r session.Reader) error {
+			log, err := Read(r, "shop")
+			must(t, err)
+			var covered []string
+			for _, e := range log.entries {
+				if log.covered(e, marks) {
+					covered = append(covered, e.Session)
+				}
+			}
+			if got := strings.Join(covered, " "); got != want {
+				t.Errorf("of %q the marks cover %q, want %q", core, got, want)
+			}
+			return nil
+		}))
+	}
+}
+
+func TestEdgeCountsOnlyItsPresentStatement(t *testing.T) {
+	t.Parallel()
+	var e Edge
+	step := func(what, want string, wantAsk bool, notes ...Note) {
+		t.Helper()
+		ask := false
+		for _, note := range notes {
+			data, err := json.Marshal(note)
+			must(t, err)
+			ask, err = e.Hear(data, true)
+			must(t, err)
+		}
+		var n Node
+		(&Judge{log: &Log{space: "shop"}}).Edge(&n, &e, Access{Granted: true})
+		if n.State(0) != want || ask != wantAsk {
+			t.Errorf("%s: %s, ask %v; want %s, %v", what, n.State(0), ask, want, wantAsk)
+		}
+	}
+	statement := []byte("{" + strings.Repeat(" ", 2*pieceBytes) + "}")
+	note := Note{Run: "r", Sum: SumOf(statement)}
+	pieces := note.With(statement)
+	step("a piece is lost", NotHeard, true, pieces[0], pieces[2])
+	step("all pieces", NoCopy, false, pieces...)
+	e.Attachment = 7
+	step("a report from before an attach", NotHeard, false, note)
+	note.Attachment = 7
+	step("a report after it", NoCopy, false, note)
+	step("another statement", NotHeard, true, Note{Run: "restored", Sum: 1})
+	_, err := e.Hear(nil, true)
+	must(t, err)
+	step("an earlier release", TooOld, false)
+}
+
+func TestTheLaterReportOfAnEdgeCounts(t *testing.T) {
+	t.Parallel()
+	earlier := Node{Name: "e", Run: "r", Number: 2, Stated: 50, Finished: 1}
+	for _, later := range []Node{{Name: "e", Run: "r", Number: 3, Stated: 10}, {Name: "e", Run: "restored", Number: 1, Stated: 60}} {
+		for _, both := range [][]Node{{earlier, later}, {later, earlier}} {
+			if got := Merge(both); !slices.Equal(got, []Node{later}) {
+				t.Errorf("Merge = %+v, want %+v", got, later)
+			}
+		}
+	}
+}
+
+func TestPagesHaveAllNodes(t *testing.T) {
+	t.Parallel()
+	var all Told
+	for i := range 2*pageNodes + 1 {
+		all.Nodes = append(all.Nodes, Node{Name: fmt.Sprintf("edge-%05d", i)})
+	}
+	got, err := Pages(Ask{}, func(ask Ask) (Told, error) { return all.Page(ask.After), nil })
+	if err != nil || !slices.Equal(got.Nodes, all.Nodes) {
+		t.Errorf("%d nodes, %v; want %d", len(got.Nodes), err, len(all.Nodes))
+	}
+}

@@ -1,0 +1,157 @@
+package erasure
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Entry is an op that erases a session, or that asks for the erasure of a label.
+type Entry struct {
+	Dot            vclock.Dot
+	At             clocksync.Stamp // when it was asked for
+	Actor, Subject string
+	Session        string         // as it is stored; empty for a label
+	Cause          vclock.Dot     // the erasure of a label for which the session was erased; zero: none
+	Key            string         // of the label
+	Label          session.Digest // see [session.LabelHash]
+
+	chain   uint64 // of its feed, after the op
+	earlier bool   // see [session.Erase.Earlier]
+	waits   bool
+}
+
+// Log has the erasures of one space. It is valid as long as its reader.
+type Log struct {
+	r       session.Reader
+	space   string
+	entries []*Entry // by origin and number
+	byDot   map[vclock.Dot]*Entry
+	caused  map[session.Digest][]*Entry
+}
+
+// Read reads the erasures of a space.
+func Read(r session.Reader, space string) (*Log, error) {
+	dots, err := erasureindex.Dots(r, space)
+	if err != nil {
+		return nil, err
+	}
+	l := &Log{r: r, space: space, byDot: map[vclock.Dot]*Entry{}, caused: map[session.Digest][]*Entry{}}
+	for _, dot := range dots {
+		e, err := entryAt(r, space, dot)
+		if err != nil {
+			return nil, fmt.Errorf("erasure %v of %s: %w", dot, space, err)
+		}
+		if e != nil {
+			l.entries, l.byDot[dot] = append(l.entries, e), e
+		}
+	}
+	for _, e := range l.entries {
+		if cause := l.byDot[e.Cause]; cause != nil {
+			l.caused[cause.Label] = append(l.caused[cause.Label], e)
+		}
+	}
+	return l, nil
+}
+
+// entryAt returns nil if the op at a dot is no erasure any more.
+func entryAt(r session.Reader, space string, dot vclock.Dot) (*Entry, error) {
+	rec, held, err := session.RecordAt(r, space, dot)
+	if err != nil || !held || rec.Fold != nil {
+		return nil, err
+	}
+	op, err := session.DecodeOp(rec.Known())
+	if err != nil || !erasureindex.Lists(&op) {
+		return nil, err
+	}
+	e := &Entry{Dot: dot, At: op.Made(), Actor: op.Actor, Subject: op.Subject, chain: short(rec.Chain), waits: rec.Slot == 0}
+	if x, ok := op.Body.(session.Erase); ok {
+		e.Session, e.Cause, e.earlier = op.Session, x.Cause, x.Earlier
+	} else if x, ok := op.Body.(session.LabelErasure); ok {
+		e.At, e.Key, e.Label = x.At, x.Key, x.Label
+	}
+	return e, nil
+}
+
+func short(sum [32]byte) uint64 { return binary.BigEndian.Uint64(sum[:]) }
+
+// Find returns the erasure with an id, or nil.
+func (l *Log) Find(id string) *Entry {
+	dot, err := vclock.ParseDot(id)
+	if err != nil {
+		return nil
+	}
+	return l.byDot[dot]
+}
+
+// Select lists erasures, the latest first: those of a session's name, those of a label, or with neither all requests.
+func (l *Log) Select(name, label string) []*Entry {
+	name, _ = session.NameOf(name)
+	hash := session.LabelHash(label)
+	list := slices.DeleteFunc(slices.Clone(l.entries), func(e *Entry) bool {
+		switch {
+		case name != "":
+			erased, _ := session.NameOf(e.Session)
+			return erased != name
+		case label != "":
+			return e.Label != hash
+		}
+		return l.byDot[e.Cause] != nil
+	})
+	slices.SortFunc(list, func(a, b *Entry) int { return cmp.Or(b.At.Compare(a.At), b.Dot.Compare(a.Dot)) })
+	return list
+}
+
+// parts returns an erasure and what it has caused. All requests for one label share their parts, because a session that
+// arrives late is erased for the last of them.
+func (l *Log) parts(e *Entry) []*Entry {
+	if e.Session != "" {
+		return []*Entry{e}
+	}
+	return append([]*Entry{e}, l.caused[e.Label]...)
+}
+
+// Sessions counts the names of the sessions that were erased for an erasure.
+func (l *Log) Sessions(e *Entry) int {
+	names := map[string]bool{}
+	for _, p := range l.parts(e) {
+		if name, _ := session.NameOf(p.Session); p == e && name != "" || p.Cause == e.Dot {
+			names[name] = true
+		}
+	}
+	return len(names)
+}
+
+// Finished reports whether this node has applied an erasure, and has no bytes of what it erases.
+func (l *Log) Finished(e *Entry) (bool, error) {
+	for _, p := range l.parts(e) {
+		if open, err := l.open(p); open || err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func (l *Log) open(e *Entry) (bool, error) {
+	if e.Session == "" {
+		unerased, err := session.Unerased(l.r, l.space, e.Label)
+		return unerased || e.waits, err
+	}
+	name, generation := session.NameOf(e.Session)
+	for id := e.Session; ; id = session.SessionOf(name, generation) {
+		for _, err := range l.r.Scan(session.WaitPrefix(l.space, id), nil, false) { // the erasure itself, or content
+			return true, err
+		}
+		if left, err := loop.HasRemains(l.r, l.space, id); left || err != nil || !e.earlier || generation == 0 {
+			return left, err
+		}
+		generation--
+	}
+}
