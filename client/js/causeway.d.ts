@@ -39,6 +39,7 @@ export interface WriteOptions {
 export interface Write {
   /** Its idempotency key, the same in all attempts. */
   key: string;
+  /** A "patch" changes the context or the labels. */
   type: "open" | "append" | "edit" | "redact" | "move" | "patch" | "adjust" | "complete";
   space: string;
   session: string;
@@ -244,6 +245,10 @@ export class Client extends EventTarget {
   /** Follows a session, or a whole space. */
   follow(options?: FollowOptions & { space?: string; session?: string }): AsyncGenerator<Followed, void, void>;
   status(): Promise<any>;
+  /** Erases all sessions with a label, such as "user=ann", also those that a cut-off site sends later. It asks each node
+   * once. The id names the request in its report; sessions counts those that the node had. */
+  eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
+    Promise<{ id: string; space: string; sessions: number; durability: "local" | "core" | "remote" }>;
   /** Makes any call of the API at the first node that can answer it. */
   call(method: string, path: string,
     options?: WriteOptions & { body?: any; key?: string; signal?: AbortSignal }): Promise<any>;
@@ -308,8 +313,10 @@ export class Session {
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;
   /** Takes away what the session has at this node. What others write at the same time stays. */
   clear(): Promise<SessionDocument>;
-  /** Erases the session at all nodes. Its name can be used again. */
+  /** Erases the session and the earlier ones of its name at all nodes. The name can be used again. */
   erase(): Promise<{ session: string; erased: true; version: Version }>;
+  /** Sets labels, and removes those whose value is null. Other labels stay. */
+  label(labels: Record<string, string | null>, options?: WriteOptions): Promise<SessionDocument>;
   /** A merge patch of the context. */
   patch(context: { [name: string]: Json }, options?: WriteOptions): Promise<SessionDocument>;
   adjust(ops: { op: "add" | "insert" | "remove"; path: string; by?: number; value?: Json }[],

@@ -109,6 +109,11 @@ export class Client extends EventTarget {
 
   status() { return this.call("GET", "/v1/status"); }
 
+  eraseLabel(label, { space = this.space, ...options } = {}) {
+    const request = { body: { label }, key: random(), ...options };
+    return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/erasures`, request);
+  }
+
   /** One call, made at one node after another until one can answer it. */
   async call(method, path, { body = undefined, ...rest } = {}) {
     return this.#round({ method, path, body: body && JSON.stringify(body), actor: this.actor, ...rest });
@@ -431,6 +436,7 @@ export class Session {
   redact(id, options) { return this.#write("redact", "DELETE", this.#path("messages", id), undefined, options); }
   move(to, options) { return this.#write("move", "POST", this.#path("transitions"), { to }, options); }
   patch(context, options) { return this.#write("patch", "PATCH", this.#path("context"), context, options); }
+  label(labels, options) { return this.#write("patch", "PATCH", this.#path("labels"), labels, options); }
   clear() { return this.#client.call("POST", this.#path("clear"), { key: random() }); }
   erase() { return this.#client.call("DELETE", this.#path(), { key: random() }); }
   adjust(ops, options) { return this.#write("adjust", "POST", this.#path("context", "ops"), { ops }, options); }

@@ -48,6 +48,7 @@ func (w *writeFlags) bind(fs *flag.FlagSet) {
 type written struct {
 	ID         string `json:"id"`
 	State      string `json:"state"`
+	Sessions   int    `json:"sessions"`
 	Durability string `json:"durability"`
 	Degraded   bool   `json:"degraded"`
 }
@@ -251,8 +252,7 @@ func sessionDelete(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	call := client.Call{Method: http.MethodDelete, Path: client.Path(w.space, rest[0], "")}
-	return w.call(ctx, std.out, call, func(written) string { return "erased " + rest[0] })
+	return w.eraseSession(ctx, std.out, rest[0])
 }
 
 func sessionList(ctx context.Context, args []string, std streams) error {

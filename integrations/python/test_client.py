@@ -50,6 +50,18 @@ async def test_tools_and_texts(name: str) -> None:
         assert name in found
 
 
+async def test_labels(name: str) -> None:
+    with Client(EDGES[0]) as client:
+        client.session(name).open(labels={"guest": "7"})
+        assert client.session(name).label({"user": name, "guest": None})["labels"] == {"user": name}
+        assert client.erase_label(f"user={name}")["sessions"] == 1
+    async with AsyncClient(EDGES[0]) as awaited:
+        await awaited.session(name).open()
+        assert (await awaited.session(name).label({"user": name}))["labels"] == {"user": name}
+        assert (await awaited.erase_label(f"user={name}"))["sessions"] == 1
+        assert [one async for one in awaited.sessions(label=f"user={name}")] == []
+
+
 def test_outbox_while_everything_is_away(name: str, tmp_path: Path) -> None:
     client = Client(*EDGES, timeout=1)
     session = client.session(name, actor="till 4")

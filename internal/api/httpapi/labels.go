@@ -15,6 +15,7 @@ type (
 	}
 	eraseLabelAnswer struct {
 		ID         string             `json:"id" doc:"names the request in its report"`
+		Space      string             `json:"space"`
 		Sessions   uint64             `json:"sessions" doc:"how many sessions had the label at this node"`
 		Version    string             `json:"version"`
 		Durability service.Durability `json:"durability" doc:"of the request"`
@@ -91,5 +92,5 @@ func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
 	}
 	detailsOf(r.Context()).erasure = ans.Request.String()
 	version, status := writeStatus(w, &ans, http.StatusOK)
-	return reply(w, status, &eraseLabelAnswer{ans.Request.String(), ans.Erased, version, ans.Durability, ans.Degraded, ans.Fallback})
+	return reply(w, status, &eraseLabelAnswer{ans.Request.String(), r.PathValue("space"), ans.Erased, version, ans.Durability, ans.Degraded, ans.Fallback})
 }

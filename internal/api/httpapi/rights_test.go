@@ -26,6 +26,10 @@ func TestPageRemovesNothing(t *testing.T) {
 	for _, c := range []struct{ token, method, path, body, code string }{
 		{page, "POST", at("ann", "expiry"), `{"in":"1s"}`, "scope_missing"},
 		{page, "POST", batch, `{"writes":[{"session":"ann","type":"expiry","body":{"in":"1s"}}]}`, "scope_missing"},
+		{single, "PATCH", at("ann", "labels"), `{"user":null}`, "scope_missing"},
+		{k.of("write:default"), "POST", labelErasuresURL, `{"label":"user=ann"}`, "scope_missing"},
+		{k.of("erase:default/*"), "POST", labelErasuresURL, `{"label":"user=ann"}`, "scope_missing"},
+		{k.of("erase:default", customer), "POST", labelErasuresURL, `{"label":"kind=feed"}`, "role_not_allowed"},
 		{page, "POST", sessionsURL, `{"id":"n~~ann~~7"}`, "scope_missing"},
 		{page, "POST", at("n~~ann~~7", "import"), `{"session":{}}`, "scope_missing"},
 		{page, "POST", at("ann", "messages"), `{"role":"user","content":"Anew.","parent":""}`, "scope_missing"},

@@ -33,6 +33,7 @@ func everyKind(t *testing.T) *peer {
 	})
 	p.ingest(loser.frame(loser.feed(), 1, 9))
 	p.must("idle", session.OpenSession{TTL: time.Hour, Labels: map[string]string{"customer": "42"}})
+	p.must(session.ErasureSession, session.EraseLabel{Label: "customer=7"})
 	p.talk("gone", 3)
 	p.talk("emptied", 1)
 	p.must("emptied", session.EraseSession{})
@@ -104,7 +105,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("abcefghilmnopqstuvwxyz") {
+		for _, first := range []byte("abcdefghilmnopqstuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

@@ -13,7 +13,7 @@ from ._client import Client, Session
 from ._errors import CausewayError, OutboxFull, Problem, Unreachable
 from ._outbox import AsyncOutbox, Outbox, Sent
 from ._session import apply_edits
-from ._types import Change, Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 __all__ = [
     "AsyncClient",
@@ -24,6 +24,7 @@ __all__ = [
     "Client",
     "Document",
     "FilePart",
+    "LabelErased",
     "Message",
     "ModelPage",
     "NewMessage",

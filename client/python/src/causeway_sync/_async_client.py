@@ -17,7 +17,7 @@ from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._session import SessionCalls, decoded, path_of, sessions_call
-from ._types import Change, Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
 LARGE = 2 << 20  # bytes of a body that every node reads
@@ -108,6 +108,11 @@ class AsyncClient:
                 yield session
             if not (after := page.get("next")):
                 return
+
+    async def erase_label(self, label: str, space: str = "default") -> LabelErased:
+        """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""
+        done: LabelErased = await self.call("POST", path_of(space, "", "erasures"), {"label": label})
+        return done
 
     def follow(self, space: str = "default", since: str = "") -> AsyncIterator[Change]:
         """`Session.follow` of all sessions of a space, those included that begin later."""
@@ -256,6 +261,9 @@ class AsyncSession:
 
     async def adjust(self, *ops: Mapping[str, Any]) -> Document:
         return await self._run(self._calls.ask("POST", "context", "ops", body={"ops": ops}))
+
+    async def label(self, labels: Mapping[str, str | None]) -> Document:
+        return await self._run(self._calls.ask("PATCH", "labels", body=dict(labels)))
 
     async def erase(self) -> None:
         await self._run(self._calls.ask("DELETE"))

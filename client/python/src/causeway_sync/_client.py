@@ -14,7 +14,7 @@ from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._session import SessionCalls, decoded, path_of, sessions_call
-from ._types import Change, Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
 
@@ -78,6 +78,11 @@ class Client:
             yield from page["sessions"]
             if not (after := page.get("next")):
                 return
+
+    def erase_label(self, label: str, space: str = "default") -> LabelErased:
+        """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""
+        done: LabelErased = self.call("POST", path_of(space, "", "erasures"), {"label": label})
+        return done
 
     def follow(self, space: str = "default", since: str = "") -> Iterator[Change]:
         """`Session.follow` of all sessions of a space, those included that begin later."""
@@ -229,6 +234,10 @@ class Session:
     def adjust(self, *ops: Mapping[str, Any]) -> Document:
         """Changes counters and sets of the context: ``{"op": "add", "path": "/visits", "by": 1}``."""
         return self._run(self._calls.ask("POST", "context", "ops", body={"ops": ops}))
+
+    def label(self, labels: Mapping[str, str | None]) -> Document:
+        """Sets labels, and removes those whose value is None. Other labels stay."""
+        return self._run(self._calls.ask("PATCH", "labels", body=dict(labels)))
 
     def erase(self) -> None:
         """Erases the session. A later `open` begins a new one under its name."""

@@ -65,9 +65,19 @@ class Change(TypedDict):
     message: NotRequired[Message]
     text: NotRequired[dict[str, Any]]
     key: NotRequired[str]
+    labels: NotRequired[dict[str, str | None]]  # for the type "labels"; None removes one
     repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before
     early: NotRequired[bool]  # in the changes of a space: a cause of this change has not been told yet
     traceparent: NotRequired[str]
+
+
+class LabelErased(TypedDict):
+    """The answer to an erasure by label."""
+
+    id: str  # names the request in its report
+    space: str
+    sessions: int  # how many had the label at the node that answered
+    durability: str
 
 
 TextEdit: TypeAlias = Mapping[str, Any]

@@ -1,4 +1,5 @@
 // The conversations of a space, and how one is found: by name, label, state, time, and by words in its messages.
+import { Eraser } from "./labels.js";
 import { h, labels, moment, plural } from "./ui.js";
 
 const PAGE = 30; // conversations that are fetched at a time
@@ -12,6 +13,7 @@ export class Sessions {
   #app;
   #asked;
   #space;
+  #eraser;
   #spaces = [];
   #list; // undefined until something was read
   #found = new Map(); // where the words stand, by session
@@ -23,6 +25,10 @@ export class Sessions {
     this.#app = app;
     this.#asked = Object.fromEntries(query);
     this.#space = query.get("space") ?? "default";
+    this.#eraser = new Eraser(app, this.#space, () => {
+      this.#list = undefined; // if this read fails, the next look reads all again
+      return this.#more([], "");
+    });
   }
 
   async #page(after) {
@@ -134,6 +140,7 @@ export class Sessions {
     return [
       h("h1", {}, "Conversations"),
       this.#form(),
+      this.#eraser.draw(),
       list.length > 0 &&
         h(
           "ul",

@@ -1,6 +1,7 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
 import { drawConflict, drawFork, drawMessage, fold } from "./bubbles.js";
 import { fork } from "./forks.js";
+import { labelEditor } from "./labels.js";
 import { h, labels, moment, plain, plural, since, span } from "./ui.js";
 
 const PAGE = 60; // messages that are fetched at a time
@@ -127,11 +128,18 @@ export class Talk {
       .split("/")
       .map((name) => name.replaceAll("~1", "/").replaceAll("~0", "~"));
     const patch = () => names.reduceRight((inner, name) => ({ [name]: inner }), deleted ? null : value);
+    await this.#write(() => {
+      if (kind === "message") return this.#session.editMessage(path, { content: value });
+      if (kind === "state") return this.#session.move(value === "active" ? "reopened" : value);
+      return this.#session.patch(patch());
+    });
+  }
+
+  /** Makes a write, and shows its result or why the node refused it. */
+  async #write(write) {
     this.#refused = "";
     try {
-      if (kind === "message") await this.#session.editMessage(path, { content: value });
-      else if (kind === "state") await this.#session.move(value === "active" ? "reopened" : value);
-      else await this.#session.patch(patch());
+      await write();
     } catch (error) {
       this.#refused = error.detail ?? error.message;
     }
@@ -161,6 +169,7 @@ export class Talk {
     this.#atEnd = innerHeight + scrollY > document.body.scrollHeight - 60;
     return [
       this.#head(),
+      labelEditor(about.labels, (patch) => this.#write(() => this.#session.label(patch))),
       this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
       about.conflicts.map((conflict) => drawConflict(conflict, (one) => this.#keep(conflict, one))),
       this.#earlier && h("button", { onclick: () => this.#back() }, "Earlier messages"),

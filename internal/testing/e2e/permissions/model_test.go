@@ -105,6 +105,8 @@ func (t token) allows(e effect) bool {
 		return operates(mayRead)
 	case !has(mayWrite), e.act == erase && !has(mayErase), e.removes && !has(mayErase) && !unrestricted:
 		return false
+	case e.act == erase && e.name == "": // by label, which may meet the state of the node
+		return t.say == nil
 	case prefix == "" || e.act == publish:
 		return true
 	case prefix == "feed ":

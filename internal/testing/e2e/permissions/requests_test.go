@@ -116,6 +116,7 @@ func (s *scene) writes() []write {
 		{marks("patch", s.does(set)), "patch", "PATCH", "/context", "", object{"since": s.mark}},
 		{marks("adjust", s.does(set)), "adjust", "POST", "/context/ops", "",
 			object{"ops": []object{{"op": "insert", "path": "/seen", "value": s.mark}}}},
+		{marks("labels", s.does(set).removing(true)), "labels", "PATCH", "/labels", "", object{"user": s.mark}},
 		{one("expiry", s.does(expire).removing(true)), "expiry", "POST", "/expiry", "", object{"in": "1h"}},
 		{one("stream words", effect{act: publish, space: shop, name: s.name, role: "assistant"}), "signal",
 			"POST", "/signals", "",
@@ -180,7 +181,9 @@ func httpRequests(s *scene) (list []request) {
 			return s.user.call(w.method, path, s.withID(w), "Causeway-Actor", s.actor)
 		}))
 	}
-	return list
+	return append(list, request{name: "erase by label", needs: []effect{{act: erase, space: shop}}, send: func() answer {
+		return s.user.call("POST", shopPath+"/erasures", object{"label": "user=nobody"})
+	}})
 }
 
 func rolloutRequests(s *scene) []request {
@@ -210,7 +213,7 @@ func socketRequests(s *scene) []request {
 		}},
 	}
 	for _, w := range s.writes() {
-		if slices.Contains([]string{"", "expiry", "clear", "erase"}, w.kind) { // WebSockets do not have these
+		if slices.Contains([]string{"", "labels", "expiry", "clear", "erase"}, w.kind) { // WebSockets do not have these
 			continue
 		}
 		m := w.fields(s.withID(w))

@@ -218,6 +218,7 @@ func (c client) changes() (list []change) {
 var actOf = map[string]act{
 	"open": store, "message": talk, "edit": talk, "redact": talk, "text": talk, "claim": talk, "complete": talk,
 	"context": set, "adjust": set, "transition": set, "expiry": expire, "erase": erase, "clear": erase,
+	"labels": set, "erasure": erase,
 	"erased": set, // a lock that was taken and released: the purge may have emptied its ops before they are read
 }
 
@@ -240,7 +241,7 @@ func (s *scene) effectOf(c change, route act) effect {
 		e.role = "tool"
 	}
 	rewrites := c.Type == "edit" || c.Type == "redact"
-	e.removes = rewrites && e.role == "system" || c.Type == "expiry" && c.ExpiresAt != "" ||
+	e.removes = rewrites && e.role == "system" || c.Type == "expiry" && c.ExpiresAt != "" || c.Type == "labels" ||
 		s.address != s.name && e.name == s.name
 	return e
 }

@@ -52,6 +52,15 @@ async function contents(session, n, seen = () => {}) {
 }
 
 const tests = {
+  async "labels change, and an erasure finds them"() {
+    const client = new Client({ nodes, storage: new Storage() }), user = id("ann");
+    const session = client.session(id("labels"), { open: { labels: { guest: "7" } } });
+    assert.deepEqual((await session.label({ user, guest: null })).labels, { user });
+    assert.equal((await client.eraseLabel(`user=${user}`)).sessions, 1);
+    await assert.rejects(session.document(), { code: "session_erased" });
+    client.close();
+  },
+
   async "writes wait for a node, in their order, and over a restart"() {
     const storage = new Storage();
     const open = { labels: { shop: "42" } };

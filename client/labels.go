@@ -1,0 +1,47 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Label sets labels of the session, and removes those with the given keys. Other labels stay.
+func (s *Session) Label(ctx context.Context, set map[string]string, remove ...string) (d session.Document, err error) {
+	patch := make(map[string]any, len(set)+len(remove))
+	for key, value := range set {
+		patch[key] = value
+	}
+	for _, key := range remove {
+		if _, both := set[key]; both {
+			return d, fmt.Errorf("label %q is both set and removed", key)
+		}
+		patch[key] = nil
+	}
+	call, err := s.post("/labels", patch)
+	if err != nil {
+		return d, err
+	}
+	call.Method = http.MethodPatch
+	err = s.client.Do(ctx, call, &d)
+	return d, err
+}
+
+// LabelErased is the answer to [Client.EraseLabel].
+type LabelErased struct {
+	ID         string `json:"id"`         // names the request in its report
+	Sessions   int    `json:"sessions"`   // how many had the label at the node that answered
+	Durability string `json:"durability"` // of the request
+}
+
+// EraseLabel erases all sessions of a space that have a label, such as "user=ann". That includes the sessions that a
+// cut-off site sends later. A session stays if a node that knows of the request gives it the label.
+func (c *Client) EraseLabel(ctx context.Context, space, label string) (done LabelErased, err error) {
+	body, err := encode(map[string]string{"label": label})
+	if err == nil {
+		err = c.Do(ctx, Call{Method: http.MethodPost, Path: Path(space, "", "/erasures"), Body: body}, &done)
+	}
+	return done, err
+}
