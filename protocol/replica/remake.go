@@ -215,7 +215,9 @@ func countSessions(r session.Reader, space string) (uint64, error) {
 				return 0, err
 			}
 			name, _, _ := bytes.Cut(rest, []byte{0})
-			count++
+			if id := string(name); id != session.CheckpointSession && id != session.ErasureSession { // these are never opened
+				count++
+			}
 			from = append(append(bytes.Clone(prefix), name...), 1) // behind all records of the session
 			break
 		}
