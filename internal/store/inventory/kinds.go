@@ -59,7 +59,7 @@ var Kinds = []Kind{
 	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/contests", "n/guest/", "n/rollout/"}},
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
-	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault*"}},
+	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
 	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/restored/", "n/erased/"},
 		Paths: []string{"encryption", "encryption.new", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
