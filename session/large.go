@@ -105,7 +105,7 @@ func opInSlot(r Reader, space, session string, slot uint64) (Op, error) {
 	return op, err
 }
 
-// lateFiles gives the files that hold large values of the writes which came late to a forgotten session. These writes
+// lateFiles gives the attachments and large values of the writes which came late to a forgotten session. These writes
 // are kept, and may be carried over to the next session of the name.
 func lateFiles(r Reader, space, session string) (map[string]bool, error) {
 	named := map[string]bool{}
@@ -115,6 +115,7 @@ func lateFiles(r Reader, space, session string) (map[string]bool, error) {
 	}
 	note := func(op *Op) {
 		for _, text := range op.JSON() {
+			nameFiles(named, text)
 			for ref := range large.Refs(text) {
 				named[ref.File] = true
 			}

@@ -45,10 +45,8 @@ func (s *Store) Compact(ctx context.Context, rest func(worked time.Duration) tim
 	if err := s.removeFormer(ctx); err != nil { // of a call that was cancelled
 		return fmt.Errorf("remove the former database: %w", err)
 	}
-	for range s.files {
-		if err := s.wipeJournalFile(ctx); err != nil {
-			return fmt.Errorf("wipe the journal: %w", err)
-		}
+	if err := s.wipeJournal(ctx); err != nil {
+		return fmt.Errorf("wipe the journal: %w", err)
 	}
 	err := s.replaceDatabase(ctx, rest)
 	if errors.Is(context.Cause(ctx), ErrClosed) || s.failure() != nil { // Close or the next start removes what is left over
@@ -57,14 +55,31 @@ func (s *Store) Compact(ctx context.Context, rest func(worked time.Duration) tim
 	return errors.Join(err, s.removeFormer(ctx))
 }
 
-// wipeJournalFile has Badger take all commits, and overwrites the file of the journal that was in use.
-func (s *Store) wipeJournalFile(ctx context.Context) error {
+// wipeJournal has Badger take all commits, and overwrites both files of the journal. Writes can turn the journal between
+// the two turns here, so the files are marked, and whichever turn comes to a file wipes it.
+func (s *Store) wipeJournal(ctx context.Context) error {
+	err := s.turnJournal(ctx, true)
+	if err == nil {
+		err = s.turnJournal(ctx, false)
+	}
+	if err == nil && (s.files[0].stale.Load() || s.files[1].stale.Load()) {
+		err = errors.New("one of its files could not be overwritten")
+	}
+	return err
+}
+
+// turnJournal begins the other file of the journal, and waits until Badger has all earlier commits.
+func (s *Store) turnJournal(ctx context.Context, markStale bool) error {
 	var job *flushJob
 	turned := make(chan error, 1)
 	turn := func() {
 		err := s.flushed()
 		if err == nil && s.commit > 0 {
-			s.active.last, s.active.wipe = s.commit, true // also if it is empty: the file has earlier commits
+			if markStale {
+				s.files[0].stale.Store(true)
+				s.files[1].stale.Store(true)
+			}
+			s.active.last = s.commit // also if it is empty: the file has earlier commits
 			s.handOver(kv.Size{})
 			job = s.flushing
 		}

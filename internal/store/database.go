@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +14,8 @@ import (
 type database struct {
 	*badgerdb.DB
 	bases atomic.Int64 // that still read it
+
+	closed chan error // holds the outcome of closing it as the former one; nil until that begins
 }
 
 // db returns the database that takes the commits. A caller that holds neither turnstile reads through a snapshot instead.
@@ -60,15 +63,36 @@ func (s *Store) removeFormer(ctx context.Context) error {
 			return err
 		}
 	}
-	return errors.Join(s.closeFormer(), badgerdb.RemoveOthers(s.opt.Dir))
+	if err := s.closeFormer(ctx); err != nil {
+		return err
+	}
+	return badgerdb.RemoveOthers(s.opt.Dir)
 }
 
-func (s *Store) closeFormer() error {
+// closeFormer does not wait while Badger lacks the room to close. The next call goes on waiting.
+func (s *Store) closeFormer(ctx context.Context) error {
 	former := s.former
-	if s.former = nil; former == nil {
+	if former == nil {
 		return nil
 	}
-	return errors.Join(former.Close(), former.Release())
+	if former.closed == nil {
+		former.closed = make(chan error, 1)
+		go func() { former.closed <- errors.Join(former.Close(), former.Release()) }()
+	}
+	for {
+		select {
+		case err := <-former.closed:
+			s.former = nil
+			return err
+		case <-time.After(badgerdb.RoomRetry):
+		}
+		if err := former.Ready(); err != nil {
+			return fmt.Errorf("the unused database cannot be closed; a restart removes it: %w", err)
+		}
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+	}
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

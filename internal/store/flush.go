@@ -93,7 +93,7 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 	if large {
 		s.lengthy.Add(1)
 	}
-	job, wipe := &flushJob{ended: ended}, m.wipe
+	job, wipe := &flushJob{ended: ended}, file != nil && file.stale.Load()
 	s.flushing = job
 	go func() {
 		defer close(ended)
@@ -117,7 +117,7 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 type flushJob struct {
 	ended   chan struct{} // guards what follows
 	taken   bool          // Badger has it all
-	wipeErr error         // see [memtable.wipe]
+	wipeErr error         // see [journalFile.stale]
 }
 
 // flush has Badger take a memtable, as soon as there is room. When the store is closed, what has no

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
@@ -13,6 +14,8 @@ import (
 type journalFile struct {
 	file *os.File
 	size int64
+	// stale has the file overwritten after its next turn, as soon as Badger has its commits.
+	stale atomic.Bool
 }
 
 // openJournalFile opens or makes a file of at least so many bytes, and reads it if that is wanted.
@@ -49,7 +52,11 @@ func (f *journalFile) fill(size int64) error {
 }
 
 // wipe overwrites all that the file holds.
-func (f *journalFile) wipe() error { return f.zero(0, f.size) }
+func (f *journalFile) wipe() error {
+	err := f.zero(0, f.size)
+	f.stale.Store(err != nil)
+	return err
+}
 
 // zero writes zeros from an offset up to the file's new size, a page at a time: see cacheByPage.
 func (f *journalFile) zero(from, size int64) error {

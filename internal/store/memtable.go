@@ -18,7 +18,6 @@ type memtable struct {
 	size  kv.Size // of all batches together
 	first uint64  // number of the first commit; 0 if there is none
 	last  uint64
-	wipe  bool // its file of the journal is to be overwritten once Badger has the commits
 
 	mu        sync.RWMutex // guards the next three
 	latest    map[string]*version

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -377,7 +378,13 @@ func (s *Store) closeDB() (closed bool, err error) {
 		if s.filling != nil {
 			s.filling.Cancel() // or Badger would not close
 		}
-		done <- errors.Join(s.db().Close(), s.closeFormer())
+		err := s.db().Close()
+		for s.former != nil { // it stays while it lacks room
+			if failed := s.closeFormer(context.Background()); s.former == nil {
+				err = errors.Join(err, failed)
+			}
+		}
+		done <- err
 	}()
 	select {
 	case err := <-done:

@@ -173,6 +173,7 @@ func TestMayDrop(t *testing.T) {
 		{map[string]Progress{"a": has, "b": has, "c": slow}, slowPatience, true},
 		{map[string]Progress{"a": has, "b": slow, "c": slow}, time.Hour, false},
 		{map[string]Progress{"a": has, "b": filling}, time.Hour, false},
+		{map[string]Progress{"a": has, "b": filling, "c": filling}, time.Hour, false},
 		{map[string]Progress{"a": has}, time.Hour, false},
 	} {
 		if err := mayDrop(c.stores, 3, 7, c.waited); (err == nil) != c.want {

@@ -89,8 +89,8 @@ func (b *Bus) awaitStores(ctx context.Context, partition int, through uint64) (e
 	})
 }
 
-// mayDrop returns nil if a stream may drop its messages up to a number: the stores of all nodes have read them, or
-// a majority has them and the others have had their time.
+// mayDrop returns nil if a stream may drop its messages up to a number: a majority of the stores has them, and
+// the others have read them or have had their time.
 func mayDrop(stores map[string]Progress, nodes int, through uint64, waited time.Duration) error {
 	read, have, patience := 0, 0, silentPatience
 	for _, p := range stores {
@@ -100,7 +100,7 @@ func mayDrop(stores map[string]Progress, nodes int, through uint64, waited time.
 			have++
 		}
 	}
-	if read >= nodes || have > nodes/2 && waited >= patience {
+	if have > nodes/2 && (read >= nodes || waited >= patience) {
 		return nil
 	}
 	return fmt.Errorf("%d of %d core stores are known to have the messages up to %d; a majority must run, be upgraded and have caught up",

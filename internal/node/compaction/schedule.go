@@ -42,7 +42,7 @@ func (s *schedule) see(now time.Duration, wall time.Time, notes []loop.Remains) 
 		if n.Since != 0 {
 			wait -= min(max(wall.Sub(time.UnixMilli(int64(n.Since))), 0), wait)
 		}
-		if !s.looked && !n.Forgotten() {
+		if !s.looked && (!n.Forgotten() || n.Since == 0) {
 			wait = min(wait, afterStart)
 		}
 		if !w.any {
