@@ -36,16 +36,17 @@ type token struct {
 type act string
 
 const (
-	read    act = "read"
-	store   act = "open or store a file"
-	talk    act = "write messages, texts or tool calls"
-	set     act = "set context or state"
-	expire  act = "set an expiry"
-	load    act = "import"
-	erase   act = "erase or clear"
-	steer   act = "steer a rollout"
-	report  act = "report on a rollout"
-	publish act = "publish"
+	read       act = "read"
+	store      act = "open or store a file"
+	talk       act = "write messages, texts or tool calls"
+	set        act = "set context or state"
+	expire     act = "set an expiry"
+	load       act = "import"
+	erase      act = "erase or clear"
+	eraseLabel act = "erase by label"
+	steer      act = "steer a rollout"
+	report     act = "report on a rollout"
+	publish    act = "publish"
 )
 
 // effect is something that a request reads or changes. An empty name stands for the whole space.
@@ -105,8 +106,8 @@ func (t token) allows(e effect) bool {
 		return operates(mayRead)
 	case !has(mayWrite), e.act == erase && !has(mayErase), e.removes && !has(mayErase) && !unrestricted:
 		return false
-	case e.act == erase && e.name == "": // by label, which may meet the state of the node
-		return t.say == nil
+	case e.act == eraseLabel: // it may meet the state of the node
+		return has(mayErase) && t.say == nil
 	case prefix == "" || e.act == publish:
 		return true
 	case prefix == "feed ":

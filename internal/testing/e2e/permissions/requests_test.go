@@ -181,7 +181,7 @@ func httpRequests(s *scene) (list []request) {
 			return s.user.call(w.method, path, s.withID(w), "Causeway-Actor", s.actor)
 		}))
 	}
-	return append(list, request{name: "erase by label", needs: []effect{{act: erase, space: shop}}, send: func() answer {
+	return append(list, request{name: "erase by label", needs: []effect{{act: eraseLabel, space: shop}}, send: func() answer {
 		return s.user.call("POST", shopPath+"/erasures", object{"label": "user=nobody"})
 	}})
 }

@@ -218,7 +218,7 @@ func (c client) changes() (list []change) {
 var actOf = map[string]act{
 	"open": store, "message": talk, "edit": talk, "redact": talk, "text": talk, "claim": talk, "complete": talk,
 	"context": set, "adjust": set, "transition": set, "expiry": expire, "erase": erase, "clear": erase,
-	"labels": set, "erasure": erase,
+	"labels": set, "erasure": eraseLabel,
 	"erased": set, // a lock that was taken and released: the purge may have emptied its ops before they are read
 }
 
