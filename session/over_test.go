@@ -197,3 +197,17 @@ func TestEmptiedBeforeTheErasure(t *testing.T) {
 		t.Error("digests differ in the end")
 	}
 }
+
+func TestLateWriteKeepsItsAttachment(t *testing.T) {
+	t.Parallel()
+	core, away, file := newReplica(t, "core"), newReplica(t, "away"), "sha256-"+strings.Repeat("a", 64)
+	core.do("s", OpenSession{})
+	syncAll(core, away)
+	away.do("s", Append{Messages: []Draft{{Role: "user", Content: []byte(`[{"type":"file","file":{"file_id":"` + file + `"}}]`)}}})
+	core.do("s", EraseSession{Forget: true})
+	syncAll(core, away)
+	purgeAll(t, away)
+	if named, gone, err := FilesNamed(away.tx, space, "s"); !named[file] || !gone || err != nil {
+		t.Errorf("FilesNamed = %v, %v, %v", named, gone, err)
+	}
+}

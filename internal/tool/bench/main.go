@@ -70,6 +70,7 @@ func lines() []line {
 		{"36", moveLine},
 		{"37", splitLine},
 		{"38", trustLine},
+		{"39", encryptionLine},
 		{"overload", overloadLine},
 	}
 }
