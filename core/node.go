@@ -167,6 +167,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.Files().TellEdgesThrough(c.bus.Publish)
 	c.node.ServesWhile(c.serves)
 	c.node.CatchUpBy(c.catchUp)
+	c.node.BacklogsBy(func(node string) uint64 { return c.reports.BacklogSince(node) })
 	if err := c.openDelivery(); err != nil {
 		return err
 	}

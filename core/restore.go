@@ -18,8 +18,9 @@ import (
 // quorumWait is how long a restored core node expects the other core nodes after its start, before [loop.RestoreWait] begins.
 const quorumWait = 10 * time.Second
 
-// edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect.
-const edgesWait = 10 * time.Second
+// edgesWait is how long it expects the edges that it knows: their longest pause between two tries to connect (10 s), and
+// the time that a try may take (5 s).
+const edgesWait = 15 * time.Second
 
 // returning is what the edges have that attach to a restored core node. If the whole core was restored, only the edges have
 // the later erasures.

@@ -36,6 +36,10 @@ func clearSession(tx Tx, env Env, cmd Command, m *meta) (Written, error) {
 	if err := m.refusal(); err != nil && !errors.Is(err, ErrSessionExpired) {
 		return Written{}, err
 	}
+	// The next session would have the label from a node that knew of the request, and the cleared one would have none.
+	if due, err := m.anyErasureDue(tx, cmd.Space, cmd.Session); due != nil || err != nil {
+		return Written{}, cmp.Or(err, ErrSessionErased)
+	}
 	name, generation := NameOf(cmd.Session)
 	open.Session = SessionOf(name, generation+1)
 	if len(open.Session) > MaxNameBytes {
@@ -217,9 +221,11 @@ func (c *carrying) take(op *Op, last string) (string, error) {
 	case Put:
 		return c.message(op, &x, last)
 	case Relabel:
-		c.labels = append(c.labels, Command{
-			Space: c.space, Session: c.to, Said: &change.Said, Do: PatchLabels{Set: x.Set, Remove: x.Remove, carried: true},
-		})
+		own := c.ownLabels(op.Session)
+		remove := slices.DeleteFunc(slices.Clone(x.Remove), func(key string) bool { return slices.Contains(own, key) })
+		if do := (PatchLabels{Set: withoutKeys(x.Set, own), Remove: remove, carried: true}); len(do.Set)+len(remove) > 0 {
+			c.labels = append(c.labels, Command{Space: c.space, Session: c.to, Said: &change.Said, Do: do})
+		}
 		return last, nil
 	case Set:
 		change.Set = map[string]json.RawMessage{}
@@ -249,6 +255,21 @@ func (c *carrying) take(op *Op, last string) (string, error) {
 		c.do.Changes = append(c.do.Changes, change)
 	}
 	return last, err
+}
+
+// ownLabels lists the keys that a late change must leave alone, because the session that goes on has changed them. If other
+// sessions lie between the two, any of its labels may have been changed there.
+func (c *carrying) ownLabels(cleared string) (keys []string) {
+	if name, generation := NameOf(cleared); c.to != SessionOf(name, generation+1) {
+		keys = sortedKeys(c.m.allLabels())
+	}
+	for _, v := range c.m.relabels {
+		keys = append(keys, v.key)
+	}
+	for i := range c.m.opens {
+		keys = append(keys, c.m.opens[i].replaced...)
+	}
+	return keys
 }
 
 // said gives who wrote an op and when. A date that lies ahead counts as the present.

@@ -242,3 +242,29 @@ func TestErasingANameErasesEarlierSessions(t *testing.T) {
 	a.do(SessionOf("anna", maxGeneration), last.Do)
 	a.wantLeft()
 }
+
+func TestClearingDoesNotEscapeAnErasure(t *testing.T) {
+	t.Parallel()
+	a, b, _ := indexed(t)
+	b.do("s", OpenSession{Labels: user("ann")})
+	a.do(ErasureSession, eraseAnn)
+	syncAll(a, b)
+	if _, err := b.try(Command{Session: "s", Do: ClearSession{}}); !errors.Is(err, ErrSessionErased) {
+		t.Errorf("clearing a session that is due: %v", err)
+	}
+}
+
+func TestReplacedLateLabelsDoNotCount(t *testing.T) {
+	t.Parallel()
+	a, b, _ := indexed(t)
+	for id, patch := range map[string]PatchLabels{"replaced": {Set: user("bob")}, "removed": {Remove: []string{"user"}}, "kept": {Remove: []string{"shop"}}} {
+		a.do(id, OpenSession{})
+		a.do(id, EraseSession{Forget: true})
+		b.do(id, OpenSession{Labels: user("ann")})
+		b.do(id, patch)
+		syncAll(a, b)
+		a.purgeAll(id)
+	}
+	a.do(ErasureSession, eraseAnn)
+	a.wantLeft("removed", "replaced")
+}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // A request, and a write of a label that has a request, each leave a note in their commit. [EraseDue] checks the
@@ -18,6 +20,9 @@ type EraseDue struct {
 	//
 	// HAZARD: a node that is behind may lack the op that removed a label long ago.
 	Arrived bool
+	// Through, unless nil, leaves those sessions for later that have the label by a write which it does not cover.
+	// See [DueWrites].
+	Through *vclock.Vector
 }
 
 func (EraseDue) isAction() {}
@@ -93,24 +98,41 @@ func SkipArrived(tx Tx, space string) (more bool, err error) {
 	return n == erasureBatch, err
 }
 
-// eraseDue carries out an EraseDue.
-func eraseDue(tx Tx, env Env, space string, do EraseDue) (Written, error) {
-	var notes []dueNote
+// dueNotes lists the notes of a space: those for the node's own clients, and with arrived all.
+func dueNotes(r Reader, space string, arrived bool) (notes []dueNote, _ error) {
 	prefix := duePrefix(space)
-	for e, err := range tx.Scan(prefix, nil, false) {
+	for e, err := range r.Scan(prefix, nil, false) {
 		if err != nil {
-			return Written{}, fmt.Errorf("scan due erasures: %w", err)
+			return nil, fmt.Errorf("scan due erasures: %w", err)
 		}
 		rest := e.Key[len(prefix):]
 		if len(rest) <= labelBytes {
-			return Written{}, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
+			return nil, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
 		}
-		if len(notes) == erasureBatch || rest[0] != dueAsked && !do.Arrived {
+		if rest[0] != dueAsked && !arrived {
 			break
 		}
 		notes = append(notes, dueNote{rest[0], Digest(rest[1:]), string(rest[1+labelBytes:]), string(e.Value)})
 	}
-	e := erasing{tx: tx, env: env, space: space, left: erasureBatch}
+	return notes, nil
+}
+
+// read returns the requests of a note, and up to limit of its sessions (0: all).
+func (n dueNote) read(r Reader, space string, limit int) (requests []request, ids []string, err error) {
+	if requests, err = requestsFor(r, space, n.label); n.session != "" || err != nil {
+		return requests, []string{n.session}, err
+	}
+	ids, err = sessionsToCheck(r, space, n.label, n.after, limit)
+	return requests, ids, err
+}
+
+// eraseDue carries out an EraseDue.
+func eraseDue(tx Tx, env Env, space string, do EraseDue) (Written, error) {
+	notes, err := do.notes(tx, space, erasureBatch)
+	if err != nil {
+		return Written{}, err
+	}
+	e := erasing{tx: tx, env: env, space: space, left: erasureBatch, do: do}
 	for i := 0; i < len(notes) && e.left > 0; i++ {
 		if err := e.settle(notes[i]); err != nil {
 			return Written{}, err
@@ -126,24 +148,17 @@ type erasing struct {
 	space string
 	left  int // sessions that may still be checked
 	ops   []Op
+	do    EraseDue
 }
 
 // settle checks the sessions of a note. It deletes the note, or stores how far it came.
 func (e *erasing) settle(note dueNote) error {
-	requests, err := requestsFor(e.tx, e.space, note.label)
-	ids := []string{note.session}
-	if note.session == "" && err == nil {
-		ids, err = sessionsToCheck(e.tx, e.space, note.label, note.after, e.left)
-	}
+	requests, ids, err := note.read(e.tx, e.space, e.left)
 	if err != nil {
 		return err
 	}
 	for _, id := range ids {
-		due, err := erasureDue(e.tx, e.space, id, requests)
-		if due != nil {
-			err = e.eraseFor(due, id)
-		}
-		if err != nil {
+		if err := e.check(dueNote{kind: note.kind, label: note.label, session: id}, requests); err != nil {
 			return err
 		}
 	}
@@ -152,6 +167,20 @@ func (e *erasing) settle(note dueNote) error {
 		return e.tx.Put(key, []byte(ids[len(ids)-1]))
 	}
 	return e.tx.Delete(key)
+}
+
+// check erases the one session of a note if a request covers it. A session that is left for later gets its own note.
+func (e *erasing) check(note dueNote, requests []request) error {
+	due, err := erasureDue(e.tx, e.space, note.session, requests)
+	if due == nil || err != nil {
+		return err
+	}
+	if later, err := e.do.leaves(e.tx, e.space, note); err != nil {
+		return err
+	} else if later {
+		return e.tx.Put(dueKey(e.space, note.kind, note.label, note.session), nil)
+	}
+	return e.eraseFor(due, note.session)
 }
 
 // eraseFor erases a session for a request, with the cleared sessions that it continues. Other earlier sessions of the

@@ -170,8 +170,8 @@ func labelWrites(r Reader, space, session string, label Digest) (writes []Op, er
 	case err != nil || m == nil:
 		return nil, err
 	case m.forgotten:
-		writes, err = lateLabelWrites(r, latePrefix(space, session))
-		return without(writes, func(op Op) bool { return !slices.Contains(op.labelHashes(), label) }), err
+		late, err := lateLabelWrites(r, latePrefix(space, session))
+		return slices.DeleteFunc(slices.Clone(late), func(op Op) bool { return !op.keepsLabel(label, late) }), err
 	case m.gone():
 		return nil, nil
 	}
@@ -188,13 +188,30 @@ func labelWrites(r Reader, space, session string, label Digest) (writes []Op, er
 	return writes, nil
 }
 
-// lateLabelWrites reads the late ops below a prefix that write labels.
+// keepsLabel reports whether the op writes a label, and none of the other ops replaces that value.
+func (op *Op) keepsLabel(hash Digest, others []Op) bool {
+	labels, _, _ := labelsOf(op.Body)
+	for key, value := range labels {
+		if (&label{key, value}).hash() == hash {
+			return !slices.ContainsFunc(others, func(other Op) bool {
+				x, relabels := other.Body.(Relabel)
+				return relabels && other.Deps.Covers(op.Dot) && slices.Contains(x.keys(), key)
+			})
+		}
+	}
+	return false
+}
+
+// lateLabelWrites reads the late ops below a prefix that may set or remove labels.
 func lateLabelWrites(r Reader, prefix []byte) (writes []Op, err error) {
 	for l, err := range eachLate(r, prefix, nil) {
 		if err != nil {
 			return nil, err
 		}
-		if l.op != nil && len(l.op.labelHashes()) > 0 {
+		if l.op == nil {
+			continue
+		}
+		if _, _, labels := labelsOf(l.op.Body); labels {
 			writes = append(writes, *l.op)
 		}
 	}

@@ -147,3 +147,22 @@ func TestTooManyLabels(t *testing.T) {
 	b.do("s", ClearSession{})
 	b.wantLabels(SessionOf("s", 1), want)
 }
+
+func TestLateLabelsLeaveNewerOnesAlone(t *testing.T) {
+	t.Parallel()
+	for _, last := range []uint64{1, 2} {
+		a, b, _ := indexed(t)
+		a.do("s", OpenSession{})
+		syncAll(a, b)
+		b.do("s", PatchLabels{Set: map[string]string{"user": "ann", "shop": "1"}})
+		b.do("s", PatchLabels{Remove: []string{"user"}})
+		a.do("s", ClearSession{})
+		if a.do(SessionOf("s", 1), PatchLabels{Set: user("bob")}); last == 2 {
+			a.do(SessionOf("s", 1), ClearSession{})
+		}
+		syncAll(a, b)
+		b.purgeAll("s")
+		b.do("s", CarryLate{})
+		b.wantLabels(SessionOf("s", last), map[string]string{"user": "bob", "shop": "1"})
+	}
+}

@@ -5,8 +5,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -22,16 +24,19 @@ func regionsReportErasures(t *testing.T) {
 	us.admin("backup", backup)
 	eu.ask("DELETE", path, "", "Causeway-Actor", "dpo").is(200)
 	var page service.ErasuresPage
-	eu.get("/v1/spaces/default/erasures").is(200, `"pending":2`).into(&page)
+	eu.shows("/v1/spaces/default/erasures", `"states":{"pending":2}`)
+	eu.get("/v1/spaces/default/erasures").is(200).into(&page)
 	report := []string{"erasures", page.Erasures[0].ID, "--node", eu.url}
+	var out string
 	within(t, "both regions finish", func() bool {
 		for _, c := range []*regionCore{eu, us} {
 			cli(t, "", "store", "compact", "--node", c.url, "--data", c.cfg.Data) // it fails until the erasure has arrived
 		}
-		code, _, _ := cli(t, "", report...)
+		var code int
+		code, out, _ = cli(t, "", report...)
 		return code == exitOK
 	})
-	if out := ok(t, report...); !containsAll(out, []string{"dpo", "session a", "2 finished", "us-1"}) || strings.Contains(out, "desk") {
+	if !containsAll(out, []string{"dpo", "session a", "2 finished", "us-1"}) || strings.Contains(out, "desk") {
 		t.Errorf("report:\n%s", out)
 	}
 	us.stop()
@@ -41,9 +46,13 @@ func regionsReportErasures(t *testing.T) {
 
 	e2etest.Remove(t, us.cfg.Data)
 	ok(t, "restore", backup, us.cfg.Data, "--keys", keys)
+	opens := time.Now().Add(loop.RestoreWait)
 	us.start()
-	us.get(path + "/messages").is(410)
-	us.get("/v1/status").lacks("restore_unconfirmed")
+	e2etest.AwaitErased(t, us.url+path+"/messages", opens)
+	within(t, "the restored region has caught up", func() bool {
+		status := e2etest.StatusOf(t, us.url)
+		return !status.InMode("restore_unconfirmed") && !status.InMode("restore_catching_up")
+	})
 }
 
 func TestErasuresOfAnEdgeWithoutACore(t *testing.T) {

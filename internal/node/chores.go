@@ -24,6 +24,9 @@ func (n *Node) sweep(ctx context.Context) error {
 	if n.caughtUp != nil || n.cfg.Alone {
 		s.Whole = n.holdsWhole
 	}
+	if n.backlogSince != nil { // a session waits for two rounds at most
+		s.Backlogs = loop.Backlogs{Patience: n.cfg.EraseWithin / 8, Wall: n.Wall, Since: n.backlogSince}
+	}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
 		return err

@@ -32,4 +32,9 @@ func (n *Node) finishErasures(ctx context.Context, space string) error {
 }
 
 // holdsWhole is [loop.Sweep.Whole].
-func (n *Node) holdsWhole(space string) bool { return !n.coreFills() && n.regions.Serves(space) == nil }
+func (n *Node) holdsWhole(space string) bool {
+	return !n.coreFills() && n.regions.Serves(space) == nil && !n.gate.Closed(space)
+}
+
+// BacklogsBy sets [loop.Backlogs.Since] at a core node. Call it before Run.
+func (n *Node) BacklogsBy(since func(node string) uint64) { n.backlogSince = since }

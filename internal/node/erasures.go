@@ -75,7 +75,7 @@ func listErasures(r session.Reader, q service.ErasureQuery) (page service.Erasur
 	for i, e := range list {
 		report := service.ErasureReport{ID: e.Dot.String(), Space: q.Space, Sessions: log.Sessions(e), Actor: e.Actor, Subject: e.Subject,
 			Node: e.Dot.Origin.Node(), At: e.At.Time().UTC()}
-		if report.Session, _ = session.NameOf(e.Session); e.Session == "" {
+		if report.Session = e.Name(); e.Session == "" {
 			report.LabelKey, report.LabelHash = e.Key, hex.EncodeToString(e.Label[:])
 		} else if e.Cause != (vclock.Dot{}) {
 			report.Cause = e.Cause.String()

@@ -147,9 +147,10 @@ type Node struct {
 	incomplete func() bool // nil: see [Node.LacksWhile]
 	refilling  atomic.Bool // see [loop.Uplink.Refilling]
 
-	gate        restored.Gate
-	coreCatchUp func() loop.CatchUp // nil at an edge; see [Node.CatchUpBy]
-	survey      Survey              // nil at an edge
+	gate         restored.Gate
+	coreCatchUp  func() loop.CatchUp      // nil at an edge; see [Node.CatchUpBy]
+	backlogSince func(node string) uint64 // nil at an edge
+	survey       Survey                   // nil at an edge
 }
 
 // Requester sends a request over NATS and returns the first answer.

@@ -166,6 +166,13 @@ func (r *Reports) keep(ctx context.Context, gone func(node string) bool) error {
 	return err
 }
 
+// BacklogSince returns [protocol.NodeReport.BacklogSince] of an edge's last report, or 0.
+func (r *Reports) BacklogSince(node string) uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.heard[node].BacklogSince
+}
+
 // Edges lists the edges by name; those that are attached here are heard all the time.
 func (r *Reports) Edges() []service.EdgeStatus {
 	self, attached, now := r.cfg.Node, r.cfg.Attached(), time.Now()

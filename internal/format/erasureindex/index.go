@@ -26,7 +26,7 @@ func Lists(op *session.Op) bool {
 	return byLabel
 }
 
-// Note puts an op into the index if it belongs there.
+// Note puts an op into the index if it belongs there. For a label it also writes the note of [RemainsKey].
 func Note(tx session.Tx, op *session.Op) error {
 	if !Lists(op) {
 		return nil
@@ -35,7 +35,24 @@ func Note(tx session.Tx, op *session.Op) error {
 	if err := tx.Put(binary.BigEndian.AppendUint64(key, uint64(op.Dot.Seq)), nil); err != nil {
 		return fmt.Errorf("list erasure %v: %w", op.Dot, err)
 	}
-	return nil
+	if _, byLabel := op.Body.(session.LabelErasure); !byLabel {
+		return nil
+	}
+	return tx.Put(RemainsKey(op.Space, op.Dot), RemainsValue(op.Stamp.Wall, 1))
+}
+
+// RemainsPrefix begins the keys of the notes that make a compaction due.
+const RemainsPrefix = "q/"
+
+// RemainsKey is the key of the note for a request to erase by label. The note stands for the sessions that were forgotten or
+// cleared before: their labels are gone, but their bytes may not be.
+func RemainsKey(space string, request vclock.Dot) []byte {
+	return []byte(RemainsPrefix + "\x00" + space + " " + request.String())
+}
+
+// RemainsValue encodes a note: when the deletion was asked for, and how often the note was written.
+func RemainsValue(since, times uint64) []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, since), times)
 }
 
 // Dots returns the entries of a space, by origin and number.

@@ -31,7 +31,7 @@ const (
 	markPrefix  = "n/restored/"
 	lookEvery   = 50 * time.Millisecond  // while clients have to wait
 	watchEvery  = 500 * time.Millisecond // otherwise
-	requestWait = 15 * time.Second       // after which a request is refused
+	requestWait = 20 * time.Second       // after which a request is refused
 )
 
 var errClosed = fmt.Errorf("the node was restored from a backup, and first fetches the erasures made since: %w", refusal.ErrUnavailable)
@@ -113,6 +113,12 @@ func (g *Gate) look(space string) (marked, closed bool) {
 	return false, false
 }
 
+// Closed reports whether the clients of a space have to wait.
+func (g *Gate) Closed(space string) bool {
+	_, closed := g.look(space)
+	return closed
+}
+
 func (g *Gate) spaces() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -122,7 +128,7 @@ func (g *Gate) spaces() []string {
 // Await waits until clients may use a space. It returns [refusal.ErrUnavailable] if that takes long.
 func (g *Gate) Await(ctx context.Context, space string) error {
 	for waited := time.Duration(0); ; waited += lookEvery {
-		if _, closed := g.look(space); !closed {
+		if !g.Closed(space) {
 			return nil
 		}
 		if waited >= requestWait {
@@ -139,7 +145,7 @@ func (g *Gate) Await(ctx context.Context, space string) error {
 // Ready returns an error while clients have to wait for a space that the node always carries.
 func (g *Gate) Ready() error {
 	for _, space := range g.spaces() {
-		if _, closed := g.look(space); closed && g.cfg.Always(space) {
+		if g.Closed(space) && g.cfg.Always(space) {
 			return errClosed
 		}
 	}

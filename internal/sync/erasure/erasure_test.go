@@ -2,12 +2,15 @@ package erasure
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -121,5 +124,62 @@ func TestPagesHaveAllNodes(t *testing.T) {
 	got, err := Pages(Ask{}, func(ask Ask) (Told, error) { return all.Page(ask.After), nil })
 	if err != nil || !slices.Equal(got.Nodes, all.Nodes) {
 		t.Errorf("%d nodes, %v; want %d", len(got.Nodes), err, len(all.Nodes))
+	}
+}
+
+// Each erasure is finished only when the bytes of a session that it does not name are gone too.
+func TestFinishedIncludesOtherSessions(t *testing.T) {
+	t.Parallel()
+	other, last := session.SessionOf("x", 5), session.SessionOf("x", 1<<32)
+	for id, do := range map[string]session.Action{last: session.EraseSession{Earlier: true}, session.ErasureSession: session.EraseLabel{Label: "user=ann"}} {
+		must(t, memstore.New().Update(func(tx session.Tx) error {
+			rep, err := replica.Open(tx, "edge-1~a")
+			must(t, err)
+			for i, cmd := range []session.Command{{Session: other, Do: session.OpenSession{}}, {Session: other, Do: session.EraseSession{Forget: true}},
+				{Session: last, Do: session.OpenSession{}}, {Session: id, Do: do}} {
+				cmd.Space = "shop"
+				_, err := rep.Write(tx, replica.Now{Wall: 1000}, cmd)
+				if err != nil {
+					t.Fatalf("command %d: %v", i, err)
+				}
+			}
+			log, err := Read(tx, "shop")
+			must(t, err)
+			for _, spared := range []string{other, ""} {
+				gone, err := replica.Unpurged(tx, math.MaxInt, func(g replica.Gone) (bool, error) { return g.Session != spared, nil })
+				must(t, err)
+				for _, g := range gone {
+					_, err := loop.Purge(tx, g)
+					must(t, err)
+				}
+				for _, want := range []bool{false, spared == ""} { // before and after a compaction
+					if got, err := log.Finished(log.entries[0]); got != want || err != nil {
+						t.Errorf("%T with %q not purged: finished = %v, %v", do, spared, got, err)
+					}
+					notes, err := loop.ListRemains(tx, math.MaxInt)
+					must(t, errors.Join(err, loop.ClearRemains(tx, notes)))
+				}
+			}
+			return nil
+		}))
+	}
+}
+
+func TestOneSessionIsNotReportedAsItsName(t *testing.T) {
+	t.Parallel()
+	for e, want := range map[*Entry]string{{Session: "x"}: "x", {Session: "n~~x~~1"}: "n~~x~~1", {Session: "n~~x~~1", earlier: true}: "x"} {
+		if got := e.Name(); got != want {
+			t.Errorf("%+v is called %q, want %q", e, got, want)
+		}
+	}
+}
+
+func TestEdgeWithoutTheGrantMayHaveACopy(t *testing.T) {
+	t.Parallel()
+	j := Judge{log: &Log{space: "shop"}}
+	for statement, want := range map[string]bool{"": true, `{"all":true}`: true, `{"unnamed":true}`: true, `{"spaces":{"shop":null}}`: true, "{}": false} {
+		if got := j.Edge(&Node{Heard: 1}, &Edge{Statement: []byte(statement)}, Access{Barred: true}); got != want {
+			t.Errorf("with the statement %q the edge is listed: %v", statement, got)
+		}
 	}
 }

@@ -77,17 +77,18 @@ type Access struct {
 	Barred  bool // the placement keeps the space from it now
 }
 
-// Edge fills in what the record of an edge says. It reports false if the erasures do not concern the edge.
+// Edge fills in what the record of an edge says. It reports false if the erasures do not concern the edge. An edge
+// without the grant may have had it earlier, so only its statement rules out a copy.
 func (j *Judge) Edge(n *Node, e *Edge, access Access) (concerned bool) {
 	n.Old, n.Run, n.Number, n.Stated = e.Old, e.Run, e.Number, e.Heard
 	var s Statement
 	if json.Unmarshal(e.Statement, &s) != nil { // there is none
-		return access.Granted
+		return access.Granted || n.Heard != 0
 	}
 	marks, holds := s.Spaces[j.log.space]
 	if !holds {
 		n.NoCopy = e.Attachment == 0 && !s.Unnamed && (!s.All || access.Barred && n.Connected)
-		return access.Granted
+		return access.Granted || s.All || s.Unnamed && access.Barred
 	}
 	for i, entry := range j.entries {
 		if entry != nil && j.log.covered(entry, marks) {

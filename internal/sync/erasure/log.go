@@ -28,6 +28,15 @@ type Entry struct {
 	waits   bool
 }
 
+// Name is what a report calls the erased session: the exact name if the erasure leaves out earlier sessions of the name.
+func (e *Entry) Name() string {
+	name, generation := session.NameOf(e.Session)
+	if generation > 0 && !e.earlier {
+		return session.ExactName(e.Session)
+	}
+	return name
+}
+
 // Log has the erasures of one space. It is valid as long as its reader.
 type Log struct {
 	r       session.Reader
@@ -141,17 +150,25 @@ func (l *Log) Finished(e *Entry) (bool, error) {
 
 func (l *Log) open(e *Entry) (bool, error) {
 	if e.Session == "" {
-		unerased, err := session.Unerased(l.r, l.space, e.Label)
-		return unerased || e.waits, err
-	}
-	name, generation := session.NameOf(e.Session)
-	for id := e.Session; ; id = session.SessionOf(name, generation) {
-		for _, err := range l.r.Scan(session.WaitPrefix(l.space, id), nil, false) { // the erasure itself, or content
+		if left, err := loop.HasRequestRemains(l.r, l.space, e.Dot); left || e.waits || err != nil {
 			return true, err
 		}
-		if left, err := loop.HasRemains(l.r, l.space, id); left || err != nil || !e.earlier || generation == 0 {
-			return left, err
-		}
-		generation--
+		return session.Unerased(l.r, l.space, e.Label)
 	}
+	name, generation := session.NameOf(e.Session)
+	if left, err := l.left(e.Session); left || err != nil || !e.earlier {
+		return left, err
+	}
+	if left, err := l.left(session.SessionOf(name, 0)); left || err != nil {
+		return left, err
+	}
+	return loop.HasNumberedRemains(l.r, l.space, name, generation)
+}
+
+// left reports whether this node may have bytes of one erased session.
+func (l *Log) left(id string) (bool, error) {
+	for _, err := range l.r.Scan(session.WaitPrefix(l.space, id), nil, false) { // the erasure itself, or content
+		return true, err
+	}
+	return loop.HasRemains(l.r, l.space, id)
 }

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,6 +61,50 @@ func TestCoreErasesOnlyWhenUpToDate(t *testing.T) {
 		h.ran, h.level, s.Whole = step.ran, step.level, func(string) bool { return step.whole }
 		if s.Do(); len(h.erased) != step.want {
 			t.Errorf("after %+v the sweep has written %+v", step, h.erased)
+		}
+	}
+}
+
+func TestCoreWaitsForTheRestOfABacklog(t *testing.T) {
+	t.Parallel()
+	h, edge := &labelSweeper{sweeper: &sweeper{stub: newStub(t, "core-1"), level: true}}, newPeer(t, "edge-1")
+	ann := session.OpenSession{Labels: map[string]string{"user": "ann"}}
+	edge.must("kiosk", ann)
+	edge.must("a", ann)
+	edge.must("other", session.OpenSession{})
+	edge.must("kiosk", session.PatchLabels{Set: map[string]string{"user": "bob"}})
+	edge.must("b", ann)
+	h.do(space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
+	core := &peer{t: t, disk: h.disk, rep: h.rep, wall: h.wall}
+	var reported uint64
+	s := Sweep{Host: h, Node: "core-1", Whole: func(string) bool { return true }, Backlogs: Backlogs{Patience: time.Hour,
+		Wall: func() time.Time { return time.Unix(1<<33, 0) }, Since: func(string) uint64 { return reported }}}
+	for _, step := range []struct {
+		what     string
+		after    time.Duration
+		arrived  int
+		reported uint64
+		erased   string
+	}{
+		{"the upload begins", 0, 2, 0, ""},
+		{"it goes on", time.Minute, 3, 0, ""},
+		{"it stalls", time.Minute, 3, 1, ""},
+		{"it ends", time.Minute, 5, 0, ""},
+		{"the first round", time.Minute, 5, 0, "a"},
+		{"another backlog", time.Minute, 5, 1, "a"},
+		{"the longest wait", time.Hour, 5, 1, "ab"},
+	} {
+		core.ingest(edge.frame(edge.feed(), 1, step.arrived))
+		h.ran, reported = h.ran+step.after, step.reported
+		s.Do()
+		for _, id := range []string{"kiosk", "a", "b"} {
+			h.update(func(tx session.Tx) error {
+				_, erased, _, err := session.ErasedAt(tx, space, id)
+				if erased != strings.Contains(step.erased, id) {
+					t.Errorf("%s: %s is erased: %v", step.what, id, erased)
+				}
+				return err
+			})
 		}
 	}
 }

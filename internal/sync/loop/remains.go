@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/format/erasureindex"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // Remains notes that records were deleted whose bytes may still be on the disk. The note is written in the commit of the
 // deletion, and removed after the next compaction, so a crash cannot make a node overlook the bytes.
 type Remains struct {
-	// Gone is the erased session. Two notes have no space, and stand for many sessions: see forgottenRemains.
+	// Gone is the erased session. A note without a space stands for many sessions: see forgottenRemains and
+	// [erasureindex.RemainsKey].
 	replica.Gone
 	// Since is when the deletion was asked for, in milliseconds since 1970; 0 if that is not known.
 	Since uint64
@@ -29,7 +32,7 @@ var (
 // Forgotten reports whether the note is about sessions that were forgotten or cleared, and not erased on request.
 func (n Remains) Forgotten() bool { return n.Gone == forgottenRemains }
 
-const remainsPrefix = "q/"
+const remainsPrefix = erasureindex.RemainsPrefix
 
 func remainsKey(g replica.Gone) []byte { return []byte(remainsPrefix + g.Space + "\x00" + g.Session) }
 
@@ -47,8 +50,7 @@ func noteRemains(tx session.Tx, g replica.Gone, since uint64) error {
 		return err
 	}
 	was := remainsOf(g, value)
-	value = binary.BigEndian.AppendUint64(nil, cmp.Or(was.Since, since))
-	return tx.Put(remainsKey(g), binary.BigEndian.AppendUint64(value, was.times+1))
+	return tx.Put(remainsKey(g), erasureindex.RemainsValue(cmp.Or(was.Since, since), was.times+1))
 }
 
 // NoteUnknownRemains notes that the disk may have bytes of any erased session.
@@ -90,18 +92,42 @@ func withContent(e protocol.Entry) (op session.Op, ok bool) {
 	return op, err == nil && !e.Hollow && !erases
 }
 
-// ListRemains returns up to limit notes, in the order of their keys.
+// ListRemains returns up to limit notes, in the order of their keys. It leaves out the note of a request while a session
+// that was forgotten before still has its records, since a compaction would copy those.
 func ListRemains(r session.Reader, limit int) (notes []Remains, err error) {
+	unpurged, err := oldestForgotten(r)
+	if err != nil {
+		return nil, err
+	}
 	for e, err := range r.Scan([]byte(remainsPrefix), nil, false) {
 		if err != nil {
 			return nil, fmt.Errorf("list the remains of erasures: %w", err)
 		}
 		space, id, _ := strings.Cut(string(e.Key[len(remainsPrefix):]), "\x00")
-		if notes = append(notes, remainsOf(replica.Gone{Space: space, Session: id}, e.Value)); len(notes) == limit {
+		note := remainsOf(replica.Gone{Space: space, Session: id}, e.Value)
+		askedIn, _, request := strings.Cut(id, " ")
+		if at, waits := unpurged[askedIn]; request && waits && at <= note.Since {
+			continue
+		}
+		if notes = append(notes, note); len(notes) == limit {
 			break
 		}
 	}
 	return notes, nil
+}
+
+// oldestForgotten returns by space the time of the oldest session that is forgotten and not purged yet.
+func oldestForgotten(r session.Reader) (map[string]uint64, error) {
+	oldest := map[string]uint64{}
+	_, err := replica.Unpurged(r, 1, func(g replica.Gone) (bool, error) {
+		at, _, forgotten, err := session.ErasedAt(r, g.Space, g.Session)
+		if forgotten {
+			oldest[g.Space] = min(at, cmp.Or(oldest[g.Space], at))
+		}
+		_, err = apart(err) // the purge has a damaged session repaired
+		return false, err
+	})
+	return oldest, err
 }
 
 // ClearRemains removes the notes that were listed before a compaction. A note that was written again since stays.
@@ -114,7 +140,7 @@ func ClearRemains(tx session.Tx, notes []Remains) error {
 		case now == n:
 			err = tx.Delete(key)
 		default: // without its time, which was that of the removed bytes
-			err = tx.Put(key, binary.BigEndian.AppendUint64(make([]byte, 8), now.times))
+			err = tx.Put(key, erasureindex.RemainsValue(0, now.times))
 		}
 		if err != nil {
 			return fmt.Errorf("clear the remains of erasures: %w", err)
@@ -126,7 +152,34 @@ func ClearRemains(tx session.Tx, notes []Remains) error {
 // HasRemains reports whether this node may still have bytes of a session that it has erased.
 func HasRemains(r session.Reader, space, id string) (bool, error) {
 	g := replica.Gone{Space: space, Session: id}
-	for _, key := range [][]byte{replica.GoneKey(g), remainsKey(g), remainsKey(unknownRemains)} {
+	return hasAnyNote(r, replica.GoneKey(g), remainsKey(g), remainsKey(unknownRemains))
+}
+
+// HasRequestRemains reports whether this node may still have bytes of sessions that were forgotten before a request to erase by label.
+func HasRequestRemains(r session.Reader, space string, request vclock.Dot) (bool, error) {
+	return hasAnyNote(r, erasureindex.RemainsKey(space, request))
+}
+
+// HasNumberedRemains reports whether a session of a name, from generation 1 to last, has remains or waiting ops. The cost
+// does not grow with last, which a client can choose.
+func HasNumberedRemains(r session.Reader, space, name string, last uint64) (bool, error) {
+	all, stem := replica.Gone{Space: space}, strings.TrimSuffix(session.SessionOf(name, 1), "1")
+	for _, prefix := range [][]byte{replica.GoneKey(all), remainsKey(all), session.WaitsPrefix(space)} {
+		for e, err := range r.Scan(append(prefix, stem...), nil, false) {
+			if damage, err := apart(err); damage != nil || err != nil {
+				return true, err
+			}
+			id, _, _ := strings.Cut(string(e.Key[len(prefix):]), "\x00")
+			if called, generation := session.NameOf(id); called == name && generation <= last {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
+
+func hasAnyNote(r session.Reader, keys ...[]byte) (bool, error) {
+	for _, key := range keys {
 		note, err := r.Get(key)
 		if damage, err := apart(err); note != nil || damage != nil || err != nil {
 			return true, err

@@ -58,9 +58,10 @@ type Sweep struct {
 	Wide int
 	// Whole reports whether the node has all of a space, and so may decide which sessions a request to erase by label
 	// covers. It is nil at a node that leaves this to the core.
-	Whole func(space string) bool
+	Whole    func(space string) bool
+	Backlogs Backlogs
 
-	erasuresSince map[string]time.Duration // by space: since when such sessions wait to be checked
+	rounds map[string]*erasureRound // by space
 
 	idle         IdleSessions
 	nextRound    time.Duration // through all sessions, for History

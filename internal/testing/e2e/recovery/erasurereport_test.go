@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/store/backup"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -163,11 +164,16 @@ func TestErasureReachesARestoredEdge(t *testing.T) {
 	}
 	s.Run.End(t)
 
+	opens := time.Now().Add(loop.RestoreWait)
 	c.StartSite(s) // the restart must not open the gate
 	exists := askExists(t, redis[0], "a")
 	s.Cut(true)
-	e2etest.Call(t, "GET", messages, nil, 410, nil)
-	if answer := exists(); answer != ":0\r\n" {
+	e2etest.AwaitErased(t, s.URL+shopSpace+"/sessions/a/messages", opens)
+	answer := exists()
+	if time.Now().After(opens) { // on a slow machine the edge may have stopped waiting
+		answer = askExists(t, redis[0], "a")()
+	}
+	if answer != ":0\r\n" {
 		t.Errorf("EXISTS of the erased session = %q", answer)
 	}
 	awaitReport(t, c.CoreURL, id, "finished pending", nil)
@@ -202,8 +208,9 @@ func TestErasureReachesARestoredCore(t *testing.T) {
 	awaitReport(t, c.CoreURL, id, "finished finished", adminsOf(t, c))
 	c.Core.End(t)
 	restoreOver(t, c.CoreConfig.Data, copied)
+	opens := time.Now().Add(15 * time.Second) // see docs/BACKUP.md
 	c.StartCore()
-	e2etest.Call(t, "GET", c.CoreURL+shopSpace+"/sessions/a/messages", nil, 410, nil)
+	e2etest.AwaitErased(t, c.CoreURL+shopSpace+"/sessions/a/messages", opens)
 	awaitReport(t, c.CoreURL, id, "pending finished", nil) // the core has asked for the statement
 }
 
