@@ -91,10 +91,10 @@ func TestEraseByLabelAfterUpgrade(t *testing.T) {
 	args := []string{"core", "--node", "core-1", "--nats", nats, "--cluster", porttest.Address(t), "--data", data}
 	old, end := startReleased(t, porttest.Address(t), args...)
 	openFor(t, old, "unseen", "ann")
-	e2etest.Await(t, "the released node has its streams, and so can stop in order", func() bool {
-		status, _ := e2etest.Try(t, old+e2etest.Sessions+"/unseen/messages", map[string]any{"role": "user", "content": "Hi"}, nil, "Causeway-Durability", "core")
-		return status == http.StatusCreated
-	})
+	// The released core exits with 1 if it is stopped before it reads all its streams. It serves an edge only after that.
+	probe, endProbe := startReleased(t, porttest.Address(t), "edge", "--node", "probe", "--core", "nats://"+nats)
+	awaitOnly(t, probe, "unseen")
+	endProbe()
 	end()
 	node := startEdge(t, nats)
 	openFor(t, node, "seen", "ann")
