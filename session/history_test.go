@@ -1,6 +1,7 @@
 package session
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -89,6 +90,10 @@ func (h *history) step() {
 	cmd := Command{Session: session, Do: h.action(r, session)}
 	if rapid.IntRange(0, 3).Draw(t, "keyed") == 0 {
 		cmd.Key, cmd.Request = fmt.Sprintf("key%d", rapid.IntRange(0, 3).Draw(t, "key")), Digest{1}
+		if do, ok := cmd.Do.(PatchContext); ok { // equal digests would make different patches one retried write
+			sum := sha256.Sum256(do.Patch)
+			cmd.Request = Digest(sum[:])
+		}
 	}
 	_, _ = r.try(cmd) // a refusal is fine; try checks that it wrote nothing
 }
