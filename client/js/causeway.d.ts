@@ -349,7 +349,18 @@ export class Session {
    * the last one. A message whose acknowledgement got lost may come as two changes, under one message id.
    */
   follow(options?: FollowOptions): AsyncGenerator<Followed, void, void>;
+
+  /** Stops the agents in this conversation. Reply with the role "assistant" and `metadata: { human: true }`. Default: the client's actor. */
+  takeOver(by?: string): Promise<SessionDocument>;
+  /** Ends all takeovers that the node knows, so that agents answer again. */
+  handBack(by?: string): Promise<SessionDocument>;
 }
+
+/** Who has taken the conversation over, and since when; undefined while agents answer. */
+export function takenOver(document: Pick<SessionDocument, "context">): { by: string; from: string } | undefined;
+
+/** Whether an agent wrote the message while a human had the conversation. It stays true after the hand-back. */
+export function missedTakeover(message: Pick<Message, "role" | "metadata" | "at">, document: Pick<SessionDocument, "context">): boolean;
 
 /** A message in the making. */
 export interface Answer {

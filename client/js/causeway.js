@@ -476,6 +476,36 @@ export class Session {
   signal(body) { return this.#client.call("POST", this.#path("signals"), { body }); }
   answer(message = {}) { return new Answer(this, { id: "m-" + random(), role: "assistant", ...message }); }
   follow(options) { return this.#client.follow({ ...options, space: this.space, session: this.id }); }
+
+  // Both write twice. The first write gives the time by the node's clock, which also dates the answers.
+  async takeOver(by = this.#client.actor) {
+    const id = random();
+    const { updated_at: from } = await this.patch({ takeovers: { [id]: { by } } });
+    return this.patch({ takeovers: { [id]: { from } } });
+  }
+
+  async handBack(by = this.#client.actor) {
+    const document = await this.document();
+    const open = takeovers(document).filter(({ until }) => !until);
+    if (!open.length) return document;
+    const set = (fields) => this.patch({ takeovers: Object.fromEntries(open.map(({ id }) => [id, fields])) });
+    return set({ until: (await set({ back_by: by })).updated_at });
+  }
+}
+
+/** The takeovers of a session, oldest first. Any client can write to the context, so malformed entries are left out. */
+function takeovers({ context }) {
+  const time = (text) => typeof text === "string" && /^\d{4}-.+T.+Z$/.test(text) && Date.parse(text);
+  return Object.entries(context?.takeovers ?? {})
+    .filter(([, one]) => typeof one?.by === "string" && time(one.from) && (one.until === undefined || time(one.until)))
+    .map(([id, one]) => ({ ...one, id })).sort((a, b) => time(a.from) - time(b.from));
+}
+
+export function takenOver(document) { return takeovers(document).findLast(({ until }) => !until); }
+
+export function missedTakeover({ role, metadata = undefined, at }, document) {
+  const during = ({ from, until }) => Date.parse(from) < Date.parse(at) && (!until || Date.parse(at) < Date.parse(until));
+  return role === "assistant" && metadata?.human !== true && takeovers(document).some(during);
 }
 
 /** A message in the making, whose words are heard while they are written. */
