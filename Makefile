@@ -87,7 +87,8 @@ lint: .ci/node_modules integrations/js/node_modules
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt); \
 	if [ -n "$$out" ]; then echo "programs written for the release would not compile:"; echo "$$out"; exit 1; fi
-	.ci/node_modules/.bin/eslint --config .ci/eslint.config.js --max-warnings 0 $$(git ls-files '*.js' '*.mjs' '*.html')
+	.ci/node_modules/.bin/eslint --config .ci/eslint.config.js --max-warnings 0 $$(git ls-files '*.js' '*.mjs' '*.html' ':!*/third_party/*')
+	cmp .ci/node_modules/markdown-it/dist/browser/markdown-it.esm.min.mjs internal/api/console/third_party/markdown-it.js
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.integrations.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.report.json

@@ -9,19 +9,20 @@ import (
 	"compress/gzip"
 	"embed"
 	"errors"
+	"io/fs"
 	"path"
 	"sync"
 
 	"github.com/causeway-sync/causeway/client/js"
 )
 
-//go:embed page
+//go:embed page third_party/*.js third_party/*.txt
 var page embed.FS
 
 // media has the types of the files, by the end of their names.
 var media = map[string]string{
 	".html": "text/html; charset=utf-8", ".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
-	".json": "application/json",
+	".json": "application/json", ".txt": "text/plain; charset=utf-8",
 }
 
 // File is a file of the console.
@@ -40,16 +41,16 @@ func Find(name string) (f File, ok bool) {
 // files reads and compresses the console when it is first asked for.
 var files = sync.OnceValue(func() map[string]File {
 	all := map[string]File{"causeway.js": {media[".js"], js.Source, js.Packed}}
-	entries, err := page.ReadDir("page")
+	names, err := fs.Glob(page, "*/*")
 	must(err)
-	for _, entry := range entries {
-		content, err := page.ReadFile("page/" + entry.Name())
+	for _, name := range names {
+		content, err := page.ReadFile(name)
 		must(err)
 		var gzipped bytes.Buffer
 		w := gzip.NewWriter(&gzipped)
 		_, err = w.Write(content)
 		must(errors.Join(err, w.Close()))
-		all[entry.Name()] = File{media[path.Ext(entry.Name())], content, gzipped.Bytes()}
+		all[path.Base(name)] = File{media[path.Ext(name)], content, gzipped.Bytes()}
 	}
 	return all
 })

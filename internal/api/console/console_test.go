@@ -19,7 +19,7 @@ func TestFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, source := range append(sources, "../../../client/js/causeway.js") {
+	for _, source := range append(sources, "../../../client/js/causeway.js", "third_party/markdown-it.js", "third_party/markdown-it.LICENSE.txt") {
 		want, err := os.ReadFile(source)
 		if err != nil {
 			t.Fatal(err)
