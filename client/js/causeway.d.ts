@@ -360,7 +360,7 @@ export class Session {
 export function takenOver(document: Pick<SessionDocument, "context">): { by: string; from: string } | undefined;
 
 /** Whether an agent wrote the message while a human had the conversation. It stays true after the hand-back. */
-export function missedTakeover(message: Pick<Message, "role" | "metadata" | "at">, document: Pick<SessionDocument, "context">): boolean;
+export function missedTakeover(message: Pick<Message, "role" | "metadata" | "redacted" | "at">, document: Pick<SessionDocument, "context">): boolean;
 
 /** A message in the making. */
 export interface Answer {

@@ -496,16 +496,16 @@ export class Session {
 /** The takeovers of a session, oldest first. Any client can write to the context, so malformed entries are left out. */
 function takeovers({ context }) {
   const time = (text) => typeof text === "string" && /^\d{4}-.+T.+Z$/.test(text) && Date.parse(text);
-  return Object.entries(context?.takeovers ?? {})
+  return Object.entries(Array.isArray(context?.takeovers) ? {} : context?.takeovers ?? {})
     .filter(([, one]) => typeof one?.by === "string" && time(one.from) && (one.until === undefined || time(one.until)))
     .map(([id, one]) => ({ ...one, id })).sort((a, b) => time(a.from) - time(b.from));
 }
 
 export function takenOver(document) { return takeovers(document).findLast(({ until }) => !until); }
 
-export function missedTakeover({ role, metadata = undefined, at }, document) {
+export function missedTakeover({ role, metadata = undefined, redacted = false, at }, document) {
   const during = ({ from, until }) => Date.parse(from) < Date.parse(at) && (!until || Date.parse(at) < Date.parse(until));
-  return role === "assistant" && metadata?.human !== true && takeovers(document).some(during);
+  return role === "assistant" && !redacted && metadata?.human !== true && takeovers(document).some(during);
 }
 
 /** A message in the making, whose words are heard while they are written. */

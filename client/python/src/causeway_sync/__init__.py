@@ -8,22 +8,42 @@
 `AsyncClient` has the same methods to be awaited. An `Outbox` takes messages while no node can be reached.
 """
 
+from ._answer import Answer, AsyncAnswer
 from ._async_client import AsyncClient, AsyncSession
 from ._client import Client, Session
-from ._errors import CausewayError, OutboxFull, Problem, Unreachable
+from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable
 from ._outbox import AsyncOutbox, Outbox, Sent
 from ._session import apply_edits
-from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._takeover import missed_takeover, taken_over
+from ._turn import AsyncTurn, Turn
+from ._types import (
+    Change,
+    Document,
+    FilePart,
+    Heard,
+    LabelErased,
+    Message,
+    ModelPage,
+    NewMessage,
+    Signal,
+    Text,
+    TextEdit,
+    Tool,
+)
 
 __all__ = [
+    "Answer",
+    "AsyncAnswer",
     "AsyncClient",
     "AsyncOutbox",
     "AsyncSession",
+    "AsyncTurn",
     "CausewayError",
     "Change",
     "Client",
     "Document",
     "FilePart",
+    "Heard",
     "LabelErased",
     "Message",
     "ModelPage",
@@ -33,9 +53,14 @@ __all__ = [
     "Problem",
     "Sent",
     "Session",
+    "Signal",
+    "Stopped",
     "Text",
     "TextEdit",
     "Tool",
+    "Turn",
     "Unreachable",
     "apply_edits",
+    "missed_takeover",
+    "taken_over",
 ]

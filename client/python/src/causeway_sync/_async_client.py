@@ -6,18 +6,22 @@ import asyncio
 import inspect
 import os
 import threading
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from typing import Any, Literal, Self
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import aclosing
+from typing import Any, Literal, Self, Unpack
 
 import httpx2
 
-from . import _http
+from . import _http, _takeover
+from ._answer import AsyncAnswer
 from ._client import Client
 from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
+from ._serve import Agent
 from ._session import SessionCalls, decoded, path_of, sessions_call
-from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._turn import AsyncTurn, ServeOptions, Settings
+from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
 LARGE = 2 << 20  # bytes of a body that every node reads
@@ -40,8 +44,10 @@ class AsyncClient:
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
     ) -> None:
-        self._setup = _http.setup(nodes, token, timeout, trust)
-        self._core = self._setup.core
+        self._begin(_http.setup(nodes, token, timeout, trust))
+
+    def _begin(self, setup: _http.Setup) -> None:
+        self._setup, self._core = setup, setup.core
         self._pools: dict[asyncio.AbstractEventLoop, httpx2.AsyncClient] = {}  # a connection belongs to one event loop
         self._twin: Client | None = None
         self._lock = threading.Lock()  # guards the pools and the twin
@@ -118,6 +124,16 @@ class AsyncClient:
         """`Session.follow` of all sessions of a space, those included that begin later."""
         return self._follow(Follower(self._core, path_of(space), since).run())
 
+    async def serve(
+        self,
+        handler: Callable[[AsyncTurn], Awaitable[str | None]],
+        *,
+        stop: asyncio.Event | None = None,
+        **options: Unpack[ServeOptions],
+    ) -> None:
+        """`Client.serve` with tasks for threads. A handler whose answer is no longer wanted is cancelled."""
+        await Agent(self, handler, Settings(**options)).run_until(stop or asyncio.Event())
+
     async def call(
         self, method: str, path: str, body: Any = None, *, key: str = "", headers: Mapping[str, str] | None = None
     ) -> Any:
@@ -157,6 +173,12 @@ class AsyncClient:
         return self._http.build_request(**_http.request(step, token))
 
     async def _follow(self, steps: Following) -> AsyncIterator[Change]:
+        async with aclosing(self._listen(steps)) as events:
+            async for event in events:
+                if event["type"] == "change":
+                    yield event["change"]
+
+    async def _listen(self, steps: Following) -> AsyncGenerator[Heard, None]:
         got: Outcome | Event = None
         stream = _Stream(self)
         try:
@@ -164,7 +186,7 @@ class AsyncClient:
                 step = steps.send(got)
                 got = None
                 if isinstance(step, Found):
-                    yield step.change
+                    yield step.heard
                 elif isinstance(step, Listen):
                     got = await stream.open(step)
                 elif isinstance(step, Hear):
@@ -250,6 +272,15 @@ class AsyncSession:
     async def for_model(self, api: Api, tokens: int | None = None) -> ModelPage:
         return await self._run(self._calls.for_model(api, tokens))
 
+    async def message(self, id: str) -> Message:
+        return await self._run(self._calls.ask("GET", "messages", id))
+
+    async def edit_message(self, id: str, content: Any, *, metadata: Any = None) -> Message:
+        return await self._run(self._calls.edit_message(id, content, metadata))
+
+    async def clear(self) -> Document:
+        return await self._run(self._calls.ask("POST", "clear"))
+
     async def redact(self, message: str) -> Message:
         return await self._run(self._calls.ask("DELETE", "messages", message))
 
@@ -288,6 +319,19 @@ class AsyncSession:
 
     async def signal(self, signal: Mapping[str, Any]) -> None:
         await self._run(self._calls.ask("POST", "signals", body=signal))
+
+    def answer(self, **fields: Any) -> AsyncAnswer:
+        return AsyncAnswer(self, fields)
+
+    def listen(self, since: str = "") -> AsyncIterator[Heard]:
+        calls = self._calls
+        return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
+
+    async def take_over(self, by: str | None = None) -> Document:
+        return await self._run(_takeover.take_over(self._calls, by))
+
+    async def hand_back(self, by: str | None = None) -> Document:
+        return await self._run(_takeover.hand_back(self._calls, by))
 
     def follow(self, since: str = "") -> AsyncIterator[Change]:
         calls = self._calls

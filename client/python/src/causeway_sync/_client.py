@@ -2,19 +2,25 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
+import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from typing import Any, Literal, Self
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
+from contextlib import closing
+from typing import Any, Literal, Self, Unpack
 
 import httpx2
 
-from . import _http
+from . import _http, _takeover
+from ._answer import Answer
 from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
+from ._serve import serve_threads
 from ._session import SessionCalls, decoded, path_of, sessions_call
-from ._types import Change, Document, FilePart, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
+from ._turn import ServeOptions, Settings, Turn
+from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
 
@@ -88,6 +94,24 @@ class Client:
         """`Session.follow` of all sessions of a space, those included that begin later."""
         return self._follow(Follower(self._core, path_of(space), since).run())
 
+    def serve(
+        self,
+        handler: Callable[[Turn], str | None],
+        *,
+        stop: threading.Event | None = None,
+        **options: Unpack[ServeOptions],
+    ) -> None:
+        """Calls the handler, in a thread, for each question in a space that no other agent answers.
+
+        The answer is the string that the handler returns, or else what it gave to ``turn.write``. The call returns
+        when ``stop`` is set. docs/SERVING.md has the rules and the options.
+        """
+        from ._async_client import AsyncClient  # that module imports this one
+
+        twin = AsyncClient.__new__(AsyncClient)
+        twin._begin(self._setup)
+        asyncio.run(serve_threads(self, twin, handler, stop or threading.Event(), Settings(**options)))
+
     def call(
         self, method: str, path: str, body: Any = None, *, key: str = "", headers: Mapping[str, str] | None = None
     ) -> Any:
@@ -121,6 +145,12 @@ class Client:
         return self._http.build_request(**_http.request(step, token))
 
     def _follow(self, steps: Following) -> Iterator[Change]:
+        with closing(self._listen(steps)) as events:
+            for event in events:
+                if event["type"] == "change":
+                    yield event["change"]
+
+    def _listen(self, steps: Following) -> Generator[Heard, None, None]:
         got: Outcome | Event = None
         stream = _Stream(self)
         try:
@@ -128,7 +158,7 @@ class Client:
                 step = steps.send(got)
                 got = None
                 if isinstance(step, Found):
-                    yield step.change
+                    yield step.heard
                 elif isinstance(step, Listen):
                     got = stream.open(step)
                 elif isinstance(step, Hear):
@@ -220,6 +250,18 @@ class Session:
         """The conversation as the API of a model takes it, at most about so many tokens."""
         return self._run(self._calls.for_model(api, tokens))
 
+    def message(self, id: str) -> Message:
+        """Reads one message."""
+        return self._run(self._calls.ask("GET", "messages", id))
+
+    def edit_message(self, id: str, content: Any, *, metadata: Any = None) -> Message:
+        """Replaces the content of a message, and its metadata if that is given."""
+        return self._run(self._calls.edit_message(id, content, metadata))
+
+    def clear(self) -> Document:
+        """Removes the messages, context and texts that the node has. What other sites write meanwhile stays."""
+        return self._run(self._calls.ask("POST", "clear"))
+
     def redact(self, message: str) -> Message:
         """Deletes the content of a message, everywhere."""
         return self._run(self._calls.ask("DELETE", "messages", message))
@@ -276,6 +318,23 @@ class Session:
     def signal(self, signal: Mapping[str, Any]) -> None:
         """Says something to who follows the session at this moment: ``{"kind": "typing", "ttl": "10s"}``."""
         self._run(self._calls.ask("POST", "signals", body=signal))
+
+    def answer(self, **fields: Any) -> Answer:
+        """Begins a streamed message with fields such as ``id`` and ``metadata``. The default role is assistant."""
+        return Answer(self, fields)
+
+    def listen(self, since: str = "") -> Iterator[Heard]:
+        """`follow` with the signals. A stream that is under way comes with its text so far."""
+        calls = self._calls
+        return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
+
+    def take_over(self, by: str | None = None) -> Document:
+        """Stops the agents in this conversation. Reply with role assistant and the metadata ``{"human": True}``."""
+        return self._run(_takeover.take_over(self._calls, by))
+
+    def hand_back(self, by: str | None = None) -> Document:
+        """Ends all takeovers that the node knows, so that agents answer again."""
+        return self._run(_takeover.hand_back(self._calls, by))
 
     def follow(self, since: str = "") -> Iterator[Change]:
         """Every change behind ``since``, once, each after all that it depends on; then it waits for more.

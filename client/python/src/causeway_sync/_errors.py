@@ -18,6 +18,10 @@ class OutboxFull(CausewayError):
     """A message was not taken: too much waits already."""
 
 
+class Stopped(CausewayError):
+    """An answer is no longer wanted, for example because a human has taken over. Let it end the handler."""
+
+
 class Problem(CausewayError):
     """An error answer of a node. Go by ``code``; docs/API.md lists them."""
 

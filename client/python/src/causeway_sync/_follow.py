@@ -26,7 +26,8 @@ from ._core import (
 )
 from ._errors import CausewayError, Problem, Unreachable
 from ._repeats import Repeats
-from ._types import Change
+from ._said import Said
+from ._types import Heard
 
 SILENCE = 30.0  # seconds; a node sends something each 20 s
 AWAITED = "5m"  # how long a node is to wait for a session that it does not have
@@ -55,9 +56,9 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """Hand a change over."""
+    """Hand a change or a signal over."""
 
-    change: Change
+    heard: Heard
 
 
 Following: TypeAlias = Generator[Ask | Pause | Listen | Hear | Found, Outcome | Event, None]
@@ -73,7 +74,7 @@ class Follower:
     Invariant: ``since`` covers what was handed over and what was had before, and nothing else.
     """
 
-    def __init__(self, core: Core, path: str, since: str) -> None:
+    def __init__(self, core: Core, path: str, since: str, signals: bool = False) -> None:
         self.core, self.path, self.since = core, path, since
         self.tour = Tour(core)
         self.heard = False  # an event came of the present stream
@@ -81,6 +82,7 @@ class Follower:
         self.terse = False  # the present node takes no versions in bodies
         self.barred = 0  # refusals by something before the nodes since one of these was heard
         self.repeats = Repeats()
+        self.signals, self.said = signals, Said()
 
     def run(self) -> Following:
         while True:
@@ -96,6 +98,8 @@ class Follower:
                 error: CausewayError = refused.reply.problem()
             except CausewayError as failed:
                 error = failed
+            for signal in self.said.over():
+                yield Found({"type": "signal", "signal": signal})
             self.polls = self.terse = False
             lasted = self.core.clock() - begun
             if judge(error) is Verdict.AWAY and (self.since != before or (self.heard and lasted > LONGEST_PAUSE)):
@@ -134,7 +138,7 @@ class Follower:
         return self.terse
 
     def events(self) -> Following:
-        call = self.call("events", {"wait": AWAITED, "signals": "false"})
+        call = self.call("events", {"wait": AWAITED, "signals": str(self.signals).lower()})
         got = yield Listen(self.core.nodes[self.tour.node], call)
         if isinstance(got, CausewayError):
             raise got
@@ -151,6 +155,10 @@ class Follower:
                 raise event
             assert isinstance(event, Event)
             self.heard = True
+            if event.name == "signal" and self.signals:
+                if not self.said.take(signal := parse(event.data)):
+                    raise Unreachable("words of a stream are missing")  # a new connection gets them all
+                yield Found({"type": "signal", "signal": signal})
             if event.name not in ("change", "problem"):
                 continue
             data = parse(event.data)
@@ -160,7 +168,8 @@ class Follower:
 
     def take(self, change: Any) -> Following:
         self.since = change["version"]
-        yield Found(self.repeats.mark(change))
+        self.said.changed(change)
+        yield Found({"type": "change", "change": self.repeats.mark(change)})
 
     def poll(self) -> Following:
         """Asks for changes, and waits for them, until something fails."""

@@ -84,6 +84,10 @@ class SessionCalls:
         answer: dict[str, Any] = decoded((yield from self.core.call(call)))
         return answer["messages"]  # type: ignore[no-any-return]
 
+    def edit_message(self, id: str, content: Any, metadata: Any) -> Steps[Message]:
+        body = {"content": content, **({} if metadata is None else {"metadata": metadata})}
+        return (yield from self.ask("PATCH", "messages", id, body=body))
+
     def messages(self, query: Query) -> Steps[tuple[list[Message], str | None]]:
         """A page of messages, and where the next one begins."""
         page: dict[str, Any] = yield from self.ask("GET", "messages", query={"limit": PAGE, **query})

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
+from typing import Any, Literal, NotRequired, Required, TypeAlias, TypedDict
 
 NewMessage: TypeAlias = Mapping[str, Any]
 """A message to append: ``role`` and ``content``; or what a model's API gave, as it came.
@@ -69,6 +69,37 @@ class Change(TypedDict):
     repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before
     early: NotRequired[bool]  # in the changes of a space: a cause of this change has not been told yet
     traceparent: NotRequired[str]
+
+
+Signal = TypedDict(
+    "Signal",
+    {
+        "kind": Required[str],
+        "from": str,
+        "actor": str,
+        "data": Any,
+        "ttl": str,
+        "ended": bool,
+        "stream": str,  # the id of the message that the words become
+        "at": int,
+        "delta": str,
+        "text": str,  # the words so far, with the delta; empty when the stream has ended
+    },
+    total=False,
+)
+
+
+class HeardChange(TypedDict):
+    type: Literal["change"]
+    change: Change
+
+
+class HeardSignal(TypedDict):
+    type: Literal["signal"]
+    signal: Signal
+
+
+Heard: TypeAlias = HeardChange | HeardSignal
 
 
 class LabelErased(TypedDict):

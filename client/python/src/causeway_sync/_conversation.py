@@ -1,0 +1,221 @@
+"""Answers the open questions of one conversation, or stands by while another agent does. See docs/SERVING.md."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from ._answer import log, say
+from ._errors import CausewayError, Problem
+from ._questions import answer_id, open_questions, parent_for
+from ._takeover import moment, taken_over
+from ._turn import AsyncTurn
+from ._types import Document, Message, Tool
+
+if TYPE_CHECKING:
+    from ._serve import Agent
+
+TOOL = "causeway.answer"
+WINDOW = 100  # messages at the end of a conversation in which questions are looked for
+ATTEMPTS = 3
+RETRY_PAUSE = 1.0  # seconds
+GONE = ("session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found")
+
+
+@dataclass
+class Progress:
+    """What this agent knows about the question that is next."""
+
+    question: str = ""
+    since: float = field(default_factory=time.monotonic)
+    attempts: int = 0
+    rival: tuple[str, str] | None = None  # the holder and the id of another agent's claim
+    rival_since: float = 0
+
+
+class Conversation:
+    def __init__(self, agent: Agent, id: str) -> None:
+        self.agent, self.settings = agent, agent.settings
+        self.session = agent.client.session(id, space=self.settings.space, actor=self.settings.name)
+        self.changed = asyncio.Event()
+        self.progress = Progress()
+        self.settled: set[str] = set()  # questions that are done, although no answer is here
+
+    async def run(self) -> None:
+        """Returns when no question is open. It raises if the token does not allow the work."""
+        worked = time.monotonic()
+        while True:
+            try:
+                async with self.agent.workers:
+                    self.changed.clear()
+                    pause = await self.step()
+                worked = time.monotonic()
+            except CausewayError as error:
+                if isinstance(error, Problem) and error.status in (401, 403):
+                    raise
+                pause = None
+                if not gone(error):
+                    log.warning("session %s cannot be served now: %s", self.session.id, error)
+                    pause = RETRY_PAUSE if time.monotonic() - worked < self.settings.max_age else None
+            if pause is None and not self.changed.is_set():
+                return
+            await self.rest(pause or 0)
+
+    async def rest(self, seconds: float) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self.changed.wait()
+
+    def served(self, document: Document) -> bool:
+        key, _, value = (self.settings.label or "").partition("=")
+        labelled = not key or document["labels"].get(key) == value
+        return labelled and document["state"] != "ended" and not taken_over(document)
+
+    async def step(self) -> float | None:
+        """Works on the next question. It returns the seconds until the next step, or None if nothing is open."""
+        document = await self.session.document()
+        if not self.served(document):
+            return None
+        oldest = time.time() - self.settings.max_age
+        questions = [q for q in open_questions(await self.session.tail(WINDOW)) if moment(q["at"]) > oldest]
+        self.settled &= {q["id"] for q in questions}
+        question = next((q for q in questions if q["id"] not in self.settled), None)
+        if not question:
+            return None
+        if self.progress.question != question["id"]:
+            self.progress = Progress(question["id"])
+        grace = self.progress.since + self.settings.grace - time.monotonic()
+        if grace > 0 and not await self.agent.asked_here(question):
+            return grace
+        tool = await self.acquire()
+        if not tool:
+            return self.settings.patience / 3
+        if tool["status"] == "done":
+            self.settled.add(question["id"])
+            return 0
+        return await self.answer(question, document, tool)
+
+    async def claim(self, over: str | None = None) -> Tool:
+        """Claims the question, and gives the ledger's entry, whoever holds the claim."""
+        body = {"tool": TOOL, "arguments": {"question": self.progress.question}, "over": over}
+        try:
+            return await self.session._run(self.session._calls.claim("-", body))
+        except Problem as problem:
+            if problem.code != "tool_claimed":
+                raise
+            held: Tool = problem.body["tool"]
+            return held
+
+    def mine(self, tool: Tool) -> bool:
+        return holder(tool)[0] == self.settings.name
+
+    async def acquire(self) -> Tool | None:
+        """Gives the ledger's entry, or None while another agent keeps renewing its claim."""
+        progress, tool = self.progress, await self.claim()
+        if tool["status"] == "done" or self.mine(tool):
+            return tool
+        if progress.rival != holder(tool):
+            progress.rival, progress.rival_since = holder(tool), time.monotonic()
+        if time.monotonic() - progress.rival_since < self.settings.patience:
+            return None
+        # If the core granted a claim that never arrived, there is nothing to replace. The answer's id still holds.
+        if stale := holder(tool)[1]:
+            tool = await self.claim(stale)
+            if not self.mine(tool):
+                return None
+        await self.tell(at=0, delta="")  # takes the dead agent's words away
+        return tool
+
+    async def answer(self, question: Message, document: Document, tool: Tool) -> float:
+        if self.progress.attempts == ATTEMPTS:
+            await self.tell(ended=True)
+            await self.settle(failed=True)
+            return 0
+        self.progress.attempts += 1
+        words = self.session.answer(id=answer_id(question["id"]))
+        turn = AsyncTurn(question, document, words.id, self.progress.attempts, words.write, self.session)
+        work = asyncio.create_task(self.agent.handle(turn))
+        watch = asyncio.create_task(self.watch(tool))
+        try:
+            first, _ = await asyncio.wait([work, watch], return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            turn.stopped = True
+            work.cancel()
+            watch.cancel()
+            result, _ = await asyncio.gather(work, watch, return_exceptions=True)
+            await words._hush()
+        if watch in first:
+            watch.result()
+            self.progress.attempts -= 1
+        elif isinstance(result, BaseException):
+            log.error("attempt %d at %s in session %s failed", turn.attempt, turn.id, self.session.id, exc_info=result)
+            return RETRY_PAUSE
+        if not await self.wanted():
+            await self.tell(ended=True)
+        elif watch not in first:  # otherwise the stream is another agent's now
+            await self.store(result if isinstance(result, str) else words.text)
+            await self.settle(failed=False)
+        return 0
+
+    async def wanted(self) -> bool:
+        try:
+            question = await self.session.message(self.progress.question)
+            return not question.get("redacted") and self.served(await self.session.document())
+        except Problem as problem:
+            if gone(problem):
+                return False
+            raise
+
+    async def watch(self, tool: Tool) -> None:
+        """Renews the claim. It returns when the answer is no longer wanted, or another agent has the claim."""
+        renewed, every = time.monotonic(), self.settings.patience / 3
+        while True:
+            await self.rest(renewed + every - time.monotonic())
+            self.changed.clear()
+            if due := time.monotonic() >= renewed + every:
+                renewed = time.monotonic()
+            try:
+                if not await self.wanted():
+                    return
+                if due:
+                    held = await self.claim()
+                    if held["status"] == "done" or (not self.mine(held) and holder(held) != holder(tool)):
+                        return
+                    await self.claim(holder(held)[1] or None)
+            except CausewayError as error:
+                log.warning("the claim in session %s was not renewed: %s", self.session.id, error)
+
+    async def store(self, text: str) -> None:
+        question, messages = self.progress.question, await self.session.tail(WINDOW)
+        shown = any(message["id"] == question for message in messages)
+        if not text or (shown and all(q["id"] != question for q in open_questions(messages))):
+            await self.tell(ended=True)
+            return
+        place = {"parent": parent_for(question, messages)} if shown else {}
+        try:
+            await self.session.append({"id": answer_id(question), "role": "assistant", "content": text, **place})
+        except Problem as problem:
+            if problem.code not in ("message_exists", "idempotency_key_reused"):  # another agent was faster
+                raise
+
+    async def settle(self, failed: bool) -> None:
+        self.settled.add(self.progress.question)
+        tool = await self.claim()
+        if tool["status"] != "done" and self.mine(tool) and holder(tool)[1]:
+            await self.session.complete(tool, "failed" if failed else "handled", failed=failed)
+
+    async def tell(self, **signal: Any) -> None:
+        await self.session._run(say(self.session._calls, {"stream": answer_id(self.progress.question), **signal}))
+
+
+def holder(tool: Tool) -> tuple[str, str]:
+    """Who has the claim, and its id. The id is empty while only the core knows of the claim."""
+    claim = tool.get("claim", {})
+    return claim.get("by", ""), claim.get("id", "")
+
+
+def gone(error: CausewayError) -> bool:
+    return isinstance(error, Problem) and error.code in GONE

@@ -1,0 +1,74 @@
+"""Decides which messages wait for an answer. It does no IO; client/testdata/serving.json has the cases."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from typing import Any, Literal
+
+from ._takeover import by_human, moment
+from ._types import Message
+
+PREFIX = "answer-to-"
+MOST_ID = 128
+
+
+def answer_id(question: str) -> str:
+    """The id that every agent gives to the answer to a question."""
+    fits = len(PREFIX + question) <= MOST_ID
+    return PREFIX + (question if fits else hashlib.sha256(question.encode()).hexdigest()[:32])
+
+
+def open_questions(messages: Sequence[Message]) -> list[Message]:
+    """The questions without an answer, in the order of the messages."""
+    ids = {message["id"] for message in messages}
+    replies = [message for message in messages if _is_reply(message)]
+    human = max((moment(reply["at"]) for reply in replies if by_human(reply)), default=0)
+    # A reply whose id names no question answers all its ancestors.
+    answered = {reply["id"] for reply in replies if not reply["id"].startswith(PREFIX)}
+    for message in reversed(messages):
+        if message["id"] in answered:
+            answered.add(message.get("parent", ""))
+    return [
+        m
+        for m in messages
+        if _is_question(m) and answer_id(m["id"]) not in ids and m["id"] not in answered and moment(m["at"]) >= human
+    ]
+
+
+def parent_for(question: str, messages: Sequence[Message]) -> str:
+    """The last message that descends from the question. Behind that message, an answer replaces no tool call."""
+    family, last = {question}, question
+    for message in messages:
+        if message.get("parent") in family:
+            family.add(last := message["id"])
+    return last
+
+
+def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
+    """Whether a change may give an agent work, or may end the work that an agent has."""
+    match change:
+        case {"type": "message", "message": {"role": "user"}} | {"type": "transition"}:
+            return "opens"
+        case {"type": "context", "context": {"takeovers": _}}:
+            return "opens"
+        case {"type": "message", "message": {"role": "assistant"}} | {
+            "type": "complete" | "redact" | "erase" | "expire"
+        }:
+            return "closes"
+    return ""
+
+
+def _is_question(message: Message) -> bool:
+    return message["role"] == "user" and not message.get("redacted") and not _has_tool_part(message)
+
+
+def _is_reply(message: Message) -> bool:
+    said = message.get("redacted") or message.get("content") not in (None, "", [])
+    return message["role"] == "assistant" and said and not message.get("tool_calls") and not _has_tool_part(message)
+
+
+def _has_tool_part(message: Message) -> bool:
+    """Anthropic's form has tool calls and their results inside the content."""
+    parts = content if isinstance(content := message.get("content"), list) else []
+    return any(isinstance(part, dict) and part.get("type") in ("tool_use", "tool_result") for part in parts)

@@ -1,0 +1,73 @@
+"""Takeovers by a human, as the context of a session records them. client/testdata/serving.json has the cases."""
+
+from __future__ import annotations
+
+import re
+import secrets
+from collections.abc import Mapping
+from datetime import datetime
+from typing import Any
+
+from ._core import Steps
+from ._session import SessionCalls
+from ._types import Document, Message
+
+
+def moment(text: object) -> float:
+    """A time of the API in seconds since 1970, or 0 for anything else."""
+    if not isinstance(text, str) or not re.fullmatch(r"\d{4}-.+T.+Z", text):
+        return 0
+    try:
+        return datetime.fromisoformat(text).timestamp()
+    except ValueError:
+        return 0
+
+
+def takeovers(document: Document) -> list[dict[str, str]]:
+    """The takeovers, oldest first. Any client can write to the context, so malformed entries are left out."""
+    entries = document["context"].get("takeovers")
+    found = [
+        {**one, "id": id}
+        for id, one in (entries.items() if isinstance(entries, dict) else ())
+        if isinstance(one, dict) and isinstance(one.get("by"), str)
+        if moment(one.get("from")) and ("until" not in one or moment(one["until"]))
+    ]
+    return sorted(found, key=lambda one: moment(one["from"]))
+
+
+def taken_over(document: Document) -> Mapping[str, str] | None:
+    """Who has taken the conversation over (``by``) and since when (``from``), or None while agents answer."""
+    return next((one for one in reversed(takeovers(document)) if "until" not in one), None)
+
+
+def by_human(message: Message) -> bool:
+    metadata = message.get("metadata")
+    return isinstance(metadata, dict) and metadata.get("human") is True
+
+
+def missed_takeover(message: Message, document: Document) -> bool:
+    """Whether an agent wrote the message while a human had the conversation. It stays true after the hand-back."""
+    if message["role"] != "assistant" or message.get("redacted") or by_human(message):
+        return False
+    at = moment(message["at"])
+    return any(moment(t["from"]) < at and ("until" not in t or at < moment(t["until"])) for t in takeovers(document))
+
+
+def take_over(calls: SessionCalls, by: str | None) -> Steps[Document]:
+    return (yield from _record(calls, [secrets.token_hex(16)], "by", by, "from"))
+
+
+def hand_back(calls: SessionCalls, by: str | None) -> Steps[Document]:
+    document = yield from calls.document()
+    ids = [one["id"] for one in takeovers(document) if "until" not in one]
+    return (yield from _record(calls, ids, "back_by", by, "until")) if ids else document
+
+
+def _record(calls: SessionCalls, ids: list[str], who: str, by: str | None, when: str) -> Steps[Document]:
+    """Writes twice. The first write gives the time by the node's clock, which also dates the answers."""
+
+    def patch(fields: dict[str, Any]) -> Steps[Document]:
+        return calls.ask("PATCH", "context", body={"takeovers": dict.fromkeys(ids, fields)})
+
+    first = yield from patch({who: str(by or calls.headers["Causeway-Actor"])})
+    return (yield from patch({when: first["updated_at"]}))

@@ -1,0 +1,82 @@
+"""What the handler of ``serve`` is given, and the options of ``serve``."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, TypedDict
+
+from ._errors import Stopped
+from ._types import Document, Message
+
+if TYPE_CHECKING:
+    from ._async_client import AsyncSession
+    from ._client import Session
+
+
+class ServeOptions(TypedDict, total=False):
+    """docs/SERVING.md describes the options. Times are in seconds."""
+
+    space: str
+    name: str
+    label: str | None
+    concurrency: int
+    max_age: float
+    grace: float
+    patience: float
+
+
+@dataclass(frozen=True)
+class Settings:
+    space: str = "default"
+    name: str = field(default_factory=lambda: "agent-" + secrets.token_hex(6))
+    label: str | None = None
+    concurrency: int = 16
+    max_age: float = 600
+    grace: float = 2
+    patience: float = 15
+
+    def __post_init__(self) -> None:
+        for option in ("concurrency", "max_age", "grace", "patience"):
+            if not getattr(self, option) > 0:
+                raise ValueError(f"{option} is {getattr(self, option)!r}, want more than 0")
+        if not self.name:
+            raise ValueError("name is empty")
+        if self.label and "=" not in self.label:
+            raise ValueError(f"label is {self.label!r}, want KEY=VALUE")
+
+
+@dataclass
+class _Turn:
+    question: Message
+    document: Document
+    id: str
+    """The id of the answer, the same at every agent."""
+    attempt: int
+    """Counts from 1 in this process."""
+    _write: Callable[[str], object]
+    stopped: bool = field(default=False, init=False)
+    """The answer is no longer wanted."""
+
+    def write(self, words: str) -> None:
+        """Streams words of the answer without waiting. It raises `Stopped` if the answer is no longer wanted."""
+        if self.stopped:
+            raise Stopped(f"the answer {self.id} is no longer wanted")
+        if not isinstance(words, str):
+            raise TypeError(f"words are a string, not {type(words).__name__}")
+        self._write(words)
+
+
+@dataclass
+class Turn(_Turn):
+    """A question that this agent is to answer."""
+
+    session: Session
+
+
+@dataclass
+class AsyncTurn(_Turn):
+    """A question that this agent is to answer."""
+
+    session: AsyncSession
