@@ -96,7 +96,7 @@ async def test_labels_and_ttl(name: str) -> None:
         "ann": "openai-agents",
         "bob": "openai-agents",
         "lg:ann": "langgraph",
-        "lgs:ann": "langgraph-store",
+        "lgs:ann": "langgraph-memory",
     }
 
 

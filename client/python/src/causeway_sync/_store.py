@@ -1,123 +1,95 @@
-"""What `langgraph.CausewayStore` does, as steps that both kinds of client carry out; see `_core`."""
+"""The store of LangGraph: see client/python/langgraph-store.md."""
 
 from __future__ import annotations
 
-import json
-import re
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Callable, Iterable, Mapping
 
-from langgraph.store.base import GetOp, Item, ListNamespacesOp, Op, PutOp, Result, SearchOp
-from langgraph.store.memory import InMemoryStore
+from langgraph.store.base import BaseStore, IndexConfig, Op, Result, TTLConfig
 
-from ._core import Steps
-from ._errors import Problem
-from ._homes import MISSING, Home, Homes
-from ._names import hashed
-
-ITEMS, HASHED = "items", "hashed_items"  # members of the context: the items by their keys, and by hashes of their keys
-MOST_PATH = 1024  # bytes of a path in the context
-MOST_LEAVES = 1024  # of one patch
-
-Namespace = tuple[str, ...]
-Place = tuple[str, str]  # a member of the context, and a name in it
-Leaf = list[Any] | None
+from ._async_client import AsyncClient
+from ._both import Both
+from ._client import Client
+from ._core import T
+from ._store_index import Embed, Index
+from ._store_ops import Operations, Plan
+from ._store_records import Namespace
+from ._store_sessions import Sessions
 
 
-class StoreSteps:
-    """The operations of a store. A namespace is a session, and an item a leaf of its context."""
+class CausewayStore(BaseStore):
+    """Memory that threads share: ``builder.compile(store=CausewayStore(client))``.
 
-    def __init__(self, homes: Homes) -> None:
-        self.homes = homes
+    Namespace ``("users", "ann")`` is the session ``lgs:users.ann``. With ``index`` the store searches by meaning.
+    ``model`` names the embedding model, so that vectors of different models are never compared. A new namespace gets
+    the ``labels``, which may be a function of the namespace. A ``ttl`` such as "720h" has a whole namespace expire
+    after so long without a write; LangGraph's ``TTLConfig`` has single items expire.
+    """
 
-    def batch(self, given: Iterable[Op]) -> Steps[list[Result]]:
-        """Has LangGraph's own store in memory answer, from what the node has, and writes what it was told."""
-        ops = [op._replace(key=str(op.key)) if isinstance(op, GetOp | PutOp) else op for op in given]
-        memory = InMemoryStore()
-        for namespace in (yield from self._wanted(ops)):
-            for item in (yield from self._read(namespace)):
-                memory._data[namespace][item.key] = item
-        before = {(namespace, key): item for namespace, items in memory._data.items() for key, item in items.items()}
-        results = memory.batch(ops)
-        changed: dict[Namespace, list[tuple[Place, Leaf]]] = {}
-        for namespace, key in {(op.namespace, op.key): None for op in ops if isinstance(op, PutOp)}:
-            leaf = _leaf(key, memory._data[namespace].get(key), before.get((namespace, key)))
-            changed.setdefault(namespace, []).append(leaf)
-        for namespace, leaves in changed.items():
-            for at in range(0, len(leaves), MOST_LEAVES):
-                yield from self._write(namespace, leaves[at : at + MOST_LEAVES])
-        return results
+    supports_ttl = True
 
-    def _wanted(self, ops: list[Op]) -> Steps[list[Namespace]]:
-        """The namespaces that the answers need, sorted."""
-        wanted = {op.namespace for op in ops if isinstance(op, GetOp | PutOp)}
-        prefixes = [op.namespace_prefix for op in ops if isinstance(op, SearchOp)]
-        if any(isinstance(op, ListNamespacesOp) for op in ops):
-            prefixes.append(())
-        if prefixes:
-            there = [_namespace_of(id) for id in (yield from self.homes.ids())]
-            wanted |= {one for one in there for prefix in prefixes if one[: len(prefix)] == prefix}
-        return sorted(wanted, key=lambda namespace: [str(label) for label in namespace])
+    def __init__(
+        self,
+        client: Client | AsyncClient,
+        *,
+        space: str = "default",
+        index: IndexConfig | None = None,
+        model: str | None = None,
+        labels: Mapping[str, str] | Callable[[Namespace], Mapping[str, str]] | None = None,
+        ttl: str | TTLConfig | None = None,
+    ) -> None:
+        if isinstance(ttl, dict):
+            if ttl.get("sweep_interval_minutes"):
+                raise ValueError("sweep_interval_minutes is not supported: call sweep_ttl() from a job of your own")
+            self.ttl_config, ttl = ttl, None
+        elif not isinstance(ttl, str | None):
+            raise TypeError(f'ttl is {ttl!r}, want a duration such as "720h", or {{"default_ttl": MINUTES}}')
+        self.index_config = index
+        self._both = Both(client)
+        sessions = Sessions(self._both.core, space, labels if callable(labels) else lambda _: labels or {}, ttl)
+        self._operations = Operations(sessions, Index(index, model) if index else None)
 
-    def _read(self, namespace: Namespace) -> Steps[list[Item]]:
-        calls = yield from Home(self.homes, _id_of(namespace)).locate()
-        try:
-            context: dict[str, Any] = (yield from calls.document())["context"]
-        except Problem as problem:
-            if problem.code not in MISSING:
-                raise
-            return []
-        return [
-            Item(
-                value=value,
-                key=json.loads(key[0]) if key else name,
-                namespace=namespace,
-                created_at=created,
-                updated_at=updated,
-            )
-            for part in (ITEMS, HASHED)
-            for name, (value, created, updated, *key) in context.get(part, {}).items()
-        ]
+    def batch(self, ops: Iterable[Op]) -> list[Result]:
+        return self._run(self._operations.batch(ops))
 
-    def _write(self, namespace: Namespace, leaves: list[tuple[Place, Leaf]]) -> Steps[None]:
-        home = Home(self.homes, _id_of(namespace))
-        context: dict[str, dict[str, Leaf]] = {}
-        for (part, name), leaf in leaves:
-            context.setdefault(part, {})[name] = leaf
-        calls = yield from home.locate()
-        try:
-            yield from calls.ask("PATCH", "context", body=context)
-        except Problem as problem:
-            if problem.code not in MISSING:
-                raise
-            if any(leaf is not None for _, leaf in leaves):
-                calls = yield from home.open()
-                yield from calls.ask("PATCH", "context", body=context)
+    async def abatch(self, ops: Iterable[Op]) -> list[Result]:
+        return await self._run_async(self._operations.batch(ops))
 
+    def migrate(self, prefix: Namespace = ()) -> int:
+        """Gives the namespaces under a prefix this store's format, labels and vectors. Counts the items written."""
+        return self._run(self._operations.migrate(_checked(prefix)))
 
-def _id_of(namespace: Namespace) -> str:
-    """The labels with dots between them. Where that could be another namespace too, a NUL and the labels as JSON."""
-    if namespace and all(isinstance(label, str) and "." not in label and "\0" not in label for label in namespace):
-        return ".".join(namespace)
-    return "\0" + json.dumps(namespace, default=str)
+    async def amigrate(self, prefix: Namespace = ()) -> int:
+        return await self._run_async(self._operations.migrate(_checked(prefix)))
+
+    def sweep_ttl(self, prefix: Namespace = ()) -> int:
+        """Deletes the expired items under a prefix, and counts them. Reads leave expired items out in any case."""
+        return self._run(self._operations.sweep(_checked(prefix)))
+
+    async def asweep_ttl(self, prefix: Namespace = ()) -> int:
+        return await self._run_async(self._operations.sweep(_checked(prefix)))
+
+    def _run(self, plan: Plan[T]) -> T:
+        got = None
+        while True:
+            try:
+                step = plan.send(got)
+            except StopIteration as done:
+                result: T = done.value
+                return result
+            got = step.run() if isinstance(step, Embed) else self._both.run(step)
+
+    async def _run_async(self, plan: Plan[T]) -> T:
+        got = None
+        while True:
+            try:
+                step = plan.send(got)
+            except StopIteration as done:
+                result: T = done.value
+                return result
+            got = await (step.run_async() if isinstance(step, Embed) else self._both.run_async(step))
 
 
-def _namespace_of(id: str) -> Namespace:
-    return tuple(json.loads(id[1:]) if id.startswith("\0") else id.split("."))
-
-
-def _place_of(key: str) -> Place:
-    """Where an item goes. Its key is its name in the context, if a path can hold that."""
-    path = f"/{ITEMS}/" + key.replace("~", "~0").replace("/", "~1")
-    fits = not re.search(r"[\ud800-\udfff]", key) and len(path.encode()) <= MOST_PATH
-    return (ITEMS, key) if fits else (HASHED, hashed(key))
-
-
-def _leaf(key: str, item: Item | None, before: Item | None) -> tuple[Place, Leaf]:
-    """Where an item is stored, and as what: a list, which is replaced as a whole. None takes the item away."""
-    place = _place_of(key)
-    if item is None:
-        return place, None
-    created = before.created_at if before else item.created_at
-    leaf = [item.value, created.isoformat(), item.updated_at.isoformat()]
-    return place, [*leaf, json.dumps(key)] if place[0] == HASHED else leaf
+def _checked(prefix: Namespace) -> Namespace:
+    if not isinstance(prefix, tuple):
+        raise TypeError(f'a prefix is a tuple such as ("memories",), not {prefix!r}')
+    return prefix

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import random
-from collections.abc import AsyncIterator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from typing import Any
 
 from langchain_core.runnables import RunnableConfig
@@ -16,14 +16,13 @@ from langgraph.checkpoint.base import (
     DeltaChannelHistory,
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
-from langgraph.store.base import BaseStore, Op, Result
 
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
 from ._homes import Homes
 from ._saver import SaverSteps, Threads
-from ._store import StoreSteps
+from ._store import CausewayStore as CausewayStore
 
 
 class CausewaySaver(BaseCheckpointSaver[str]):
@@ -156,30 +155,3 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         """Versions that are made at two sites at the same time differ."""
         number = int(str(current).partition(".")[0]) if current is not None else 0
         return f"{number + 1:032}.{random.random():.16f}"
-
-
-class CausewayStore(BaseStore):
-    """Memory that threads share: ``builder.compile(store=CausewayStore(client))``.
-
-    Namespace ``("users", "ann")`` is the session ``lgs:users.ann``. Searches go by filters, not by meaning: there are
-    no vectors. A new namespace gets the ``labels``, and expires as a whole after ``ttl`` without a write.
-    """
-
-    def __init__(
-        self,
-        client: Client | AsyncClient,
-        *,
-        space: str = "default",
-        labels: Mapping[str, str] | None = None,
-        ttl: str | None = None,
-    ) -> None:
-        self._both = Both(client)
-        self._steps = StoreSteps(
-            Homes(self._both.core, space, {**(labels or {}), "kind": "langgraph-store"}, ttl, "lgs:")
-        )
-
-    def batch(self, ops: Iterable[Op]) -> list[Result]:
-        return self._both.run(self._steps.batch(ops))
-
-    async def abatch(self, ops: Iterable[Op]) -> list[Result]:
-        return await self._both.run_async(self._steps.batch(ops))
