@@ -121,7 +121,7 @@ async def test_the_asking_site_answers_and_a_restart_repeats_nothing(chat: list[
 
 
 async def test_old_questions_stay(chat: list[AsyncSession], name: str) -> None:
-    old = {"message": {"role": "user", "content": "?"}, "record": {"id": "old", "at": "2020-01-01T00:00:00Z"}}
+    old = {"message": {"id": "old", "role": "user", "content": "?"}, "record": {"at": "2020-01-01T00:00:00Z"}}
     await chat[0]._client.call("POST", f"/v1/spaces/default/sessions/{name}/import", {"messages": [old]})
     async with agent(0, name, echo):
         await ask(chat[0], "q")

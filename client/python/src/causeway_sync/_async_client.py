@@ -24,6 +24,8 @@ from ._turn import AsyncTurn, ServeOptions, Settings
 from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
+Handler = Callable[[AsyncTurn], Awaitable[str | None]]
+Stop = asyncio.Event
 LARGE = 2 << 20  # bytes of a body that every node reads
 
 
@@ -126,9 +128,9 @@ class AsyncClient:
 
     async def serve(
         self,
-        handler: Callable[[AsyncTurn], Awaitable[str | None]],
+        handler: Handler,
         *,
-        stop: asyncio.Event | None = None,
+        stop: Stop | None = None,
         **options: Unpack[ServeOptions],
     ) -> None:
         """`Client.serve` with tasks for threads. A handler whose answer is no longer wanted is cancelled."""

@@ -23,6 +23,8 @@ from ._turn import ServeOptions, Settings, Turn
 from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Api = Literal["openai", "responses", "anthropic", "gemini"]
+Handler = Callable[[Turn], str | None]
+Stop = threading.Event
 
 
 class Client:
@@ -96,9 +98,9 @@ class Client:
 
     def serve(
         self,
-        handler: Callable[[Turn], str | None],
+        handler: Handler,
         *,
-        stop: threading.Event | None = None,
+        stop: Stop | None = None,
         **options: Unpack[ServeOptions],
     ) -> None:
         """Calls the handler, in a thread, for each question in a space that no other agent answers.
