@@ -83,8 +83,7 @@ async def test_failover(name: str) -> None:
 def shorten(saver: CausewaySaver, config: Any) -> None:
     """Has a saver read a thread up to a short version, with a checkpoint that no node has."""
     saver.get_tuple(config)
-    _, thread = saver._threads.get(config["configurable"]["thread_id"])
-    thread.since = "~AAAAAAAAAAEAA"
+    saver._pool.links[config["configurable"]["thread_id"]].thread.version = "~AAAAAAAAAAEAA"
 
 
 def test_failover_without_the_checkpoint(name: str) -> None:

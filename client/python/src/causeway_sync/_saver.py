@@ -1,16 +1,14 @@
-"""What `langgraph.CausewaySaver` does, as steps that both kinds of client carry out; see `_core`."""
+"""What `langgraph.CausewaySaver` does with one thread, as steps that both kinds of client carry out; see `_core`."""
 
 from __future__ import annotations
 
-import threading
-from collections import OrderedDict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
-from typing import Any, cast
+from copy import deepcopy
+from typing import Any
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
-    WRITES_IDX_MAP,
     ChannelVersions,
     Checkpoint,
     CheckpointMetadata,
@@ -21,270 +19,240 @@ from langgraph.checkpoint.base import (
 )
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
-from ._checkpoints import Content, Place, Record, Thread, messages, pack, place_of, unpack
 from ._core import Steps
 from ._errors import Problem
-from ._homes import MISSING, Home, Homes
-
-MOST_KEPT = 64 << 20  # characters of threads that are remembered
-
-
-class Threads:
-    """The sessions that hold threads, and what was read of them."""
-
-    def __init__(self, homes: Homes) -> None:
-        self.homes = homes
-        self.threads: OrderedDict[str, tuple[Home, Thread]] = OrderedDict()  # the one used last at the end
-        self.lock = threading.RLock()  # guards the threads; never held while a node is asked
-
-    def get(self, given: object) -> tuple[Home, Thread]:
-        """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""
-        id = str(given)
-        with self.lock:
-            if id not in self.threads:
-                self.threads[id] = Home(self.homes, id), Thread()
-            self.threads.move_to_end(id)
-            while len(self.threads) > 1 and sum(thread.size for _, thread in self.threads.values()) > MOST_KEPT:
-                self.threads.popitem(last=False)
-            return self.threads[id]
-
-    def read(self, id: str) -> Steps[Thread]:
-        """Reads what is new in a thread."""
-        home, thread = self.get(id)
-        calls = yield from home.locate()
-        while True:
-            since = thread.since
-            try:
-                page = yield from calls.changes(since)
-            except Problem as problem:
-                if since and problem.code == "version_away":  # the node cannot tell what was read, and may lack it
-                    with self.lock:
-                        thread.since = ""
-                    continue
-                if problem.code not in MISSING:
-                    raise
-                with self.lock:
-                    thread.reset()
-                return thread
-            with self.lock:
-                if thread.take(since, page) and not page["changes"]:  # pages are bounded in bytes too
-                    return thread
-
-    def store(self, id: str, role: str, content: Content) -> Steps[None]:
-        home, _ = self.get(id)
-        for batch in messages(role, content):
-            yield from home.append(batch)
+from ._homes import MISSING
+from ._threads.archive import Entry, Place, place_of
+from ._threads.link import Link
+from ._threads.merge import Rules
+from ._threads.reader import BEGINNING, Reader, config_of
+from ._threads.thread import Draft, Thread
+from ._threads.values import Values
+from ._threads.writer import Task, Writer
 
 
 class SaverSteps:
     """The methods of a checkpoint saver."""
 
-    def __init__(self, threads: Threads, serde: SerializerProtocol) -> None:
-        self.threads, self.serde = threads, serde
+    def __init__(self, link: Link, serde: SerializerProtocol, rules: Rules) -> None:
+        self.link, self.serde, self.rules = link, serde, rules
+
+    @property
+    def thread(self) -> Thread:
+        return self.link.thread  # each read may replace it
+
+    @property
+    def values(self) -> Values:
+        return Values(self.thread.archive, self.thread.conversation, self.serde)
+
+    @property
+    def reader(self) -> Reader:
+        return Reader(self.link.home.id, self.thread, self.values, self.rules)
+
+    def _read_all(self) -> Steps[None]:
+        yield from self.link.refresh()
+        yield from self.link.read_history()
 
     def get(self, config: RunnableConfig) -> Steps[CheckpointTuple | None]:
-        id, ns = _place(config)
-        thread = yield from self.threads.read(id)
-        with self.threads.lock:
-            found = {key: record for key, record in thread.checkpoints().items() if key[0] == ns}
-            wanted = get_checkpoint_id(config) or max((key[1] for key in found), default="")
-            return self._tuple(id, thread, found[ns, wanted]) if (ns, wanted) in found else None
-
-    def history(self, config: RunnableConfig, channels: Sequence[str]) -> Steps[dict[str, DeltaChannelHistory]]:
-        """What a DeltaChannel is built of: its last stored value, and the writes since, the oldest first."""
-        id, ns = _place(config)
-        thread = yield from self.threads.read(id)
-        found: dict[str, DeltaChannelHistory] = {channel: {"writes": []} for channel in channels}
-        with self.threads.lock:
-            checkpoints = thread.checkpoints()
-            last = get_checkpoint_id(config) or max((one for space, one in checkpoints if space == ns), default="")
-            missing = set(channels)
-            while missing and (ns, last) in checkpoints:
-                last = thread.whole(checkpoints[ns, last])["parent"]
-                if (ns, last) not in checkpoints:
-                    break
-                for task, channel, blob in reversed(thread.writes((ns, last))):
-                    if channel in missing:
-                        found[channel]["writes"].append((task, channel, self._load(blob)))
-                values = thread.values(checkpoints[ns, last])
-                for channel in missing & values.keys():
-                    found[channel]["seed"] = self._load(values[channel])
-                missing -= values.keys()
-        for one in found.values():
-            one["writes"].reverse()
+        ns, id = _place(config)
+        yield from self.link.refresh()
+        if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
+            found = yield from self._latest()
+            self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
+        elif entry := (yield from self._find(config)):
+            found = yield from self.link.reading(lambda: self.reader.stored(entry))
+            if not ns:  # a checkpoint that continues this one is a fork by time travel
+                self.thread.visited[entry["id"]] = self.reader.visit()
+        else:
+            return None
+        if found:
+            self.link.handed.add(found.checkpoint["id"])
+            self.link.erased.discard(found.checkpoint["id"])
         return found
 
+    def _latest(self) -> Steps[CheckpointTuple | None]:
+        stale = self.thread.version and not self.thread.conversation.ordered
+        if stale and (yield from self.link.reading(lambda: self.reader.unseen())):
+            yield from self.link.relist()
+        return (yield from self.link.reading(lambda: self.reader.latest()))
+
+    def _find(self, config: RunnableConfig) -> Steps[Entry | None]:
+        ns, id = _place(config)
+        if not id and (heads := self.thread.heads(ns)):
+            return heads[0]
+        root = (config["configurable"].get("checkpoint_map") or {}).get("", "")
+        if id or not any(root >= head["id"] for head in self.thread.heads("")):  # else a new call of a subgraph
+            yield from self.link.read_history()
+        archive = self.thread.archive
+        if id:
+            return None if (ns, id) in archive.deleted else archive.checkpoints.get((ns, id))
+        return next((one for one in archive.history() if one["ns"] == ns), None)
+
+    def history(self, config: RunnableConfig, channels: Sequence[str]) -> Steps[dict[str, DeltaChannelHistory]]:
+        yield from self._read_all()
+        entry = yield from self._find(config)
+        return self.reader.deltas(entry, channels)
+
     def branches(self, config: RunnableConfig) -> Steps[list[CheckpointTuple]]:
-        id, ns = _place(config)
-        thread = yield from self.threads.read(id)
-        with self.threads.lock:
-            own = {one: record for (space, one), record in thread.checkpoints().items() if space == ns}
-            ends = own.keys() - {thread.whole(record)["parent"] for record in own.values()}
-            return [self._tuple(id, thread, own[one]) for one in sorted(ends, reverse=True)]
+        yield from self._read_all()
+        own = [one for one in self.thread.archive.history() if one["ns"] == _place(config)[0]]
+        continued = {id for one in own for id in (one["parent"], *one.get("merged", ()))}
+        return [self.reader.stored(one) for one in own if one["id"] not in continued]
 
-    def _tuple(self, id: str, thread: Thread, record: Record) -> CheckpointTuple:
-        content, load = thread.whole(record), self._load
-        ns, writes = content["ns"], thread.writes(place_of(record))
-        checkpoint: Checkpoint = load(content["checkpoint"])
-        checkpoint["channel_versions"] = content["versions"]
-        checkpoint["channel_values"] = {channel: load(blob) for channel, blob in thread.values(record).items()}
-        return CheckpointTuple(
-            config=_config(id, ns, content["id"]),
-            checkpoint=checkpoint,
-            metadata=load(content["metadata"]),
-            parent_config=_config(id, ns, content["parent"]) if content["parent"] else None,
-            pending_writes=[(task, channel, load(blob)) for task, channel, blob in writes],
-        )
-
-    def _load(self, blob: dict[str, str]) -> Any:
-        return self.serde.loads_typed(unpack(blob))
-
-    def _dump(self, value: Any) -> dict[str, str]:
-        return pack(self.serde.dumps_typed(value))
-
-    def list(
-        self,
-        config: RunnableConfig | None,
-        filter: dict[str, Any] | None,
-        before: RunnableConfig | None,
-        limit: int | None,
+    def search(
+        self, config: RunnableConfig | None, filter: Mapping[str, Any], before: RunnableConfig | None, limit: int | None
     ) -> Steps[list[CheckpointTuple]]:
         given = config["configurable"] if config else {}
-        ids = [str(given["thread_id"])] if "thread_id" in given else (yield from self.threads.homes.ids())
         last = get_checkpoint_id(before) if before else None
+        yield from self._read_all()
         found: list[CheckpointTuple] = []
-        for id in ids:
-            thread = yield from self.threads.read(id)
-            with self.threads.lock:
-                for (ns, one), record in sorted(
-                    thread.checkpoints().items(), key=lambda item: item[0][1], reverse=True
-                ):
-                    if limit is not None and len(found) >= limit:
-                        return found
-                    if ns != given.get("checkpoint_ns", ns) or one != (given.get("checkpoint_id") or one):
-                        continue
-                    if last and one >= last:
-                        continue
-                    metadata = self._metadata(thread, record)
-                    if all(metadata.get(name) == value for name, value in (filter or {}).items()):
-                        found.append(self._tuple(id, thread, record))
+        for entry in self.thread.archive.history():
+            ns, id = place_of(entry)
+            if limit is not None and len(found) >= limit:
+                break
+            if (
+                ns != given.get("checkpoint_ns", ns)
+                or id != (given.get("checkpoint_id") or id)
+                or (last and id >= last)
+            ):
+                continue
+            metadata = self.values.decode(entry["metadata"])
+            if all(metadata.get(name) == value for name, value in filter.items()):
+                found.append(self.reader.stored(entry))
         return found
 
     def put(
-        self,
-        config: RunnableConfig,
-        checkpoint: Checkpoint,
-        metadata: CheckpointMetadata,
-        new_versions: ChannelVersions,
+        self, config: RunnableConfig, checkpoint: Checkpoint, metadata: CheckpointMetadata, changed: ChannelVersions
     ) -> Steps[RunnableConfig]:
-        id, ns = _place(config)
-        values = checkpoint["channel_values"]
-        rest = {name: value for name, value in checkpoint.items() if name not in ("channel_values", "channel_versions")}
-        content = {
-            "ns": ns,
-            "id": checkpoint["id"],
-            "parent": get_checkpoint_id(config),
-            "checkpoint": self._dump(rest),
-            "versions": checkpoint["channel_versions"],
-            "metadata": self._dump(get_checkpoint_metadata(config, metadata)),
-            "values": {
-                channel: [version, self._dump(values[channel]) if channel in values else None]
-                for channel, version in new_versions.items()
-            },
-        }
-        yield from self.threads.store(id, "checkpoint", content)
-        return _config(id, ns, checkpoint["id"])
+        (ns, parent), id, link = _place(config), checkpoint["id"], self.link
+        fork = self.thread.visited.pop(parent or "", None)
+        if not fork and not ns and metadata.get("source") == "fork" and (ns, parent) in self.thread.archive.continued:
+            fork = self.reader.visit()
+        tasks = link.early.pop((ns, id), [])
 
-    def put_writes(
-        self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str
-    ) -> Steps[None]:
-        id, ns = _place(config)
-        stored = [[WRITES_IDX_MAP.get(name, at), name, self._dump(value)] for at, (name, value) in enumerate(writes)]
-        content = {"ns": ns, "id": get_checkpoint_id(config), "task": task_id, "path": task_path, "writes": stored}
-        yield from self.threads.store(id, "writes", content)
+        def plan(draft: Draft) -> None:
+            writer = Writer(self.thread, self.values, self.rules.messages, draft)
+            writer.checkpoint((ns, parent), checkpoint, get_checkpoint_metadata(config, metadata), changed, fork)
+            for task in tasks:
+                writer.task((ns, id), task, publish=True)
 
-    def delete(self, id: str) -> Steps[None]:
-        home, thread = self.threads.get(id)
-        calls = yield from home.locate()
+        continues = parent or (metadata.get("parents") or {}).get("")
+        if parent and not parent.startswith(BEGINNING):
+            yield from self._look_for((ns, parent))
+        try:
+            yield from link.commit(plan, continues)
+        finally:
+            link.erased.discard(id)
+            (link.erased if continues in link.erased else link.handed).add(id)
+        return config_of(link.home.id, ns, id)
+
+    def _look_for(self, place: Place) -> Steps[Entry | None]:
+        if place not in self.thread.archive.checkpoints:
+            yield from self.link.refresh()
+        if place not in self.thread.archive.checkpoints and any(place[1] < one["id"] for one in self.thread.heads("")):
+            yield from self.link.read_history()
+        return self.thread.archive.checkpoints.get(place)
+
+    def put_writes(self, config: RunnableConfig, task: Task) -> Steps[None]:
+        ns, id = _place(config)
+        if not id:
+            raise ValueError("config has no checkpoint_id")
+        entry = yield from self._look_for((ns, id))
+        if not entry and id not in self.link.erased:
+            # LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without
+            # it, and their messages belong after its messages: `put` stores both. The beginning is never stored.
+            if not id.startswith(BEGINNING):
+                self.link.early.setdefault((ns, id), []).append(task)
+            return
+
+        def plan(draft: Draft) -> None:
+            writer = Writer(self.thread, self.values, self.rules.messages, draft)
+            if entry:
+                writer.resume(entry)
+            current = any(head["id"] == id and not head.get("legacy") for head in self.thread.heads(ns))
+            writer.task((ns, id), task, publish=current)
+
+        yield from self.link.commit(plan, id)
+
+    def delete(self) -> Steps[None]:
+        calls = yield from self.link.home.locate()
         try:
             yield from calls.ask("DELETE")
         except Problem as problem:
             if problem.code not in MISSING:
                 raise
-        with self.threads.lock:
-            thread.reset()
+        self.link.forget()
 
-    def copy(self, source: str, target: str) -> Steps[None]:
-        thread = yield from self.threads.read(source)
-        with self.threads.lock:
-            records = sorted(thread.records.values(), key=lambda record: record.stamp)
-            stored = [(one.role, thread.whole(one)) for one in records]
-        for role, content in stored:
-            yield from self.threads.store(target, role, content)
+    def export(self) -> Steps[Thread]:
+        yield from self._read_all()
+        return deepcopy(self.thread)
+
+    def copy(self, source: Thread) -> Steps[None]:
+        heads = {place_of(head) for ns in {ns for ns, _ in source.archive.checkpoints} for head in source.heads(ns)}
+        old = {source.archive.pack(entry): place_of(entry) for entry in source.legacy.values()}
+
+        def plan(draft: Draft) -> None:
+            thread = self.thread
+            for name, line in source.conversation.lines.items():
+                if name not in thread.conversation.lines:
+                    thread.conversation.add(line.stored)
+                    thread.unsent_messages.add(name)
+            for name in source.archive.entries:
+                thread.unsent_entries.update(thread.archive.take(piece) for piece in source.archive.pieces(name))
+            draft.entries += [*source.live, *(name for name, place in old.items() if place in heads)]
+
+        if source.archive.checkpoints or source.conversation.lines:
+            yield from self.link.commit(plan)
 
     def delete_runs(self, run_ids: Sequence[str]) -> Steps[None]:
-        runs = {str(run) for run in run_ids}
-        for id in (yield from self.threads.homes.ids()) if run_ids else ():
-            thread = yield from self.threads.read(id)
-            with self.threads.lock:
-                found = thread.checkpoints().items()
-                gone = {place for place, record in found if str(self._metadata(thread, record).get("run_id")) in runs}
-            yield from self._drop(id, gone)
+        yield from self._read_all()
+        runs, history = {str(run) for run in run_ids}, self.thread.archive.history()
+        gone = (one for one in history if str(self.values.decode(one["metadata"]).get("run_id")) in runs)
+        yield from self._drop({place_of(one) for one in gone})
 
-    def prune(self, ids: Sequence[str], strategy: str) -> Steps[None]:
+    def prune(self, strategy: str) -> Steps[None]:
         if strategy not in ("keep_latest", "delete"):
             raise ValueError(f"strategy is {strategy!r}, want keep_latest or delete")
-        for id in ids:
-            if strategy == "delete":
-                yield from self.delete(id)
-                continue
-            thread = yield from self.threads.read(id)
-            with self.threads.lock:
-                latest = {ns: (ns, one) for ns, one in sorted(thread.checkpoints())}
-                kept = {place for last in latest.values() for place in self._needed(thread, last)}
-                gone = thread.checkpoints().keys() - kept
-            yield from self._drop(id, gone)
+        if strategy == "delete":
+            return (yield from self.delete())
+        yield from self._read_all()
+        history = self.thread.archive.history()
+        latest = {one["ns"]: one for one in reversed(history)}
+        kept = {place for last in (*latest.values(), *self.thread.heads("")) for place in self._needed(last)}
+        yield from self._drop({place_of(one) for one in history} - kept)
 
-    def _needed(self, thread: Thread, place: Place) -> Iterator[Place]:
+    def _needed(self, last: Entry) -> Iterator[Place]:
         """A checkpoint and those before it of which a DeltaChannel is built: back to where its value is stored."""
-        yield place
-        checkpoints = thread.checkpoints()
-        record = checkpoints[place]
-        missing = set(self._metadata(thread, record).get("counters_since_delta_snapshot", ()))
-        missing -= thread.values(record).keys()
-        while missing:
-            place = place[0], thread.whole(record)["parent"]
-            if place not in checkpoints:
-                return
-            record = checkpoints[place]
-            missing -= thread.values(record).keys()
-            yield place
+        missing = set(self.values.decode(last["metadata"]).get("counters_since_delta_snapshot", ()))
+        entry: Entry | None = last
+        while entry:
+            yield place_of(entry)
+            missing -= entry["values"].keys()
+            entry = self.thread.archive.checkpoints.get((entry["ns"], entry["parent"])) if missing else None
 
-    def _metadata(self, thread: Thread, record: Record) -> dict[str, Any]:
-        found: dict[str, Any] = self._load(thread.whole(record)["metadata"])
-        return found
+    def _drop(self, gone: AbstractSet[Place]) -> Steps[None]:
+        """Takes checkpoints out of the history. If the latest one goes, the state goes back to the one before."""
 
-    def _drop(self, id: str, gone: AbstractSet[Place]) -> Steps[None]:
-        """Deletes checkpoints of a thread and the writes behind them."""
-        home, thread = self.threads.get(id)
-        calls = yield from home.locate()
-        with self.threads.lock:
-            again, messages = thread.without(gone)
-        for content in again:
-            yield from self.threads.store(id, "checkpoint", content)
-        for message in messages:
+        def plan(draft: Draft) -> None:
+            thread, archive, values = self.thread, self.thread.archive, self.values
+            name = archive.pack({"kind": "deleted", "places": sorted(gone)})
+            archive.index(name, archive.entries[name])
+            draft.entries.append(name)
+            if all(place_of(one) in archive.deleted for one in thread.legacy.values()):
+                draft.redacted += thread.legacy_messages
+            for ns, last in {one["ns"]: one for one in reversed(archive.history())}.items():
+                if ":" not in ns and not thread.heads(ns):
+                    left = thread.conversation.lines.keys() - values.names(list(last["values"].values()))
+                    again = {**last, "at": thread.tick(), "left": values.shorten(values.encode_names(left))}
+                    draft.entries += map(archive.pack, [again, *archive.tasks.get(place_of(last), {}).values()])
+
+        if gone:
             try:
-                yield from calls.ask("DELETE", "messages", message)
-            except Problem as problem:
-                if problem.code != "message_redacted":
-                    raise
+                yield from self.link.commit(plan)
+            finally:
+                self.link.thread = Thread(self.link.secret)  # the plan has changed it, whether the node agreed or not
 
 
-def _place(config: RunnableConfig) -> tuple[str, str]:
-    """Thread and namespace."""
-    given = config["configurable"]
-    return str(given["thread_id"]), given.get("checkpoint_ns", "")
-
-
-def _config(thread: str, ns: str, id: str) -> RunnableConfig:
-    return cast(RunnableConfig, {"configurable": {"thread_id": thread, "checkpoint_ns": ns, "checkpoint_id": id}})
+def _place(config: RunnableConfig) -> tuple[str, str | None]:
+    """Namespace and checkpoint."""
+    return config["configurable"].get("checkpoint_ns", ""), get_checkpoint_id(config)

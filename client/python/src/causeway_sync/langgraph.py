@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-import random
-from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
-from typing import Any
+import secrets
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from types import EllipsisType
+from typing import Any, Concatenate, ParamSpec, TypeAlias
 
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
@@ -20,17 +22,36 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
-from ._homes import Homes
-from ._saver import SaverSteps, Threads
+from ._core import Steps, T
+from ._homes import Home, Homes
+from ._saver import SaverSteps
 from ._store import CausewayStore as CausewayStore
+from ._threads.link import Link
+from ._threads.merge import Conflict, Rules
+from ._threads.pool import Pool
+from ._threads.values import is_plain
+from ._threads.writer import Task
+
+__all__ = ["CausewaySaver", "CausewayStore", "Conflict"]
+
+P = ParamSpec("P")
+Method: TypeAlias = Callable[Concatenate[SaverSteps, P], Steps[T]]
+
+
+def _thread(config: RunnableConfig) -> object:
+    return config["configurable"]["thread_id"]
 
 
 class CausewaySaver(BaseCheckpointSaver[str]):
     """A checkpoint saver: ``builder.compile(checkpointer=CausewaySaver(client))``.
 
-    It works with ``invoke`` and ``ainvoke``, whatever kind the client is of. Thread T is the session ``lg:T``. What was
-    read of a thread is remembered, so that only what is new is asked for. A new thread gets the ``labels``, and expires
-    after ``ttl``, such as "720h", without a write.
+    It works with ``invoke`` and ``ainvoke``, with either kind of client. Thread T is the session ``prefix + T``. A new
+    thread gets the ``labels``, which may depend on T, and expires after ``ttl``, such as "720h", without a write.
+
+    The channel named by ``messages`` is the session's conversation. By default that is "messages", but with a ``serde``
+    of another class, which may encrypt, it is none. After a cut, other channels merge by the reducers in ``channels``
+    (give ``builder.channels``), or else get the value that ``on_conflict`` returns. With a ``secret``, checkpoints are
+    signed, so that others who may write to the session cannot make any.
     """
 
     def __init__(
@@ -39,24 +60,47 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         *,
         space: str = "default",
         serde: SerializerProtocol | None = None,
-        labels: Mapping[str, str] | None = None,
+        labels: Mapping[str, str] | Callable[[str], Mapping[str, str]] | None = None,
         ttl: str | None = None,
+        prefix: str = "lg:",
+        messages: str | EllipsisType | None = ...,
+        channels: Mapping[str, Any] | None = None,
+        on_conflict: Callable[[Conflict], Any] | None = None,
+        secret: str = "",
     ) -> None:
         super().__init__(serde=serde)
+        if isinstance(messages, EllipsisType):
+            messages = "messages" if is_plain(self.serde) else None
+        self._rules = Rules(messages, {} if channels is None else channels, on_conflict)
         self._both = Both(client)
-        self._threads = Threads(
-            Homes(self._both.core, space, {**(labels or {}), "kind": "langgraph"}, ttl, "lg:", doubted=1)
-        )
+        self._homes = homes = Homes(self._both.core, space, {"kind": "langgraph"}, ttl, prefix, doubted=1)
 
-    @property
-    def _steps(self) -> SaverSteps:
-        return SaverSteps(self._threads, self.serde)
+        def link(id: str) -> Link:
+            own = labels(id) if callable(labels) else labels or {}
+            return Link(Home(replace(homes, labels={**own, **homes.labels}), id), secret.encode())
+
+        self._pool = Pool(self._both, link)
+
+    def _run(self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Takes an id of any type, such as a UUID. As with LangGraph's own savers, its text is what counts."""
+        return self._pool.run(str(thread), lambda link: method(self._steps(link), *args, **kwargs))
+
+    async def _arun(self, thread: object, method: Method[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await self._pool.run_async(str(thread), lambda link: method(self._steps(link), *args, **kwargs))
+
+    def _steps(self, link: Link) -> SaverSteps:
+        return SaverSteps(link, self.serde, self._rules)
+
+    def _ids(self, config: RunnableConfig | None) -> Steps[Sequence[object]]:
+        if config and "thread_id" in config["configurable"]:
+            return [_thread(config)]
+        return (yield from self._homes.ids())
 
     def get_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return self._both.run(self._steps.get(config))
+        return self._run(_thread(config), SaverSteps.get, config)
 
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
-        return await self._both.run_async(self._steps.get(config))
+        return await self._arun(_thread(config), SaverSteps.get, config)
 
     def list(
         self,
@@ -66,7 +110,12 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         before: RunnableConfig | None = None,
         limit: int | None = None,
     ) -> Iterator[CheckpointTuple]:
-        yield from self._both.run(self._steps.list(config, filter, before, limit))
+        for id in self._both.run(self._ids(config)):
+            if limit is not None and limit <= 0:
+                return
+            found = self._run(id, SaverSteps.search, config, filter or {}, before, limit)
+            limit = None if limit is None else limit - len(found)
+            yield from found
 
     async def alist(
         self,
@@ -76,8 +125,13 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         before: RunnableConfig | None = None,
         limit: int | None = None,
     ) -> AsyncIterator[CheckpointTuple]:
-        for found in await self._both.run_async(self._steps.list(config, filter, before, limit)):
-            yield found
+        for id in await self._both.run_async(self._ids(config)):
+            if limit is not None and limit <= 0:
+                return
+            found = await self._arun(id, SaverSteps.search, config, filter or {}, before, limit)
+            limit = None if limit is None else limit - len(found)
+            for one in found:
+                yield one
 
     def put(
         self,
@@ -86,7 +140,7 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         metadata: CheckpointMetadata,
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
-        return self._both.run(self._steps.put(config, checkpoint, metadata, new_versions))
+        return self._run(_thread(config), SaverSteps.put, config, checkpoint, metadata, new_versions)
 
     async def aput(
         self,
@@ -95,63 +149,67 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         metadata: CheckpointMetadata,
         new_versions: ChannelVersions,
     ) -> RunnableConfig:
-        return await self._both.run_async(self._steps.put(config, checkpoint, metadata, new_versions))
+        return await self._arun(_thread(config), SaverSteps.put, config, checkpoint, metadata, new_versions)
 
     def put_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
-        self._both.run(self._steps.put_writes(config, writes, task_id, task_path))
+        self._run(_thread(config), SaverSteps.put_writes, config, Task(task_id, task_path, tuple(writes)))
 
     async def aput_writes(
         self, config: RunnableConfig, writes: Sequence[tuple[str, Any]], task_id: str, task_path: str = ""
     ) -> None:
-        await self._both.run_async(self._steps.put_writes(config, writes, task_id, task_path))
+        await self._arun(_thread(config), SaverSteps.put_writes, config, Task(task_id, task_path, tuple(writes)))
 
     def delete_thread(self, thread_id: str) -> None:
-        self._both.run(self._steps.delete(thread_id))
+        self._run(thread_id, SaverSteps.delete)
 
     async def adelete_thread(self, thread_id: str) -> None:
-        await self._both.run_async(self._steps.delete(thread_id))
+        await self._arun(thread_id, SaverSteps.delete)
 
     def delete_for_runs(self, run_ids: Sequence[str]) -> None:
-        self._both.run(self._steps.delete_runs(run_ids))
+        for id in self._both.run(self._ids(None)) if run_ids else ():
+            self._run(id, SaverSteps.delete_runs, run_ids)
 
     async def adelete_for_runs(self, run_ids: Sequence[str]) -> None:
-        await self._both.run_async(self._steps.delete_runs(run_ids))
+        for id in await self._both.run_async(self._ids(None)) if run_ids else ():
+            await self._arun(id, SaverSteps.delete_runs, run_ids)
 
     def copy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        self._both.run(self._steps.copy(source_thread_id, target_thread_id))
+        self._run(target_thread_id, SaverSteps.copy, self._run(source_thread_id, SaverSteps.export))
 
     async def acopy_thread(self, source_thread_id: str, target_thread_id: str) -> None:
-        await self._both.run_async(self._steps.copy(source_thread_id, target_thread_id))
+        await self._arun(target_thread_id, SaverSteps.copy, await self._arun(source_thread_id, SaverSteps.export))
 
     def prune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
-        self._both.run(self._steps.prune(thread_ids, strategy))
+        for id in thread_ids:
+            self._run(id, SaverSteps.prune, strategy)
 
     async def aprune(self, thread_ids: Sequence[str], *, strategy: str = "keep_latest") -> None:
-        await self._both.run_async(self._steps.prune(thread_ids, strategy))
+        for id in thread_ids:
+            await self._arun(id, SaverSteps.prune, strategy)
 
     def get_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
     ) -> Mapping[str, DeltaChannelHistory]:
-        return self._both.run(self._steps.history(config, channels))
+        return self._run(_thread(config), SaverSteps.history, config, channels)
 
     async def aget_delta_channel_history(
         self, *, config: RunnableConfig, channels: Sequence[str]
     ) -> Mapping[str, DeltaChannelHistory]:
-        return await self._both.run_async(self._steps.history(config, channels))
+        return await self._arun(_thread(config), SaverSteps.history, config, channels)
 
     def branches(self, config: RunnableConfig) -> Sequence[CheckpointTuple]:
-        """The last checkpoint of each branch of a thread, the one that `get_tuple` gives first.
+        """The last checkpoint of each branch of a thread, as it was written, the latest first.
 
-        There are several after it went on at sites that were apart, or was run again from an earlier checkpoint.
+        There are several after time travel, and after a cut until the next run has stored the merged state.
         """
-        return self._both.run(self._steps.branches(config))
+        return self._run(_thread(config), SaverSteps.branches, config)
 
     async def abranches(self, config: RunnableConfig) -> Sequence[CheckpointTuple]:
-        return await self._both.run_async(self._steps.branches(config))
+        return await self._arun(_thread(config), SaverSteps.branches, config)
 
     def get_next_version(self, current: str | None, channel: None) -> str:
         """Versions that are made at two sites at the same time differ."""
         number = int(str(current).partition(".")[0]) if current is not None else 0
-        return f"{number + 1:032}.{random.random():.16f}"
+        return f"{number + 1:032}.{secrets.token_hex(4)}"

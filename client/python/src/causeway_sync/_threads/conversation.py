@@ -1,0 +1,179 @@
+"""The messages of a thread's session, and where they belong in the graph's state. It does no IO."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from collections.abc import Set as AbstractSet
+
+from langchain_core.messages import BaseMessage
+
+from .archive import Lacking
+from .messages import CLASSES, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
+
+
+def _edited_by(stored: Stored) -> str:
+    """The checkpoint that last replaced a message."""
+    return str((extras_of(stored) or {}).get("checkpoint", ""))
+
+
+class Line:
+    """One message, with its known earlier versions."""
+
+    def __init__(self, stored: Stored) -> None:
+        self.stored = stored
+        self.earlier: list[Stored] = []
+        self._object: BaseMessage | None = None  # for comparisons; never handed out
+
+    @property
+    def shown(self) -> bool:
+        return not self.stored.get("redacted") and self.stored["role"] in CLASSES
+
+    def revise(self, stored: Stored) -> None:
+        if any(stored.get(key) != self.stored.get(key) for key in ("content", "metadata")):
+            self.earlier.append(self.stored)
+        self.stored, self._object = stored, None
+
+    def at(self, checkpoint: str | None) -> Stored:
+        """The message as an earlier checkpoint had it. An edit by another program holds for all checkpoints."""
+        stored = self.stored
+        for former in reversed(self.earlier):
+            if not checkpoint or _edited_by(stored) <= checkpoint or _edited_by(stored) == _edited_by(former):
+                break
+            stored = former
+        return stored
+
+    def stands_for(self, message: BaseMessage) -> bool:
+        """Whether a message of the state needs nothing stored beside this one."""
+        if not self.shown:
+            return bool(self.stored.get("redacted"))
+        self._object = self._object or from_stored(self.stored)
+        if equal(self._object, message):
+            return True
+        if extras_of(self.stored) is None:  # a streamed answer, stored before the graph's node returned it
+            bare = {key: value for key, value in vars(self._object).items() if key in STATISTICS}
+            if equal(self._object, message.model_copy(update=bare)):
+                return True
+        # A run that was under way during somebody's edit must not take the edit back.
+        outdated = (one for one in self.earlier if _edited_by(self.stored) in ("", _edited_by(one)))
+        return any(equal(from_stored(one), message) for one in outdated)
+
+
+class Conversation:
+    """Messages by id. They are in the session's order if ``ordered`` is true."""
+
+    def __init__(self) -> None:
+        self.lines: dict[str, Line] = {}
+        self.ordered = True
+        self.size = 0  # characters, about
+
+    def add(self, stored: Stored) -> None:
+        self.ordered &= stored.get("parent") == next(reversed(self.lines), None)
+        self.lines[stored["id"]] = Line(stored)
+        self.size += len(str(stored.get("content")))
+
+    def relist(self, listed: Iterable[Stored]) -> set[str]:
+        """Takes all messages of a node. It keeps the known ones that the node lacks, and returns their ids."""
+        known, self.lines, self.size = self.lines, {}, 0
+        for stored in listed:
+            self.add(stored)
+            if line := known.pop(stored["id"], None):
+                line.revise(stored)
+                self.lines[stored["id"]] = line
+        self.lines.update(known)
+        self.ordered = True
+        return set(known)
+
+    def line(self, name: str) -> Line:
+        if name not in self.lines:
+            raise Lacking(f"the session lacks the message {name} of the checkpoint")
+        return self.lines[name]
+
+    def parent(self, name: str) -> str | None:
+        return self.line(name).stored.get("parent")
+
+    def role(self, name: str | None) -> str:
+        return self.lines[name].stored["role"] if name else ""
+
+    def span(self, first: str, last: str) -> list[str]:
+        """A chain of replies."""
+        names = [last]
+        while names[-1] != first:
+            parent = self.parent(names[-1])
+            if parent is None or parent not in self.lines or len(names) > len(self.lines):
+                # Two sites stored one id with different parents. What is left out here counts as new to the state.
+                return [first, last]
+            names.append(parent)
+        return names[::-1]
+
+    def results(self) -> dict[str, dict[str, list[str]]]:
+        """For each message with tool calls: the results of each call."""
+        found: dict[str, dict[str, list[str]]] = {}
+        latest: dict[str, list[str]] = {}
+        for name, line in self.lines.items():
+            if calls := calls_of(line.stored):
+                found[name] = {call["id"]: [] for call in calls}
+                latest.update(found[name])
+            elif line.stored["role"] == "tool" and line.shown:
+                call = line.stored.get("tool_call_id") or (extras_of(line.stored) or {}).get("tool_call_id")
+                latest.get(str(call), []).append(name)
+        return found
+
+    def parent_for(self, role: str, after: str | None, state: AbstractSet[str], left: AbstractSet[str]) -> str | None:
+        """The parent of a new message that follows ``after`` in the state.
+
+        In model views a reply replaces an earlier one of its role. That is right only if the state has dropped the
+        earlier one, as time travel does. Otherwise the new message goes to the end of the session.
+        """
+        children: dict[str | None, list[str]] = {}
+        for name, line in self.lines.items():
+            children.setdefault(line.stored.get("parent"), []).append(name)
+        while after and (own := [name for name in children.get(after, ()) if name in state]):
+            after = own[-1]
+        if after and all(name in left or self.role(name) != role for name in children.get(after, ())):
+            return after
+        return next((name for name in reversed(self.lines) if name not in children), None)
+
+    def weave(self, state: Sequence[str | None], new: Sequence[str]) -> dict[int, list[str]]:
+        """Says which new messages go before which index of the state. None is an item that the session lacks.
+
+        The order is the session's. But a tool call comes only together with one result, nothing comes between the two,
+        and questions without an answer come last.
+        """
+        index = {name: at for at, name in enumerate(state) if name}
+        results, fresh = self.results(), set(new)
+        placed: dict[int, list[str]] = {}
+        following: dict[str, list[str]] = {}
+        end = len(state)
+        for caller, calls in results.items():
+            unanswered = [names for names in calls.values() if index.keys().isdisjoint(names)]
+            found = [name for names in unanswered for name in [one for one in names if one in fresh][:1]]
+            if caller in index:
+                at = self._past(state, index[caller] + 1, ("tool",))
+                placed.setdefault(at, []).extend(found)
+                if len(found) < len(unanswered) and at == len(state):
+                    end = index[caller]  # the run will append the results when it goes on
+            elif len(found) == len(calls):
+                following[caller] = found
+            else:
+                fresh.discard(caller)
+        answered: set[str | None] = set()
+        for name in reversed(self.lines):
+            if name in answered or self.role(name) != "user":
+                answered.add(self.parent(name))
+        at, ahead, questions = 0, len(index), []
+        for name in self.lines:
+            if name in index:
+                at, ahead = max(at, index[name] + 1), ahead - 1
+            elif name in fresh and (role := self.role(name)) != "tool":
+                if role == "user" and name not in answered:
+                    questions.append(name)
+                    continue
+                at = self._past(state, at, ("tool", "assistant") if role == "user" else ("tool",)) if ahead else end
+                placed.setdefault(min(at, end), []).extend([name, *following.get(name, ())])
+        placed.setdefault(end, []).extend(questions)
+        return placed
+
+    def _past(self, state: Sequence[str | None], at: int, roles: Sequence[str]) -> int:
+        while at < len(state) and self.role(state[at]) in roles:
+            at += 1
+        return at

@@ -1,0 +1,242 @@
+"""Reads and writes the session of one thread, as steps; see `_core`. One call at a time may use a `Link`."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from typing import Any
+
+from .._core import Pause, Steps, T, backoff
+from .._errors import CausewayError, Problem
+from .._homes import MISSING, Home
+from .._session import SessionCalls, path_of
+from . import legacy
+from .archive import KEY, Lacking, Place
+from .conversation import Line
+from .messages import Stored
+from .thread import Draft, Thread, Write, lots
+from .writer import Task
+
+PAGE = {"limit": 1000, "brief": "true"}
+BATCH = 64, 1 << 20  # writes and characters
+MOVED = ("version_moved", "session_away", *MISSING)
+REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
+CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
+
+
+class Link:
+    """Keeps a `Thread` and its session alike."""
+
+    def __init__(self, home: Home, secret: bytes) -> None:
+        self.home, self.secret = home, secret
+        self.thread = Thread(secret)
+        self.early: dict[Place, list[Task]] = {}  # writes that came before their checkpoint
+        self.handed: set[str] = set()  # the checkpoints from which runs may be going on
+        self.erased: set[str] = set()  # those of them that belong to an erased session
+
+    def forget(self) -> None:
+        """The session is gone. Runs that are under way must not bring it back."""
+        self.erased |= self.handed
+        self.thread, self.early, self.handed = Thread(self.secret), {}, set()
+
+    def refresh(self) -> Steps[None]:
+        """Reads the latest state, or what is new in it."""
+        calls = yield from self.home.locate()
+        try:
+            if not self.thread.version:
+                yield from self._load(calls, behind=True)
+            else:
+                yield from self._follow(calls)
+        except Problem as problem:
+            if problem.code not in MISSING:
+                raise
+            if problem.code == "session_not_found" and (problem.unheard or not self.thread.version):
+                self.thread.move()
+            else:
+                self.forget()
+        if self.thread.legacy or len(self.thread.heads("")) > 1:
+            yield from self.read_history()
+
+    def _follow(self, calls: SessionCalls) -> Steps[None]:
+        thread = self.thread
+        while True:
+            try:
+                page: dict[str, Any] = yield from calls.ask("GET", "changes", query={"since": thread.version, **PAGE})
+            except Problem as problem:
+                if problem.code != "version_away":
+                    raise
+                page = {"behind": True, "changes": []}
+            if page.get("behind") or any(change["type"] == "open" for change in page["changes"]):
+                thread.move()
+                return (yield from self._load(calls, behind=bool(page.get("behind"))))
+            if not page["changes"]:
+                return
+            # Only the node knows what stands after concurrent changes, so such parts are read anew.
+            patched = revised = False
+            for change in page["changes"]:
+                patched |= KEY in (change.get("context") or {})
+                self._take(change.get("context"))
+                if message := change.get("message"):
+                    known = message["id"] in thread.conversation.lines or message["role"] in legacy.ROLES
+                    revised |= known or change["type"] != "message"
+                    if not revised:
+                        thread.conversation.add(message)
+            if patched:
+                self._take_document((yield from calls.document()))
+            if revised:
+                yield from self.relist()
+            thread.version = page["next"]
+
+    def _load(self, calls: SessionCalls, behind: bool) -> Steps[None]:
+        """Reads the session anew. What is known from another node stays, if it is of the same session."""
+        known = self.thread
+        carries = bool(known.unsent_entries or known.unsent_messages)
+        document = (yield from calls.core.call(replace(calls.call("GET"), opens=carries))).value
+        messages = yield from self._list(calls)
+        if carries:
+            names = yield from self._read_changes(calls, Thread(self.secret))
+            ids = {one["id"] for one in messages}
+            if names & known.unsent_entries or ids & {*known.unsent_messages, *known.legacy_messages}:
+                known.unsent_entries -= names
+            elif behind:
+                self.thread = Thread(self.secret)
+            else:
+                self.forget()
+        self._take_document(document)
+        self._take_messages(messages)
+        self.thread.version, self.thread.whole = document["version"], False
+
+    def _take(self, context: Mapping[str, Any] | None, thread: Thread | None = None) -> dict[str, str]:
+        """Reads the entries in a context or a patch, and returns their names by key."""
+        slots = (context or {}).get(KEY) or {}
+        if not isinstance(slots, dict):
+            raise CausewayError(f"the context's key {KEY!r} is reserved for checkpoints")
+        return {key: (thread or self.thread).archive.take(piece) for key, piece in slots.items() if piece is not None}
+
+    def _take_document(self, document: Mapping[str, Any]) -> None:
+        thread = self.thread
+        names = {name for key, name in self._take(document["context"]).items() if "-" not in key}
+        thread.slots = dict(document["context"].get(KEY) or {})
+        thread.live = (names & thread.archive.entries.keys()) | (thread.live & thread.unsent_entries)
+
+    def _list(self, calls: SessionCalls) -> Steps[list[Stored]]:
+        messages: list[Any] = []
+        after = None
+        while True:
+            page, after = yield from calls.messages({**PAGE, "after": after})
+            messages += page
+            if not after:
+                return messages
+
+    def relist(self) -> Steps[None]:
+        self._take_messages((yield from self._list((yield from self.home.locate()))))
+
+    def _take_messages(self, messages: list[Stored]) -> None:
+        thread = self.thread
+        thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
+        old = [one for one in messages if one["role"] in legacy.ROLES and not one.get("redacted")]
+        thread.legacy, thread.legacy_messages = legacy.entries(old), [one["id"] for one in old]
+        thread.conversation.size += sum(len(str(one["content"])) for one in old)
+        for name, entry in thread.legacy.items():
+            thread.archive.index(name, entry)
+
+    def read_history(self) -> Steps[None]:
+        """Reads the earlier checkpoints, once. From then on `refresh` sees each new one."""
+        if not self.thread.whole and self.thread.version:
+            calls = yield from self.home.locate()
+            yield from self._read_changes(calls, self.thread)
+            self.thread.whole = True
+            yield from self.refresh()  # the history may have gone beyond the state
+
+    def _read_changes(self, calls: SessionCalls, thread: Thread) -> Steps[set[str]]:
+        names: set[str] = set()
+        lines: dict[str, Line] = {}
+        page: dict[str, Any] = {"next": "", "changes": True}
+        while page["changes"]:
+            page = yield from calls.ask("GET", "changes", query={"since": page["next"], **PAGE})
+            for change in page["changes"]:
+                names.update(self._take(change.get("context"), thread).values())
+                message = change.get("message", {})
+                if change["type"] == "message":
+                    lines.setdefault(message["id"], Line(message))
+                elif change["type"] == "edit" and (line := lines.get(message["id"])):
+                    line.revise({**line.stored, **message, "role": line.stored["role"]})
+        for name, line in lines.items():
+            if known := thread.conversation.lines.get(name):
+                line.revise(known.stored)
+                known.earlier = line.earlier
+        return names
+
+    def reading(self, read: Callable[[], T]) -> Steps[T]:
+        """Calls ``read``, and again with the history if another site has taken a value out of the context."""
+        try:
+            return read()
+        except Lacking:
+            yield from self.read_history()
+        return read()
+
+    def commit(self, plan: Callable[[Draft], None], continues: str | None = None) -> Steps[None]:
+        """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again."""
+        if not self.thread.version:
+            yield from self.refresh()
+        cautious, tries, end = False, 0, time.monotonic() + CONTESTED
+        while True:
+            if continues in self.erased:
+                raise Problem(410, {"code": "session_erased", "title": "the thread was erased during the run"})
+            if not self.thread.version:
+                yield from self._open()
+                continue
+            try:
+                return (yield from self._try(plan, Draft(cautious)))
+            except Lacking:
+                if self.thread.whole:
+                    raise
+                yield from self.read_history()
+            except Problem as problem:
+                if problem.code in REFUSED and not cautious:
+                    cautious = True
+                elif problem.code not in MOVED or time.monotonic() > end:
+                    raise
+                if (tries := tries + 1) > 3:
+                    yield Pause(backoff(0))
+                yield from self.refresh()
+
+    def _open(self) -> Steps[None]:
+        calls = yield from self.home.locate()
+        document = yield from calls.open(self.home.opening(calls))
+        if document["message_count"] or KEY in document["context"]:
+            yield from self._load(calls, behind=True)
+        else:
+            self.thread.version, self.thread.whole = document["version"], True
+
+    def _try(self, plan: Callable[[Draft], None], draft: Draft) -> Steps[None]:
+        thread = self.thread
+        try:
+            plan(draft)
+            live = thread.live_after(draft.entries)
+            added = [*thread.unsent_entries, *thread.archive.with_values(draft.entries)]
+            patches, slots = thread.context_writes(live, dict.fromkeys(added))
+            version = thread.version
+            for lot in lots([*thread.message_writes(draft), *patches], *BATCH):
+                version = yield from self._batch(lot, version)
+        except BaseException:
+            thread.undo(draft)  # the next read finds what the node has taken
+            raise
+        thread.version, thread.slots, thread.live = version, slots, set(live)
+        thread.unsent_entries, thread.unsent_messages = set(), set()
+        for name in draft.entries:
+            thread.archive.index(name, thread.archive.entries[name])
+
+    def _batch(self, writes: list[Write], version: str) -> Steps[str]:
+        calls = yield from self.home.locate()
+        body = {"writes": [{"session": calls.id, **write} for write in writes]}
+        body["writes"][0]["if_match"] = version
+        call = replace(calls.call("POST", body=body), path=path_of(calls.space, "", "batch"), seen=None)
+        reply = yield from calls.core.call(call)
+        version = reply.value["writes"][-1]["version"]
+        # A repeated call may be answered with a later version, which has changes that were not read.
+        if reply.headers.get("causeway-replayed") == "true":
+            raise Problem(412, {"code": "version_moved", "title": "the write was repeated"})
+        calls.seen.note(reply.node, {"causeway-version": version})
+        return version

@@ -1,0 +1,158 @@
+"""What is known of a thread, and which writes bring its session up to date. It does no IO."""
+
+from __future__ import annotations
+
+import itertools
+import secrets
+import time
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Any, TypeAlias
+
+from .archive import KEY, PIECE, Archive, Entry, Place, before, place_of
+from .conversation import Conversation
+from .messages import Stored
+
+Write: TypeAlias = dict[str, Any]  # of a batch
+Visit: TypeAlias = tuple[list[str], list[Any]]  # the heads and the encoded messages that a fork would replace
+
+MOST_ITEMS = 256  # messages or values in one write
+FIELDS = ("id", "role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata")
+
+
+@dataclass
+class Draft:
+    """What one call adds to a thread. The messages are in the conversation already; `Thread.undo` takes them out."""
+
+    cautious: bool = False
+    """A node has refused the messages: write them so that they close no call, and replace or edit nothing."""
+    entries: list[str] = field(default_factory=list)
+    appended: list[str] = field(default_factory=list)
+    edited: dict[str, Stored] = field(default_factory=dict)  # as they were before
+    redacted: list[str] = field(default_factory=list)
+
+
+class Thread:
+    """One session, as of ``version``."""
+
+    def __init__(self, secret: bytes) -> None:
+        self.archive = Archive(secret)
+        self.conversation = Conversation()
+        self.version = ""  # empty if the node has no such session
+        self.slots: dict[str, str] = {}  # what the context holds
+        self.live: set[str] = set()  # the entries of the latest state
+        self.whole = False  # the history was read
+        self.legacy: dict[str, Entry] = {}
+        self.legacy_messages: list[str] = []
+        self.unsent_messages: set[str] = set()  # known from another node
+        self.unsent_entries: set[str] = set()
+        self.visited: dict[str, Visit] = {}  # by the id of an earlier checkpoint that was asked for
+        self.writer = secrets.token_hex(4)  # begins the keys that this copy writes, so no other site overwrites them
+        self._clock = 0
+
+    def tick(self) -> int:
+        """Orders the entries about one checkpoint, also if the clock of an earlier writer was ahead."""
+        known = (self.archive.entries[name].get("at", 0) for name in self.live)
+        self._clock = max(time.time_ns() // 1_000_000, self._clock + 1, max(known, default=0) + 1)
+        return self._clock
+
+    def heads(self, ns: str) -> list[Entry]:
+        """The checkpoints that nothing continues or replaces, the latest first."""
+        archive = self.archive
+        live = (archive.entries[name] for name in self.live)
+        places = {place_of(one) for one in live if one["kind"] == "checkpoint" and one["ns"] == ns}
+        old = {place_of(one) for one in self.legacy.values() if one["kind"] == "checkpoint" and one["ns"] == ns}
+        if old := old - archive.deleted:  # earlier releases did not tell a cut from time travel: the latest counts
+            places.add(max(old | places))
+        return [archive.checkpoints[one] for one in sorted(places - archive.continued - archive.deleted, reverse=True)]
+
+    def move(self) -> None:
+        """Prepares for a node that lacks some of what is known."""
+        self.writer, self.version, self.slots = secrets.token_hex(4), "", {}
+        self.unsent_messages = set(self.conversation.lines)
+        self.unsent_entries = set(self.archive.entries)
+
+    def undo(self, draft: Draft) -> None:
+        for name, stored in draft.edited.items():
+            line = self.conversation.lines[name]
+            line.revise(stored)
+            del line.earlier[-2:]
+        for name in draft.appended:
+            del self.conversation.lines[name]
+        for name in set(draft.entries) - self.live - self.unsent_entries:
+            self.archive.discard(name)
+
+    def live_after(self, added: Sequence[str]) -> list[str]:
+        """The entries that the context must hold: the heads, the writes of their tasks, and the values of both."""
+        entries = {name: self.archive.entries[name] for name in (*added, *self.live)}
+        ended: set[Place] = set()
+        heads: dict[Place, str] = {}
+        for name, one in entries.items():
+            if one["kind"] == "checkpoint" and place_of(one) not in self.archive.deleted:
+                ended.update(before(one))
+                heads.setdefault(place_of(one), name)
+
+        def over(place: Place) -> bool:
+            return place in ended or place in self.archive.continued or place in self.archive.deleted
+
+        # One call of a subgraph is over with the step of the root graph that made the call.
+        tasks = [name for name, one in entries.items() if one["kind"] == "writes"]
+        ended.update([place for place, name in heads.items() if over(("", entries[name].get("root", "")))])
+        old = {place_of(one) for one in self.legacy.values()}
+        kept = [name for name in tasks if (place := place_of(entries[name])) in heads or place in old]
+        return self.archive.with_values(one for one in (*kept, *heads.values()) if not over(place_of(entries[one])))
+
+    def message_writes(self, draft: Draft) -> Iterator[Write]:
+        lines = self.conversation.lines
+        names: dict[str, None] = {}
+        for name in (one for one in lines if one in self.unsent_messages):  # each one after its parent
+            chain = [name]
+            while (up := self.conversation.parent(chain[-1])) and up in self.unsent_messages and up not in names:
+                chain.append(up)
+            names.update(dict.fromkeys(reversed(chain)))
+        bodies = []
+        for name in (*names, *draft.appended):
+            body = {"content": "", **{key: value for key, value in lines[name].stored.items() if key in FIELDS}}
+            bodies.append({key: value for key, value in body.items() if key != "parent" or value in lines})
+        for lot in lots(bodies, MOST_ITEMS, 4 * PIECE):
+            yield {"type": "append", "body": {"messages": lot}}
+        for name in draft.edited:
+            body = {key: lines[name].stored[key] for key in ("content", "metadata")}
+            yield {"type": "edit", "message": name, "body": body}
+        for name in (*(one for one in names if lines[one].stored.get("redacted")), *draft.redacted):
+            yield {"type": "redact", "message": name}
+
+    def context_writes(self, live: Sequence[str], added: Iterable[str]) -> tuple[list[Write], dict[str, str]]:
+        """The patches that store some entries and leave the ``live`` ones, and the context after these patches.
+
+        Other nodes may see the patches one by one. So values come before checkpoints, and removals last. Keys are used
+        again, because a node keeps a record of each key that was removed.
+        """
+        pieces, held = self.archive.pieces, set(self.slots.values())
+        wanted = dict.fromkeys(piece for name in live for piece in pieces(name))
+        passing = [piece for name in added for piece in pieces(name) if piece not in wanted and piece not in held]
+        free = (key for n in itertools.count() if (key := f"{self.writer}{n}") not in self.slots)
+        new = {next(free): piece for piece in wanted if piece not in held}
+        patches: list[dict[str, str | None]] = [
+            {f"{self.writer}-{n}": piece for n, piece in enumerate(lot)} for lot in lots(passing, 16, PIECE)
+        ]
+        gone = {key: None for patch in patches for key in patch}
+        gone.update({key: None for key, piece in self.slots.items() if piece not in wanted})
+        patches += [dict(lot) for lot in lots([*new.items(), *gone.items()], MOST_ITEMS, PIECE)]
+        slots = {key: piece for key, piece in self.slots.items() if key not in gone}
+        return [{"type": "patch", "body": {KEY: patch}} for patch in patches], {**slots, **new}
+
+
+def lots(items: Iterable[Any], count: int, size: int) -> Iterator[list[Any]]:
+    """Splits items into lots of at most ``count``, and about ``size`` characters. A larger item comes alone."""
+    lot: list[Any] = []
+    used = 0
+    for item in items:
+        needs = len(ascii(item))
+        if lot and (len(lot) == count or used + needs > size):
+            yield lot
+            lot, used = [], 0
+        lot.append(item)
+        used += needs
+    if lot:
+        yield lot

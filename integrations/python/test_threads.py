@@ -1,0 +1,301 @@
+"""A LangGraph thread is a conversation: other programs read and write it, and cuts are merged."""
+
+from __future__ import annotations
+
+import json
+import operator
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Annotated, Any, TypedDict
+
+import httpx2
+import pytest
+from causeway_sync import CausewayError, Client, Problem
+from causeway_sync.langgraph import CausewaySaver
+from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage, SystemMessage, ToolMessage
+from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
+from langgraph.graph import END, START, MessagesState, StateGraph
+from langgraph.types import Command, Overwrite, Send, interrupt
+
+from conftest import EDGES, cut
+from test_langgraph import until
+
+CLIENTS = [Client(edge) for edge in EDGES]
+
+
+class Shop(MessagesState):
+    visits: Annotated[int, operator.add]
+    cart: Annotated[list[str], operator.add]
+    mood: str
+
+
+def model(state: Any) -> Any:
+    """Calls two tools for "find…", a tool that asks first for "buy…", and answers anything else."""
+    said = state["messages"][-1].content
+    tools = ["a", "b"] if said.startswith("find") else ["ask"] if said.startswith("buy") else []
+    calls = [{"name": tool, "args": {"what": said}, "id": f"{tool}-{said}"} for tool in tools]
+    return {"messages": [AIMessage(f"re {said}", tool_calls=calls, response_metadata={"model": "m"})]}
+
+
+def tool(given: Any) -> Any:
+    call = given["call"]
+    result = interrupt("sure?") if call["name"] == "ask" else call["id"]
+    return {"messages": [ToolMessage(result, tool_call_id=call["id"], name=call["name"])]}
+
+
+def route(state: Any) -> Any:
+    calls = getattr(state["messages"][-1], "tool_calls", [])
+    return [Send("tool", {"call": call, "state": state}) for call in calls] or END
+
+
+def builder(node: Any = model) -> Any:
+    graph = StateGraph(Shop).add_node("model", node).add_node("tool", tool).add_edge(START, "model")
+    return graph.add_conditional_edges("model", route).add_edge("tool", "model")
+
+
+def agent(site: int = 0, node: Any = model, **options: Any) -> Any:
+    """A new worker."""
+    return builder(node).compile(checkpointer=CausewaySaver(CLIENTS[site], **{"prefix": "", **options}))
+
+
+def thread(name: str) -> Any:
+    return {"configurable": {"thread_id": name}}
+
+
+def say(graph: Any, name: str, text: str, **more: Any) -> list[str]:
+    return texts(graph.invoke({"messages": [{"role": "user", "content": text}], **more}, thread(name)))
+
+
+def texts(values: Any) -> list[str]:
+    return [message.content for message in values.get("messages", [])]
+
+
+def state(name: str, site: int = 0) -> list[str]:
+    return texts(agent(site).get_state(thread(name)).values)
+
+
+def call(method: str, path: str, body: Any = None) -> Any:
+    url = f"{EDGES[0]}/v1/spaces/default/sessions/{path}"
+    return httpx2.request(method, url, json=body).raise_for_status().json()
+
+
+def shown(name: str, query: str = "") -> list[str]:
+    return [message.get("content") for message in call("GET", f"{name}/messages{query}")["messages"]]
+
+
+@contextmanager
+def apart(name: str) -> Iterator[None]:
+    def synced() -> bool:
+        versions = [[one["version"] for one in client.sessions("default", label=f"t={name}")] for client in CLIENTS]
+        return versions[0] == versions[1] != []
+
+    call("PATCH", f"{name}/labels", {"t": name})
+    until(synced)
+    with cut("links/edge-1"):
+        yield
+    until(synced)
+
+
+@pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.parametrize("durability", ["async", "exit"])
+def test_same_as_langgraphs_own_saver(name: str, nested: bool, durability: str) -> None:
+    """Tools, interrupts, removals, replacements and time travel give the same states and the same history."""
+
+    def story(saver: Callable[[], Any]) -> Iterator[Any]:
+        def graph() -> Any:
+            outer = StateGraph(MessagesState).add_node("model", builder().compile()).add_edge(START, "model")
+            return (outer if nested else builder()).compile(checkpointer=saver())
+
+        def run(given: Any, at: Any = None) -> Any:
+            given = {"messages": [HumanMessage(given, id=f"id {given}")]} if isinstance(given, str) else given
+            return texts(graph().invoke(given, at or config, durability=durability))
+
+        config = thread(name)
+        yield run("hello")
+        early = graph().get_state(config).config
+        yield from (run("find1"), run("buy1"))
+        waiting = graph().get_state(config).config
+        yield run(Command(resume="yes"))
+        changes = [HumanMessage("hullo", id="id hello"), RemoveMessage("id find1")]
+        graph().update_state(config, {"messages": changes}, as_node="model")
+        yield from (run("more"), run("other", early), run("on"), run(None, waiting), run(Command(resume="no")))
+        summary = [RemoveMessage("__remove_all__"), SystemMessage("summary"), HumanMessage("buy1", id="id buy1")]
+        graph().update_state(config, {"messages": summary}, as_node="model")
+        yield run("last")
+        yield from ((texts(one.values), one.next) for one in graph().get_state_history(config))
+
+    memory, warm = InMemorySaver(), CausewaySaver(CLIENTS[0], prefix="warm:")
+    want = list(story(lambda: memory))
+    assert list(story(lambda: CausewaySaver(CLIENTS[0], prefix=""))) == want
+    assert list(story(lambda: warm)) == want
+    assert len(call("GET", name)["context"]["langgraph"]) <= 4, "only the latest state is in the context"
+
+
+def test_messages_are_stored_once(name: str) -> None:
+    graph = agent()
+    said = say(graph, name, "find1")
+    assert sorted(shown(name)) == sorted(said)
+    assert shown(name, "?view=model&for=openai") == said
+    assert "re find1" not in json.dumps(graph.checkpointer._pool.links[name].thread.archive.entries)
+    assert agent().get_state(thread(name)).values == graph.get_state(thread(name)).values
+    early = graph.get_state(thread(name)).config
+    say(graph, name, "wrong")
+    graph.invoke({"messages": [("user", "right")]}, early)
+    assert state(name) == shown(name, "?view=model&for=openai") == [*said, "right", "re right"]
+
+
+@pytest.mark.parametrize("streamed_first", [False, True])
+def test_others_write_to_the_session(name: str, streamed_first: bool) -> None:
+    session = CLIENTS[0].session(name)
+
+    def answer(state: Any) -> Any:
+        asked = state["messages"][-1].id
+        if asked == "q1":
+            session.append({"id": "q2", "role": "user", "content": "q2"})
+            graph.get_state(thread(name))
+        if streamed_first:
+            session.append({"id": f"a-{asked}", "role": "assistant", "content": f"re {asked}", "parent": asked})
+        return {"messages": [AIMessage(f"re {asked}", id=f"a-{asked}", response_metadata={"model": "m"})]}
+
+    graph = agent(node=answer)
+    session.open()
+    session.append({"id": "q1", "role": "user", "content": "q1", "metadata": {"langchain": {"name": [1]}}})
+    for _ in range(2):
+        graph.invoke({"messages": []}, thread(name))
+    session.append({"role": "assistant", "content": "a human"})
+    assert state(name) == ["q1", "re q1", "q2", "re q2", "a human"]
+    assert sorted(shown(name)) == sorted(state(name))
+    assert not any("edited_at" in one for one in session.tail(9))
+    call("PATCH", f"{name}/messages/q1", {"content": "edited"})
+    call("DELETE", f"{name}/messages/q2")
+    assert state(name) == texts(graph.get_state(thread(name)).values) == ["edited", "re q1", "re q2", "a human"]
+
+
+def test_cuts(name: str) -> None:
+    one, two = (agent(site, channels=builder().channels) for site in (0, 1))
+    config, long = thread(name), "x" * 900
+    say(one, name, "hello", visits=1, cart=[long], mood="calm")
+    hello = one.get_state(config).values["messages"][0].id
+    with apart(name):
+        first = say(one, name, "find1", visits=1, cart=["tea"], mood="glad")[2:]
+        one.update_state(config, {"messages": [RemoveMessage(hello)]})
+        second = say(two, name, "find2", visits=1, cart=["tea"], mood="sad")[2:]
+    merged = one.get_state(config)
+    assert merged.values == two.get_state(config).values
+    assert texts(merged.values) == ["re hello", *first, *second]
+    assert [merged.values[key] for key in ("visits", "cart", "mood")] == [3, [long, "tea", "tea"], "sad"]
+    assert list(merged.metadata["conflicts"]) == ["mood"]
+    assert list(agent().get_state(config).metadata["conflicts"]) == ["cart", "mood", "visits"]
+    hooked = agent(channels=builder().channels, on_conflict=lambda c: f"{c.base} {c.earlier} {c.later}")
+    assert hooked.get_state(config).values["mood"] == "calm glad sad"
+
+    with apart(name):  # both sites store the merge, and one waits at an interrupt
+        say(one, name, "buy1", visits=1, cart=Overwrite([]))
+        say(two, name, "more", visits=1, cart=["jam"])
+    assert list(one.get_state(config).metadata["conflicts"]) == ["__interrupt__", "cart"]
+    assert "re buy1" not in say(one, name, "last"), "a call without a result"
+    assert {"buy1", "more"} <= set(state(name))
+    assert agent().get_state(config).values["visits"] == 5
+    assert len(one.checkpointer.branches(config)) == 1
+    assert call("GET", name)["conflicts"] == []
+
+
+def test_both_sites_resume(name: str) -> None:
+    say(agent(), name, "buy1")
+    with apart(name):
+        for site, answer in enumerate(["yes", "no"]):
+            agent(site).invoke(Command(resume=answer), thread(name))
+    messages = agent().get_state(thread(name)).values["messages"]
+    assert [one.type for one in messages] == ["human", "ai", "tool", "ai", "ai"]
+    assert state(name) == state(name, 1)
+
+
+def test_a_run_does_not_bring_an_erased_thread_back(name: str) -> None:
+    def erase(state: Any) -> Any:
+        call("DELETE", name)
+        return model(state)
+
+    say(agent(labels=lambda id: {"user": id}), name, "secret")
+    assert call("GET", name)["labels"] == {"user": name, "kind": "langgraph"}
+    graph = agent(node=erase)
+    with pytest.raises(Problem, match="session_erased"):
+        say(graph, name, "more")
+    assert list(CLIENTS[0].sessions("default", label=f"user={name}")) == state(name) == []
+    assert say(builder().compile(checkpointer=graph.checkpointer), name, "new") == ["new", "re new"]
+
+
+def test_copies_and_deleted_runs(name: str) -> None:
+    graph = agent(space=name)
+    said = say(graph, "a", "find1", cart=["x" * 900])
+    graph.invoke({"messages": ["more"]}, {**thread("a"), "metadata": {"run_id": "r"}})
+    graph.checkpointer.delete_for_runs(["r"])
+    graph.checkpointer.copy_thread("a", "b")
+    assert say(agent(space=name), "b", "on") == [*said, "on", "re on"]
+
+
+def test_an_export_has_the_latest_state(name: str) -> None:
+    for text in ("find1", "buy1"):
+        said = say(agent(), name, text, cart=[text * 200])
+    call("POST", f"{name}-2/import", {key: one for key, one in call("GET", f"{name}/copy").items() if key != "next"})
+    found = agent().invoke(Command(resume="yes"), thread(f"{name}-2"))
+    assert (texts(found), len(found["cart"])) == ([*said, "yes", "re yes"], 2)
+
+
+class Plain(TypedDict):
+    messages: Annotated[list[Any], operator.add]
+
+
+def test_messages_without_ids_or_json(name: str) -> None:
+    odd = ToolMessage("odd", tool_call_id="none", artifact={b"bytes"})
+    plain = StateGraph(Plain).add_node("stay", lambda _: {}).add_edge(START, "stay")
+    given = [HumanMessage("yes"), odd, HumanMessage("yes"), "text", HumanMessage("x" * 300_000)]
+    for one in given:
+        found = plain.compile(CausewaySaver(CLIENTS[0], prefix="")).invoke({"messages": [one]}, thread(name))
+    assert found["messages"] == given
+    assert shown(name) == ["yes", "odd", "yes", "x" * 300_000]
+
+
+class Reversing:
+    def encrypt(self, plaintext: bytes) -> tuple[str, bytes]:
+        return "reversed", plaintext[::-1]
+
+    def decrypt(self, ciphername: str, ciphertext: bytes) -> bytes:
+        return ciphertext[::-1]
+
+
+def test_encryption_and_secret(name: str) -> None:
+    options = {"serde": EncryptedSerializer(Reversing()), "secret": "s"}
+    say(agent(**options), name, "private", mood="private")
+    graph = agent(**options)
+    assert say(graph, name, "on") == ["private", "re private", "on", "re on"]
+    assert shown(name) == []
+    assert "private" not in json.dumps(graph.checkpointer._pool.links[name].thread.archive.entries)
+    with pytest.raises(CausewayError, match="another secret"):
+        say(agent(secret="other"), name, "on")
+
+
+def test_threads_of_the_release(name: str, tmp_path: Path) -> None:
+    """The adapter of 0d759e8 writes a thread up to an interrupt."""
+    here = Path(__file__).parent
+    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
+    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
+    program = f"""from test_threads import *
+graph = builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
+say(graph, {name!r}, "hello", mood=os.urandom(200_000).hex())
+say(graph, {name!r}, "buy1")"""
+    subprocess.run(
+        [sys.executable, "-c", program], env={**os.environ, "PYTHONPATH": str(tmp_path)}, cwd=here, check=True
+    )
+    assert call("GET", f"lg:{name}/messages?limit=1")["messages"][0]["role"] in ("part", "checkpoint", "writes")
+    graph, want = agent(prefix="lg:"), ["hello", "re hello", "buy1", "re buy1", "yes", "re yes"]
+    assert texts(graph.invoke(Command(resume="yes"), thread(name))) == want
+    assert len(list(agent(prefix="lg:").get_state_history(thread(name)))) == 8
+    graph.checkpointer.prune([name])
+    assert shown(f"lg:{name}", "?view=model&for=openai") == want
+    found = agent(prefix="lg:").invoke({"messages": ["on"]}, thread(name))
+    assert (texts(found), len(found["mood"])) == ([*want, "on", "re on"], 400_000)
