@@ -41,12 +41,12 @@ class Sessions:
         for label in (f"kind={EARLIER_KIND}", "=".join(labels_of(prefix).popitem())):
             after = None
             while True:
-                page = (yield from self._core.call(sessions_call(self._space, after, None, label, by_name=True))).value
-                for one in page["sessions"]:
+                reply = yield from self._core.call(sessions_call(self._space, after, None, label, by_name=True))
+                for one in reply.value["sessions"]:
                     id = json.loads(one["context"][ID]) if ID in one["context"] else one["id"].removeprefix(PREFIX)
                     if one["id"].startswith(PREFIX) and namespace_of(id)[: len(prefix)] == prefix:
-                        found[namespace_of(id)] = one
-                if not (after := page.get("next")):
+                        found[namespace_of(id)] = {**one, "listed_by": reply.node}
+                if not (after := reply.value.get("next")):
                     break
         return dict(sorted(found.items(), key=lambda entry: [str(part) for part in entry[0]]))
 
@@ -67,7 +67,7 @@ class Sessions:
             for message in reply.value["messages"]:
                 contents.add(message)
             size += len(reply.content)
-            current = current and reply.value["version"] == contents.version
+            current = current and reply.node == document.get("listed_by")  # another node may have less
             if not (after := reply.value.get("next")):
                 break
         if current:
@@ -124,7 +124,7 @@ class Sessions:
         wanted = self._wanted(namespace)
         if patch := {name: value for name, value in wanted.items() if document["labels"].get(name) != value}:
             try:
-                yield from self._calls(document).ask("PATCH", "labels", body=patch, query={"brief": "true"})
+                yield from self._calls(document).ask("PATCH", "labels", body=patch)
             except Problem as problem:
                 if problem.code not in MISSING:
                     raise
