@@ -1,5 +1,6 @@
 import type { RunnableConfig } from "@langchain/core/runnables";
-import { BaseCheckpointSaver } from "@langchain/langgraph-checkpoint";
+import { BaseCheckpointSaver, BaseStore } from "@langchain/langgraph-checkpoint";
+import type { IndexConfig, Operation, OperationResults } from "@langchain/langgraph-checkpoint";
 import type { ChannelVersions, Checkpoint, CheckpointListOptions, CheckpointMetadata, CheckpointTuple, PendingWrite,
   SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import type { Client, Opening } from "./causeway.js";
@@ -28,4 +29,25 @@ export declare class CausewaySaver extends BaseCheckpointSaver {
    * were apart, and where the graph was sent back to an earlier checkpoint.
    */
   branches(config: RunnableConfig): Promise<CheckpointTuple[]>;
+}
+
+export interface StoreOptions {
+  /** Has the store search by meaning. */
+  index?: IndexConfig;
+  /** The name of the embedding model, so that vectors of different models are never compared. Default: index.embeddings.model. */
+  model?: string;
+  /** How the sessions of new namespaces are opened: a ttl, labels. */
+  open?: Opening;
+  /** More labels for the session of a new namespace. */
+  labels?: (namespace: string[]) => Record<string, string>;
+  /** ms that a request waits for a node that answers it. Default: 60,000. */
+  timeout?: number;
+}
+
+/** Memory that threads share, in the client's space. Namespace ["users", "ann"] is the session lgs:users.ann. */
+export declare class CausewayStore extends BaseStore {
+  constructor(client: Client, options?: StoreOptions);
+  batch<Ops extends Operation[]>(ops: Ops): Promise<OperationResults<Ops>>;
+  /** Gives the namespaces under a prefix this store's format, labels and vectors. Counts the items written. */
+  migrate(prefix?: string[]): Promise<number>;
 }

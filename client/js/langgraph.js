@@ -352,3 +352,5 @@ function needed({ configurable = {} }, ...keys) {
   for (const key of keys) if (configurable[key] === undefined) throw new Error(`config.configurable has no ${key}`);
   return configurable;
 }
+
+export { CausewayStore } from "./store.js";

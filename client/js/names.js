@@ -57,7 +57,7 @@ async function lackOf(session) {
 }
 
 /** The beginning of an id and 120 bits of its SHA-256, as the Redis endpoint names the session of a long key. */
-function hashed(id) {
+export function hashed(id) {
   const bytes = Buffer.concat(id.split(/(\p{Cs})/u).map((part, i) => (i % 2 ? loneSurrogate(part) : Buffer.from(part))));
   const bits = [...createHash("sha256").update(bytes).digest().subarray(0, 15)]
     .map((byte) => byte.toString(2).padStart(8, "0")).join("");
