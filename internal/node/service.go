@@ -295,6 +295,9 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 	if err := n.carried(space); err != nil {
 		return nil, "", err
 	}
+	if service.AsStored(ctx) {
+		return n.messagesAsStored(ctx, space, id, q)
+	}
 	err = n.showLarge(ctx, space, func(r session.Reader) error {
 		if msgs, next, err = session.Messages(r, space, id, session.Query(q)); err != nil {
 			return err

@@ -73,6 +73,18 @@ type Host interface {
 // WithBrief returns a context for which [Brief] is true.
 func WithBrief(ctx context.Context) context.Context { return context.WithValue(ctx, briefKey{}, true) }
 
+type asStoredKey struct{}
+
+// WithAsStored returns a context for which [Service.Messages] reads only the node's store, and fetches nothing. Large
+// values stay references (see package large), content that was left at the core is [session.ErrHistoryAway] at once, and
+// the messages tell neither their durability nor their missing files.
+func WithAsStored(ctx context.Context) context.Context {
+	return context.WithValue(ctx, asStoredKey{}, true)
+}
+
+// AsStored reports whether a context comes from [WithAsStored].
+func AsStored(ctx context.Context) bool { return ctx.Value(asStoredKey{}) != nil }
+
 type reserverKey struct{}
 
 // WithReserver returns a context for which the node calls reserve before it reads a large value into memory. An error of

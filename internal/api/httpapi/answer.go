@@ -60,6 +60,7 @@ type (
 		Next     string             `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
 		Behind   bool               `json:"behind,omitempty" doc:"the node does not hold yet all that the core has of the space"`
 		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
+		Previews []preview          `json:"previews,omitempty" doc:"with preview=true: the last message of each session that has one"`
 	}
 	messagesPage struct {
 		Messages []session.Message `json:"messages"`

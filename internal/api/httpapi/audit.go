@@ -24,6 +24,7 @@ type details struct {
 	target   *audit.Target
 	erasure  string // id of a request to erase by label
 	removals []service.Removal
+	read     []string // sessions of which a list has shown a message
 }
 
 // begin returns the request with a place for the details of its call.
@@ -78,5 +79,9 @@ func (a auditor) note(r *http.Request, call string, want scope, space, id string
 		a.log.Token(line)
 	case err == nil && want == toRead && space != "":
 		a.log.Read(line)
+		for _, name := range d.read {
+			line.Session, _ = session.NameOf(name)
+			a.log.Read(line)
+		}
 	}
 }

@@ -21,7 +21,7 @@ func (a *api) sessionRoutes() []route {
 		{method: http.MethodPost, path: spacePath + "/batch", name: "write-together", summary: "Write to several sessions in one commit, all or nothing",
 			body: togetherSchema{}, answer: togetherAnswer{}, status: 200, scope: toOpen, write: true, serve: a.writeTogether},
 		{method: http.MethodGet, path: spacePath + "/sessions", name: "list-sessions", summary: "List sessions, newest activity first",
-			query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending"}, answer: sessionsPage{}, status: 200, scope: toRead, serve: a.listSessions},
+			query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview"}, answer: sessionsPage{}, status: 200, scope: toRead, serve: a.listSessions},
 		{method: http.MethodGet, path: sessionPath, name: "get-session", summary: "Show a session; the entity tag is its version",
 			answer: session.Document{}, status: 200, scope: toRead, serve: a.getSession},
 		{method: http.MethodDelete, path: sessionPath, name: "erase-session", summary: "Erase a session for good, with the earlier sessions of its name",

@@ -264,25 +264,29 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 		q.fail("label", "key=value")
 	}
 	lq.Allowance = a.allowance(w, pageCopies)
-	wanted := q.search()
+	wanted, previewed := q.search(), q.oneOf("preview", "false", "true") == "true"
 	if q.err != nil {
 		return q.err
 	}
-	if wanted != nil {
-		page, err := a.searchSessions(r.Context(), space, lq, wanted)
-		if err != nil {
-			return err
-		}
-		a.shortenDocuments(page.Sessions)
-		page.Behind = a.svc.Behind(space)
-		return reply(w, http.StatusOK, page)
+	page, err := a.sessionsOf(r.Context(), space, lq, wanted)
+	if err == nil && previewed {
+		page.Previews, err = a.previews(r.Context(), page.Sessions)
 	}
-	docs, next, err := a.svc.Sessions(r.Context(), space, lq)
 	if err != nil {
-		return badPage(err)
+		return err
 	}
-	a.shortenDocuments(docs)
-	return reply(w, http.StatusOK, &sessionsPage{Sessions: list(docs), Next: next, Behind: a.svc.Behind(space)})
+	a.shortenDocuments(page.Sessions)
+	page.Behind = a.svc.Behind(space)
+	return reply(w, http.StatusOK, page)
+}
+
+// sessionsOf reads a page of the list; wanted is nil unless it is searched.
+func (a *api) sessionsOf(ctx context.Context, space string, lq service.ListQuery, wanted *search) (*sessionsPage, error) {
+	if wanted != nil {
+		return a.searchSessions(ctx, space, lq, wanted)
+	}
+	docs, next, err := a.svc.Sessions(ctx, space, lq)
+	return &sessionsPage{Sessions: list(docs), Next: next}, badPage(err)
 }
 
 // badPage tells a page token that the service refused from a bad body.

@@ -52,6 +52,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"pending":    {"boolean", "only sessions of which something written here is not known to be at the core"},
 
 	"conflicts": {"boolean", "only sessions that have conflicts"},
+	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant"},
 	"each":      {"boolean", "name each session of the run with its digest"},
 }
 
