@@ -1,8 +1,9 @@
 // Package chat is an example: a page on which people talk in a session, by the
 // client of package js, and that goes on while nodes and links fail. causeway
-// dev serves it; elsewhere the page and causeway.js go into one directory of any
-// web server whose origin the nodes allow (allow_origins), with a file nodes.json
-// that names the nodes:
+// dev serves it; elsewhere the page goes into a directory of any web server whose
+// origin the nodes allow (allow_origins). Beside it go causeway.js, erased.js,
+// markdown.js, markdown.css, markdown-it.js and markdown-it.LICENSE.txt, which every
+// node serves below /console/, and a file nodes.json that names the nodes:
 //
 //	{"nodes": [{"name": "edge-1", "api": "https://edge-1.example"}]}
 package chat
@@ -14,10 +15,11 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
+	"path"
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/client/js"
+	"github.com/causeway-sync/causeway/internal/api/console"
 )
 
 //go:embed index.html
@@ -45,17 +47,28 @@ func HandlerFor(nodes ...string) http.Handler {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", file("index.html", page))
-	client := file("causeway.js", js.Packed)
-	mux.HandleFunc("GET /causeway.js", func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("Content-Encoding", "gzip") // every browser that runs modules takes it
-		client.ServeHTTP(w, r)
-	})
+	for _, name := range []string{"causeway.js", "erased.js", "markdown.js", "markdown.css", "markdown-it.js", "markdown-it.LICENSE.txt"} {
+		mux.HandleFunc("GET /"+name, fromConsole)
+	}
 	mux.Handle("GET /nodes.json", file("nodes.json", list))
 	allowed := policy(nodes)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Security-Policy", allowed)
 		mux.ServeHTTP(w, r)
 	})
+}
+
+// fromConsole serves a file that the page shares with the console.
+func fromConsole(w http.ResponseWriter, r *http.Request) {
+	name := path.Base(r.URL.Path)
+	f, ok := console.Find(name)
+	if !ok {
+		http.NotFound(w, r)
+		return
+	}
+	w.Header().Set("Content-Type", f.Media)
+	w.Header().Set("Content-Encoding", "gzip") // every browser that runs modules takes it
+	file(name, f.Gzipped).ServeHTTP(w, r)
 }
 
 // policy lets the page run what stands in it, and connect to the nodes. The page itself forbids
@@ -68,7 +81,7 @@ func policy(nodes []string) string {
 		}
 	}
 	return "default-src 'none'; img-src data: blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
-		"style-src " + hashOf("<style>", "</style>") + "; script-src 'self' " + hashOf(`<script type="module">`, "</script>") +
+		"style-src 'self' " + hashOf("<style>", "</style>") + "; script-src 'self' " + hashOf(`<script type="module">`, "</script>") +
 		"; connect-src " + strings.Join(connect, " ")
 }
 

@@ -1,4 +1,5 @@
 // What a conversation is made of: messages, branches, calls of tools, files, and what sites contradict each other in.
+import { missedTakeover } from "./causeway.js";
 import { h, moment, nodeOf, plain } from "./ui.js";
 
 const reasons = {
@@ -12,6 +13,8 @@ const clocks = {
   holdover: "The clock had been right a while before.",
   unsynced: "Nobody vouched for the clock.",
 };
+
+const opaque = new Set(["checkpoint", "writes", "part"]); // roles in threads that the first LangGraph checkpointer stored
 
 export const fold = (title, text, load) =>
   h(
@@ -36,7 +39,8 @@ export function drawFork({ columns, apart }, bubble) {
 export function drawMessage(message, results, talk) {
   const { id, role, content, tool_calls: calls, explain } = message,
     open = talk.why.has(id);
-  const kinds = { says: true, user: role === "user", found: id === talk.start };
+  const missed = missedTakeover(message, talk.about);
+  const kinds = { says: true, user: role === "user", missed, found: id === talk.start };
   return h(
     "article",
     {
@@ -66,16 +70,17 @@ export function drawMessage(message, results, talk) {
       ),
     message.redacted ? h("p", { className: "soft" }, "removed") : parts(content, message, talk),
     Array.isArray(calls) && calls.map((call) => drawCall(call ?? {}, id, results.get(call?.id), talk)),
-    message.overtaken && h("p", { className: "warn" }, "its author did not know that the person had moved on"),
+    missed && h("p", { className: "warn note" }, "The agent wrote this without knowing that a person had taken over."),
+    message.overtaken && h("p", { className: "warn note" }, "its author did not know that the person had moved on"),
   );
 }
 
-function author({ role, actor, name, origin, at, edited_at: edited, durability }) {
+function author({ role, actor, name, origin, at, edited_at: edited, durability, metadata }) {
   const who = actor || name || role;
   const waits = durability === "local" && [" · ", h("span", { className: "warn" }, "not at the core yet")];
   return [
     h("b", {}, who),
-    who !== role && ` (${role})`,
+    role === "assistant" && metadata?.human === true ? " (human)" : who !== role && ` (${role})`,
     ` · at ${nodeOf(origin)} · `,
     moment(at),
     edited && " · edited",
@@ -84,14 +89,23 @@ function author({ role, actor, name, origin, at, edited_at: edited, durability }
 }
 
 function parts(content, message, talk) {
+  if (opaque.has(message.role)) return fold("data", plain(content));
   const list = Array.isArray(content) ? content : [content ?? ""];
   return list
     .filter((part) => part !== "")
     .map((part) =>
       typeof part?.file?.file_id === "string"
         ? drawFile(part.file, message, talk)
-        : h("p", { className: "words" }, plain(part?.text ?? part)),
+        : words(part?.text ?? part, message),
     );
+}
+
+/** An agent's text is Markdown. What a person has typed stays as it is. */
+export function words(value, { role, metadata = undefined }) {
+  if (typeof value === "string" && role === "assistant" && metadata?.human !== true) {
+    return h("div", { className: "words markdown", markdown: value });
+  }
+  return h("p", { className: "words" }, plain(value));
 }
 
 function drawFile({ file_id: id, filename, media_type: media }, { missing_files: missing }, talk) {
@@ -119,8 +133,9 @@ function drawCall({ id, name, arguments: given, function: made }, message, resul
 
 const kinds = { message: "a message", state: "the state", open: "how it was opened", tool: "who ran a tool" };
 
+/** keep writes the chosen value; without it, there are no buttons. */
 export function drawConflict({ kind, path, shown, others }, keep) {
-  const open = ["context", "message", "state"].includes(kind);
+  const open = keep && ["context", "message", "state"].includes(kind);
   const choices = [shown, ...others].map((one, i) =>
     h(
       "li",

@@ -21,6 +21,8 @@ const app = {
   node: new URL("..", location.href).href.replace(/\/$/, ""),
   /** @type {Client} */ client: undefined,
   /** @type {any} */ identity: {},
+  queue: "causeway-console", // where unsent writes are in localStorage
+  lists: new Map(), // by space: the address of the list that was open last, with its filters
   /** Reads from the node. */
   ask(path, query = {}) {
     const asked = new URLSearchParams(Object.entries(query).filter(([, value]) => value));
@@ -39,7 +41,7 @@ function enter(token) {
   app.client?.close();
   const kept = sessionStorage.getItem("token") ?? "";
   const actor = kept ? undefined : "console"; // a token says who it is
-  app.client = new Client({ nodes: [app.node], actor, token: kept, queue: "causeway-console" });
+  app.client = new Client({ nodes: [app.node], actor, token: kept, queue: app.queue });
   open = undefined;
 }
 
@@ -51,7 +53,7 @@ function refused() {
   };
   if (!refusals[trouble.code]) {
     const title = trouble.code === "scope_missing" ? "Your token does not show this." : "The node cannot show this.";
-    return h("section", { className: "card bad" }, h("h1", {}, title), h("p", {}, trouble.detail ?? trouble.message));
+    return h("section", { className: "card bad" }, h("h1", {}, title), h("p", {}, trouble.message));
   }
   return h(
     "form",
@@ -112,6 +114,7 @@ async function look() {
     const problem = [error.problem, error, error.cause].find((one) => one?.code && one.status !== 503);
     if (problem && looking === view) trouble = problem;
     else if (!problem && !(error instanceof Unavailable)) throw error;
+    else if (error.cause?.code?.endsWith("_away")) say(`This cannot be shown now: ${error.cause.title}.`);
     else if (!problem) say(`${app.identity.node ?? "The node"} does not answer. What stands here is from before.`);
   }
   $("where").textContent = app.identity.node ?? "causeway";

@@ -86,3 +86,13 @@ function element(tag, className = "", text = "") {
   made.textContent = text;
   return made;
 }
+
+/**
+ * The words of a Markdown text without their formatting, in one line.
+ * @param {string} text
+ */
+export function unformatted(text) {
+  const fragment = markdown(text);
+  for (const block of fragment.querySelectorAll("p, li, br, pre, th, td")) block.before(" ");
+  return fragment.textContent.trim();
+}

@@ -1,34 +1,55 @@
 // The conversations of a space, and how one is found: by name, label, state, time, and by words in its messages.
+import { takenOver } from "./causeway.js";
 import { Eraser } from "./labels.js";
-import { h, labels, moment, plural } from "./ui.js";
+import { unformatted } from "./markdown.js";
+import { rightsOf } from "./rights.js";
+import { disputes, h, labels, moment, plain, plural } from "./ui.js";
 
 const PAGE = 30; // conversations that are fetched at a time
 const ROUNDS = 20; // calls of one search, each of which looks at a bounded part of the space
+const COSTLY_EVERY = 30000; // ms after which a search or a long list is read again
 const DAY = 86400000;
 const states = { "": "any state", initialized: "new", active: "active", paused: "paused", ended: "ended" };
 const periods = { "": "any time", 1: "last 24 hours", 7: "last 7 days", 30: "last 30 days" };
+const omissions = {
+  redacted: "removed",
+  attachment: "a file",
+  large: "a long message",
+  history_away: "The last message is at the core.",
+  record_damaged: "The last message is damaged at this node.",
+};
 
 export class Sessions {
   title = "Conversations";
   #app;
   #asked;
   #space;
+  #address = location.hash;
   #eraser;
   #spaces = [];
   #list; // undefined until something was read
-  #found = new Map(); // where the words stand, by session
   #next; // where the list goes on
   #searching = false;
-  #rounds = 0; // calls that the last page took beyond the first
+  #refreshing = false;
+  #calls = 0; // that the list took
+  #readAt = 0;
 
   constructor(app, _, query) {
     this.#app = app;
     this.#asked = Object.fromEntries(query);
     this.#space = query.get("space") ?? "default";
-    this.#eraser = new Eraser(app, this.#space, () => {
+  }
+
+  /** Reads the first page. A token that cannot read the default space gets the first space that it can read. */
+  async #open() {
+    this.#spaces = (await this.#app.ask("spaces")).spaces;
+    if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
+    this.#app.lists.set(this.#space, this.#address);
+    this.#eraser ??= new Eraser(this.#app, this.#space, () => {
       this.#list = undefined; // if this read fails, the next look reads all again
       return this.#more([], "");
     });
+    await this.#more([], "");
   }
 
   async #page(after) {
@@ -41,23 +62,27 @@ export class Sessions {
       state,
       conflicts,
       pending,
+      preview: true,
       from: days && day(Date.now() - days * DAY),
       until: until && day(Date.parse(until) + DAY), // the day itself counts
     });
-    for (const one of page.found ?? []) this.#found.set(one.session, one);
-    return page;
+    const of = (list, { id }) => list?.find(({ session }) => session === id);
+    const sessions = page.sessions.map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
+    return { sessions, next: page.next };
   }
 
   /** Adds what follows to a list, until a page is full or the end is reached. */
   async #more(list, after) {
     this.#searching = true;
+    if (!after) [this.#calls, this.#readAt] = [0, Date.now()];
     const wanted = list.length + PAGE;
     try {
-      for (this.#rounds = 0; this.#rounds < ROUNDS && list.length < wanted; this.#rounds++) {
+      for (let round = 0; round < ROUNDS && list.length < wanted; round++) {
         const { sessions, next } = await this.#page(after),
           there = new Set(list.map(({ id }) => id));
         list.push(...sessions.filter(({ id }) => !there.has(id)));
         [this.#list, this.#next, after] = [list, next, next];
+        this.#calls++;
         if (!next) break;
         this.#app.draw();
       }
@@ -68,20 +93,29 @@ export class Sessions {
   }
 
   async look() {
-    if (this.#searching) return;
-    if (!this.#list) {
-      this.#spaces = (await this.#app.ask("spaces")).spaces;
-      await this.#more([], "");
-    } else if (this.#rounds < 2 && !this.#asked.words) {
-      // what is cheap is kept fresh
-      const { sessions } = await this.#page(""),
-        fresh = new Set(sessions.map(({ id }) => id));
-      this.#list = [...sessions, ...this.#list.filter(({ id }) => !fresh.has(id))];
+    if (this.#searching || this.#refreshing) return;
+    if (!this.#list) return this.#open();
+    if ((this.#calls > 2 || this.#asked.words) && Date.now() - this.#readAt < COSTLY_EVERY) return;
+    this.#refreshing = true;
+    await this.#refresh().finally(() => (this.#refreshing = false));
+  }
+
+  /** Reads all pages again, so that no row outlives an erasure or a redaction. */
+  async #refresh() {
+    const [list, calls, fresh] = [this.#list, this.#calls, new Map()];
+    let after = "";
+    for (let call = 0; call < calls && after !== undefined; call++) {
+      const { sessions, next } = await this.#page(after);
+      for (const one of sessions) fresh.set(one.id, one);
+      after = next;
     }
+    if (this.#searching || list !== this.#list || calls !== this.#calls) return; // a button has changed the list meanwhile
+    [this.#list, this.#next, this.#readAt] = [[...fresh.values()], after, Date.now()];
   }
 
   #form() {
-    const asked = this.#asked;
+    /** @type {Record<string, string>} */
+    const asked = { ...this.#asked, space: this.#space };
     const submit = (event) => {
       event.preventDefault();
       const form = new FormData(event.target.form ?? event.target);
@@ -118,7 +152,7 @@ export class Sessions {
       this.#spaces.length > 1 &&
         choice(
           "space",
-          Object.fromEntries(this.#spaces.map((name) => [name === "default" ? "" : name, name])),
+          Object.fromEntries(this.#spaces.map((name) => [name, name])),
           "Space",
         ),
       choice("state", states, "State"),
@@ -140,13 +174,8 @@ export class Sessions {
     return [
       h("h1", {}, "Conversations"),
       this.#form(),
-      this.#eraser.draw(),
-      list.length > 0 &&
-        h(
-          "ul",
-          { className: "list" },
-          list.map((one) => row(one, this.#found.get(one.id))),
-        ),
+      rightsOf(this.#app.identity, this.#space).eraseByLabel && this.#eraser?.draw(),
+      list.length > 0 && h("ul", { className: "list inbox" }, list.map(row)),
       this.#list && !list.length && !this.#searching && h("p", {}, next ? "Nothing so far." : "There are none."),
       this.#searching && h("p", { role: "status" }, "Searching …"),
       next &&
@@ -156,7 +185,19 @@ export class Sessions {
   }
 }
 
-function row({ id, space, state, labels: marks, message_count: count, updated_at: at, conflicts, owner }, found) {
+function lastMessage({ actor, role, human, text, omitted }) {
+  const words = text && role === "assistant" && !human ? unformatted(text) : text;
+  return h(
+    "p",
+    { className: "preview" },
+    role && h("span", {}, `${actor || role}: `),
+    words ?? h("i", {}, omissions[omitted]),
+  );
+}
+
+function row(about) {
+  const { id, space, state, labels: marks, message_count: count, updated_at: at, owner, found, preview } = about;
+  const [conflicts, human] = [disputes(about), takenOver(about)];
   const to = `#session/${encodeURIComponent(space)}/${encodeURIComponent(id)}`;
   return h(
     "li",
@@ -165,6 +206,8 @@ function row({ id, space, state, labels: marks, message_count: count, updated_at
     " ",
     labels(marks),
     conflicts.length > 0 && h("span", { className: "label warn" }, plural(conflicts.length, "conflict")),
+    human && h("span", { className: "label human" }, `${plain(human.by || "A person")} took over`),
+    found ? h("p", {}, "… ", found.text, " …") : preview && lastMessage(preview),
     h(
       "p",
       { className: "soft" },
@@ -173,6 +216,5 @@ function row({ id, space, state, labels: marks, message_count: count, updated_at
       state !== "initialized" && ` · ${state}`,
       owner && ` · at ${owner.node}`,
     ),
-    found && h("p", {}, "… ", found.text, " …"),
   );
 }

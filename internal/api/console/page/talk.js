@@ -1,8 +1,12 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
-import { drawConflict, drawFork, drawMessage, fold } from "./bubbles.js";
+import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
+import { takenOver } from "./causeway.js";
+import { Desk } from "./desk.js";
+import { dropUnsent, isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
-import { h, labels, moment, plain, plural, since, span } from "./ui.js";
+import { rightsOf } from "./rights.js";
+import { disputes, h, labels, moment, plain, plural, since, span } from "./ui.js";
 
 const PAGE = 60; // messages that are fetched at a time
 const MOST = 500; // that are fetched again after a change
@@ -19,6 +23,9 @@ export class Talk {
   #app;
   #session;
   #path;
+  #desk;
+  #following = false;
+  #erased = false;
   #stop = new AbortController();
   #texts = new Map(); // those that are open
   #saying = new Map(); // answers in the making
@@ -38,7 +45,11 @@ export class Talk {
     this.#path = `spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`;
     this.title = id;
     this.start = query.get("at"); // a message that was found
-    this.#follow().catch(() => {}); // it ends when the session does, which the next look tells
+    this.#desk = new Desk(
+      this.#session,
+      (write) => this.#write(write),
+      () => app.draw(),
+    );
   }
 
   close() {
@@ -46,9 +57,28 @@ export class Talk {
     for (const address of this.files.values()) URL.revokeObjectURL(address);
   }
 
-  async #follow() {
-    const { version } = await this.#session.document();
-    this.#moved = true; // the first look may have read an older version
+  /** Drops all that the page has of the conversation. */
+  #forget() {
+    this.close();
+    this.#erased = true;
+    this.about = this.#desk = undefined;
+    [this.#messages, this.calls, this.#refused] = [[], [], ""];
+    for (const held of [this.files, this.#texts, this.#saying]) held.clear();
+    dropUnsent(this.#app.client, this.#session, this.#app.queue);
+  }
+
+  /** Follows the session. If that ends, the next look tells why, or follows again. */
+  #keepFollowing(version) {
+    if (this.#following) return;
+    this.#following = true;
+    this.#follow(version).catch((error) => {
+      [this.#following, this.#moved] = [false, true];
+      this.#saying.clear();
+      if (error.code === "session_erased") this.#again();
+    });
+  }
+
+  async #follow(version) {
     for await (const { change, signal } of this.#session.follow({ since: version, signal: this.#stop.signal })) {
       if (change) this.#again();
       if (!signal?.stream) continue;
@@ -72,8 +102,18 @@ export class Talk {
   async look() {
     // No event says that the core has a message. The status may be newer than the messages, so both are asked.
     const waits = this.unsent?.backlog || this.#messages.some(({ durability }) => durability === "local");
-    if (!this.#moved && !waits) return;
+    if (this.#erased || (!this.#moved && !waits)) return;
     this.#moved = false;
+    try {
+      await this.#load();
+    } catch (error) {
+      this.#moved = true;
+      if (error.code !== "session_erased") throw error;
+      if (await isErased(this.#session)) this.#forget();
+    }
+  }
+
+  async #load() {
     const session = this.#session,
       look = ++this.#begun;
     const [about, messages, unsent, { tools }] = await Promise.all([
@@ -83,7 +123,9 @@ export class Talk {
       this.#app.ask(`${this.#path}/tools`),
     ]);
     if (look < this.#shown) return; // a later look was answered first
+    if (this.#erased) return;
     this.#shown = look;
+    this.#keepFollowing(about.version);
     Object.assign(this, { about, unsent, calls: tools });
     this.#messages = messages;
     for (const { id } of messages) this.#saying.delete(id);
@@ -135,15 +177,21 @@ export class Talk {
     });
   }
 
-  /** Makes a write, and shows its result or why the node refused it. */
+  /** Makes a write, and shows its result or why the node refused it. Tells whether the node took it. */
   async #write(write) {
     this.#refused = "";
-    try {
-      await write();
-    } catch (error) {
-      this.#refused = error.detail ?? error.message;
-    }
+    const answer = write().then(
+      () => true,
+      (error) => {
+        this.#refused = error.message;
+        return false;
+      },
+    );
+    this.#app.draw();
+    const taken = await answer;
     await this.#again();
+    this.#app.draw(); // also if the node does not answer
+    return taken;
   }
 
   /** Shows a file when it has come. */
@@ -165,27 +213,56 @@ export class Talk {
 
   draw() {
     const { about } = this;
-    if (!about) return [h("p", {}, "Asking the node …")];
+    if (this.#erased) return [this.#bar(), h("p", { className: "card", role: "status" }, "This conversation was erased.")];
+    if (!about) return [this.#bar(), h("p", {}, "Asking the node …")];
     this.#atEnd = innerHeight + scrollY > document.body.scrollHeight - 60;
+    const rights = rightsOf(this.#app.identity, about.space, about.id);
+    return [
+      this.#bar(
+        this.#desk.buttons(about, rights),
+        this.#desk.confirmation(),
+        this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
+      ),
+      h("div", { key: "thread", className: "thread" }, this.#thread(rights)),
+      this.#desk.replyBox(about, rights),
+    ];
+  }
+
+  /** The part that stays in view. */
+  #bar(...more) {
+    const { space, id } = this.#session,
+      href = this.#app.lists.get(space) ?? `#sessions?space=${encodeURIComponent(space)}`;
+    return h(
+      "div",
+      { key: "bar", className: "bar" },
+      h("a", { href, ariaLabel: "Back to the conversations" }, "← Back"),
+      h("h1", { title: id }, id),
+      more,
+    );
+  }
+
+  #thread(rights) {
+    const { about } = this,
+      { langgraph, ...context } = about.context;
     return [
       this.#head(),
-      labelEditor(about.labels, (patch) => this.#write(() => this.#session.label(patch))),
-      this.#refused && h("p", { className: "card bad", role: "alert" }, this.#refused),
-      about.conflicts.map((conflict) => drawConflict(conflict, (one) => this.#keep(conflict, one))),
+      rights.label && labelEditor(about.labels, (patch) => this.#write(() => this.#session.label(patch))),
+      disputes(about).map((conflict) => drawConflict(conflict, rights.write && ((one) => this.#keep(conflict, one)))),
       this.#earlier && h("button", { onclick: () => this.#back() }, "Earlier messages"),
-      h("div", { role: "log", ariaLabel: "Messages", className: "talk" }, this.#lines(), this.#growing()),
+      h("div", { role: "log", ariaLabel: "Messages", className: "talk" }, this.#lines(), this.#growing(), this.#waiting()),
       this.#later && h("button", { onclick: () => this.#newest() }, "To the newest messages"),
       about.texts?.map((name) =>
         fold(`text ${name}`, this.#texts.get(name) ?? "", () => this.#readText(name).then(() => this.#app.draw())),
       ),
-      Object.keys(about.context).length > 0 && fold("context", plain(about.context)),
+      Object.keys(context).length > 0 && fold("context", plain(context)),
+      langgraph !== undefined && fold("checkpoints of LangGraph", plain(langgraph)),
     ];
   }
 
   /** Keeps the end in view, unless somebody looks at something else. */
   drawn() {
     if (!this.about) return;
-    if (this.#drawn ? this.#atEnd : !this.start && !this.about.conflicts.length) toEnd();
+    if (this.#drawn ? this.#atEnd : !this.start && !disputes(this.about).length) toEnd();
     if (!this.#drawn) document.querySelector(".found")?.scrollIntoView({ block: "center" });
     this.#drawn = true;
   }
@@ -195,7 +272,6 @@ export class Talk {
       state = about.state === "initialized" ? "new" : about.state;
     const waits = unsent.backlog > 0 && since(unsent.since) > 3;
     return [
-      h("h1", {}, about.id),
       h(
         "p",
         { className: "soft" },
@@ -237,13 +313,25 @@ export class Talk {
     return fork(lines, hidden).map((one) => (one.columns ? drawFork(one, bubble) : bubble(one)));
   }
 
+  /** Replies that no node has acknowledged yet. */
+  #waiting() {
+    const { id, space } = this.#session;
+    return this.#app.client.waiting
+      .filter((write) => write.type === "append" && write.space === space && write.session === id)
+      .filter(({ body }) => !this.#messages.some((message) => message.id === body.id))
+      .map(({ body }) =>
+        h("article", { key: body.id, className: "says waiting" }, h("small", {}, "you · not sent yet"), words(body.content, body)),
+      );
+  }
+
   #growing() {
+    if (takenOver(this.about)) return [];
     return [...this.#saying.values()].map(({ stream, actor, text }) =>
       h(
         "article",
         { key: stream, className: "says" },
         h("small", {}, `${actor || "assistant"} · is writing`),
-        h("p", { className: "words" }, text),
+        words(text, { role: "assistant" }),
       ),
     );
   }

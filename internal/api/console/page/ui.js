@@ -1,4 +1,5 @@
 // Elements, and how things are said to people. Data becomes text, never an element, a style or an address that runs.
+import { markdown } from "./markdown.js";
 
 /** An element to be. Only h makes one: JSON cannot produce an instance of a class. */
 class Description {
@@ -11,7 +12,8 @@ class Description {
 
 /**
  * Describes an element. The tag and the names of props are literals, which eslint checks. Children are descriptions,
- * lists of children, or nothing; any other value is shown as text.
+ * lists of children, or nothing; any other value is shown as text. The prop "markdown" is a text that is
+ * rendered in place of children.
  */
 export const h = (tag, props, ...children) => new Description(tag, props, children);
 
@@ -58,13 +60,14 @@ function dress(element, next) {
     svg = drawn.has(next.tag);
   made.set(element, next);
   for (const name of Object.keys({ ...before, ...next.props })) {
-    if (name === "key" || next.props[name] === before[name]) continue;
+    if (name === "key" || name === "markdown" || next.props[name] === before[name]) continue;
     const value = harmless(name, next.props[name]);
     if (value === undefined && (svg || addresses.has(name) || !(name in element))) element.removeAttribute(name);
     else if (!svg && name in element) element[name] = value ?? (name.startsWith("on") ? null : "");
     else element.setAttribute(name, value);
   }
-  fill(element, next.children);
+  if (next.props.markdown === undefined) fill(element, next.children);
+  else if (next.props.markdown !== before.markdown) element.replaceChildren(markdown(next.props.markdown));
 }
 
 const addresses = new Set(["href", "src"]);
@@ -112,3 +115,6 @@ export const nodeOf = (origin) => origin?.split("~")[0];
 
 export const labels = (all) =>
   Object.entries(all).map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
+
+/** The conflicts of a session that people should see. Two people who hand back at the same time do not disagree. */
+export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !path.startsWith("/takeovers/"));
