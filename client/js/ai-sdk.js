@@ -6,8 +6,10 @@
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
+import { publish, replay, resume } from "./ai-sdk-stream.js";
 import { locate, textOfId } from "./names.js";
 
+const GLANCE = 500; // ms in which a node fetches a stream from another site
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
 
 /** The functions that the guide on persistence has people write. */
@@ -34,7 +36,21 @@ export function chatStore(client, { open = {} } = {}) {
     }
   }
 
-  return { createChat, loadChat, saveChat };
+  const streamChat = async ({ chatId, stream }) => publish(await sessionOf(chatId), stream, (id) => NAME.test(id ?? ""));
+
+  async function resumeChat(chatId, { after = undefined, wait = 10_000 } = {}) {
+    const session = await sessionOf(chatId);
+    try {
+      const { version } = await session.document(), messages = await loadChat(chatId), last = messages.at(-1);
+      if (after && last?.role === "assistant" && messages.at(-2)?.id === after) return replay(last);
+      return await resume(session, version, { first: last?.role === "user" ? wait : GLANCE, again: wait }, uiMessageOf);
+    } catch (error) {
+      if (GONE.includes(codeOf(error))) return null;
+      throw error;
+    }
+  }
+
+  return { createChat, loadChat, saveChat, streamChat, resumeChat };
 }
 
 /** Stores a page's list. If a node refuses some messages, it stores the others and then throws the first refusal. */

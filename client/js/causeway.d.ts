@@ -367,6 +367,8 @@ export interface Answer {
   readonly id: string;
   /** Adds words. Some may not be heard; the message has all. */
   write(words: string): void;
+  /** Sends no more words and stores nothing. Listeners keep the words until the stream ends, or another agent goes on. */
+  stop(): Promise<void>;
   /** Appends the message. */
   done(options?: WriteOptions): Promise<Message>;
 }

@@ -516,13 +516,22 @@ class Answer {
   #told = 0; // UTF-16 units of #text
   #at = 0; // the same in code points
   #telling = false;
+  #quiet = Promise.resolve(); // when no words are under way
   #done = false;
 
   constructor(session, message) { [this.#session, this.#message] = [session, message]; }
 
   get id() { return this.#message.id; }
 
-  write(words) { this.#text += words; this.#tell(); }
+  write(words) {
+    this.#text += words;
+    if (!this.#telling) this.#quiet = this.#tell();
+  }
+
+  stop() {
+    this.#done = true;
+    return this.#quiet;
+  }
 
   done(options) {
     this.#done = true;
@@ -531,7 +540,6 @@ class Answer {
 
   /** Says what was not said yet; what comes meanwhile goes together. */
   async #tell() {
-    if (this.#telling) return;
     this.#telling = true;
     while (!this.#done) {
       const next = this.#text.slice(this.#told, this.#told + MOST_WORDS);

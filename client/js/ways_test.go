@@ -24,6 +24,12 @@ func TestRepeats(t *testing.T) {
 	runNode(t, "testdata/repeats.mjs", "causeway.js", "../testdata/repeats.json")
 }
 
+// TestServing: questions and takeovers are judged as in the other languages.
+func TestServing(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/serving.mjs", "causeway.js", "questions.js", "../testdata/serving.json")
+}
+
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
 	node, err := exec.LookPath("node")

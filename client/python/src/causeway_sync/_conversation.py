@@ -88,7 +88,7 @@ class Conversation:
         if self.progress.question != question["id"]:
             self.progress = Progress(question["id"])
         grace = self.progress.since + self.settings.grace - time.monotonic()
-        if grace > 0 and not await self.agent.asked_here(question):
+        if grace > 0 and not await self.agent.asked_here(questions[-1]):  # the person is at another site
             return grace
         tool = await self.acquire()
         if not tool:
