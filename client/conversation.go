@@ -1,0 +1,295 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+const (
+	answerTool     = "causeway.answer"
+	questionWindow = 100 // messages at the end of a conversation in which questions are looked for
+	maxAttempts    = 3
+	retryPause     = time.Second
+	stepPatience   = 30 * time.Second // for the reads of a step, so that an unreadable session does not keep a worker
+)
+
+// errIdle says that a conversation has no open question.
+var errIdle = errors.New("client: no question is open")
+
+// conversation answers the open questions of one session, or stands by while another agent does.
+type conversation struct {
+	agent   *agent
+	session *Session
+	changed chan struct{} // has a value after a change; only agent.wake sends
+	settled []string      // questions that are done, although no answer is here
+	progress
+}
+
+// progress is what this agent knows about the question that is next.
+type progress struct {
+	question   string
+	since      time.Time
+	attempts   int
+	rival      holder
+	rivalSince time.Time
+}
+
+// holder is who has a claim, and the claim's id. The id is empty while only the core knows of the claim.
+type holder struct{ by, id string }
+
+func holderOf(t session.Tool) holder {
+	if t.Claim == nil {
+		return holder{}
+	}
+	return holder{t.Claim.By, t.Claim.ID}
+}
+
+func gone(err error) bool {
+	return IsCode(err, "session_not_found", "session_erased", "session_expired", "session_ended", "message_not_found")
+}
+
+// run returns when no question is open. It fails if the token does not allow the work.
+func (c *conversation) run(ctx context.Context) error {
+	for worked := time.Now(); time.Since(worked) < c.agent.MaxAge; {
+		c.agent.workers <- struct{}{}
+		wait, err := c.step(ctx)
+		<-c.agent.workers
+		switch p, refused := errors.AsType[*Problem](err); {
+		case ctx.Err() != nil, errors.Is(err, errIdle), gone(err):
+			return nil
+		case refused && (p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden):
+			return err
+		case err != nil:
+			c.report("session cannot be served now", err)
+			wait = retryPause
+		default:
+			worked = time.Now()
+		}
+		c.rest(ctx, wait)
+	}
+	return nil
+}
+
+func (c *conversation) rest(ctx context.Context, wait time.Duration) {
+	select {
+	case <-c.changed:
+	case <-ctx.Done():
+	case <-time.After(wait):
+	}
+}
+
+func (c *conversation) report(what string, err error) {
+	c.agent.Log.Warn(what, slog.String("session", c.session.ID), slog.Any("error", err))
+}
+
+func (c *conversation) served(d session.Document) bool {
+	key, want, _ := strings.Cut(c.agent.Label, "=")
+	value, has := d.Labels[key]
+	_, taken := TakenOver(d)
+	return (key == "" || has && value == want) && d.State != "ended" && !taken
+}
+
+func (c *conversation) mine(t session.Tool) bool { return holderOf(t).by == c.agent.Name }
+
+// look reads the session and its open questions. Without any it gives errIdle.
+func (c *conversation) look(ctx context.Context) (d session.Document, open []session.Message, err error) {
+	ctx, cancel := context.WithTimeout(ctx, stepPatience)
+	defer cancel()
+	if d, err = c.session.Document(ctx); err == nil && c.served(d) {
+		open, err = c.session.Tail(ctx, questionWindow)
+	}
+	open = openQuestions(open)
+	c.settled = slices.DeleteFunc(c.settled, func(id string) bool { return !among(open, id) })
+	open = slices.DeleteFunc(open, func(m session.Message) bool {
+		return time.Since(m.At) > c.agent.MaxAge || slices.Contains(c.settled, m.ID)
+	})
+	if err == nil && len(open) == 0 {
+		err = errIdle
+	}
+	return d, open, err
+}
+
+// step works on the next question, and gives the time until the next step.
+func (c *conversation) step(ctx context.Context) (time.Duration, error) {
+	d, open, err := c.look(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if c.question != open[0].ID {
+		c.progress = progress{question: open[0].ID, since: time.Now()}
+	}
+	if left := c.agent.Grace - time.Since(c.since); left > 0 {
+		if here, err := c.agent.askedHere(ctx, open[len(open)-1]); !here { // the person is at another site
+			return left, err
+		}
+	}
+	switch t, free, err := c.acquire(ctx); {
+	case err != nil || !free:
+		return c.agent.Patience / 3, err
+	case t.Status == session.ToolDone:
+		c.settled = append(c.settled, c.question)
+		return 0, nil
+	case c.attempts == maxAttempts:
+		c.endStream(ctx)
+		return 0, c.settle(ctx, `"failed"`, true)
+	default:
+		return c.answer(ctx, &Turn{Session: c.session, Document: d, Question: open[0], ID: answerID(c.question)}, t)
+	}
+}
+
+// claim claims the question, and gives the ledger's entry, whoever holds the claim.
+func (c *conversation) claim(ctx context.Context, over string) (t session.Tool, err error) {
+	body := map[string]any{"tool": answerTool, "arguments": map[string]string{"question": c.question}}
+	if over != "" {
+		body["over"] = over
+	}
+	err = c.session.write(ctx, "/tools/-/claim", body, &t)
+	if p, refused := errors.AsType[*Problem](err); refused && p.Code == "tool_claimed" && p.Tool != nil {
+		return *p.Tool, nil
+	}
+	return t, err
+}
+
+// acquire gives the ledger's entry. free is false while another agent keeps renewing its claim.
+func (c *conversation) acquire(ctx context.Context) (t session.Tool, free bool, err error) {
+	if t, err = c.claim(ctx, ""); err != nil || t.Status == session.ToolDone || c.mine(t) {
+		return t, true, err
+	}
+	if c.rival != holderOf(t) {
+		c.rival, c.rivalSince = holderOf(t), time.Now()
+	}
+	if time.Since(c.rivalSince) < c.agent.Patience {
+		return t, false, nil
+	}
+	// If the core granted a claim that never arrived, there is nothing to replace. The answer's id still holds.
+	if c.rival.id != "" {
+		if t, err = c.claim(ctx, c.rival.id); err != nil || !c.mine(t) {
+			return t, false, err
+		}
+	}
+	c.tell(ctx, words{Stream: answerID(c.question)}) // takes the dead agent's words away
+	return t, true, nil
+}
+
+// answer runs the handler beside the watch, and stores what it wrote.
+func (c *conversation) answer(ctx context.Context, turn *Turn, t session.Tool) (time.Duration, error) {
+	handling, stop := context.WithCancel(ctx)
+	turn.Attempt, turn.stopped, turn.answer = c.attempts+1, handling.Err, c.session.Answer(handling, Draft{ID: turn.ID})
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		c.watch(handling, holderOf(t))
+		stop()
+	})
+	err := c.agent.handle(handling, turn)
+	stopped := handling.Err() != nil
+	stop()
+	watching.Wait()
+	turn.answer.talking.Wait()
+	if !stopped {
+		c.attempts++
+		if err != nil {
+			c.report("handler failed", err)
+			return retryPause, nil
+		}
+	}
+	wanted, err := c.wanted(ctx)
+	if err == nil && !wanted {
+		c.endStream(ctx)
+	}
+	if err != nil || !wanted || stopped { // an answer that is wanted and was stopped is another agent's now
+		return 0, err
+	}
+	if err := c.store(ctx, turn.answer.text.String()); err != nil {
+		return 0, err
+	}
+	return 0, c.settle(ctx, `"handled"`, false)
+}
+
+func (c *conversation) wanted(ctx context.Context) (bool, error) {
+	var question session.Message
+	d, err := c.session.Document(ctx)
+	if err == nil {
+		err = c.session.get(ctx, "/messages/"+c.question, &question)
+	}
+	if gone(err) {
+		return false, nil
+	}
+	return !question.Redacted && c.served(d), err
+}
+
+// watch renews the claim. It returns when the answer is no longer wanted, or another agent has the claim.
+func (c *conversation) watch(ctx context.Context, first holder) {
+	every := c.agent.Patience / 3
+	for renewed := time.Now(); ; {
+		c.rest(ctx, every-time.Since(renewed))
+		keep, err := c.wanted(ctx)
+		if time.Since(renewed) >= every {
+			if renewed = time.Now(); err == nil && keep {
+				keep, err = c.renew(ctx, first)
+			}
+		}
+		if ctx.Err() != nil || err == nil && !keep {
+			return
+		}
+		if err != nil {
+			c.report("claim was not renewed", err)
+		}
+	}
+}
+
+func (c *conversation) renew(ctx context.Context, first holder) (kept bool, err error) {
+	t, err := c.claim(ctx, "")
+	if err != nil || t.Status == session.ToolDone || !c.mine(t) && holderOf(t) != first {
+		return false, err
+	}
+	_, err = c.claim(ctx, holderOf(t).id)
+	return true, err
+}
+
+func (c *conversation) store(ctx context.Context, text string) error {
+	messages, err := c.session.Tail(ctx, questionWindow)
+	if err != nil {
+		return err
+	}
+	shown := among(messages, c.question)
+	if text == "" || shown && !among(openQuestions(messages), c.question) {
+		c.endStream(ctx)
+		return nil
+	}
+	d := Draft{ID: answerID(c.question), Role: "assistant", Text: text}
+	if shown {
+		d.Parent = new(parentFor(c.question, messages))
+	}
+	if _, err = c.session.Append(ctx, d); IsCode(err, "message_exists", "idempotency_key_reused") {
+		return nil // another agent was faster
+	}
+	return err
+}
+
+func (c *conversation) settle(ctx context.Context, result string, failed bool) error {
+	c.settled = append(c.settled, c.question)
+	t, err := c.claim(ctx, "")
+	if err == nil && t.Status != session.ToolDone && c.mine(t) && holderOf(t).id != "" {
+		_, err = c.session.Complete(ctx, Tool{Tool: t}, json.RawMessage(result), failed)
+	}
+	return err
+}
+
+func (c *conversation) endStream(ctx context.Context) {
+	c.tell(ctx, map[string]any{"stream": answerID(c.question), "ended": true})
+}
+
+func (c *conversation) tell(ctx context.Context, signal any) {
+	if err := c.session.say(ctx, signal); err != nil && !gone(err) && !IsCode(err, "stream_ended") {
+		c.report("signal was not sent", err)
+	}
+}

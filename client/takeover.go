@@ -1,0 +1,102 @@
+package client
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Takeover is a time in which a human has a conversation, as the session's context records it.
+type Takeover struct {
+	By    string    `json:"by"`
+	From  time.Time `json:"from"`
+	Until time.Time `json:"until,omitzero"` // zero until the hand-back
+
+	id string
+}
+
+// field gives a field of a JSON object, or nil if there is no such object or field.
+func field(object json.RawMessage, name string) json.RawMessage {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(object, &fields) != nil {
+		return nil
+	}
+	return fields[name]
+}
+
+// takeovers lists the takeovers, oldest first. Any client can write to the context, so malformed entries are left out.
+func takeovers(d session.Document) (list []Takeover) {
+	var entries map[string]json.RawMessage
+	if json.Unmarshal(field(d.Context, "takeovers"), &entries) != nil {
+		return nil
+	}
+	for id, entry := range entries {
+		if t := (Takeover{id: id}); json.Unmarshal(entry, &t) == nil && field(entry, "by") != nil && !t.From.IsZero() {
+			list = append(list, t)
+		}
+	}
+	slices.SortFunc(list, func(a, b Takeover) int { return a.From.Compare(b.From) })
+	return list
+}
+
+func openTakeovers(d session.Document) []Takeover {
+	return slices.DeleteFunc(takeovers(d), func(t Takeover) bool { return !t.Until.IsZero() })
+}
+
+// TakenOver gives the latest takeover that was not handed back, or false while agents answer.
+func TakenOver(d session.Document) (Takeover, bool) {
+	open := openTakeovers(d)
+	if len(open) == 0 {
+		return Takeover{}, false
+	}
+	return open[len(open)-1], true
+}
+
+// MissedTakeover reports whether an agent wrote the message while a human had the conversation. It stays true after
+// the hand-back.
+func MissedTakeover(m session.Message, d session.Document) bool {
+	during := func(t Takeover) bool { return m.At.After(t.From) && (t.Until.IsZero() || m.At.Before(t.Until)) }
+	return m.Role == "assistant" && !m.Redacted && !byHuman(m) && slices.ContainsFunc(takeovers(d), during)
+}
+
+func byHuman(m session.Message) bool { return string(field(m.Metadata, "human")) == "true" }
+
+// TakeOver stops the agents in this conversation, in the name of Actor. Reply with the role assistant and the metadata
+// {"human": true}.
+func (s *Session) TakeOver(ctx context.Context) (session.Document, error) {
+	return s.record(ctx, []Takeover{{id: rand.Text()}}, "by", "from")
+}
+
+// HandBack ends all takeovers that the node knows, so that agents answer again.
+func (s *Session) HandBack(ctx context.Context) (session.Document, error) {
+	d, err := s.Document(ctx)
+	if open := openTakeovers(d); err == nil && len(open) > 0 {
+		return s.record(ctx, open, "back_by", "until")
+	}
+	return d, err
+}
+
+// record writes twice. The first write gives the time by the node's clock, which also dates the answers.
+func (s *Session) record(ctx context.Context, list []Takeover, who, when string) (d session.Document, err error) {
+	patch := func(name string, value any) error {
+		entries := map[string]any{}
+		for _, t := range list {
+			entries[t.id] = map[string]any{name: value}
+		}
+		call, err := s.post("/context", map[string]any{"takeovers": entries})
+		if err != nil {
+			return err
+		}
+		call.Method = http.MethodPatch
+		return s.client.Do(ctx, call, &d)
+	}
+	if err = patch(who, s.Actor); err == nil {
+		err = patch(when, d.UpdatedAt)
+	}
+	return d, err
+}
