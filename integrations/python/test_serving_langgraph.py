@@ -1,0 +1,37 @@
+"""The serving helper with a graph whose saver stores the answers."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from causeway_sync import AsyncClient, AsyncTurn
+from causeway_sync.langgraph import CausewaySaver
+from langchain_core.messages import AIMessage
+from langchain_core.runnables import RunnableConfig
+from langgraph.graph import START, MessagesState, StateGraph
+
+from conftest import EDGES
+from test_serving import agent, ask, heard, ids
+
+
+async def test_a_question_that_comes_during_a_run_gets_its_own_answer(name: str) -> None:
+    async with AsyncClient(EDGES[0]) as client:
+        chat = client.session(name)
+
+        async def reply(state: MessagesState, config: RunnableConfig) -> dict[str, Any]:
+            await ask(chat, "q2")
+            return {"messages": [AIMessage("stored by the saver", id=config["configurable"]["answer"])]}
+
+        builder = StateGraph(MessagesState).add_node(reply).add_edge(START, "reply")
+        graph = builder.compile(checkpointer=CausewaySaver(client, prefix=""))
+
+        async def handler(turn: AsyncTurn) -> None:
+            turn.write("streamed")
+            await graph.ainvoke({"messages": []}, {"configurable": {"thread_id": name, "answer": turn.id}})
+
+        await chat.open(labels={"test": name})
+        async with agent(0, name, handler):
+            await ask(chat, "q1")
+            await heard(chat, lambda change: change.get("type") == "complete", times=2)
+        assert sorted(await ids(chat)) == ["answer-to-q1", "answer-to-q2", "q1", "q2"]
+        assert {m["content"] async for m in chat.messages() if m["role"] == "assistant"} == {"stored by the saver"}
