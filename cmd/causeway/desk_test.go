@@ -81,6 +81,8 @@ func TestDesk(t *testing.T) {
 		page.is(`document.querySelector("main").outerHTML.includes("My number")`, "false")
 	}
 	ann.is(`Object.values(localStorage).map((text) => JSON.parse(text).session)`, "[other]")
+	say(t, "POST", url(101)+e2etest.Sessions, "", `{"id": "hello"}`)
+	ann.is(fmt.Sprintf("fetch(%q).then((answer) => answer.status)", hello), "200") // the browser has not kept the 410
 	rendersMarkdown(ann)
 }
 
