@@ -116,5 +116,5 @@ export const nodeOf = (origin) => origin?.split("~")[0];
 export const labels = (all) =>
   Object.entries(all).map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
 
-/** The conflicts of a session that people should see. Two people who hand back at the same time do not disagree. */
-export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !path.startsWith("/takeovers/"));
+/** The conflicts of a session that people should see. The clients handle those in takeovers and in checkpoints. */
+export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|langgraph)\//.test(path));
