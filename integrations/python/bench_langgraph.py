@@ -102,6 +102,7 @@ def main(stack: ExitStack) -> None:
             turns[name].append(cpu(partial(graph.invoke, {"messages": [("user", prose(ASKED))]}, CONFIG), pids[name]))
         if turn not in (20, 200):
             continue
+        talk = turn * (ASKED + ANSWERED)
         (pages,) = (
             connect().execute("select page_count * page_size from pragma_page_count, pragma_page_size").fetchone()
         )
@@ -112,9 +113,7 @@ def main(stack: ExitStack) -> None:
                 f"{median(both for _, both in some):.1f} (worker {median(own for own, _ in some):.1f})"
                 for some in (turns[name][-10:], loads)
             ]
-            print(
-                f"| {turn} | {name} | {size / 1e6:.2f} MB | {size / turn / (ASKED + ANSWERED):.1f} | {' | '.join(times)} |"
-            )
+            print(f"| {turn} | {name} | {size / 1e6:.2f} MB | {size / talk:.1f} | {' | '.join(times)} |")
 
 
 if __name__ == "__main__":

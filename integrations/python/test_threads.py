@@ -25,6 +25,7 @@ from langgraph.types import Command, Overwrite, Send, interrupt
 from conftest import EDGES, cut
 from test_langgraph import until
 
+HTTP = httpx2.Client()
 CLIENTS = [Client(edge) for edge in EDGES]
 
 
@@ -81,7 +82,9 @@ def state(name: str, site: int = 0) -> list[str]:
 
 def call(method: str, path: str, body: Any = None) -> Any:
     url = f"{EDGES[0]}/v1/spaces/default/sessions/{path}"
-    return httpx2.request(method, url, json=body).raise_for_status().json()
+    answer = HTTP.request(method, url, json=body)
+    assert answer.is_success, answer.text
+    return answer.json()
 
 
 def shown(name: str, query: str = "") -> list[str]:
@@ -205,6 +208,20 @@ def test_cuts(name: str) -> None:
     assert call("GET", name)["conflicts"] == []
 
 
+@pytest.mark.parametrize("updates", [1, 2, 3])
+def test_a_removal_hides_no_checkpoint(name: str, updates: int) -> None:
+    """One site uses a key of the context again, and the other site removes that key later."""
+    one, two = (agent(site, channels=builder().channels) for site in (0, 1))
+    say(one, name, "hello")
+    with apart(name):
+        for _ in range(updates):
+            one.update_state(thread(name), {"visits": 1})
+        say(two, name, "more", visits=10)
+    say(two, name, "last")
+    assert agent(1).get_state(thread(name)).values["visits"] == 10 + updates
+    assert CLIENTS[1].session(name).document()["conflicts"] == []
+
+
 def test_both_sites_resume(name: str) -> None:
     say(agent(), name, "buy1")
     with apart(name):
@@ -241,7 +258,9 @@ def test_copies_and_deleted_runs(name: str) -> None:
 def test_an_export_has_the_latest_state(name: str) -> None:
     for text in ("find1", "buy1"):
         said = say(agent(), name, text, cart=[text * 200])
-    call("POST", f"{name}-2/import", {key: one for key, one in call("GET", f"{name}/copy").items() if key != "next"})
+    copy = call("GET", f"{name}/copy")
+    copy["session"]["id"] += "-2"
+    call("POST", f"{name}-2/import", copy)
     found = agent().invoke(Command(resume="yes"), thread(f"{name}-2"))
     assert (texts(found), len(found["cart"])) == ([*said, "yes", "re yes"], 2)
 

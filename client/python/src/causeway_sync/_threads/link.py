@@ -112,12 +112,18 @@ class Link:
         slots = (context or {}).get(KEY) or {}
         if not isinstance(slots, dict):
             raise CausewayError(f"the context's key {KEY!r} is reserved for checkpoints")
-        return {key: (thread or self.thread).archive.take(piece) for key, piece in slots.items() if piece is not None}
+        return {key: (thread or self.thread).archive.take(piece) for key, piece in slots.items() if piece}
 
     def _take_document(self, document: Mapping[str, Any]) -> None:
         thread = self.thread
         names = {name for key, name in self._take(document["context"]).items() if "-" not in key}
         thread.slots = dict(document["context"].get(KEY) or {})
+        for conflict in document["conflicts"]:  # one site has used a key again while another site removed the key
+            if conflict["kind"] == "context" and conflict["path"].startswith(f"/{KEY}/"):
+                key = conflict["path"].removeprefix(f"/{KEY}/")
+                thread.slots[key] = ""
+                if "-" not in key:
+                    names.update(thread.archive.take(one["value"]) for one in conflict["others"] if one.get("value"))
         thread.live = (names & thread.archive.entries.keys()) | (thread.live & thread.unsent_entries)
 
     def _list(self, calls: SessionCalls) -> Steps[list[Stored]]:

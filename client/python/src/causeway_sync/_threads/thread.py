@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 import secrets
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
@@ -39,7 +39,7 @@ class Thread:
         self.archive = Archive(secret)
         self.conversation = Conversation()
         self.version = ""  # empty if the node has no such session
-        self.slots: dict[str, str] = {}  # what the context holds
+        self.slots: dict[str, str] = {}  # what the context holds; "" for a key with a conflict
         self.live: set[str] = set()  # the entries of the latest state
         self.whole = False  # the history was read
         self.legacy: dict[str, Entry] = {}
@@ -126,7 +126,8 @@ class Thread:
         """The patches that store some entries and leave the ``live`` ones, and the context after these patches.
 
         Other nodes may see the patches one by one. So values come before checkpoints, and removals last. Keys are used
-        again, because a node keeps a record of each key that was removed.
+        again, because a node keeps a record of each key that was removed. An entry that is only for the history passes
+        through a key with "-".
         """
         pieces, held = self.archive.pieces, set(self.slots.values())
         wanted = dict.fromkeys(piece for name in live for piece in pieces(name))
@@ -138,7 +139,10 @@ class Thread:
         ]
         gone = {key: None for patch in patches for key in patch}
         gone.update({key: None for key, piece in self.slots.items() if piece not in wanted})
-        patches += [dict(lot) for lot in lots([*new.items(), *gone.items()], MOST_ITEMS, PIECE)]
+        # To remove a key that is not shown does nothing, so a conflict is first settled by a write.
+        settled = {key: "" for key, piece in self.slots.items() if not piece}
+        stages: list[Mapping[str, str | None]] = [new | settled, gone] if settled else [new | gone]
+        patches += [dict(lot) for stage in stages for lot in lots(stage.items(), MOST_ITEMS, PIECE)]
         slots = {key: piece for key, piece in self.slots.items() if key not in gone}
         return [{"type": "patch", "body": {KEY: patch}} for patch in patches], {**slots, **new}
 
