@@ -5,7 +5,30 @@ import type { ChannelVersions, Checkpoint, CheckpointListOptions, CheckpointMeta
   SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import type { Client, Opening } from "./causeway.js";
 
+/** Two branches of a thread changed one channel, and its reducer cannot combine the changes. */
+export interface Conflict {
+  threadId: string;
+  channel: string;
+  /** The value before the branches parted, if there was one. */
+  base: unknown;
+  earlier: unknown;
+  /** The value of the branch with the later checkpoint. */
+  later: unknown;
+}
+
 export interface SaverOptions {
+  /** Thread T is the session prefix + T. Default: "lg:". */
+  prefix?: string;
+  /** More labels for a new thread. */
+  labels?: (threadId: string) => Record<string, string>;
+  /** The channel that is the session's conversation. Default: "messages", but none with a serde, which may encrypt. */
+  messages?: string | null;
+  /** The channels of the graph, builder.channels. After a cut they merge by their reducers. */
+  channels?: Record<string, unknown>;
+  /** Gives the value of a channel that its reducer cannot merge. It must give the same value at each site and each call. */
+  onConflict?: (conflict: Conflict) => unknown;
+  /** Signs checkpoints, so that others who may write to the session cannot make any. */
+  secret?: string;
   /** How the sessions of new threads are opened: a ttl, labels. */
   open?: Opening;
   /** ms that a write waits for a node that takes it. Default: 60,000. */
@@ -25,8 +48,8 @@ export declare class CausewaySaver extends BaseCheckpointSaver {
   /** Erases the thread at all nodes. Its name can be used again. */
   deleteThread(threadId: string): Promise<void>;
   /**
-   * The ends of a thread's branches, the latest first. There is more than one where the thread went on at nodes that
-   * were apart, and where the graph was sent back to an earlier checkpoint.
+   * The ends of a thread's branches, the latest first. There is more than one after time travel, and after a cut
+   * until the next run has stored the merged state.
    */
   branches(config: RunnableConfig): Promise<CheckpointTuple[]>;
 }

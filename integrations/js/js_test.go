@@ -19,7 +19,7 @@ func program(t *testing.T, args ...string) {
 	if _, err := os.Stat("node_modules/vitest"); err != nil {
 		t.Skipf("the frameworks are not installed: make integrations does it: %v", err)
 	}
-	e2etest.Program(t, []string{".", "../../client/js"}, "node", args...)
+	e2etest.Program(t, []string{".", "suites", "../../client/js", "../../client/js/threads"}, "node", args...)
 }
 
 // TestAdapters: programs go on while links are cut, and those of the documentation run.
@@ -38,7 +38,7 @@ func TestSuites(t *testing.T) {
 	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
 		t.Skip("takes minutes: make integrations")
 	}
-	program(t, "node_modules/vitest/vitest.mjs", "run", "--globals", "--dir", "suites")
+	program(t, "node_modules/vitest/vitest.mjs", "run", "--globals", "--no-file-parallelism", "--dir", "suites")
 }
 
 // TestPackage: the package can be installed in an empty directory, and a program in TypeScript uses it.

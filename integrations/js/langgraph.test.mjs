@@ -1,11 +1,13 @@
 // A graph that goes from edge to edge while the link is cut.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 import { Annotation, Command, END, START, StateGraph, interrupt } from "@langchain/langgraph";
 import { Client } from "@causeway-sync/client";
 import { CausewaySaver } from "@causeway-sync/client/langgraph";
 import { clientOf, door, edges, link, until } from "./cluster.mjs";
 
+const noise = () => randomBytes(3_000).toString("base64");
 const list = () => Annotation({ reducer: (before, more) => before.concat(more), default: () => [] });
 
 /** An order: the goods are looked for, somebody agrees to the price, they are sent. */
@@ -125,11 +127,11 @@ test("a thread that was deleted begins anew, also for a program that knew it", a
 
 test("a list that grows is not written again as a whole", async () => {
   const config = thread("long"), client = clientOf(edges[0]), saver = new CausewaySaver(client);
-  const graph = new StateGraph(Annotation.Root({ log: list() })).addNode("say", () => ({ log: ["a".repeat(400)] }))
+  const graph = new StateGraph(Annotation.Root({ log: list() })).addNode("say", () => ({ log: [noise()] }))
     .addEdge(START, "say").compile({ checkpointer: saver });
-  for (let i = 0; i < 8; i++) await graph.invoke({ log: ["q".repeat(400)] }, config);
-  const { messages } = await client.session("lg:long").messages({ limit: 1000 });
+  for (let i = 0; i < 8; i++) await graph.invoke({ log: [noise()] }, config);
+  const { changes } = await client.call("GET", "/v1/spaces/default/sessions/lg:long/changes?limit=1000");
   assert.equal((await graph.getState(config)).values.log.length, 16);
-  const bytes = JSON.stringify(messages.map(({ content }) => content)).length;
-  assert.ok(bytes < 100_000, `${bytes} bytes for 6,400 of text`);
+  const bytes = JSON.stringify(changes.map(({ context }) => context)).length;
+  assert.ok(bytes < 250_000, `${bytes} bytes for 64,000 of text`);
 });

@@ -17,6 +17,7 @@ func TestPrograms(t *testing.T) {
 	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
 		t.Skip("takes a minute: make integrations")
 	}
-	reads := []string{".", "../../client/python", "../../client/python/src/causeway_sync"}
+	reads := []string{".", "../../client/python", "../../client/python/src/causeway_sync",
+		"../../client/python/src/causeway_sync/_threads"}
 	e2etest.Program(t, reads, ".venv/bin/python", "-m", "pytest", "-q", "-x", "--durations=5")
 }

@@ -259,7 +259,7 @@ def test_an_export_has_the_latest_state(name: str) -> None:
     for text in ("find1", "buy1"):
         said = say(agent(), name, text, cart=[text * 200])
     copy = call("GET", f"{name}/copy")
-    copy["session"]["id"] += "-2"
+    del copy["session"]["id"]
     call("POST", f"{name}-2/import", copy)
     found = agent().invoke(Command(resume="yes"), thread(f"{name}-2"))
     assert (texts(found), len(found["cart"])) == ([*said, "yes", "re yes"], 2)

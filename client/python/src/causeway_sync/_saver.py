@@ -149,7 +149,8 @@ class SaverSteps:
     def _look_for(self, place: Place) -> Steps[Entry | None]:
         if place not in self.thread.archive.checkpoints:
             yield from self.link.refresh()
-        if place not in self.thread.archive.checkpoints and any(place[1] < one["id"] for one in self.thread.heads("")):
+        heads = (one for ns in {"", place[0]} for one in self.thread.heads(ns))
+        if place not in self.thread.archive.checkpoints and any(place[1] < one["id"] for one in heads):
             yield from self.link.read_history()
         return self.thread.archive.checkpoints.get(place)
 

@@ -97,7 +97,8 @@ class Link:
         if carries:
             names = yield from self._read_changes(calls, Thread(self.secret))
             ids = {one["id"] for one in messages}
-            if names & known.unsent_entries or ids & {*known.unsent_messages, *known.legacy_messages}:
+            shared = any(known.archive.entries[name]["kind"] != "value" for name in names & known.unsent_entries)
+            if shared or ids & {*known.unsent_messages, *known.legacy_messages}:
                 known.unsent_entries -= names
             elif behind:
                 self.thread = Thread(self.secret)

@@ -1,0 +1,187 @@
+// The messages of a thread's session, and where they belong in the graph's state. It does no IO.
+
+import { isDeepStrictEqual } from "node:util";
+import { Lacking } from "./archive.js";
+import { CLASSES, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
+
+/** @typedef {import("./messages.js").Stored} Stored */
+
+/**
+ * The checkpoint that last replaced a message.
+ * @param {Stored} stored
+ */
+const editedBy = (stored) => String(extrasOf(stored)?.checkpoint ?? "");
+
+/** One message, with its known earlier versions. */
+export class Line {
+  /** @type {Stored[]} */
+  earlier = [];
+  /** @type {Record<string, any> | undefined} */
+  #fields;
+
+  /** @param {Stored} stored */
+  constructor(stored) { this.stored = stored; }
+
+  get shown() { return !this.stored.redacted && Object.hasOwn(CLASSES, this.stored.role); }
+
+  /** @param {Stored} stored */
+  revise(stored) {
+    if (["content", "metadata"].some((key) => !isDeepStrictEqual(stored[key], this.stored[key]))) this.earlier.push(this.stored);
+    [this.stored, this.#fields] = [stored, undefined];
+  }
+
+  /**
+   * The message as an earlier checkpoint had it. An edit by another program holds for all checkpoints.
+   * @param {string} [checkpoint]
+   */
+  at(checkpoint) {
+    let { stored } = this;
+    for (const former of this.earlier.toReversed()) {
+      if (!checkpoint || editedBy(stored) <= checkpoint || editedBy(stored) === editedBy(former)) break;
+      stored = former;
+    }
+    return stored;
+  }
+
+  /**
+   * Whether a message of the state needs nothing stored beside this one.
+   * @param {import("./messages.js").Message} message
+   */
+  standsFor(message) {
+    if (!this.shown) return Boolean(this.stored.redacted);
+    const fields = fieldsOf(message);
+    if (!extrasOf(this.stored)) for (const key of STATISTICS) delete fields[key]; // a streamed answer, stored before its node returned
+    if (isDeepStrictEqual(fields, this.#fields ??= fieldsOf(fromStored(this.stored)))) return true;
+    // A run that was under way during somebody's edit must not take the edit back.
+    return this.earlier.some((one) => ["", editedBy(one)].includes(editedBy(this.stored)) && equal(fromStored(one), message));
+  }
+}
+
+/** Messages by id. They are in the session's order if ordered is true. */
+export class Conversation {
+  /** @type {Map<string, Line>} */
+  lines = new Map();
+  ordered = true;
+
+  /** @param {Stored} stored */
+  add(stored) {
+    this.ordered &&= stored.parent === [...this.lines.keys()].at(-1);
+    this.lines.set(stored.id, new Line(stored));
+  }
+
+  /**
+   * Takes all messages of a node. It keeps the known ones that the node lacks, and returns their ids.
+   * @param {Stored[]} listed
+   */
+  relist(listed) {
+    const known = this.lines;
+    [this.lines, this.ordered] = [new Map(), true];
+    for (const stored of listed) {
+      known.get(stored.id)?.revise(stored);
+      this.lines.set(stored.id, known.get(stored.id) ?? new Line(stored));
+      known.delete(stored.id);
+    }
+    for (const [name, line] of known) this.lines.set(name, line);
+    return new Set(known.keys());
+  }
+
+  /** @param {string} name */
+  line(name) {
+    if (!this.lines.has(name)) throw new Lacking(`the session lacks the message ${name} of the checkpoint`);
+    return this.lines.get(name);
+  }
+
+  /** @param {string} name @returns {string | undefined} */
+  parent(name) { return this.line(name).stored.parent; }
+
+  /** @param {string | undefined} name @returns {string | undefined} */
+  #role(name) { return this.lines.get(name)?.stored.role; }
+
+  /**
+   * A chain of replies.
+   * @param {string[]} ends
+   */
+  span([first, last]) {
+    const names = [last];
+    while (names.at(-1) !== first) {
+      const parent = this.parent(names.at(-1));
+      // Two sites stored one id with different parents. What is left out here counts as new to the state.
+      if (!this.lines.has(parent) || names.length > this.lines.size) return [first, last];
+      names.push(parent);
+    }
+    return names.reverse();
+  }
+
+  /**
+   * For each message with tool calls: the results of each call.
+   * @returns {Map<string, Map<string, string[]>>}
+   */
+  results() {
+    const found = new Map(), latest = new Map();
+    for (const [name, { stored, shown }] of this.lines) {
+      const calls = new Map(callsOf(stored).map(({ id }) => [id, []]));
+      if (calls.size) found.set(name, calls);
+      for (const [id, names] of calls) latest.set(id, names);
+      if (stored.role === "tool" && shown) latest.get(stored.tool_call_id ?? extrasOf(stored)?.tool_call_id)?.push(name);
+    }
+    return found;
+  }
+
+  /**
+   * The parent of a new message that follows another one in the state. In model views a reply replaces an earlier one of
+   * its role. That is right only if the state has dropped the earlier one, as time travel does. Otherwise the new message
+   * goes to the end of the session.
+   * @param {string} role
+   * @param {string | undefined} after
+   * @param {Set<string>} state
+   * @param {Set<string>} left
+   */
+  parentFor(role, after, state, left) {
+    const children = new Map();
+    for (const [name, { stored: { parent } }] of this.lines) children.set(parent, [...children.get(parent) ?? [], name]);
+    for (let own = after; own; own = children.get(own)?.findLast((name) => state.has(name))) after = own;
+    if (after && (children.get(after) ?? []).every((name) => left.has(name) || this.#role(name) !== role)) return after;
+    return [...this.lines.keys()].findLast((name) => !children.has(name));
+  }
+
+  /**
+   * Says which new messages go before which index of the state. The order is the session's. But a tool call comes only
+   * together with one result, nothing comes between the two, and questions without an answer come last.
+   * @param {(string | undefined)[]} state has undefined for an item that the session lacks
+   * @param {string[]} unseen
+   */
+  weave(state, unseen) {
+    const index = new Map(state.flatMap((name, at) => (name ? [[name, at]] : []))), fresh = new Set(unseen), following = new Map();
+    /** @type {string[][]} */
+    const placed = Array.from({ length: state.length + 1 }, () => []);
+    const past = (at, ...roles) => {
+      while (roles.includes(this.#role(state[at]))) at++;
+      return at;
+    };
+    let end = state.length;
+    for (const [caller, calls] of this.results()) {
+      const unanswered = [...calls.values()].filter((names) => !names.some((name) => index.has(name)));
+      const found = unanswered.flatMap((names) => names.find((name) => fresh.has(name)) ?? []);
+      if (index.has(caller)) {
+        const at = past(index.get(caller) + 1, "tool");
+        placed[at].push(...found);
+        if (found.length < unanswered.length && at === state.length) end = index.get(caller); // the run will append the results
+      } else if (found.length === calls.size) following.set(caller, found);
+      else fresh.delete(caller);
+    }
+    const answered = new Set(), questions = [];
+    for (const name of [...this.lines.keys()].reverse()) if (answered.has(name) || this.#role(name) !== "user") answered.add(this.parent(name));
+    let at = 0, ahead = index.size;
+    for (const [name, { stored: { role } }] of this.lines) {
+      if (index.has(name)) [at, ahead] = [Math.max(at, index.get(name) + 1), ahead - 1];
+      else if (!fresh.has(name) || role === "tool") continue;
+      else if (role === "user" && !answered.has(name)) questions.push(name);
+      else {
+        at = ahead ? past(at, "tool", ...(role === "user" ? ["assistant"] : [])) : end;
+        placed[Math.min(at, end)].push(name, ...following.get(name) ?? []);
+      }
+    }
+    placed[end].push(...questions);
+    return placed;
+  }
+}

@@ -1,0 +1,295 @@
+// Reads and writes the session of one thread.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { GONE, codeOf } from "../adapter.js";
+import { Problem, Unavailable } from "../causeway.js";
+import { locate } from "../names.js";
+import { KEY, Lacking } from "./archive.js";
+import { Line } from "./conversation.js";
+import { isLegacy, legacyEntries } from "./legacy.js";
+import { isObject } from "./messages.js";
+import { Draft, Thread, lots } from "./thread.js";
+import { Values } from "./values.js";
+
+/**
+ * @typedef {object} Setup what all threads of a saver share
+ * @property {import("../causeway.js").Client} client
+ * @property {string} prefix
+ * @property {(id: string) => import("../causeway.js").Opening} opening
+ * @property {number} timeout
+ * @property {string} secret
+ * @property {import("./values.js").Serde} serde
+ * @property {boolean} plain
+ */
+
+const PAGE = "limit=1000&brief=true";
+const BATCH = { writes: 64, bytes: 1 << 20 };
+const MOVED = ["version_moved", ...GONE];
+const REFUSED = ["tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed"];
+
+/** Keeps a Thread and its session alike. */
+export class Link {
+  /** @type {Map<string, import("./writer.js").Task[]>} by place: writes that came before their checkpoint */
+  early = new Map();
+  /** @type {Set<string>} the checkpoints from which runs may be going on */
+  handed = new Set();
+  /** @type {Set<string>} those of them that belong to an erased session */
+  erased = new Set();
+  #setup;
+  #calls = 0;
+  /** @type {Promise<unknown>} */
+  #last = Promise.resolve();
+
+  /** @param {string} id @param {Setup} setup */
+  constructor(id, setup) {
+    this.id = id;
+    this.#setup = setup;
+    this.thread = new Thread(setup.secret);
+  }
+
+  get values() { return new Values(this.thread, this.#setup.serde, this.#setup.plain); }
+  get idle() { return !this.#calls && !this.early.size; }
+
+  /**
+   * Runs one call after the other.
+   * @template T
+   * @param {() => Promise<T>} call
+   */
+  inTurn(call) {
+    this.#calls++;
+    const done = this.#last.then(call).finally(() => this.#calls--);
+    this.#last = Promise.allSettled([done]);
+    return done;
+  }
+
+  #session() { return locate(this.#setup.client, this.#setup.prefix + this.id); }
+
+  /** @param {string} method @param {string} path @param {object} [body] @returns {Promise<any>} */
+  #call(method, path, body) {
+    const { client } = this.#setup;
+    return client.call(method, `/v1/spaces/${encodeURIComponent(client.space)}/${path}`, { body });
+  }
+
+  async #get(rest = "") { return this.#call("GET", `sessions/${encodeURIComponent((await this.#session()).id)}${rest}`); }
+
+  async erase() {
+    try {
+      await (await this.#session()).erase();
+    } catch (error) {
+      if (!GONE.includes(error.code)) throw error;
+    }
+    this.#forget();
+  }
+
+  /** The session is gone. Runs that are under way must not bring it back. */
+  #forget() {
+    for (const id of this.handed) this.erased.add(id);
+    [this.thread, this.early, this.handed] = [new Thread(this.#setup.secret), new Map(), new Set()];
+  }
+
+  /** Reads the latest state, or what is new in it. */
+  async refresh() {
+    try {
+      await (this.thread.version ? this.#follow() : this.#load(true));
+    } catch (error) {
+      if (!GONE.includes(codeOf(error))) throw error;
+      if (codeOf(error) === "session_not_found" && (error instanceof Unavailable || !this.thread.version)) this.thread.move();
+      else this.#forget();
+    }
+    if (this.thread.heads("").length > 1) await this.readHistory();
+  }
+
+  async #follow() {
+    for (const { thread } = this; ;) {
+      const page = await this.#get(`/changes?${PAGE}&since=${thread.version}`).catch((error) => {
+        if (codeOf(error) !== "version_away") throw error;
+        return { behind: true };
+      });
+      if (page.behind || page.changes.some(({ type }) => type === "open")) {
+        thread.move();
+        return this.#load(Boolean(page.behind));
+      }
+      // Only the node knows what stands after concurrent changes, so such parts are read anew.
+      let patched = false, revised = false;
+      for (const { type, context, message } of page.changes) {
+        patched ||= KEY in (context ?? {});
+        take(context, thread);
+        if (!message) continue;
+        revised ||= type !== "message" || thread.conversation.lines.has(message.id) || isLegacy(message);
+        if (!revised) thread.conversation.add(message);
+      }
+      if (patched) this.#takeDocument(await this.#get());
+      if (revised) await this.relist();
+      thread.version = page.next;
+      if (!page.changes.length) return undefined;
+    }
+  }
+
+  /**
+   * Reads the session anew. What is known from another node stays, if it is of the same session.
+   * @param {boolean} behind
+   */
+  async #load(behind) {
+    const { unsentEntries, unsentMessages, legacy } = this.thread, document = await this.#get(), messages = await this.#list();
+    if (unsentEntries.size || unsentMessages.size || legacy.size) {
+      let same = messages.some(({ id }) => unsentMessages.has(id) || legacy.has(id));
+      for (const name of await this.#readChanges(new Thread(this.#setup.secret))) {
+        if (unsentEntries.delete(name) && this.thread.archive.entry(name).kind !== "value") same = true;
+      }
+      if (!same && behind) this.thread = new Thread(this.#setup.secret);
+      else if (!same) this.#forget();
+    }
+    this.#takeDocument(document);
+    await this.#takeMessages(messages);
+    [this.thread.version, this.thread.whole] = [document.version, false];
+  }
+
+  /** @param {{ context: Record<string, any>, conflicts: any[] }} document */
+  #takeDocument({ context, conflicts }) {
+    const { thread } = this, found = take(context, thread);
+    thread.slots = new Map(Object.entries(context[KEY] ?? {}));
+    for (const { kind, path, others } of conflicts) { // one site has used a key again while another site removed the key
+      if (kind !== "context" || !path.startsWith(`/${KEY}/`)) continue;
+      const key = path.slice(`/${KEY}/`.length);
+      thread.slots.set(key, "");
+      for (const { value } of others) if (value) found.push([key, thread.archive.take(value)]);
+    }
+    const names = found.filter(([key, name]) => !key.includes("-") && thread.archive.entries.has(name)).map(([, name]) => name);
+    thread.live = [...new Set([...names, ...thread.live.filter((name) => thread.unsentEntries.has(name))])];
+  }
+
+  async #list() {
+    const messages = [];
+    for (let after = ""; after !== undefined;) {
+      const page = await this.#get(`/messages?${PAGE}${after && `&after=${encodeURIComponent(after)}`}`);
+      messages.push(...page.messages);
+      after = page.next;
+    }
+    return messages;
+  }
+
+  async relist() { await this.#takeMessages(await this.#list()); }
+
+  /** @param {import("./messages.js").Stored[]} messages */
+  async #takeMessages(messages) {
+    const { thread, values } = this;
+    thread.unsentMessages = thread.conversation.relist(messages.filter((one) => !isLegacy(one)));
+    thread.legacy = await legacyEntries(messages.filter((one) => isLegacy(one) && !one.redacted), (one) => values.decode(one));
+    for (const [name, entry] of thread.legacy) thread.archive.index(name, entry);
+  }
+
+  /** Reads the earlier checkpoints, once. From then on refresh sees each new one. */
+  async readHistory() {
+    if (this.thread.whole || !this.thread.version) return;
+    await this.#readChanges(this.thread);
+    this.thread.whole = true;
+    await this.refresh(); // the history may have gone beyond the state
+  }
+
+  /** @param {Thread} thread */
+  async #readChanges(thread) {
+    const names = [], lines = new Map();
+    for (let since = "", more = true; more;) {
+      const { changes, next } = await this.#get(`/changes?${PAGE}&since=${since}`);
+      for (const { type, context, message } of changes) {
+        names.push(...take(context, thread).map(([, name]) => name));
+        const line = lines.get(message?.id);
+        if (type === "message" && !line) lines.set(message.id, new Line(message));
+        if (type === "edit") line?.revise({ ...line.stored, ...message, role: line.stored.role });
+      }
+      [since, more] = [next, changes.length > 0];
+    }
+    for (const [name, known] of thread.conversation.lines) {
+      lines.get(name)?.revise(known.stored);
+      known.earlier = (lines.get(name) ?? known).earlier;
+    }
+    return names;
+  }
+
+  /**
+   * Reads, and again with the history if another site has taken a value out of the context.
+   * @template T
+   * @param {() => T | Promise<T>} read
+   */
+  async reading(read) {
+    try {
+      return await read();
+    } catch (error) {
+      if (!(error instanceof Lacking)) throw error;
+    }
+    await this.readHistory();
+    return read();
+  }
+
+  /**
+   * Tries a write until a node takes it. If the session has changed, it is read first.
+   * @param {(cautious: boolean) => Promise<void>} write
+   */
+  async persist(write) {
+    const end = Date.now() + this.#setup.timeout;
+    for (let tries = 0, cautious = false; ; tries++) {
+      try {
+        if (tries || !this.thread.version) await this.refresh();
+        return await this.reading(() => write(cautious));
+      } catch (error) {
+        const away = error instanceof Unavailable;
+        if (REFUSED.includes(error.code) && !cautious) cautious = true;
+        else if (error instanceof Erased || !away && !MOVED.includes(error.code) || Date.now() > end) throw error;
+        if (tries > 1) await sleep(away ? Math.min(5 * 2 ** tries, 2_000) : 50 * Math.random());
+      }
+    }
+  }
+
+  /**
+   * Stores what a plan drafts, after a checkpoint.
+   * @param {(draft: Draft) => Promise<void>} plan
+   * @param {string} continues
+   * @param {boolean} cautious
+   */
+  async commit(plan, continues, cautious) {
+    if (this.erased.has(continues)) throw new Erased({ status: 410, code: "session_erased", title: "the thread was erased during the run" });
+    if (!this.thread.version) await this.#open();
+    const { thread } = this, draft = new Draft(cautious), { id: session } = await this.#session();
+    try {
+      await plan(draft);
+      const live = thread.liveAfter(draft.entries);
+      const { patches, slots } = thread.contextWrites(live, [...thread.unsentEntries, ...thread.archive.withValues(draft.entries)]);
+      let { version } = thread;
+      for (const lot of lots([...thread.messageWrites(draft), ...patches], BATCH.writes, BATCH.bytes)) {
+        const writes = lot.map((write, i) => ({ session, ...write, ...(!i && { if_match: version }) }));
+        ({ version } = (await this.#call("POST", "batch", { writes })).writes.at(-1));
+      }
+      Object.assign(thread, { version, slots, live, unsentEntries: new Set(), unsentMessages: new Set() });
+    } catch (error) {
+      thread.undo(draft); // the next read finds what the node has taken
+      throw error;
+    }
+    for (const name of draft.entries) thread.archive.index(name, thread.archive.entry(name));
+  }
+
+  async #open() {
+    const body = { ...this.#setup.opening(this.id), id: (await this.#session()).id };
+    // A hashed name does not tell the id, which list needs. As JSON text, the context takes any id.
+    if (body.id !== this.#setup.prefix + this.id) body.context = { ...body.context, id_json: JSON.stringify(this.id) };
+    try {
+      [this.thread.version, this.thread.whole] = [(await this.#call("POST", "sessions", body)).version, true];
+    } catch (error) {
+      if (error.code !== "session_exists") throw error;
+      await this.#load(true);
+    }
+  }
+}
+
+/** Ends a run for good, unlike a node's refusal with the same code. */
+class Erased extends Problem {}
+
+/**
+ * Reads the entries in a context or a patch, and returns keys and names.
+ * @param {Record<string, any> | undefined} context
+ * @param {Thread} thread
+ */
+function take(context, thread) {
+  const slots = context?.[KEY] ?? {};
+  if (!isObject(slots)) throw new Error(`the context's key "${KEY}" is reserved for checkpoints`);
+  return Object.entries(slots).filter(([, piece]) => piece).map(([key, piece]) => [key, thread.archive.take(piece)]);
+}
