@@ -162,7 +162,7 @@ def test_others_write_to_the_session(name: str, streamed_first: bool) -> None:
             session.append({"id": "q2", "role": "user", "content": "q2"})
             graph.get_state(thread(name))
         if streamed_first:
-            session.append({"id": f"a-{asked}", "role": "assistant", "content": f"re {asked}", "parent": asked})
+            session.append({"id": f"a-{asked}", "role": "assistant", "content": f"re {asked}"})
         return {"messages": [AIMessage(f"re {asked}", id=f"a-{asked}", response_metadata={"model": "m"})]}
 
     graph = agent(node=answer)
@@ -172,7 +172,7 @@ def test_others_write_to_the_session(name: str, streamed_first: bool) -> None:
         graph.invoke({"messages": []}, thread(name))
     session.append({"role": "assistant", "content": "a human"})
     assert state(name) == ["q1", "re q1", "q2", "re q2", "a human"]
-    assert sorted(shown(name)) == sorted(state(name))
+    assert shown(name) == ["q1", "q2", "re q1", "re q2", "a human"]
     assert not any("edited_at" in one for one in session.tail(9))
     call("PATCH", f"{name}/messages/q1", {"content": "edited"})
     call("DELETE", f"{name}/messages/q2")
@@ -259,7 +259,9 @@ def test_an_export_has_the_latest_state(name: str) -> None:
     for text in ("find1", "buy1"):
         said = say(agent(), name, text, cart=[text * 200])
     copy = call("GET", f"{name}/copy")
-    del copy["session"]["id"]
+    copy["session"] = {"at": copy["session"]["at"]}
+    for one in copy["messages"]:
+        one["message"] = {key: value for key, value in one["message"].items() if key not in ("at", "origin", "version")}
     call("POST", f"{name}-2/import", copy)
     found = agent().invoke(Command(resume="yes"), thread(f"{name}-2"))
     assert (texts(found), len(found["cart"])) == ([*said, "yes", "re yes"], 2)

@@ -128,20 +128,16 @@ export class Conversation {
   }
 
   /**
-   * The parent of a new message that follows another one in the state. In model views a reply replaces an earlier one of
-   * its role. That is right only if the state has dropped the earlier one, as time travel does. Otherwise the new message
-   * goes to the end of the session.
-   * @param {string} role
+   * The parent of a new message that follows another one in the state: the last message that descends from that one.
+   * Replies that the state has dropped, as time travel does, do not count. Model views then show the new branch.
    * @param {string | undefined} after
-   * @param {Set<string>} state
    * @param {Set<string>} left
    */
-  parentFor(role, after, state, left) {
-    const children = new Map();
-    for (const [name, { stored: { parent } }] of this.lines) children.set(parent, [...children.get(parent) ?? [], name]);
-    for (let own = after; own; own = children.get(own)?.findLast((name) => state.has(name))) after = own;
-    if (after && (children.get(after) ?? []).every((name) => left.has(name) || this.#role(name) !== role)) return after;
-    return [...this.lines.keys()].findLast((name) => !children.has(name));
+  parentFor(after, left) {
+    const names = [...this.lines.keys()], lastReply = new Map(names.filter((name) => !left.has(name)).map((name) => [this.parent(name), name]));
+    const chain = new Set([after ?? names.at(-1)]);
+    for (const name of chain) if (lastReply.has(name)) chain.add(lastReply.get(name));
+    return [...chain].at(-1);
   }
 
   /**

@@ -127,7 +127,7 @@ export class Writer {
       stored.metadata.langchain.tool_call_id = call;
       delete stored.tool_call_id;
     }
-    stored.parent = conversation.parentFor(stored.role, cautious ? undefined : this.#state.at(-1), new Set(this.#state), this.#left);
+    stored.parent = conversation.parentFor(cautious ? undefined : this.#state.at(-1), this.#left);
     conversation.add(stored);
     this.draft.appended.push(stored.id);
     this.#state.push(stored.id);

@@ -91,14 +91,14 @@ test.for([false, true])("others write to the session; the streamed answer is sto
   const graph = agent(0, {}, async ({ messages }) => {
     const asked = messages.at(-1).id, answer = { id: `a-${asked}`, content: `re ${asked}` };
     if (asked === "q1") await session.append({ id: "q2", role: "user", content: "q2" });
-    if (streamedFirst) await session.append({ ...answer, role: "assistant", parent: asked });
+    if (streamedFirst) await session.append({ ...answer, role: "assistant" });
     return { messages: [new AIMessage({ ...answer, response_metadata: { model: "m" } })] };
   });
   await session.append({ id: "q1", role: "user", content: "q1" });
   for (let i = 0; i < 2; i++) await graph.invoke({ messages: [] }, thread(name));
   await session.append({ role: "assistant", content: "a human" });
   assert.deepEqual(await state(name), ["q1", "re q1", "q2", "re q2", "a human"]);
-  assert.equal((await shown(name)).length, 5);
+  assert.deepEqual(await shown(name), ["q1", "q2", "re q1", "re q2", "a human"]);
   await call("PATCH", `${name}/messages/q1`, { content: "edited" });
   await call("DELETE", `${name}/messages/q2`);
   assert.deepEqual(texts((await graph.getState(thread(name))).values), ["edited", "re q1", "re q2", "a human"]);

@@ -118,20 +118,16 @@ class Conversation:
                 latest.get(str(call), []).append(name)
         return found
 
-    def parent_for(self, role: str, after: str | None, state: AbstractSet[str], left: AbstractSet[str]) -> str | None:
-        """The parent of a new message that follows ``after`` in the state.
+    def parent_for(self, after: str | None, left: AbstractSet[str]) -> str | None:
+        """The parent of a new message that follows ``after`` in the state: the last message that descends from it.
 
-        In model views a reply replaces an earlier one of its role. That is right only if the state has dropped the
-        earlier one, as time travel does. Otherwise the new message goes to the end of the session.
+        Replies that the state has dropped, as time travel does, do not count. Model views then show the new branch.
         """
-        children: dict[str | None, list[str]] = {}
-        for name, line in self.lines.items():
-            children.setdefault(line.stored.get("parent"), []).append(name)
-        while after and (own := [name for name in children.get(after, ()) if name in state]):
-            after = own[-1]
-        if after and all(name in left or self.role(name) != role for name in children.get(after, ())):
-            return after
-        return next((name for name in reversed(self.lines) if name not in children), None)
+        after = after or next(reversed(self.lines), None)
+        last_reply = {line.stored.get("parent"): name for name, line in self.lines.items() if name not in left}
+        while after and after in last_reply:
+            after = last_reply.pop(after)
+        return after
 
     def weave(self, state: Sequence[str | None], new: Sequence[str]) -> dict[int, list[str]]:
         """Says which new messages go before which index of the state. None is an item that the session lacks.

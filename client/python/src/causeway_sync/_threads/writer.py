@@ -163,7 +163,7 @@ class Writer:
             if cautious or not waits:  # a node refuses a second result, as after time travel, and one without a call
                 stored["metadata"]["langchain"]["tool_call_id"] = stored.pop("tool_call_id")
         after = self.state[-1] if self.state and not cautious else None
-        if parent := self.conversation.parent_for(stored["role"], after, set(self.state), self.left):
+        if parent := self.conversation.parent_for(after, self.left):
             stored["parent"] = parent
         self.conversation.add(stored)
         self.draft.appended.append(name)
