@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { promisify } from "node:util";
 import { edges } from "./cluster.mjs";
 
-for (const page of ["README", "langgraph", "openai-agents", "ai-sdk"]) {
+for (const page of ["README", "langgraph", "langgraph-store", "openai-agents", "ai-sdk"]) {
   test(page, async () => {
     const text = await readFile(`../../client/js/${page}.md`, "utf8");
     const blocks = (language) => [...text.matchAll(/^```(\w+)\n(.*?)^```/gms)]

@@ -20,7 +20,7 @@ def run(*args: str, cwd: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, *args], cwd=cwd, env=env, capture_output=True, text=True, timeout=600)
 
 
-@pytest.mark.parametrize("page", ["README", "langgraph", "openai-agents"])
+@pytest.mark.parametrize("page", ["README", "langgraph", "langgraph-store", "openai-agents"])
 def test_page(page: str, tmp_path: Path) -> None:
     text = (PACKAGE / f"{page}.md").read_text()
 
