@@ -141,6 +141,7 @@ function argumentsOf(given) {
 export function fromStored(stored) {
   const { id, role, name } = stored, content = stored.content ?? "", extras = extrasOf(stored) ?? {};
   const usual = typeof content === "string" || Array.isArray(content) && content.every(isObject);
+  /** @type {Record<string, any>} */
   const fields = { id, content: usual ? tidy(content) : JSON.stringify(content), ...(name && { name }) };
   if (role === "tool") fields.tool_call_id = stored.tool_call_id ?? "";
   if (role === "assistant") fields.tool_calls = callsOf(stored);

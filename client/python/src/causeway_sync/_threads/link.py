@@ -18,7 +18,7 @@ from .messages import Stored
 from .thread import Draft, Thread, Write, lots
 from .writer import Task
 
-PAGE = {"limit": 1000, "brief": "true"}
+PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true"}
 BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
@@ -159,9 +159,10 @@ class Link:
     def _read_changes(self, calls: SessionCalls, thread: Thread) -> Steps[set[str]]:
         names: set[str] = set()
         lines: dict[str, Line] = {}
-        page: dict[str, Any] = {"next": "", "changes": True}
-        while page["changes"]:
-            page = yield from calls.ask("GET", "changes", query={"since": page["next"], **PAGE})
+        since, more = "", True
+        while more:
+            page: dict[str, Any] = yield from calls.ask("GET", "changes", query={"since": since, **PAGE})
+            since, more = page["next"], bool(page["changes"])
             for change in page["changes"]:
                 names.update(self._take(change.get("context"), thread).values())
                 message = change.get("message", {})
@@ -241,7 +242,7 @@ class Link:
         body["writes"][0]["if_match"] = version
         call = replace(calls.call("POST", body=body), path=path_of(calls.space, "", "batch"), seen=None)
         reply = yield from calls.core.call(call)
-        version = reply.value["writes"][-1]["version"]
+        version = str(reply.value["writes"][-1]["version"])
         # A repeated call may be answered with a later version, which has changes that were not read.
         if reply.headers.get("causeway-replayed") == "true":
             raise Problem(412, {"code": "version_moved", "title": "the write was repeated"})

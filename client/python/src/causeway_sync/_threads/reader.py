@@ -79,9 +79,9 @@ class Reader:
         note: dict[str, Any] = {}
         if len(heads) > 1:
             merge = Merge(self.id, self.values, self.rules)
-            for channel, value in merge.of(heads).items():
-                values[channel] = value
-                versions.setdefault(channel, FIRST_VERSION)
+            for name, value in merge.of(heads).items():
+                values[name] = value
+                versions.setdefault(name, FIRST_VERSION)
             ids = [head["id"] for head in heads]
             note.update(of=ids[0], merged=ids[1:], conflicts=dict.fromkeys(sorted(merge.conflicts), ids))
             if merge.conflicts:
