@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/mcpserver"
@@ -50,6 +51,8 @@ type Access struct {
 	audit  *audit.Log
 
 	redisConns int // file descriptors that the API leaves to clients of Redis
+
+	apiOnce sync.Once // sets api
 }
 
 // OpenAccess reads what there is about tokens and certificates.
@@ -178,7 +181,6 @@ func (a *Access) Report(st *service.Status) {
 func (a *Access) Serve(ctx context.Context, around func(http.Handler) http.Handler) error {
 	defer a.audit.Flush()
 	srv := a.server()
-	a.api = srv
 	if around != nil {
 		srv.HTTP.Handler = around(srv.HTTP.Handler)
 	}
@@ -203,7 +205,14 @@ func (a *Access) URL() string {
 	return scheme + at
 }
 
+// server is shared by the API and the Redis endpoint. A second server would take the signals of other nodes away from
+// the first.
 func (a *Access) server() *httpapi.Server {
+	a.apiOnce.Do(func() { a.api = a.newServer() })
+	return a.api
+}
+
+func (a *Access) newServer() *httpapi.Server {
 	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Admission().Clients(), Budget: a.node.Admission().Budget(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.Rollouts(), Traces: a.node.Traces(),
 		Backup: a.node.Backup, Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Compact: a.node.Compact,
 		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}

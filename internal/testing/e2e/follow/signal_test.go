@@ -94,7 +94,7 @@ func (l *listener) signal(text []byte) {
 // beginning, again after a cut of the link; its message ends it everywhere.
 func TestSignals(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 2)
+	c, _ := e2etest.NewRedis(t, 2) // the Redis endpoint must not take the signals away
 	one, two := c.Sites[0], c.Sites[1]
 	e2etest.Call(t, "POST", one.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
 	c.Converge("default", c.URLs()...)
