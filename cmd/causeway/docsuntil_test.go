@@ -33,7 +33,7 @@ func moved(t *testing.T, text string, base int) string {
 	})
 }
 
-const nodesOfAgent = "http://127.0.0.1:7102,http://127.0.0.1:7101"
+const nodesOfAgent = "http://127.0.0.1:7101,http://127.0.0.1:7102"
 
 // placed has the commands of an example work where a test runs: with this source, these nodes and free ports.
 const placed = `

@@ -4,6 +4,9 @@
 // function that knows two sentences.
 //
 //	go run ./examples/agent --session hello
+//	go run ./examples/agent --name agent-2 --nodes http://127.0.0.1:7102
+//
+// With an agent at each site, [client.Client.Serve] gives each question to one of them.
 //
 // The conversation itself is the agent's memory. Each thing that it writes has an
 // id made of the message that it answers, so doing it again changes nothing.
@@ -28,16 +31,16 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// agent is one agent in one session.
+// agent is the agent of one site.
 type agent struct {
-	*client.Session
+	name    string
 	errands string        // file with a line for each errand
 	pace    time.Duration // from word to word
-	seen    map[string]bool
+	started time.Time
 }
 
 func main() {
-	nodes := flag.String("nodes", "http://127.0.0.1:7102,http://127.0.0.1:7101", "nodes, the preferred one first")
+	nodes := flag.String("nodes", "http://127.0.0.1:7101,http://127.0.0.1:7102", "nodes, the preferred one first")
 	space := flag.String("space", "default", "space")
 	id := flag.String("session", "hello", "session; opened if there is none")
 	name := flag.String("name", "agent-1", "name of this agent; no other may have it")
@@ -65,90 +68,57 @@ func main() {
 			log.Fatal(err)
 		}
 	}
-	a := agent{Session: c.Session(*space, *id), errands: *errands, pace: *pace, seen: map[string]bool{}}
-	a.Actor = *name
+	a := agent{name: *name, errands: *errands, pace: *pace, started: time.Now()}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	log.Printf("%s answers in session %s, as soon as one of the nodes does: %s", *name, *id, *nodes)
-	if err := a.run(ctx); ctx.Err() == nil {
+	if err := a.run(ctx, c, *space, *id); ctx.Err() == nil {
 		log.Fatal(err)
 	}
 }
 
-// run answers what was written while nobody was here, and then what comes. A call
-// to a node returns when one has done it, however long that takes.
-func (a *agent) run(ctx context.Context) error {
-	doc, err := a.Open(ctx, client.Opening{})
-	if err != nil {
+// run gives a session the agent's label, and serves all sessions with that label.
+// A call to a node returns when one has done it, however long that takes.
+func (a *agent) run(ctx context.Context, c *client.Client, space, id string) error {
+	s := c.Session(space, id)
+	s.Actor = a.name
+	if _, err := s.Open(ctx, client.Opening{}); err != nil {
 		return err
 	}
-	var old []session.Message
-	for m, err := range a.Messages(ctx) {
-		if err != nil {
-			return err
-		}
-		old = append(old, m)
-		a.seen[m.ID] = true
+	if _, err := s.Label(ctx, map[string]string{"app": "go-agent"}); err != nil {
+		return err
 	}
-	for _, m := range old {
-		if m.Role == "user" && !a.seen[after(&m, "answer")] {
-			if err := a.reply(ctx, &m); err != nil {
-				return err
-			}
-		}
-	}
-	for change, err := range a.Follow(ctx, doc.Version) {
-		if err != nil {
-			return err
-		}
-		m := change.Message
-		if change.Type != "message" || m.Role != "user" || a.seen[m.ID] {
-			continue
-		}
-		a.seen[m.ID] = true // put at two nodes, it comes twice
-		if err := a.reply(ctx, m); err != nil {
-			return err
-		}
-	}
-	return nil
+	return c.Serve(ctx, space, client.ServeOptions{Name: a.name, Label: "app=go-agent"}, a.reply)
 }
 
 // after names what the agent writes because of a message.
 func after(m *session.Message, what string) string { return "to:" + m.ID + ":" + what }
 
 // reply runs the errand that the model asks for, and answers.
-func (a *agent) reply(ctx context.Context, m *session.Message) error {
-	said := client.TextOf(m.Content)
-	log.Printf("%s: %q", m.ID, said)
+func (a *agent) reply(ctx context.Context, turn *client.Turn) (err error) {
+	said := client.TextOf(turn.Question.Content)
+	log.Printf("%s: %q", turn.Question.ID, said)
 	result := ""
 	if wantsParcel(said) {
-		a.typing(ctx, client.Signal{TTL: "10s"})
-		var err error
-		if result, err = a.fetch(ctx, m); client.IsCode(err, "tool_claimed") {
-			log.Print(err) // another agent is at it, and will answer
-			return nil
+		if result, err = a.fetch(ctx, turn.Session, &turn.Question); client.IsCode(err, "tool_claimed") {
+			result = "a colleague has begun to look" // an agent that died; its errand must not run twice
 		} else if err != nil {
 			return err
 		}
+	} else if turn.Question.At.Before(a.started) {
+		return nil // what people said to each other before the agent came needs no answer
 	}
-	a.typing(ctx, client.Signal{Ended: true})
-	answer := a.Answer(ctx, client.Draft{ID: after(m, "answer"), Role: "assistant"})
-	for _, word := range strings.SplitAfter(model(said, result), " ") {
-		fmt.Fprint(answer, word)
+	for word := range strings.SplitAfterSeq(model(said, result), " ") {
+		if _, err := fmt.Fprint(turn, word); err != nil {
+			return err
+		}
 		select {
 		case <-time.After(a.pace):
 		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
-	_, err := answer.Done(ctx)
-	return err
-}
-
-// typing tells that somebody is at it, or no longer.
-func (a *agent) typing(ctx context.Context, s client.Signal) {
-	s.Kind = "typing"
-	s.Data, _ = json.Marshal(a.Actor) // text always encodes
-	_ = a.Signal(ctx, s)              // it may be lost
+	return nil
 }
 
 func wantsParcel(said string) bool { return strings.Contains(strings.ToLower(said), "parcel") }
@@ -162,30 +132,30 @@ func model(said, result string) string {
 }
 
 // fetch calls the tool and writes down call and result, as models want to see them.
-func (a *agent) fetch(ctx context.Context, m *session.Message) (string, error) {
+func (a *agent) fetch(ctx context.Context, s *client.Session, m *session.Message) (string, error) {
 	id := after(m, "call")
 	call := map[string]any{"id": id, "name": "fetch_parcel", "arguments": map[string]string{"for": m.ID}}
 	calls, err := json.Marshal([]any{call})
 	if err != nil {
 		return "", err
 	}
-	if _, err := a.Append(ctx, client.Draft{ID: id, Role: "assistant", ToolCalls: calls}); err != nil {
+	if _, err := s.Append(ctx, client.Draft{ID: id, Role: "assistant", ToolCalls: calls}); err != nil {
 		return "", err
 	}
-	tool, err := a.Claim(ctx, id) // from here on no other agent carries it out
+	tool, err := s.Claim(ctx, id) // from here on no other agent carries it out
 	if err != nil {
 		return "", err
 	}
 	if tool.Status != session.ToolDone {
-		result, err := a.errand(id, tool.Again)
+		result, err := a.errand(s.ID+" "+id, tool.Again)
 		if err != nil {
 			return "", err
 		}
-		if tool, err = a.Complete(ctx, tool, result, false); err != nil {
+		if tool, err = s.Complete(ctx, tool, result, false); err != nil {
 			return "", err
 		}
 	}
-	_, err = a.Append(ctx, client.Draft{ID: after(m, "result"), Role: "tool", ToolCallID: id, Content: tool.Result})
+	_, err = s.Append(ctx, client.Draft{ID: after(m, "result"), Role: "tool", ToolCallID: id, Content: tool.Result})
 	return client.TextOf(tool.Result), err
 }
 

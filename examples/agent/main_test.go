@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,8 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/internal/api/httpapi"
-	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
 // asAgent tells the test binary to be the agent.
@@ -22,7 +20,8 @@ const asAgent = "CAUSEWAY_EXAMPLE_AGENT"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asAgent) == "" {
-		os.Exit(m.Run())
+		e2etest.Main(m)
+		return
 	}
 	go func() { // ends when the test has gone
 		_, _ = io.Copy(io.Discard, os.Stdin)
@@ -36,6 +35,7 @@ func startAgent(t testing.TB, node, errands string) (kill func()) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "--nodes", node, "--errands", errands, "--pace", "1ms")
 	cmd.Env = append(os.Environ(), asAgent+"=1")
+	cmd.Stderr = t.Output()
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -55,8 +55,7 @@ func startAgent(t testing.TB, node, errands string) (kill func()) {
 func TestKilledAgent(t *testing.T) {
 	t.Parallel()
 	const messages = 24
-	node := httptest.NewServer(httpapi.Handler(&httpapitest.Service{}, nil))
-	t.Cleanup(node.Close)
+	node := e2etest.NewCluster(t, 1).Sites[0]
 	c, err := client.New(node.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +80,7 @@ func TestKilledAgent(t *testing.T) {
 		}
 		if m := change.Message; m != nil && m.Role == "tool" {
 			results++
-		} else if m != nil && strings.HasSuffix(m.ID, ":answer") {
+		} else if m != nil && strings.HasPrefix(m.ID, "answer-to-") {
 			answers[m.ID]++
 		}
 		if len(answers) == messages {
