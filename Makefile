@@ -6,14 +6,16 @@ FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
 
-.PHONY: help build dev quick test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev assistant assistant-test quick test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
 	@echo "make dev     build, then run a core and two edges on loopback"
+	@echo "make assistant  the example assistant, beside make dev (needs Python 3.11; ARGS='--url URL --model NAME')"
+	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
 	@echo "make quick   vet, the pure packages, transcripts, found plans and one real cluster; about a minute"
 	@echo "make test    all tests, with the race detector where more than one goroutine runs"
-	@echo "make python  ruff and mypy on the Python client and the judge; the tests of the client (needs Python 3.11)"
+	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge; the tests of the client (needs Python 3.11)"
 	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
@@ -34,6 +36,18 @@ build:
 
 dev: build
 	./$(BIN) dev $(ARGS)
+
+assistant: examples/assistant/.venv
+	@PYTHONPATH=client/python/src $</bin/python examples/assistant/assistant.py $(ARGS)
+
+assistant-test: build integrations/assistant/.venv
+	$(GO) test -tags assistant -count=1 ./integrations/assistant
+
+# uv installs these packages in a tenth of the time that pip takes.
+integrations/assistant/.venv: integrations/assistant/requirements.txt examples/assistant/requirements.txt | client/python/.venv
+	python3 -m venv --without-pip $@
+	client/python/.venv/bin/uv pip sync -q --python $@ $<
+	@touch $@
 
 # The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.
 # The tests of their callers run them under the race detector.
@@ -62,10 +76,12 @@ test:
 	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
 	cd integrations/telemetry && $(GO) test ./...
 
-python: client/python/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning integrations/models judge
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge
-	cd client/python && .venv/bin/mypy --exclude '(_checkpoints|_items|_saver|_store|langgraph|openai_agents)\.py$$' src
+ASSISTANT := examples/assistant integrations/assistant
+
+python: client/python/.venv integrations/assistant/.venv
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
+	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 	cd client/python && .venv/bin/pytest -q
 
@@ -93,6 +109,7 @@ lint: .ci/node_modules integrations/js/node_modules
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.integrations.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.report.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.console.json
+	.ci/node_modules/.bin/tsc -p .ci/tsconfig.assistant.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.released.json
 
 VULNDB := $(or $(GOVULNDB),https://vuln.go.dev)

@@ -1,0 +1,150 @@
+"""A shop assistant that answers at every site, also while the site is offline. docs/ASSISTANT.md explains it.
+
+Run `make dev` in one terminal and `make assistant` in another.
+"""
+
+import argparse
+import asyncio
+import contextlib
+import logging
+import os
+from dataclasses import dataclass, field
+from hashlib import sha256
+
+from causeway_sync import AsyncClient, AsyncTurn
+from causeway_sync.langgraph import CausewaySaver, CausewayStore
+from langchain_core.messages import AIMessage, AIMessageChunk, BaseMessage, SystemMessage, filter_messages
+from langchain_core.runnables import RunnableConfig
+from langchain_core.tools import tool
+from langchain_openai import ChatOpenAI
+from langgraph.config import get_store
+from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.prebuilt import ToolNode, tools_condition
+from langgraph.runtime import Runtime, get_runtime
+from openai import OpenAIError
+from pydantic import SecretStr
+
+import web
+
+PROMPT = "You are the friendly assistant of a shop. Answer briefly."
+SHELVES = {"17": 3, "42": 8}
+
+
+@dataclass
+class Run:
+    """What the graph knows while it answers one question."""
+
+    turn: AsyncTurn
+    model: ChatOpenAI
+    steps: set[str] = field(default_factory=set)  # ids of this run's tool calls, and of the messages that have them
+
+    @property
+    def memories(self) -> tuple[str, str]:
+        """The customer's namespace in the store."""
+        return ("memories", self.turn.document["labels"]["user"])
+
+
+@tool
+def find_parcel(number: str) -> str:
+    """Look up where the parcel with this number is."""
+    if number not in SHELVES:
+        return f"Parcel {number} has not arrived."
+    return f"Parcel {number} is on shelf {SHELVES[number]}."
+
+
+@tool
+async def remember(fact: str) -> str:
+    """Save a fact about the customer, such as an allergy, for later conversations."""
+    key = sha256(fact.encode()).hexdigest()[:16]  # a repeated call saves nothing new
+    await get_store().aput(get_runtime(Run).context.memories, key, {"text": fact})
+    return f"Saved: {fact}"
+
+
+TOOLS = [find_parcel, remember]
+
+
+async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
+    """The memories, the recent conversation, the question, and the tool calls made for that question.
+
+    The question need not be the last message of the state: people go on writing while the model answers.
+    """
+    memories = await get_store().asearch(run.memories, limit=20)
+    facts = "".join(f"\nThe customer told you: {memory.value['text']}" for memory in memories)
+    messages, asked = state["messages"], [run.turn.question["id"]]
+    history = filter_messages(messages, exclude_ids=[*asked, *run.steps], exclude_tool_calls=True)
+    steps = [message for message in messages if getattr(message, "tool_call_id", message.id) in run.steps]
+    return [SystemMessage(PROMPT + facts), *history[-20:], *filter_messages(messages, include_ids=asked), *steps]
+
+
+async def call_model(state: MessagesState, runtime: Runtime[Run]) -> MessagesState:
+    run = runtime.context
+    try:
+        reply = await run.model.bind_tools(TOOLS).ainvoke(await prompt(state, run))
+    except OpenAIError as error:  # the model's client has retried already
+        logging.error("the model at %s failed: %s", run.model.openai_api_base, error)
+        reply = AIMessage("Sorry, my language model is not available. Please ask again later.")
+    if reply.tool_calls:
+        run.steps.update(filter(None, [reply.id, *(call["id"] for call in reply.tool_calls)]))
+    else:
+        reply.id = run.turn.id  # the stored answer replaces the stream that has this id
+    return {"messages": [reply]}
+
+
+builder = StateGraph(MessagesState, context_schema=Run)
+builder.add_node("model", call_model)
+builder.add_node("tools", ToolNode(TOOLS))
+builder.add_edge(START, "model")
+builder.add_conditional_edges("model", tools_condition)
+builder.add_edge("tools", "model")
+
+
+async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
+    """Answers questions through the node of one site, until it is cancelled."""
+    async with AsyncClient(node) as client:
+        graph = builder.compile(
+            checkpointer=CausewaySaver(client, prefix=""),  # the thread is the session that the browser writes to
+            store=CausewayStore(client, labels=lambda namespace: {"user": namespace[1]}),  # for "Forget me"
+        )
+
+        async def answer(turn: AsyncTurn) -> None:
+            config: RunnableConfig = {"configurable": {"thread_id": turn.session.id}, "recursion_limit": 12}
+            nothing: MessagesState = {"messages": []}  # the question is in the thread already
+            parts = graph.astream(nothing, config, context=Run(turn, model), stream_mode="messages", version="v2")
+            async for part in parts:
+                if part["type"] == "messages" and isinstance(part["data"][0], AIMessageChunk):
+                    turn.write(part["data"][0].text)
+
+        # serve picks one agent for each question, and cancels answer at a takeover or an erasure.
+        await client.serve(answer, name=f"assistant-{site}", label="app=assistant")
+
+
+async def main() -> None:
+    parser = argparse.ArgumentParser(description="Run the assistant at each edge of causeway dev, and serve its page.")
+    parser.add_argument("--url", help="base URL of an OpenAI-compatible server; its key is read from OPENAI_API_KEY")
+    parser.add_argument("--model", help="name of the model at that server (default: a script, without a server)")
+    parser.add_argument("--dev", default="http://127.0.0.1:7000", help="control address of causeway dev")
+    parser.add_argument("--port", type=int, default=8000, help="port of the page, on loopback")
+    args = parser.parse_args()
+    if bool(args.url) != bool(args.model):
+        parser.error("--url and --model go together")
+
+    sites = await web.find_sites(args.dev)
+    listener, page = web.listen(args.port)
+    model = ChatOpenAI(
+        base_url=args.url or f"{page}/scripted",
+        model=args.model or "scripted",
+        api_key=SecretStr(os.environ.get("OPENAI_API_KEY") or "none"),
+        timeout=60,
+    )
+    async with asyncio.TaskGroup() as tasks:
+        agents = [tasks.create_task(run_agent(site, node, model)) for site, node in sites.items()]
+        print(f"Model: {model.model_name}. Agents: {', '.join(sites)}. Open {page}", flush=True)
+        await web.serve(listener, args.dev, sites, model.model_name)
+        for agent in agents:
+            agent.cancel()
+
+
+if __name__ == "__main__":
+    logging.basicConfig()
+    with contextlib.suppress(KeyboardInterrupt):
+        asyncio.run(main())

@@ -1,0 +1,138 @@
+// The customer's page. It talks to the node of its site, and never to the agent.
+import { Client, Unavailable, missedTakeover, takenOver } from "./causeway.js";
+import { markdown } from "./markdown.js";
+
+const $ = (id) => document.getElementById(id);
+const { sites, model } = await (await fetch("config.json")).json();
+const names = Object.keys(sites), query = new URLSearchParams(location.search);
+const at = names.includes(query.get("at")) ? query.get("at") : names[0];
+const user = query.get("user") || "customer-1"; // a real application takes this id from its login
+const chat = query.get("chat") || crypto.randomUUID();
+const address = (changes = {}) => `?${new URLSearchParams({ at, user, chat, ...changes })}`;
+history.replaceState(null, "", address());
+
+const client = new Client({ nodes: sites[at], actor: user });
+const session = client.session(chat, { open: { labels: { app: "assistant", user } } });
+const drafts = new Map(); // the text so far of each answer that is being written
+let messages = [], about, cut = false, erased = false, reads = 0;
+
+/** Reads the conversation again. After a cut, new messages may belong between the old ones. */
+async function read() {
+  const mine = ++reads;
+  const [page, doc] = await Promise.all([session.messages({ tail: true, limit: 200 }), session.document()]);
+  if (mine !== reads) return;
+  [messages, about] = [page.messages, doc];
+  draw();
+}
+
+async function subscribe() {
+  await read().catch(fail);
+  for await (const { change, signal } of session.follow({ since: about?.version })) {
+    if (change?.type === "context" && !change.context?.["takeovers"]) continue; // a checkpoint of the graph
+    if (!signal) await read().catch(fail);
+    else if (signal.ended) drafts.delete(signal.stream);
+    else if (signal.stream) drafts.set(signal.stream, signal.text);
+    draw();
+  }
+}
+
+async function watchLink() {
+  try {
+    cut = (await client.status()).degraded.some(({ name }) => name === "link_down");
+    if (!erased && messages.some(({ durability }) => durability === "local")) await read();
+    draw();
+  } catch (error) {
+    fail(error);
+  }
+  setTimeout(watchLink, 500);
+}
+
+function fail(error) {
+  // The first message opens the session, and the status line tells of a node that is away.
+  const expected = error.code === "session_not_found" || error instanceof Unavailable;
+  if (error.code === "session_erased") erased = true;
+  else if (!expected) $("error").textContent = error.message;
+  draw();
+}
+
+function make(name, { className = "", ariaBusy = null }, ...children) {
+  const element = Object.assign(document.createElement(name), { className, ariaBusy });
+  element.append(...children);
+  return element;
+}
+
+function noteOf(message) {
+  if (!message.origin) return message.role === "user" ? "sending …" : "writing …";
+  if (missedTakeover(message, about)) return "written without knowing of the takeover";
+  return cut && message.durability === "local" ? "saved here, not synced yet" : "";
+}
+
+function bubble({ role, content, origin, actor, metadata }, note) {
+  const text = typeof content === "string" ? content : JSON.stringify(content);
+  const who = metadata?.human ? `${actor || "a person"} (staff)` : role === "user" ? "you" : role;
+  return make("article", { className: role, ariaBusy: String(!origin) },
+    make("small", {}, origin ? `${who} at ${origin.split("~")[0]}` : who),
+    role === "assistant" ? make("div", { className: "text markdown" }, markdown(text)) : make("div", { className: "text" }, text),
+    make("small", { className: "note" }, note));
+}
+
+// What has not changed stays in place, so that a selection survives and a screen reader repeats nothing.
+const drawn = new WeakMap();
+function drawLog(list) {
+  const old = [...$("log").children];
+  list.forEach((message, i) => {
+    const note = noteOf(message), look = JSON.stringify([message.id, message.content, note]);
+    if (drawn.get(old[i]) === look) return;
+    const element = bubble(message, note);
+    drawn.set(element, look);
+    if (old[i]) old[i].replaceWith(element);
+    else $("log").append(element);
+  });
+  old.slice(list.length).forEach((element) => element.remove());
+}
+
+function show(id, text) {
+  if ($(id).textContent !== text) $(id).textContent = text;
+}
+
+function draw() {
+  const human = about && takenOver(about);
+  const coming = [
+    ...(human ? [] : [...drafts].map(([id, content]) => ({ id, role: "assistant", content }))),
+    ...client.waiting.filter((write) => write.type === "append" && write.session === chat).map(({ body }) => body),
+  ].filter(({ id }) => !messages.some((stored) => stored.id === id));
+  drawLog(erased ? [] : [...messages, ...coming].filter(({ content }) => content));
+  show("notice", erased ? "This conversation was erased." : human ? "A member of staff has taken over." : "");
+  show("state", `${at} ${!client.connected ? "does not answer" : cut ? "is offline and keeps working" : "is online"}`);
+  show("link", cut ? "Restore the link" : "Cut the link");
+  $("site").className = cut || !client.connected ? "cut" : "";
+  $("link").hidden = !client.connected;
+  $("form").hidden = erased;
+}
+
+const refused = (error) => show("error", `That did not work: ${error.message}`);
+
+$("form").onsubmit = (event) => {
+  event.preventDefault();
+  const input = /** @type {HTMLInputElement} */ ($("text")), content = input.value;
+  input.value = "";
+  show("error", "");
+  session.append({ role: "user", content }).catch((error) => {
+    input.value ||= content;
+    refused(error);
+  });
+};
+$("forget").onclick = () => {
+  if (!confirm("Erase all your conversations and memories, at every site?")) return;
+  client.eraseLabel(`user=${user}`).then(() => fail({ code: "session_erased" }), refused);
+};
+$("link").onclick = () => fetch(`links/${at}`, { method: "PUT", body: JSON.stringify({ up: cut }) })
+  .then((reply) => reply.ok || refused(new Error(reply.statusText)), refused);
+$("other").onclick = () => open(address({ at: names[(names.indexOf(at) + 1) % names.length] }));
+$("new").onclick = () => location.assign(address({ chat: "" }));
+$("staff").onclick = () => open(`${sites[at]}/console/#session/default/${encodeURIComponent(chat)}`);
+
+show("model", `model: ${model}`);
+client.addEventListener("change", draw);
+subscribe().catch(fail);
+watchLink();

@@ -1,0 +1,100 @@
+"""The walk through docs/ASSISTANT.md, with the scripted model."""
+
+import re
+
+from playwright.sync_api import BrowserContext, Page, expect
+
+ANSWERS = ".assistant[aria-busy=false] .text"
+DRAFT = ".assistant[aria-busy=true] .text"
+
+
+def click(page: Page, name: str) -> None:
+    page.get_by_role("button", name=name).click()
+
+
+def opened_by(page: Page, button: str) -> Page:
+    with page.expect_popup() as popup:
+        click(page, button)
+    return popup.value
+
+
+def both_sites(context: BrowserContext, user: str) -> tuple[Page, Page]:
+    one = context.new_page()
+    one.goto(f"/?user={user}")
+    expect(one.locator("#state")).to_have_text("edge-1 is online")
+    two = opened_by(one, "Open at the other site")
+    expect(two.locator("#state")).to_have_text("edge-2 is online")
+    return one, two
+
+
+def say(page: Page, text: str) -> None:
+    page.get_by_label("Message").fill(text)
+    page.keyboard.press("Enter")
+
+
+def ask(page: Page, question: str, answer: str) -> None:
+    say(page, question)
+    expect(page.locator(ANSWERS).last).to_contain_text(f"(scripted) {answer}")
+
+
+def new_chat(page: Page) -> None:
+    with page.expect_event("load"):
+        click(page, "New chat")
+
+
+def test_cut_memory_and_erasure(context: BrowserContext) -> None:
+    one, two = both_sites(context, "eve")
+    ask(one, "Where is <b>parcel 17</b>?", "Parcel 17 is on shelf 3.")
+    expect(two.locator(f"{ANSWERS} strong")).to_have_text("Parcel 17 is on shelf 3.")
+    expect(two.locator(".user .text")).to_have_text("Where is <b>parcel 17</b>?")
+
+    click(one, "Cut the link")
+    expect(one.locator("#state")).to_contain_text("offline")
+    ask(one, "Remember that I avoid nuts.", "Saved: I avoid nuts.")
+    ask(two, "And parcel 42?", "Parcel 42 is on shelf 8.")
+    expect(two.get_by_role("log")).not_to_contain_text("nuts")
+
+    click(one, "Restore the link")
+    for page in one, two:
+        expect(page.locator(ANSWERS)).to_have_count(3)
+    expect(one.locator(".text")).to_have_text(two.locator(".text").all_text_contents())
+    questions = two.locator(".user .text").all_text_contents()
+    assert len(questions) == 3
+    ask(two, "What did I say?", "You said: " + " / ".join(questions))  # the model gets the turns of both sites
+
+    new_chat(two)
+    ask(two, "What do you know about me?", "I know: I avoid nuts.")
+    click(two, "Forget me")
+    for page in one, two:
+        expect(page.locator("#notice")).to_have_text("This conversation was erased.")
+        expect(page.locator("article")).to_have_count(0)
+    new_chat(two)
+    ask(two, "What do you know about me?", "I know nothing about you.")
+
+
+def test_reload_and_takeover(context: BrowserContext) -> None:
+    one, two = both_sites(context, "bob")
+    say(one, "Count to 9999.")  # takes minutes: the takeover ends it
+    expect(one.locator(DRAFT)).to_contain_text("1 2 3")
+    for page in one, two:
+        page.reload()
+        so_far = page.locator(DRAFT).inner_text().strip()
+        assert so_far.startswith("(scripted)")
+        expect(page.locator(DRAFT)).to_have_text(re.compile(re.escape(so_far) + r" \d+"))
+
+    desk = opened_by(one, "Staff view")
+    click(desk, "Take over")
+    expect(two.locator("#notice")).to_contain_text("taken over")
+    expect(two.locator(DRAFT)).to_have_count(0)
+    say(one, "Is that a person?")
+    expect(desk.get_by_text("Is that a person?").first).to_be_visible()
+    desk.get_by_label("Reply", exact=True).fill("Yes, this is Kim.")
+    click(desk, "Send")
+    expect(one.locator(ANSWERS)).to_have_text(["Yes, this is Kim."])
+
+    click(desk, "Hand back")
+    expect(one.locator("#notice")).to_be_hidden()
+    say(one, "Count to 20.")
+    say(one, "Where is parcel 5?")  # without waiting for the first answer
+    expect(two.locator(ANSWERS)).to_contain_text(["this is Kim", "19 20", "Parcel 5 has not arrived."])
+    expect(two.locator("article")).to_have_count(8)  # four questions, three answers and the tool's result
