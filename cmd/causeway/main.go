@@ -89,7 +89,7 @@ func commands() []command {
 		{"backup", "copy a running node into a file", runBackup},
 		{"restore", "make a data directory of a backup, and say what the core has beyond it", runRestore},
 		{"store", "remove erased data from a node's disk", runStore},
-		{"text", "replay recorded editing histories", runText},
+		{"text", "test the merging of shared texts with recorded editing histories", runText},
 		{"sim", "put clusters through faults, in virtual time or live", runSim},
 		{"load", "have many clients talk to nodes, and measure how long they wait", runLoad},
 		{"status", "show the state of a node", runStatus},
@@ -177,5 +177,5 @@ func showCommands(w io.Writer, prefix string, known []command) {
 	for _, c := range known {
 		fmt.Fprintf(w, "  %-11s %s\n", c.name, c.summary)
 	}
-	fmt.Fprintf(w, "\n%s COMMAND --help shows the flags of a command.\n", prefix)
+	fmt.Fprintf(w, "\n%s COMMAND --help shows the flags of a command. A flag may begin with - or --.\n", prefix)
 }
