@@ -51,7 +51,7 @@ def browser() -> Iterator[Browser]:
     assert program, "install chromium, or set CAUSEWAY_BROWSER"
     expect.set_options(timeout=PATIENCE)
     with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=program)
+        yield playwright.chromium.launch(executable_path=program, args=["--disable-gpu"])
 
 
 @pytest.fixture
