@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import operator
 import os
@@ -220,6 +221,27 @@ def test_a_removal_hides_no_checkpoint(name: str, updates: int) -> None:
     say(two, name, "last")
     assert agent(1).get_state(thread(name)).values["visits"] == 10 + updates
     assert CLIENTS[1].session(name).document()["conflicts"] == []
+
+
+def test_begun_at_two_sites(name: str) -> None:
+    one, two = (agent(site, channels=builder().channels) for site in (0, 1))
+    with cut("links/edge-1"):
+        want = say(one, name, "here", visits=1) + say(two, name, "there", visits=1)
+    until(lambda: state(name) == want and one.get_state(thread(name)).values["visits"] == 2)
+    assert say(one, name, "on") == [*want, "on", "re on"]
+
+
+async def test_two_runs_at_once(name: str) -> None:
+    graph = agent()
+    say(graph, name, "hello")
+    await asyncio.gather(*(graph.ainvoke({"messages": [text]}, thread(name)) for text in "ab"))
+    assert sorted(state(name)) == sorted(shown(name)) == ["a", "b", "hello", "re a", "re b", "re hello"]
+
+
+def test_a_value_in_a_file(name: str) -> None:
+    large = os.urandom(2 << 20).hex()
+    say(agent(), name, "hello", mood=large)
+    assert agent().invoke({"messages": ["on"]}, thread(name))["mood"] == large
 
 
 def test_both_sites_resume(name: str) -> None:

@@ -25,6 +25,7 @@ CLASSES: dict[str, type[BaseMessage]] = {
     "user": HumanMessage, "assistant": AIMessage, "tool": ToolMessage, "system": SystemMessage,
     "developer": SystemMessage,
 }  # fmt: skip
+ROLES = {kind: role for role, kind in reversed(CLASSES.items())}
 STATISTICS = ("response_metadata", "usage_metadata")
 EXTRAS = ("id", "name", "tool_call_id", "additional_kwargs", "invalid_tool_calls", "artifact", "status", *STATISTICS)
 
@@ -36,6 +37,8 @@ def name_of(id: str) -> str:
 
 def role_of(message: BaseMessage) -> str | None:
     """None for what is no part of a conversation, such as a RemoveMessage."""
+    if type(message) in ROLES:  # isinstance is slow for these classes
+        return ROLES[type(message)]
     if isinstance(message, ChatMessage):
         return message.role if message.role in CLASSES else None
     return next((role for role, kind in CLASSES.items() if isinstance(message, kind)), None)

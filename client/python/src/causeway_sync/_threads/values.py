@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from copy import copy, deepcopy
-from typing import Any
+from typing import Any, cast
 
 from langchain_core.messages import BaseMessage
 from langgraph.checkpoint.serde.base import SerializerProtocol
@@ -24,7 +24,7 @@ from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 from . import legacy
 from .archive import Archive, text_of
 from .conversation import Conversation
-from .messages import from_stored, is_json, name_of, role_of
+from .messages import ROLES, from_stored, is_json, name_of, role_of
 
 SHORT = 400  # characters of a value that is repeated in each checkpoint
 DEEPEST = 4  # levels at which messages are looked for
@@ -37,6 +37,8 @@ def is_plain(serde: SerializerProtocol) -> bool:
 
 def as_message(value: Any) -> BaseMessage | None:
     """A message of a conversation, also from the dictionary that is the usual input of a graph."""
+    if type(value) in ROLES:
+        return cast(BaseMessage, value)
     if isinstance(value, BaseMessage):
         return value if role_of(value) else None
     usual = type(value) is dict and value.keys() == {"role", "content", "id"} and isinstance(value["id"], str)
@@ -93,7 +95,7 @@ class Values:
         if not name:
             return self.dump(value) if as_message(value) else self.encode(value)
         line = self.conversation.lines[name]
-        if isinstance(value, BaseMessage):
+        if type(value) is not dict:
             if line.stands_for(value):
                 return {"span": [name, name]}
         elif all(line.stored.get(key) == one for key, one in value.items()):

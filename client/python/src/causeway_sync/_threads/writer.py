@@ -172,7 +172,7 @@ class Writer:
     def _replace(self, message: Any, name: str, checkpoint: str) -> None:
         """Edits a message that the state has replaced. What an edit cannot change stays in the checkpoint."""
         line, draft = self.conversation.lines[name], self.draft
-        if not isinstance(message, BaseMessage) or line.stands_for(message):
+        if type(message) is dict or line.stands_for(message):
             return
         if draft.cautious or not line.shown or name in draft.edited or name in draft.appended:
             return
