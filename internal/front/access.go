@@ -47,7 +47,7 @@ type Access struct {
 	own    *credentials.Set // nil: the cluster was not founded
 	tokens *authn.Tokens    // nil likewise
 	web    *webCertificate  // nil: the API speaks HTTP
-	api    *httpapi.Server  // set by Serve
+	api    *httpapi.Server  // made by server
 	audit  *audit.Log
 
 	redisConns int // file descriptors that the API leaves to clients of Redis
