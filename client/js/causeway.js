@@ -503,7 +503,8 @@ function takeovers({ context }) {
 
 export function takenOver(document) { return takeovers(document).findLast(({ until }) => !until); }
 
-export function missedTakeover({ role, metadata = undefined, redacted = false, at }, document) {
+export function missedTakeover(message, document) {
+  const { role, metadata, redacted, at } = message;
   const during = ({ from, until }) => Date.parse(from) < Date.parse(at) && (!until || Date.parse(at) < Date.parse(until));
   return role === "assistant" && !redacted && metadata?.human !== true && takeovers(document).some(during);
 }
