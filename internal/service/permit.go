@@ -183,7 +183,7 @@ func mayWrite(who *token.Claims, cmd *session.Command) error {
 	if err := mayWriteOwn(who, cmd.Space, name, cmd.Do); err != nil {
 		return err
 	}
-	if err := maySpeak(who, cmd); err != nil {
+	if err := cmp.Or(maySpeak(who, cmd), mayWriteGraphState(who, cmd.Do)); err != nil {
 		return err
 	}
 	if mayRemove(who, cmd.Space, name) {
