@@ -203,6 +203,7 @@ func runProgram(t *testing.T, e *example, text, want string) {
 		file = filepath.Join(dir, "main.mjs")
 		args = []string{"node", file}
 		text = strings.ReplaceAll(text, `"@causeway-sync/client"`, strconv.Quote("file://"+client))
+		text = strings.ReplaceAll(text, `"@causeway-sync/client/serve"`, strconv.Quote("file://"+filepath.Join(filepath.Dir(client), "serve.js")))
 	}
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)

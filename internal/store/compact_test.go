@@ -28,11 +28,11 @@ func ringOf(t *testing.T, letters string) *keyring.Ring {
 	if letters == "" {
 		return nil
 	}
-	var secret string
+	var secret strings.Builder
 	for _, c := range letters {
-		secret += strings.Repeat(string(c), 40) + "\r\n"
+		secret.WriteString(strings.Repeat(string(c), 40) + "\r\n")
 	}
-	ring, err := keyring.Parse([]byte(secret))
+	ring, err := keyring.Parse([]byte(secret.String()))
 	noError(t, err)
 	return ring
 }

@@ -101,9 +101,9 @@ func SumOf(statement []byte) uint64 { return short(sha256.Sum256(statement)) }
 
 // With returns the notes that carry an encoded statement; without one, the note itself.
 func (n Note) With(statement []byte) (notes []Note) {
-	for n.More = true; n.More; n.At += pieceBytes {
-		end := min(n.At+pieceBytes, len(statement))
-		n.Piece, n.More = statement[n.At:end], end < len(statement)
+	for at := 0; at == 0 || at < len(statement); at += pieceBytes {
+		end := min(at+pieceBytes, len(statement))
+		n.At, n.Piece, n.More = at, statement[at:end], end < len(statement)
 		notes = append(notes, n)
 	}
 	return notes

@@ -8,7 +8,6 @@ import threading
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
-from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ._conversation import Conversation
@@ -113,7 +112,10 @@ async def serve_threads(
 
     async def in_thread(given: AsyncTurn) -> str | None:
         session = client.session(given.session.id, space=settings.space, actor=settings.name)
-        write = partial(loop.call_soon_threadsafe, given._write)
+
+        def write(words: str) -> None:
+            loop.call_soon_threadsafe(given._write, words)
+
         turn = Turn(given.question, given.document, given.id, given.attempt, write, session)
         running = loop.run_in_executor(threads, handler, turn)
         try:
