@@ -46,7 +46,7 @@ assistant-test: build integrations/assistant/.venv
 # uv installs these packages in a tenth of the time that pip takes.
 integrations/assistant/.venv: integrations/assistant/requirements.txt examples/assistant/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
-	client/python/.venv/bin/uv pip sync -q --python $@ $<
+	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@
 
 # The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.

@@ -67,7 +67,15 @@ func effect(c session.Change) (opens, closes bool) {
 		slices.Contains([]string{"complete", "redact", "erase", "expire"}, c.Type)
 }
 
-func isQuestion(m session.Message) bool { return m.Role == "user" && !m.Redacted && !hasToolPart(m) }
+func isQuestion(m session.Message) bool {
+	return m.Role == "user" && !m.Redacted && !hasToolPart(m) && !bySaver(m)
+}
+
+// bySaver tells whether a LangGraph saver appended a message. The saver sets "foreign" when it edits another program's.
+func bySaver(m session.Message) bool {
+	extras := field(m.Metadata, "langchain")
+	return len(extras) > 0 && extras[0] == '{' && string(field(extras, "foreign")) != "true"
+}
 
 func isReply(m session.Message) bool {
 	empty := func(v json.RawMessage) bool { return slices.Contains([]string{"", "null", `""`, "[]"}, string(v)) }

@@ -39,7 +39,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const latest = !ns && (!id || id === this.#reader(link).heads()[0]?.id), entry = !latest && await find(link, config);
       const found = await link.reading(() => (latest ? this.#latest(link) : entry && this.#reader(link).stored(entry)));
       if (!found) return undefined;
-      if (latest) link.thread.visited.delete(found.checkpoint.id);
+      if (latest || link.thread.heads("").includes(entry)) link.thread.visited.delete(found.checkpoint.id);
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
       link.handed.add(found.checkpoint.id);
       link.erased.delete(found.checkpoint.id);
@@ -89,13 +89,13 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const tasks = link.early.get(place(ns, id)) ?? [], continues = parent ?? metadata.parents?.[""];
       link.thread.visited.delete(parent);
       link.early.delete(place(ns, id));
-      await link.persist(async (cautious) => {
+      await link.persist(async (manner) => {
         if (parent && !parent.startsWith(BEGINNING)) await lookFor(link, ns, parent);
         await link.commit(async (draft) => {
           const writer = new Writer(link, channel, draft);
           await writer.checkpoint(ns, parent, checkpoint, metadata, newVersions, fork);
           for (const task of tasks) await writer.task(ns, id, task, true);
-        }, continues, cautious);
+        }, continues, manner);
       }).finally(() => {
         link.erased.delete(id);
         (link.erased.has(continues) ? link.erased : link.handed).add(id);
@@ -108,7 +108,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: id } = needed(config, "thread_id", "checkpoint_id");
     const task = { task: taskId, path, writes: [...writes] };
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
-    await this.#with(thread_id, (link) => link.persist(async (cautious) => {
+    await this.#with(thread_id, (link) => link.persist(async (manner) => {
       const entry = await lookFor(link, ns, id);
       if (!entry && !link.erased.has(id)) {
         // LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without it,
@@ -120,7 +120,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
         const writer = new Writer(link, this.#rules.messages, draft);
         writer.resume(entry);
         await writer.task(ns, id, task, !entry.legacy && link.thread.heads(ns).includes(entry));
-      }, id, cautious);
+      }, id, manner);
     }));
   }
 

@@ -33,7 +33,13 @@ export function effect({ type, message = undefined, context = undefined }) {
   return role === "assistant" || ["complete", "redact", "erase", "expire"].includes(type) ? "closes" : "";
 }
 
-const isQuestion = ({ role, redacted, content }) => role === "user" && !redacted && !hasToolPart(content);
+const isQuestion = ({ role, redacted, content, metadata }) => role === "user" && !redacted && !hasToolPart(content) && !bySaver(metadata);
+
+/** Whether a LangGraph saver appended the message with this metadata. The saver sets "foreign" when it edits another program's. */
+export function bySaver(metadata) {
+  const extras = metadata?.langchain;
+  return Boolean(extras) && typeof extras === "object" && !Array.isArray(extras) && extras.foreign !== true;
+}
 
 export const isReply = ({ role, redacted, content, tool_calls: calls }) =>
   role === "assistant" && (redacted || (content ?? "").length !== 0) && !calls?.length && !hasToolPart(content);

@@ -8,6 +8,7 @@ import asyncio
 import contextlib
 import logging
 import os
+import sys
 from dataclasses import dataclass, field
 from hashlib import sha256
 
@@ -68,7 +69,7 @@ async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
 
     The question need not be the last message of the state: people go on writing while the model answers.
     """
-    memories = await get_store().asearch(run.memories, limit=20)
+    memories = (await get_store().asearch(run.memories, limit=sys.maxsize))[-20:]  # the store gives the oldest first
     facts = "".join(f"\nThe customer told you: {memory.value['text']}" for memory in memories)
     messages, asked = state["messages"], [run.turn.question["id"]]
     history = filter_messages(messages, exclude_ids=[*asked, *run.steps], exclude_tool_calls=True)

@@ -1,8 +1,12 @@
 """The walk through docs/ASSISTANT.md, with the scripted model."""
 
 import re
+import subprocess
+import sys
 
 from playwright.sync_api import BrowserContext, Page, expect
+
+from conftest import ENV
 
 ANSWERS = ".assistant[aria-busy=false] .text"
 DRAFT = ".assistant[aria-busy=true] .text"
@@ -98,3 +102,15 @@ def test_reload_and_takeover(context: BrowserContext) -> None:
     say(one, "Where is parcel 5?")  # without waiting for the first answer
     expect(two.locator(ANSWERS)).to_contain_text(["this is Kim", "19 20", "Parcel 5 has not arrived."])
     expect(two.locator("article")).to_have_count(8)  # four questions, three answers and the tool's result
+
+
+def test_the_prompt_has_the_newest_memories(context: BrowserContext, base: int) -> None:
+    program = f"""from causeway_sync import Client, langgraph
+store = langgraph.CausewayStore(Client("http://127.0.0.1:{base + 101}"))
+for n in range(21):
+    store.put(("memories", "ann"), str(n), dict(text=str(n)))"""
+    subprocess.run([sys.executable, "-c", program], env=ENV, check=True)
+    page = context.new_page()
+    page.goto("/?user=ann")
+    expect(page.locator("#state")).to_have_text("edge-1 is online")
+    ask(page, "What do you know about me?", "I know: " + " ".join(map(str, range(1, 21))))

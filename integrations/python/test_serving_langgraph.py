@@ -5,13 +5,16 @@ from __future__ import annotations
 from typing import Any
 
 from causeway_sync import AsyncClient, AsyncTurn
+from causeway_sync._questions import open_questions
 from causeway_sync.langgraph import CausewaySaver
-from langchain_core.messages import AIMessage
+from langchain_core.messages import AIMessage, HumanMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.graph import START, MessagesState, StateGraph
 
 from conftest import EDGES
 from test_serving import agent, ask, heard, ids
+from test_threads import CLIENTS, shown, thread
+from test_threads import agent as worker
 
 
 async def test_a_question_that_comes_during_a_run_gets_its_own_answer(name: str) -> None:
@@ -35,3 +38,13 @@ async def test_a_question_that_comes_during_a_run_gets_its_own_answer(name: str)
             await heard(chat, lambda change: change.get("type") == "complete", times=2)
         assert sorted(await ids(chat)) == ["answer-to-q1", "answer-to-q2", "q1", "q2"]
         assert {m["content"] async for m in chat.messages() if m["role"] == "assistant"} == {"stored by the saver"}
+
+
+def test_the_saver_neither_asks_nor_closes_questions(name: str) -> None:
+    session, graph = CLIENTS[0].session(name), worker(node=lambda _: {})
+    session.open()
+    session.append({"id": "q", "role": "user", "content": "asked"})
+    for text in ("masked", "masked again"):
+        graph.invoke({"messages": [HumanMessage(text, id="q"), HumanMessage(text, id="input")]}, thread(name))
+        assert shown(name) == [text, text]
+        assert [one["id"] for one in open_questions(session.tail(9))] == ["q"]

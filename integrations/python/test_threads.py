@@ -6,11 +6,8 @@ import asyncio
 import json
 import operator
 import os
-import subprocess
-import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from pathlib import Path
 from typing import Annotated, Any, TypedDict
 
 import httpx2
@@ -322,23 +319,12 @@ def test_encryption_and_secret(name: str) -> None:
         say(agent(secret="other"), name, "on")
 
 
-def test_threads_of_the_release(name: str, tmp_path: Path) -> None:
-    """The adapter of 0d759e8 writes a thread up to an interrupt."""
-    here = Path(__file__).parent
-    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
-    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
-    program = f"""from test_threads import *
-graph = builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
-say(graph, {name!r}, "hello", mood=os.urandom(200_000).hex())
-say(graph, {name!r}, "buy1")"""
-    subprocess.run(
-        [sys.executable, "-c", program], env={**os.environ, "PYTHONPATH": str(tmp_path)}, cwd=here, check=True
-    )
-    assert call("GET", f"lg:{name}/messages?limit=1")["messages"][0]["role"] in ("part", "checkpoint", "writes")
-    graph, want = agent(prefix="lg:"), ["hello", "re hello", "buy1", "re buy1", "yes", "re yes"]
-    assert texts(graph.invoke(Command(resume="yes"), thread(name))) == want
-    assert len(list(agent(prefix="lg:").get_state_history(thread(name)))) == 8
-    graph.checkpointer.prune([name])
-    assert shown(f"lg:{name}", "?view=model&for=openai") == want
-    found = agent(prefix="lg:").invoke({"messages": ["on"]}, thread(name))
-    assert (texts(found), len(found["mood"])) == ([*want, "on", "re on"], 400_000)
+def test_resuming_the_earlier_branch_keeps_the_later(name: str) -> None:
+    one, two = agent(0), agent(1)
+    say(one, name, "hello")
+    with apart(name):
+        said = say(one, name, "buy1")
+        saved = one.get_state(thread(name)).config
+        say(two, name, "more")
+    one.invoke(Command(resume="yes"), saved)
+    assert sorted(state(name)) == sorted([*said, "yes", "re yes", "more", "re more"])

@@ -27,6 +27,14 @@ const BATCH = { writes: 64, bytes: 1 << 20 };
 const MOVED = ["version_moved", ...GONE];
 const REFUSED = ["tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed"];
 
+let warned = false;
+function warnOnce() {
+  if (warned) return;
+  warned = true;
+  console.warn("causeway: the token lacks the role of a message, so new messages of such threads stay inside their checkpoints. " +
+    "Give the token the roles checkpoint, user, assistant, tool and system");
+}
+
 /** Keeps a Thread and its session alike. */
 export class Link {
   /** @type {Map<string, import("./writer.js").Task[]>} by place: writes that came before their checkpoint */
@@ -36,6 +44,7 @@ export class Link {
   /** @type {Set<string>} those of them that belong to an erased session */
   erased = new Set();
   #setup;
+  #inline = false; // see Manner
   #calls = 0;
   /** @type {Promise<unknown>} */
   #last = Promise.resolve();
@@ -172,9 +181,10 @@ export class Link {
 
   /** @param {import("./messages.js").Stored[]} messages */
   async #takeMessages(messages) {
-    const { thread, values } = this;
+    const { thread, values } = this, old = messages.filter((one) => isLegacy(one) && !one.redacted);
+    if (old.length && this.#setup.secret) throw new Error("the thread has unsigned checkpoints of an earlier release, which a secret forbids");
     thread.unsentMessages = thread.conversation.relist(messages.filter((one) => !isLegacy(one)));
-    thread.legacy = await legacyEntries(messages.filter((one) => isLegacy(one) && !one.redacted), (one) => values.decode(one));
+    thread.legacy = await legacyEntries(old, (one) => values.decode(one));
     for (const [name, entry] of thread.legacy) thread.archive.index(name, entry);
   }
 
@@ -223,17 +233,18 @@ export class Link {
 
   /**
    * Tries a write until a node takes it. If the session has changed, it is read first.
-   * @param {(cautious: boolean) => Promise<void>} write
+   * @param {(manner: import("./thread.js").Manner) => Promise<void>} write
    */
   async persist(write) {
     const end = Date.now() + this.#setup.timeout;
-    for (let tries = 0, cautious = false; ; tries++) {
+    for (let tries = 0, cautious = false, inline = this.#inline; ; tries++) {
       try {
         if (tries || !this.thread.version) await this.refresh();
-        return await this.reading(() => write(cautious));
+        return await this.reading(() => write({ cautious, inline }));
       } catch (error) {
         const away = error instanceof Unavailable;
         if (REFUSED.includes(error.code) && !cautious) cautious = true;
+        else if (error.code === "role_not_allowed" && !inline) inline = true;
         else if (error instanceof Erased || !away && !MOVED.includes(error.code) || Date.now() > end) throw error;
         if (tries > 1) await sleep(away ? Math.min(5 * 2 ** tries, 2_000) : 50 * Math.random());
       }
@@ -244,12 +255,12 @@ export class Link {
    * Stores what a plan drafts, after a checkpoint.
    * @param {(draft: Draft) => Promise<void>} plan
    * @param {string} continues
-   * @param {boolean} cautious
+   * @param {import("./thread.js").Manner} manner
    */
-  async commit(plan, continues, cautious) {
+  async commit(plan, continues, manner) {
     if (this.erased.has(continues)) throw new Erased({ status: 410, code: "session_erased", title: "the thread was erased during the run" });
     if (!this.thread.version) await this.#open();
-    const { thread } = this, draft = new Draft(cautious), { id: session } = await this.#session();
+    const { thread } = this, draft = new Draft(manner), { id: session } = await this.#session();
     try {
       await plan(draft);
       const live = thread.liveAfter(draft.entries);
@@ -265,6 +276,8 @@ export class Link {
       throw error;
     }
     for (const name of draft.entries) thread.archive.index(name, thread.archive.entry(name));
+    this.#inline = draft.inline;
+    if (draft.inline) warnOnce();
   }
 
   async #open() {

@@ -6,6 +6,11 @@ import { Archive, KEY, PIECE, before, latestFirst, place, placeOf } from "./arch
 import { Conversation } from "./conversation.js";
 
 /** @typedef {{ heads: string[], seen: any[] }} Visit the heads and the encoded messages that a fork would replace */
+/**
+ * @typedef {object} Manner how messages are written after a node has refused them
+ * @property {boolean} cautious write them so that they close no call, and replace or edit nothing
+ * @property {boolean} inline the token may not append them: keep new ones inside the entries
+ */
 
 const MOST_VALUES = 256; // in one patch
 const newWriter = () => randomBytes(4).toString("hex");
@@ -19,8 +24,11 @@ export class Draft {
   /** @type {Map<string, import("./messages.js").Stored>} as they were before */
   edited = new Map();
 
-  /** @param {boolean} cautious a node has refused the messages: write them so that they close no call, and replace or edit nothing */
-  constructor(cautious) { this.cautious = cautious; }
+  /** @param {Manner} manner */
+  constructor({ cautious, inline }) {
+    this.cautious = cautious;
+    this.inline = inline;
+  }
 }
 
 /** One session, as of a version. */

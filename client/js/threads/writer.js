@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
+import { bySaver } from "../questions.js";
 import { place, placeOf } from "./archive.js";
 import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored } from "./messages.js";
 import { BEGINNING, NOTE, START } from "./reader.js";
@@ -121,6 +122,7 @@ export class Writer {
 
   /** @param {Message} message */
   #append(message) {
+    if (this.draft.inline) return;
     const stored = toStored(message), { conversation } = this.thread, { cautious } = this.draft, call = stored.tool_call_id;
     // A node refuses a second result, as after time travel, and one without a call.
     if (call && (cautious || ![...conversation.results().values()].some((calls) => calls.get(call)?.length === 0))) {
@@ -141,7 +143,7 @@ export class Writer {
   #replace(message, checkpoint) {
     const name = nameOf(message.id), line = this.thread.conversation.line(name), { draft } = this, { stored } = line;
     if (line.standsFor(message) || draft.cautious || !line.shown || draft.edited.has(name) || draft.appended.includes(name)) return;
-    const now = toStored(message), langchain = { ...now.metadata.langchain, checkpoint };
+    const now = toStored(message), langchain = { ...now.metadata.langchain, checkpoint, ...(!bySaver(stored.metadata) && { foreign: true }) };
     for (const key of ["name", "tool_call_id"]) if (key in now && now[key] !== stored[key]) langchain[key] = now[key];
     const edited = { ...stored, content: now.content, metadata: { ...(isObject(stored.metadata) && stored.metadata), langchain } };
     if (isDeepStrictEqual(now.content, stored.content) && !equal(fromStored(edited), message)) return;

@@ -7,8 +7,9 @@ import { resolve } from "node:path";
 import { test, vi } from "vitest";
 import { AIMessage, HumanMessage, RemoveMessage, SystemMessage, ToolMessage } from "@langchain/core/messages";
 import { Annotation, Command, END, MemorySaver, MessagesAnnotation, Overwrite, START, Send, StateGraph, interrupt } from "@langchain/langgraph";
-import { Client } from "@causeway-sync/client";
+import { Client, Problem } from "@causeway-sync/client";
 import { CausewaySaver } from "@causeway-sync/client/langgraph";
+import { openQuestions } from "../../../client/js/questions.js";
 import { edges, link, until } from "../cluster.mjs";
 
 vi.setConfig({ testTimeout: 180_000 });
@@ -149,8 +150,47 @@ test("a thread that the adapter of 0d759e8 wrote is continued", async ({ onTestF
   const released = await import(resolve(dir, "langgraph.js")), old = builder().compile({ checkpointer: new released.CausewaySaver(clients[0]) });
   await say(old, name, "hello", { mood: "x".repeat(20_000) });
   const said = await say(old, name, "buy1");
+  await assert.rejects(agent(0, { prefix: "lg:", secret: "s" }).getState(thread(name)), /unsigned/);
   await agent(0, { prefix: "lg:" }).invoke(new Command({ resume: "yes" }), thread(name));
   const found = await agent(0, { prefix: "lg:" }).invoke({ messages: ["on"] }, thread(name));
   assert.deepEqual([texts(found), found.mood.length], [[...said, "yes", "re yes", "on", "re on"], 20_000]);
   assert.deepEqual((await shown(`lg:${name}`)).slice(-8), texts(found));
+});
+
+test("resuming the earlier branch keeps the later", async () => {
+  const name = randomUUID(), [one, two] = [agent(0), agent(1)];
+  await say(one, name, "hello");
+  const [said, saved] = await apart(name, async () => [await say(one, name, "buy1"), await one.getState(thread(name)), await say(two, name, "more")]);
+  await one.invoke(new Command({ resume: "yes" }), saved.config);
+  assert.deepEqual((await state(name)).sort(), [...said, "yes", "re yes", "more", "re more"].sort());
+});
+
+test("the saver neither asks nor closes questions", async () => {
+  const name = randomUUID(), graph = agent(0, {}, () => ({}));
+  await clients[0].session(name, { open: {} }).append({ id: "q", role: "user", content: "asked" });
+  for (const content of ["masked", "masked again"]) {
+    await graph.invoke({ messages: ["q", "input"].map((id) => new HumanMessage({ id, content })) }, thread(name));
+    assert.deepEqual(await shown(name), [content, content]);
+    assert.deepEqual(openQuestions((await call("GET", `${name}/messages`)).messages).map(({ id }) => id), ["q"]);
+  }
+});
+
+test("a token without the roles", async ({ onTestFinished }) => {
+  const name = randomUUID(), refused = new Set(["append"]), send = clients[0].call.bind(clients[0]);
+  const warn = vi.spyOn(console, "warn").mockReturnValue();
+  onTestFinished(() => vi.restoreAllMocks());
+  vi.spyOn(clients[0], "call").mockImplementation(async (method, path, options) => {
+    if (options?.body?.writes?.some(({ type }) => refused.has(type))) throw new Problem({ status: 403, code: "role_not_allowed", title: "refused" });
+    return send(method, path, options);
+  });
+  const said = [...await say(agent(), name, "find1"), "on", "re on"];
+  assert.deepEqual([await say(agent(), name, "on"), await shown(name), warn.mock.calls.length], [said, [], 1]);
+  const { id, content } = (await agent().getState(thread(name))).values.messages.at(-1);
+  await call("POST", `${name}/messages`, { id, role: "assistant", content });
+  assert.deepEqual(await state(name), said, "an answer that the serving helper stores is there once");
+  refused.add("patch");
+  await assert.rejects(agent().updateState(thread(name), { mood: "lost" }), { code: "role_not_allowed" });
+  refused.clear();
+  assert.deepEqual(await say(agent(), name, "last"), [...said, "last", "re last"]);
+  assert.deepEqual((await shown(name)).sort(), (await state(name)).sort());
 });

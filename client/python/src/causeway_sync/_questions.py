@@ -60,7 +60,16 @@ def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
 
 
 def _is_question(message: Message) -> bool:
-    return message["role"] == "user" and not message.get("redacted") and not _has_tool_part(message)
+    asks = message["role"] == "user" and not message.get("redacted")
+    return asks and not _has_tool_part(message) and not by_saver(message)
+
+
+def by_saver(message: Mapping[str, Any]) -> bool:
+    """Whether a LangGraph saver appended a message. The saver sets "foreign" when it edits another program's."""
+    match message:
+        case {"metadata": {"langchain": dict(extras)}}:
+            return extras.get("foreign") is not True
+    return False
 
 
 def _is_reply(message: Message) -> bool:

@@ -61,7 +61,7 @@ class SaverSteps:
             self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
         elif entry := (yield from self._find(config)):
             found = yield from self.link.reading(lambda: self.reader.stored(entry))
-            if not ns:  # a checkpoint that continues this one is a fork by time travel
+            if not ns and entry not in self.thread.heads(""):  # what continues this one is a fork by time travel
                 self.thread.visited[entry["id"]] = self.reader.visit()
         else:
             return None
@@ -239,8 +239,9 @@ class SaverSteps:
             name = archive.pack({"kind": "deleted", "places": sorted(gone)})
             archive.index(name, archive.entries[name])
             draft.entries.append(name)
-            if all(place_of(one) in archive.deleted for one in thread.legacy.values()):
-                draft.redacted += thread.legacy_messages
+            if all(place_of(one) in archive.deleted for one in thread.legacy.values() if one["kind"] == "checkpoint"):
+                # Newest first: a message needs earlier ones, and the call may be interrupted between two batches.
+                draft.redacted += reversed(thread.legacy_messages)
             for ns, last in {one["ns"]: one for one in reversed(archive.history())}.items():
                 if ":" not in ns and not thread.heads(ns):
                     left = thread.conversation.lines.keys() - values.names(list(last["values"].values()))

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import logging
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import cache
 from typing import Any
 
 from .._core import Pause, Steps, T, backoff
@@ -25,6 +27,14 @@ REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not
 CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
 
 
+@cache
+def _warn_once() -> None:
+    logging.getLogger("causeway_sync").warning(
+        "the token lacks the role of a message, so new messages of such threads stay inside their checkpoints. "
+        "Give the token the roles checkpoint, user, assistant, tool and system"
+    )
+
+
 class Link:
     """Keeps a `Thread` and its session alike."""
 
@@ -34,6 +44,7 @@ class Link:
         self.early: dict[Place, list[Task]] = {}  # writes that came before their checkpoint
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
+        self.inline = False  # see `Draft`
 
     def forget(self) -> None:
         """The session is gone. Runs that are under way must not bring it back."""
@@ -141,8 +152,10 @@ class Link:
 
     def _take_messages(self, messages: list[Stored]) -> None:
         thread = self.thread
-        thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
         old = [one for one in messages if one["role"] in legacy.ROLES and not one.get("redacted")]
+        if old and self.secret:
+            raise CausewayError("the thread has unsigned checkpoints of an earlier release, which a secret forbids")
+        thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
         thread.legacy, thread.legacy_messages = legacy.entries(old), [one["id"] for one in old]
         thread.conversation.size += sum(len(str(one["content"])) for one in old)
         for name, entry in thread.legacy.items():
@@ -188,7 +201,7 @@ class Link:
         """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again."""
         if not self.thread.version:
             yield from self.refresh()
-        cautious, tries, end = False, 0, time.monotonic() + CONTESTED
+        cautious, inline, tries, end = False, self.inline, 0, time.monotonic() + CONTESTED
         while True:
             if continues in self.erased:
                 raise Problem(410, {"code": "session_erased", "title": "the thread was erased during the run"})
@@ -196,7 +209,7 @@ class Link:
                 yield from self._open()
                 continue
             try:
-                return (yield from self._try(plan, Draft(cautious)))
+                return (yield from self._try(plan, Draft(cautious, inline)))
             except Lacking:
                 if self.thread.whole:
                     raise
@@ -204,6 +217,8 @@ class Link:
             except Problem as problem:
                 if problem.code in REFUSED and not cautious:
                     cautious = True
+                elif problem.code == "role_not_allowed" and not inline:
+                    inline = True
                 elif problem.code not in MOVED or time.monotonic() > end:
                     raise
                 if (tries := tries + 1) > 3:
@@ -235,6 +250,9 @@ class Link:
         thread.unsent_entries, thread.unsent_messages = set(), set()
         for name in draft.entries:
             thread.archive.index(name, thread.archive.entries[name])
+        if draft.inline:
+            self.inline = True
+            _warn_once()
 
     def _batch(self, writes: list[Write], version: str) -> Steps[str]:
         calls = yield from self.home.locate()

@@ -101,7 +101,7 @@ class Reader:
             return set()  # a DeltaChannel
         items = self.values.resolve(head["values"].get(channel, []))
         if isinstance(items, list) and channel not in values:
-            state = list(self.values.named(items))
+            state = [(name or self.values.name(one), one) for name, one in self.values.named(items)]
         else:
             if channel not in values:
                 values[channel] = self.values.decode(items)

@@ -26,6 +26,8 @@ class Draft:
 
     cautious: bool = False
     """A node has refused the messages: write them so that they close no call, and replace or edit nothing."""
+    inline: bool = False
+    """The token may not append the messages: keep new ones inside the entries."""
     entries: list[str] = field(default_factory=list)
     appended: list[str] = field(default_factory=list)
     edited: dict[str, Stored] = field(default_factory=dict)  # as they were before

@@ -11,6 +11,7 @@ from typing import Any
 from langchain_core.messages import BaseMessage, BaseMessageChunk
 from langgraph.checkpoint.base import WRITES_IDX_MAP, ChannelVersions, Checkpoint
 
+from .._questions import by_saver
 from .archive import Entry, Place
 from .messages import equal, from_stored, name_of, to_stored
 from .reader import BEGINNING, NOTE, START
@@ -93,6 +94,7 @@ class Writer:
                     self._replace(value, name, entry["id"])
                 elif name and (message := as_message(value)):
                     self._append(message, name)
+            names = [name if name in self.conversation.lines else None for name in names]
             entry["values"][self.channel] = values.shorten(values.encode_list(messages, names), former)
         else:
             self.left = set(values.names([parent.get("left", []), *seen]))
@@ -157,6 +159,8 @@ class Writer:
                 self._append(message, name_of(message.id))
 
     def _append(self, message: BaseMessage, name: str) -> None:
+        if self.draft.inline:
+            return
         stored, cautious = to_stored(message, name), self.draft.cautious
         if call := stored.get("tool_call_id"):
             waits = any(calls.get(call) == [] for calls in self.conversation.results().values())
@@ -179,6 +183,8 @@ class Writer:
         new, metadata = to_stored(message, name), line.stored.get("metadata")
         moved = {key: new[key] for key in ("name", "tool_call_id") if key in new and new[key] != line.stored.get(key)}
         extras = {**new["metadata"]["langchain"], **moved, "checkpoint": checkpoint}
+        if not by_saver(line.stored):
+            extras["foreign"] = True
         metadata = {**(metadata if isinstance(metadata, dict) else {}), "langchain": extras}
         edited = {**line.stored, "content": new["content"], "metadata": metadata}
         if new["content"] != line.stored.get("content") or equal(from_stored(edited), message):

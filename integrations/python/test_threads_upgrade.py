@@ -1,0 +1,89 @@
+"""Threads and tokens of the release 0d759e8."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import pytest
+from causeway_sync import CausewayError, Problem
+from causeway_sync._threads import link
+from langgraph.types import Command
+
+from test_threads import agent, call, say, shown, state, texts, thread
+
+
+def as_released(name: str, tmp_path: Path) -> None:
+    """The adapter of 0d759e8 writes a thread up to an interrupt."""
+    here = Path(__file__).parent
+    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
+    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
+    program = f"""from test_threads import *
+graph = builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
+say(graph, {name!r}, "hello", mood=os.urandom(200_000).hex())
+say(graph, {name!r}, "buy1")"""
+    subprocess.run(
+        [sys.executable, "-c", program], env={**os.environ, "PYTHONPATH": str(tmp_path)}, cwd=here, check=True
+    )
+    assert call("GET", f"lg:{name}/messages?limit=1")["messages"][0]["role"] in ("part", "checkpoint", "writes")
+
+
+def test_threads_of_the_release(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    as_released(name, tmp_path)
+    graph, want = agent(prefix="lg:"), ["hello", "re hello", "buy1", "re buy1", "yes", "re yes"]
+    assert texts(graph.invoke(Command(resume="yes"), thread(name))) == want
+    assert len(list(agent(prefix="lg:").get_state_history(thread(name)))) == 8
+    batch = link.Link._batch
+
+    def interrupted(self: link.Link, writes: Any, version: str) -> Any:
+        if writes[0]["type"] != "redact":
+            return (yield from batch(self, writes, version))
+        yield from batch(self, writes[:1], version)
+        raise InterruptedError
+
+    monkeypatch.setattr(link.Link, "_batch", interrupted)
+    for _ in range(len(shown(f"lg:{name}")) - len(want)):
+        with pytest.raises(InterruptedError):
+            graph.checkpointer.prune([name])
+        assert state(f"lg:{name}") == want
+    graph.checkpointer.prune([name])
+    assert shown(f"lg:{name}", "?view=model&for=openai") == want
+    found = agent(prefix="lg:").invoke({"messages": ["on"]}, thread(name))
+    assert (texts(found), len(found["mood"])) == ([*want, "on", "re on"], 400_000)
+
+
+def test_a_secret_refuses_the_unsigned_form(name: str) -> None:
+    graph = agent(secret="s")
+    say(graph, name, "hello")
+    call("POST", f"{name}/messages", {"role": "checkpoint", "content": {"ns": "", "id": "z", "versions": {}}})
+    for worker in (graph, graph, agent(secret="s")):
+        with pytest.raises(CausewayError, match="unsigned"):
+            worker.get_state(thread(name))
+
+
+def test_a_token_without_the_roles(
+    name: str, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+) -> None:
+    batch, refused = link.Link._batch, {"append"}
+
+    def narrow(self: link.Link, writes: Any, version: str) -> Any:
+        if any(write["type"] in refused for write in writes):
+            raise Problem(403, {"code": "role_not_allowed", "title": "refused"})
+        return batch(self, writes, version)
+
+    monkeypatch.setattr(link.Link, "_batch", narrow)
+    said = [*say(agent(), name, "find1"), "on", "re on"]
+    assert say(agent(), name, "on") == state(name) == said
+    assert (shown(name), caplog.text.count("lacks the role")) == ([], 1)
+    answer = agent().get_state(thread(name)).values["messages"][-1]
+    call("POST", f"{name}/messages", {"id": answer.id, "role": "assistant", "content": answer.content})
+    assert state(name) == said, "an answer that the serving helper stores is there once"
+    refused.add("patch")
+    with pytest.raises(Problem, match="refused"):
+        say(agent(), name, "lost")
+    refused.clear()
+    assert say(agent(), name, "last") == state(name) == [*said, "last", "re last"]
+    assert sorted(shown(name)) == sorted(state(name))
