@@ -14,7 +14,7 @@ help:
 	@echo "make assistant  the example assistant, beside make dev (needs Python 3.11; ARGS='--url URL --model NAME')"
 	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
 	@echo "make quick   vet, the pure packages, transcripts, found plans and one real cluster; about a minute"
-	@echo "make test    all tests, with the race detector where more than one goroutine runs"
+	@echo "make test    all tests, most of them with the race detector"
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge; the tests of the client (needs Python 3.11)"
 	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
@@ -41,7 +41,7 @@ assistant: examples/assistant/.venv
 	@PYTHONPATH=client/python/src $</bin/python examples/assistant/assistant.py $(ARGS)
 
 assistant-test: build integrations/assistant/.venv
-	$(GO) test -tags assistant -count=1 ./integrations/assistant
+	$(SHIPPED) $(GO) test -tags assistant -count=1 ./integrations/assistant
 
 # uv installs these packages in a tenth of the time that pip takes.
 integrations/assistant/.venv: integrations/assistant/requirements.txt examples/assistant/requirements.txt | client/python/.venv
@@ -51,30 +51,34 @@ integrations/assistant/.venv: integrations/assistant/requirements.txt examples/a
 
 # The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.
 # The tests of their callers run them under the race detector.
-PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/region ./internal/rollout/...
+PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/region ./internal/rollout/... \
+  ./internal/store/journal
 # These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
 WORLDS := ./sim/scenario ./sim/check
-# The tests of package sim that run many drawn worlds, each in one goroutine. Its other tests keep the race detector.
-SWARMS := ^Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits)$$
+# These test JavaScript, or tools of the project. Other tests run the same nodes under the race detector.
+TOOLS := ./integrations/js ./sim/report ./sim/mistakes ./internal/testing/purity
+# Tests that spend their time on drawn worlds, large inputs or searching files. The other tests of their packages keep the race detector.
+BULK := Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits|Docs|Sim(Run|Expl)[A-Za-z]*|ParsersOf[A-Za-z]+|BitFlips|Truncation|StartReadsLittle|DeletedSpaceIsFree|RestartsLeaveFewFiles|ErasureLeavesNothingOnAnyDisk)
+BULK_PACKAGES = $$(grep -rlE --include='*_test.go' --exclude-dir=node_modules --exclude-dir='.?*' '^func $(BULK)\(' . | xargs -n1 dirname | sort -u)
+# The settings of `make build`. With other settings, Go would compile all dependencies once more.
+SHIPPED := env CGO_ENABLED=0 GOFLAGS=-trimpath
 
 # Property tests draw the same cases each time; `make soak` draws new ones.
 quick test: export RAPID_SEED ?= 1
 
 quick:
-	$(GO) vet ./...
-	$(GO) test $(PURE) ./internal/sync/ahead ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust ./internal/store/journal
-	$(GO) test -run '^Test(Direction|FoundSeeds|FoundPlansHold|CutLinkConverges)$$' ./internal/testing/purity ./sim ./sim/scenario ./internal/testing/e2e
+	$(SHIPPED) $(GO) vet ./...
+	$(SHIPPED) $(GO) test $(PURE) ./internal/sync/ahead ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust
+	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|FoundPlansHold|CutLinkConverges)$$' ./internal/testing/purity ./sim ./sim/scenario ./internal/testing/e2e
 
 test:
 	@[ -n "$(RACE)" ] || echo "no C compiler here: testing WITHOUT the race detector"
-	$(GO) vet ./...
-	$(GO) test -shuffle=on -timeout 20m $(WORLDS) $(PURE)
-	$(GO) test -shuffle=on -timeout 20m -run '$(SWARMS)' ./sim
-	$(GO) test $(RACE) -shuffle=on -timeout 20m -skip '$(SWARMS)' ./sim
-	$(GO) test $(RACE) -shuffle=on -timeout 20m $$($(GO) list ./... | grep -vxF "$$($(GO) list ./sim $(WORLDS) $(PURE))")
-	$(GO) test -run ReviveInCluster ./internal/cluster/bus
+	$(SHIPPED) $(GO) vet ./...
+	$(SHIPPED) $(GO) test -shuffle=on -timeout 20m $(WORLDS) $(TOOLS) $(PURE)
+	$(SHIPPED) $(GO) test -shuffle=on -timeout 20m -run '^$(BULK)$$|ReviveInCluster' $(BULK_PACKAGES) ./internal/cluster/bus
+	$(GO) test $(RACE) -exec '$(SHIPPED)' -shuffle=on -timeout 20m -skip '^$(BULK)$$' $$($(GO) list ./... | grep -vxF "$$($(GO) list $(WORLDS) $(TOOLS) $(PURE))")
 	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
-	cd integrations/telemetry && $(GO) test ./...
+	cd integrations/telemetry && $(SHIPPED) $(GO) test ./...
 
 ASSISTANT := examples/assistant integrations/assistant
 
@@ -93,13 +97,13 @@ integrations: integrations/js/node_modules integrations/python/.venv integration
 # The exported names of the released packages. A release remakes the file:
 # $(APIDIFF) -w $(RELEASED) MODULE && zip -d $(RELEASED) '*/internal/*'
 RELEASED := cmd/causeway/testdata/released/packages.x
-APIDIFF  := $(GO) tool -modfile=.ci/go.mod apidiff -m
+APIDIFF  := $(SHIPPED) $(GO) tool -modfile=.ci/go.mod apidiff -m
 
 lint: .ci/node_modules integrations/js/node_modules
 	@out=$$(gofmt -l $$(git ls-files '*.go')) || exit 1; if [ -n "$$out" ]; then echo "gofmt would change:"; echo "$$out"; exit 1; fi
-	@out=$$($(GO) fix -diff ./... 2>&1 | grep -v '^go: downloading'); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
-	$(GO) vet ./...
-	$(GO) tool staticcheck ./...
+	@out=$$($(SHIPPED) $(GO) fix -diff ./... 2>&1 | grep -v '^go: downloading'); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
+	$(SHIPPED) $(GO) vet ./...
+	$(SHIPPED) $(GO) tool staticcheck ./...
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt); \
 	if [ -n "$$out" ]; then echo "programs written for the release would not compile:"; echo "$$out"; exit 1; fi
