@@ -108,9 +108,9 @@ def test_the_prompt_has_the_newest_memories(context: BrowserContext, base: int) 
     program = f"""from causeway_sync import Client, langgraph
 store = langgraph.CausewayStore(Client("http://127.0.0.1:{base + 101}"))
 for n in range(21):
-    store.put(("memories", "ann"), str(n), dict(text=str(n)))"""
+    store.put(("memories", "mia"), str(n), dict(text=str(n)))"""
     subprocess.run([sys.executable, "-c", program], env=ENV, check=True)
     page = context.new_page()
-    page.goto("/?user=ann")
+    page.goto("/?user=mia")
     expect(page.locator("#state")).to_have_text("edge-1 is online")
     ask(page, "What do you know about me?", "I know: " + " ".join(map(str, range(1, 21))))
