@@ -85,7 +85,7 @@ ASSISTANT := examples/assistant integrations/assistant
 python: client/python/.venv integrations/assistant/.venv
 	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
 	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
-	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src $(ASSISTANT)
+	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 	cd client/python && .venv/bin/pytest -q
 
