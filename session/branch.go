@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // thought tells which messages are on the line of thought that a model is shown.
@@ -56,7 +58,8 @@ func (rd *reading) thought(through uint64) (thought, error) {
 
 // sibling is what decides whether a branch replaces another.
 type sibling struct {
-	op      Op
+	dot     vclock.Dot
+	seen    vclock.Vector
 	role    string
 	open    bool // it calls tools and is not finished: what follows goes on with it
 	deleted bool // and nobody went on with it
@@ -65,10 +68,15 @@ type sibling struct {
 func (rd *reading) replaced(fork []conflict.Branch, out []bool) error {
 	replies := make([]sibling, len(fork))
 	for i, b := range fork {
-		var err error
-		if replies[i], err = rd.sibling(b); err != nil {
+		key := memo.Key{Kind: pieceSibling, Slot: b.From, Name: nameOfSlots(b.To, boolNumber(b.Ends))}
+		reply, err := piece(rd, key, func() (sibling, int, error) {
+			s, err := rd.sibling(b)
+			return s, (s.seen.Len() + 1) * (bytesOf[vclock.Dot](1) + originBytes), err
+		})
+		if err != nil {
 			return err
 		}
+		replies[i] = *reply
 	}
 	for i := range replies {
 		old := &replies[i]
@@ -76,7 +84,7 @@ func (rd *reading) replaced(fork []conflict.Branch, out []bool) error {
 			continue
 		}
 		out[i] = slices.ContainsFunc(replies, func(by sibling) bool {
-			return by.role == old.role && !by.deleted && by.op.Deps.Covers(old.op.Dot)
+			return by.role == old.role && !by.deleted && by.seen.Covers(old.dot)
 		})
 	}
 	return nil
@@ -90,7 +98,7 @@ func (rd *reading) sibling(b conflict.Branch) (sibling, error) {
 	if err != nil {
 		return sibling{}, err
 	}
-	r := sibling{op: op, role: msg.Role, deleted: b.Ends && b.From == b.To && msg.ID == "", open: len(msg.Results) > 0}
+	r := sibling{dot: op.Dot, seen: op.Deps, role: msg.Role, deleted: b.Ends && b.From == b.To && msg.ID == "", open: len(msg.Results) > 0}
 	if len(msg.Calls) == 0 || !b.Ends {
 		return r, nil
 	}

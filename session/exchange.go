@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/memo"
 )
 
 // A message that no op put is marked by why it is shown.
@@ -30,14 +32,22 @@ type exchange struct {
 	q       Query
 }
 
-// repaired reads a group and shows it as the query wants it.
-func (rd *reading) repaired(g group, q Query) ([]Message, error) {
-	x, err := rd.exchange(g, q.Repair)
-	if err != nil {
-		return nil, err
-	}
-	x.q = q
-	return x.messages(), nil
+// repaired reads the group at a slot, and shows it as [Query].Repair says. Nobody may change the result.
+func (rd *reading) repaired(slot uint64) ([]Message, error) {
+	list, err := piece(rd, memo.Key{Kind: pieceRepaired, Slot: slot}, func() ([]Message, int, error) {
+		g, _, err := rd.readGroupAt(slot)
+		if err != nil {
+			return nil, 0, err
+		}
+		x, err := rd.exchange(g, true)
+		if err != nil {
+			return nil, 0, err
+		}
+		x.q.Repair = true
+		list := x.messages()
+		return list, rd.detachAll(list), nil
+	})
+	return *list, err
 }
 
 // exchange reads a group; ledger says whether calls without a result are looked up
@@ -237,7 +247,7 @@ func (rd *reading) repairedPage(slot uint64, q Query, back bool) (page []Message
 			next = edgeOf(parts[len(parts)-1], back)
 			break
 		}
-		part, err := rd.repaired(g, q)
+		part, err := rd.repaired(g.head.slot)
 		if err != nil {
 			return nil, "", err
 		}

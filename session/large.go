@@ -17,6 +17,7 @@ const largeShare = 16
 func (rd *reading) expand(texts ...*json.RawMessage) (err error) {
 	files, ok := rd.r.(large.Expander)
 	for i := 0; ok && err == nil && i < len(texts); i++ {
+		rd.pieces.volatile = rd.pieces.volatile || large.Marked(*texts[i]) // files come and go without a commit
 		*texts[i], err = files.Expand(rd.session, *texts[i])
 	}
 	return err
@@ -33,7 +34,7 @@ func (rd *reading) expandCalls(put *Put) (err error) {
 
 // expandTool is [reading.expand] for the result of a tool call.
 func (rd *reading) expandTool(t *Tool) error {
-	if err := rd.allowance.take(large.Size(t.Result)); err != nil {
+	if err := rd.take(large.Size(t.Result)); err != nil {
 		return err
 	}
 	return rd.expand(&t.Result)

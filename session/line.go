@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 )
 
 // The line is the session's order with one difference: results of tool calls
@@ -43,6 +44,20 @@ func (rd *reading) groups(slot uint64, back bool) iter.Seq2[group, error] {
 // groupOf gives the group that a message heads; ok is false if it stands with
 // another one, or if there is no message at the slot.
 func (rd *reading) groupOf(at stop) (g group, ok bool, err error) {
+	kept, err := piece(rd, memo.Key{Kind: pieceGroup, Slot: at.slot}, func() (group, int, error) {
+		g, _, err := rd.readGroupAt(at.slot)
+		return g, bytesOf[stop](len(g.results)) + (1+len(g.results))*(bytesOf[entry](1)+originBytes), err
+	})
+	g = *kept
+	g.head.depth = at.depth
+	return g, err == nil && g.head.entry != nil, err
+}
+
+// originBytes is about the length of an origin.
+const originBytes = 32
+
+func (rd *reading) readGroupAt(slot uint64) (g group, ok bool, err error) {
+	at := stop{slot: slot}
 	e, err := entryAt(rd.r, rd.space, rd.session, at.slot)
 	if err != nil || !e.message {
 		return group{}, false, err
@@ -119,6 +134,12 @@ func (rd *reading) line(slot uint64, back bool) iter.Seq2[stop, error] {
 			if err != nil {
 				yield(stop{}, err)
 				return
+			}
+			if len(g.results) == 0 { // most groups, for which no list is made
+				if !yield(g.head, nil) {
+					return
+				}
+				continue
 			}
 			for _, at := range g.stops(back) {
 				if !yield(at, nil) {

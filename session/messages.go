@@ -8,6 +8,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -66,6 +67,9 @@ func Messages(r Reader, space, session string, q Query) (page []Message, next st
 		mark = q.Before
 	}
 	rd := reading{r: r, space: space, session: session, m: m, tree: q.Tree, allowance: q.Allowance.begin()}
+	if !q.Tree { // each reply changes its parent there
+		rd.usePieces(nil, true)
+	}
 	slot, err := rd.marked(mark)
 	if err != nil {
 		return nil, "", err
@@ -134,16 +138,8 @@ func MessageByID(r Reader, space, session, id string) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
-	at, ok, err := locate(r, space, session, m, id)
-	if err != nil {
-		return Message{}, err
-	}
-	if !ok {
-		return Message{}, fmt.Errorf("message %.140q: %w", id, ErrNoMessage)
-	}
 	rd := reading{r: r, space: space, session: session, m: m}
-	msg, _, err := rd.message(stop{slot: at.slot}, false)
-	return msg, err
+	return rd.byID(id)
 }
 
 // message shows the message at a slot; ok is false if there is none. With only
@@ -160,12 +156,25 @@ func (rd *reading) message(at stop, only bool) (msg Message, ok bool, err error)
 	if !e.message || only {
 		return Message{}, e.message, nil
 	}
-	op, _, err := opAt(rd.r, rd.space, e.shown)
-	if err != nil {
-		return Message{}, false, err
+	if rd.pieces.table == nil || rd.pieces.computing {
+		msg, err = rd.readMessage(at)
+		return msg, err == nil, err
 	}
-	msg, err = rd.show(at, &op)
-	return msg, err == nil, err
+	kept, err := piece(rd, memo.Key{Kind: pieceMessage, Slot: at.slot}, func() (Message, int, error) {
+		msg, _, err := rd.message(stop{slot: at.slot}, false) // reads the entry again, since the piece depends on it
+		size := rd.detach(&msg)
+		return msg, size, err
+	})
+	return *kept, err == nil, err
+}
+
+// readMessage shows the message at a stop whose entry was read.
+func (rd *reading) readMessage(at stop) (Message, error) {
+	op, _, err := opAt(rd.r, rd.space, at.entry.shown)
+	if err != nil {
+		return Message{}, err
+	}
+	return rd.show(at, &op)
 }
 
 // show is the message that op puts, at a stop whose entry was read.
@@ -197,7 +206,7 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 			return Message{}, err
 		}
 	}
-	if err := rd.allowance.take(msg.weight()); err != nil {
+	if err := rd.take(msg.weight()); err != nil {
 		return msg, err
 	}
 	if _, expands := rd.r.(large.Expander); expands && msg.marked() {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -12,18 +13,18 @@ import (
 // messages of a page make one answer, and where a piece of an answer is missing.
 
 // joins reports whether t and the message before it are items of one answer.
-func (t *modelMessage) joins(before *modelMessage) bool {
-	if !t.IsItem() || !before.IsItem() || t.head.Parent != before.head.ID {
+func (t *readyMessage) joins(before *readyMessage) bool {
+	if !t.item || !before.item || t.parent != before.id {
 		return false
 	}
-	if len(before.Calls) == 0 {
+	if before.calls == nil {
 		return true
 	}
 	// A result in the ledger is no message, so the next answer has the call as its parent too. But ops lie between them.
-	earlier, err := ParseVersion(before.head.Version)
-	version, bad := ParseVersion(t.head.Version)
-	next := vclock.Dot{Origin: before.head.Dot.Origin, Seq: before.head.Dot.Seq + 1}
-	return err == nil && bad == nil && t.head.Dot == next && earlier.Beyond.With(next).Includes(version.Beyond)
+	earlier, err := ParseVersion(before.version)
+	version, bad := ParseVersion(t.version)
+	next := vclock.Dot{Origin: before.dot.Origin, Seq: before.dot.Seq + 1}
+	return err == nil && bad == nil && t.dot == next && earlier.Beyond.With(next).Includes(version.Beyond)
 }
 
 // wholeAnswers makes one unit of the items of each answer, so that a turn is cut between answers. The units of turn
@@ -39,51 +40,83 @@ func wholeAnswers(turn []unit, room int) []unit {
 			out = append(out, u)
 			continue
 		}
-		u.list, u.extent = slices.Concat(u.list, out[n-1].list), u.plus(out[n-1].extent)
+		u.unitBody = u.followedBy(out[n-1].unitBody)
 		out[n-1] = u
 	}
 	return out
 }
 
-// relate sets Joins and Gap of the messages of a page.
-func (v *modelView) relate(units []unit) (err error) {
-	if v.q.For == "" {
-		return nil
-	}
-	shown := map[string]bool{"": true}
-	var before *modelMessage
-	for i := range units {
-		for j := range units[i].list {
-			t := &units[i].list[j]
-			t.Joins = before != nil && t.joins(before)
-			if t.Gap = t.Role != modelapi.System && !shown[t.head.Parent]; t.Gap && t.IsItem() {
-				if t.Gap, err = v.inAnswer(t.head.Parent); err != nil {
-					return err
+// followedBy returns a unit with the messages of both.
+func (u *unitBody) followedBy(next *unitBody) *unitBody {
+	both := *u
+	both.list, both.extent = slices.Concat(u.list, next.list), u.plus(next.extent)
+	both.source = make([]modelMessage, len(both.list)) // a message that has none keeps its place
+	copy(both.source, u.source)
+	copy(both.source[len(u.list):], next.source)
+	return &both
+}
+
+// relate returns the steps of a page, each with how it stands to those before it.
+func (v *modelView) relate(units []unit) (steps []modelapi.Placed, err error) {
+	steps = make([]modelapi.Placed, 0, len(units))
+	shown := shownMessages{list: make([]*readyMessage, 0, len(units))}
+	for _, u := range units {
+		for i := range u.list {
+			t := &u.list[i]
+			step := modelapi.Placed{Prepared: &t.form, Joins: len(steps) > 0 && t.joins(shown.list[len(steps)-1])}
+			if step.Gap = t.role != modelapi.System && t.parent != "" && !shown.has(t.parent); step.Gap && t.item {
+				if step.Gap, err = v.inAnswer(t.parent); err != nil {
+					return nil, err
 				}
 			}
-			shown[t.head.ID], before = true, t
-			for k := range t.closed {
-				shown[t.closed[k].ID] = true
-			}
+			steps, shown.list = append(steps, step), append(shown.list, t)
 		}
 	}
-	return nil
+	return steps, nil
+}
+
+// shownMessages are the first messages of a page.
+type shownMessages struct {
+	list    []*readyMessage
+	ids     map[string]bool // of those before indexed, and of their results
+	indexed int
+}
+
+// has reports whether a message or one of its results has an id. Nearly always it is the last message, which needs no index.
+func (s *shownMessages) has(id string) bool {
+	if n := len(s.list); n > 0 && (s.list[n-1].id == id || slices.Contains(s.list[n-1].closedBy(), id)) {
+		return true
+	}
+	for ; s.indexed < len(s.list); s.indexed++ {
+		if s.ids == nil {
+			s.ids = map[string]bool{}
+		}
+		t := s.list[s.indexed]
+		s.ids[t.id] = true
+		for _, result := range t.closedBy() {
+			s.ids[result] = true
+		}
+	}
+	return s.ids[id]
 }
 
 // inAnswer reports whether the model or a tool wrote the message of an id.
 func (rd *reading) inAnswer(id string) (bool, error) {
-	at, ok, err := locate(rd.r, rd.space, rd.session, rd.m, id)
-	if err != nil || !ok {
-		return false, err
-	}
-	role, err := rd.modelRole(at.slot)
-	return role == modelapi.Assistant || role == modelapi.Tool, err
+	in, err := piece(rd, memo.Key{Kind: pieceInAnswer, Name: id}, func() (bool, int, error) {
+		at, ok, err := rd.find(id)
+		if err != nil || !ok {
+			return false, 0, err
+		}
+		role, err := rd.modelRole(at.slot)
+		return role == modelapi.Assistant || role == modelapi.Tool, 0, err
+	})
+	return *in, err
 }
 
 // lastSaid returns the messages with which a page ends, last first: the last one that is not of the system, the other
 // items of its answer, and the ends of answers to the questions right before its own. Their calls are still to be run.
-func (v *modelView) lastSaid(units []unit) (list []*modelMessage) {
-	var after *modelMessage
+func (v *modelView) lastSaid(units []unit) (list []*readyMessage) {
+	var after *readyMessage
 	ends := false
 	repliedTo := map[string]bool{}
 	for i := range slices.Backward(units) {
@@ -91,17 +124,17 @@ func (v *modelView) lastSaid(units []unit) (list []*modelMessage) {
 		moved := slices.ContainsFunc(v.moved, func(s conflict.Segment) bool { return s.From <= slot && slot <= s.To })
 		for j := range slices.Backward(units[i].list) {
 			t := &units[i].list[j]
-			if t.Role == modelapi.System {
+			if t.role == modelapi.System {
 				continue
 			}
-			if after != nil && (after.Role == modelapi.User || t.Role == modelapi.User) {
+			if after != nil && (after.role == modelapi.User || t.role == modelapi.User) {
 				return list
 			}
-			goesOn := repliedTo[t.head.ID] || slices.ContainsFunc(t.closed, func(m Message) bool { return repliedTo[m.ID] })
+			goesOn := repliedTo[t.id] || slices.ContainsFunc(t.closedBy(), func(id string) bool { return repliedTo[id] })
 			if ends = after == nil || ends && after.joins(t) || moved && !goesOn; ends {
 				list = append(list, t)
 			}
-			after, repliedTo[t.head.Parent] = t, true
+			after, repliedTo[t.parent] = t, true
 		}
 	}
 	return list

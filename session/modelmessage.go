@@ -19,7 +19,7 @@ type modelMessage struct {
 	by     []string // who claimed the calls
 }
 
-// openCalls lists the calls that have no result, and marks what stands for it.
+// openCalls lists the calls that have no result.
 func (t *modelMessage) openCalls() []OpenCall {
 	var list []OpenCall
 	for i := range t.closed {
@@ -33,7 +33,6 @@ func (t *modelMessage) openCalls() []OpenCall {
 		default:
 			continue
 		}
-		m.Open = true
 		list = append(list, c)
 	}
 	return list
@@ -87,7 +86,7 @@ func (rd *reading) counted(list []modelMessage) ([]modelMessage, error) {
 	for i := range list {
 		n += list[i].weight()
 	}
-	return list, rd.allowance.take(n)
+	return list, rd.take(n)
 }
 
 // stray gives the results of calls that the message does not have: it was put twice,
@@ -218,6 +217,7 @@ func callID(message string, index uint32) string {
 // if only one is known.
 func (rd *reading) firstWith(call string) (string, error) {
 	if first, known := rd.firsts[call]; known {
+		rd.pieces.volatile = true
 		return first, nil
 	}
 	ids, err := opensOf(rd.r, rd.space, rd.session, call)
@@ -226,11 +226,13 @@ func (rd *reading) firstWith(call string) (string, error) {
 	}
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	first := ""
-	if len(ids) > 1 {
-		if first, err = rd.earliest(ids, call); err != nil {
-			return "", err
-		}
+	if len(ids) < 2 {
+		return "", nil
+	}
+	rd.pieces.volatile = true // each piece would have to read all these messages again
+	first, err := rd.earliest(ids, call)
+	if err != nil {
+		return "", err
 	}
 	if rd.firsts == nil {
 		rd.firsts = map[string]string{}
@@ -243,7 +245,7 @@ func (rd *reading) firstWith(call string) (string, error) {
 func (rd *reading) earliest(ids []string, call string) (first string, err error) {
 	var least Op
 	for _, id := range ids {
-		at, ok, err := locate(rd.r, rd.space, rd.session, rd.m, id)
+		at, ok, err := rd.find(id)
 		if err != nil {
 			return "", err
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
@@ -100,21 +101,27 @@ func (rd *reading) asks(slot uint64) (asks, message bool, err error) {
 	if err != nil || role != modelapi.User {
 		return false, role != "", err
 	}
-	msg, _, err := rd.put(slot)
-	return len(msg.Results) == 0 && !msg.IsItem(), true, err
+	speaks, err := piece(rd, memo.Key{Kind: pieceAsks, Slot: slot}, func() (bool, int, error) {
+		msg, _, err := rd.put(slot)
+		return len(msg.Results) == 0 && !msg.IsItem(), 0, err
+	})
+	return *speaks, true, err
 }
 
 // modelRole returns the role that the message at a slot has for a model, or "" if the slot has no message.
 func (rd *reading) modelRole(slot uint64) (string, error) {
-	e, err := entryAt(rd.r, rd.space, rd.session, slot)
-	if err != nil || !e.message {
-		return "", err
-	}
-	op, _, err := outlineAt(rd.r, rd.space, e.shown)
-	if put, ok := op.Body.(Put); ok {
-		return modelapi.RoleFor(put.Role), nil
-	}
-	return "", err
+	role, err := piece(rd, memo.Key{Kind: pieceRole, Slot: slot}, func() (string, int, error) {
+		e, err := entryAt(rd.r, rd.space, rd.session, slot)
+		if err != nil || !e.message {
+			return "", 0, err
+		}
+		op, _, err := outlineAt(rd.r, rd.space, e.shown)
+		if put, ok := op.Body.(Put); ok {
+			return modelapi.RoleFor(put.Role), 0, nil
+		}
+		return "", 0, err
+	})
+	return *role, err
 }
 
 // movedBehind returns the order with some of its slots right behind another slot.

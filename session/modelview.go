@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
@@ -41,11 +44,25 @@ type OpenCall struct {
 // instructions of the system. A turn begins with what is neither the model's nor a
 // tool's; with q.Tokens one that is too long is cut inside, behind its beginning.
 func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
+	p, err := viewForModel(r, space, session, q, true)
+	if errors.Is(err, errNeedsSource) {
+		return viewForModel(r, space, session, q, false)
+	}
+	return p, err
+}
+
+// errNeedsSource ends a view whose texts must be shortened, but which has its messages only as they are encoded.
+var errNeedsSource = errors.New("the page cannot be made of kept pieces")
+
+func viewForModel(r Reader, space, session string, q Query, usePieces bool) (ModelPage, error) {
 	m, err := shownMeta(r, space, session)
 	if err != nil {
 		return ModelPage{}, err
 	}
 	v := modelView{q: q, reading: reading{r: r, space: space, session: session, m: m, allowance: q.Allowance.begin()}}
+	if usePieces {
+		v.usePieces(modelapi.API(strings.Clone(q.For)), q.For == "")
+	}
 	files := modelapi.Show(q.Files, q.Allowance.take)
 	if q.Files != nil {
 		v.q.Files = files
@@ -83,15 +100,6 @@ func ModelView(r Reader, space, session string, q Query) (ModelPage, error) {
 	return p, err
 }
 
-// unit is what is shown together or not at all: calls and their results.
-type unit struct {
-	list   []modelMessage // first to last
-	speaks bool           // it begins a turn
-	place  spot
-	id     string // of its first message that somebody wrote
-	extent
-}
-
 // extent is how much of a page some messages take.
 type extent struct{ count, tokens int }
 
@@ -124,39 +132,41 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		return err
 	}
 	v.recount()
+	v.kept = make([]unit, 0, min(cmp.Or(v.q.Last, max(v.q.Limit, 0)), int(v.m.messages), usualUnits))
 	var now []unit
 	var needs extent // by now
-	var held []modelMessage
+	var held heldGroups
 	var place spot
 	spoke := false
-	for g, err := range v.groups(before, true) {
+	for at, err := range v.from(before, true) {
 		if err != nil {
 			return err
 		}
-		if place, err = v.spotOf(g.head.slot); err != nil {
+		g, err := v.modelGroupAt(at.slot)
+		if err != nil {
 			return err
 		}
-		var list []modelMessage
-		if v.line.has(g.head.slot) {
-			if list, err = v.modelMessages(g, modelapi.API(v.q.For)); err != nil {
-				return err
-			}
+		if !g.heads {
+			continue
 		}
-		if len(list) > 0 && list[0].Role == modelapi.System {
-			list = list[1:]
+		if place, err = v.spotOf(at.slot); err != nil {
+			return err
 		}
-		held = append(list, held...)
-		ends := g.head.slot == after
-		if len(held) == 0 || waits(held) && !ends {
+		ends := at.slot == after
+		u := unit{place: place}
+		if u.unitBody, err = v.nextUnit(&held, at.slot, g, ends); err != nil {
+			return err
+		}
+		if u.unitBody == nil {
 			if ends {
 				break
 			}
 			continue
 		}
-		u := v.unit(held, place)
-		held = nil
-		if spoke && !u.speaks && v.gap == "" && !v.join(&now) {
-			return nil
+		if spoke && !u.speaks && v.gap == "" {
+			if more, err := v.join(&now); !more {
+				return err
+			}
 		}
 		if len(now) == 0 {
 			needs = extent{}
@@ -174,12 +184,41 @@ func (v *modelView) walk(before, after uint64) (err error) {
 			break
 		}
 	}
-	if len(held) > 0 {
-		now = append(now, v.unit(held, place))
+	if len(held.slots) > 0 {
+		body, err := v.unitOfGroups(held.slots)
+		if err != nil {
+			return err
+		}
+		now = append(now, unit{body, place})
 	}
 	v.next = ""
-	v.join(&now)
-	return nil
+	_, err = v.join(&now)
+	return err
+}
+
+// usualUnits bounds the room that is made for a page before its units are read.
+const usualUnits = 128
+
+// heldGroups wait for the groups before them, which have the calls of their results.
+type heldGroups struct {
+	slots  []uint64    // nearest first
+	counts []toolCount // of their messages, first to last
+}
+
+// nextUnit returns the unit that begins with a group, or nil if there is none yet. ends says that no earlier group will come.
+func (v *modelView) nextUnit(held *heldGroups, slot uint64, g *modelGroup, ends bool) (*unitBody, error) {
+	if len(held.slots) == 0 && g.body != nil {
+		return g.body, nil
+	}
+	if len(g.counts) > 0 {
+		held.slots, held.counts = append(held.slots, slot), slices.Insert(held.counts, 0, g.counts...)
+	}
+	if len(held.slots) == 0 || waits(held.counts) && !ends {
+		return nil, nil
+	}
+	body, err := v.unitOfGroups(held.slots)
+	held.slots, held.counts = held.slots[:0], held.counts[:0]
+	return body, err
 }
 
 // overlong reports whether the last turn alone, of which now was read, has used up the allowance.
@@ -191,25 +230,6 @@ func (v *modelView) overlong(now []unit) bool {
 		}
 	}
 	return v.gap != ""
-}
-
-// maxHeld bounds how many messages are shown together for the sake of results that
-// stand apart from their calls.
-const maxHeld = 64
-
-// waits reports whether the first messages of a list have results of calls that are
-// not in it.
-func waits(list []modelMessage) bool {
-	calls, results := 0, 0
-	for i := range list {
-		if t := &list[i]; len(t.Results) > 0 {
-			results += max(0, len(t.Results)-calls)
-			calls = 0
-		} else {
-			calls += len(t.Calls)
-		}
-	}
-	return results > 0 && len(list) < maxHeld
 }
 
 // instructions reads what the system said before a slot. When the page begins at a
@@ -228,12 +248,7 @@ func (v *modelView) instructions(before, after uint64) error {
 		}
 	}
 	for _, slot := range slots {
-		e, err := entryAt(v.r, v.space, v.session, slot)
-		if err != nil {
-			return err
-		}
-		g := group{head: stop{slot: slot, entry: &e}}
-		if is, err := v.ofSystem(g); !is || err != nil {
+		if is, err := v.ofSystem(slot); !is || err != nil {
 			if err != nil {
 				return err
 			}
@@ -246,7 +261,7 @@ func (v *modelView) instructions(before, after uint64) error {
 		if before != 0 && at.compare(until) >= 0 || after != 0 && at.compare(from) < 0 {
 			continue
 		}
-		if _, err := v.instruction(g); err != nil {
+		if _, err := v.instruction(slot); err != nil {
 			return err
 		}
 	}
@@ -257,7 +272,7 @@ func (v *modelView) instructions(before, after uint64) error {
 		if err != nil || g.head.slot == after {
 			return err
 		}
-		if is, err := v.instruction(g); !is || err != nil {
+		if is, err := v.instruction(g.head.slot); !is || err != nil {
 			return err
 		}
 	}
@@ -276,81 +291,54 @@ func (v *modelView) systemSlots() (slots []uint64, err error) {
 		}
 		return slots, nil
 	}
-	for e, err := range v.r.Scan(namedKey(v.space, v.session, recSystem, ""), nil, false) {
-		if err != nil {
-			return nil, fmt.Errorf("scan instructions of session %s: %w", v.session, err)
+	listed, err := piece(&v.reading, memo.Key{Kind: pieceSystemSlots}, func() (slots []uint64, size int, err error) {
+		for e, err := range v.r.Scan(namedKey(v.space, v.session, recSystem, ""), nil, false) {
+			if err != nil {
+				return nil, 0, fmt.Errorf("scan instructions of session %s: %w", v.session, err)
+			}
+			slots = append(slots, binary.BigEndian.Uint64(e.Key[len(e.Key)-8:]))
 		}
-		slots = append(slots, binary.BigEndian.Uint64(e.Key[len(e.Key)-8:]))
-	}
-	return slots, nil
+		return slots, bytesOf[uint64](cap(slots)), nil
+	})
+	return *listed, err
 }
 
-// ofSystem reports whether a message heads a group and was put as one of the system.
-func (v *modelView) ofSystem(g group) (bool, error) {
-	if caller, err := v.standsWith(g.head.entry); !g.head.entry.message || caller != 0 || err != nil {
-		return false, err
-	}
-	op, _, err := outlineAt(v.r, v.space, g.head.entry.shown)
-	if err != nil {
-		return false, err
-	}
-	put, ok := op.Body.(Put)
-	return ok && modelapi.RoleFor(put.Role) == modelapi.System, nil
+// ofSystem reports whether the message at a slot heads a group and was put as one of the system.
+func (v *modelView) ofSystem(slot uint64) (bool, error) {
+	is, err := piece(&v.reading, memo.Key{Kind: pieceOfSystem, Slot: slot}, func() (bool, int, error) {
+		e, err := entryAt(v.r, v.space, v.session, slot)
+		if err != nil {
+			return false, 0, err
+		}
+		if caller, err := v.standsWith(&e); !e.message || caller != 0 || err != nil {
+			return false, 0, err
+		}
+		op, _, err := outlineAt(v.r, v.space, e.shown)
+		put, ok := op.Body.(Put)
+		return ok && modelapi.RoleFor(put.Role) == modelapi.System, 0, err
+	})
+	return *is, err
 }
 
 // instruction takes in a message of the system; false if it is another one.
-func (v *modelView) instruction(g group) (bool, error) {
-	if is, err := v.ofSystem(g); !is || err != nil {
+func (v *modelView) instruction(slot uint64) (bool, error) {
+	if is, err := v.ofSystem(slot); !is || err != nil {
 		return false, err
 	}
-	if !v.line.has(g.head.slot) {
+	if !v.line.has(slot) {
 		return true, nil
 	}
 	if v.allowance.halfSpent() { // the other half is for the turns
 		v.left++
 		return true, nil
 	}
-	list, err := v.modelMessages(g, modelapi.API(v.q.For))
-	if len(list) == 0 || err != nil {
-		return true, err
+	g, err := v.modelGroupAt(slot)
+	if err != nil || g.instruction == nil { // it says nothing, or what was attached makes it the result of a call
+		return len(g.counts) == 0, err
 	}
-	if list[0].Role != modelapi.System { // what was attached makes it the result of a call
-		return false, nil
-	}
-	place, err := v.spotOf(g.head.slot)
-	v.system = append(v.system, v.unit(list[:1], place))
+	place, err := v.spotOf(slot)
+	v.system = append(v.system, unit{g.instruction, place})
 	return true, err
-}
-
-func (v *modelView) unit(list []modelMessage, place spot) unit {
-	u := unit{list: linked(list), place: place}
-	for i := range u.list {
-		t := &u.list[i]
-		messages := t.messages()
-		for j := range messages {
-			u.tokens += messages[j].EstimateTokens()
-		}
-		u.count += len(messages)
-		u.id = cmp.Or(u.id, edgeOf(messages, true))
-		if v.q.For != "" && t.Opaque() {
-			u.id = cmp.Or(u.id, t.head.ID)
-		}
-		u.tokens += t.OriginalTokens(modelapi.API(v.q.For))
-		if v.q.Files != nil && v.q.For != "" {
-			u.tokens += t.FileTokens(modelapi.API(v.q.For), v.q.Files)
-		}
-	}
-	first := &u.list[0]
-	u.speaks = first.Role == modelapi.User && !first.IsItem() // an approval goes on with the turn
-	return u
-}
-
-func (u *unit) messages() []Message {
-	var list []Message
-	for i := range u.list {
-		list = append(list, u.list[i].messages()...)
-	}
-	return list
 }
 
 func sum(units []unit) (all extent) {
@@ -379,15 +367,15 @@ func (v *modelView) affords(more extent) bool {
 // join takes in a turn, whose messages are nearest first. The last turn always comes,
 // cut if need be; no other one does if it does not fit. It returns false when the page
 // is full.
-func (v *modelView) join(now *[]unit) bool {
+func (v *modelView) join(now *[]unit) (bool, error) {
 	turn, needs := *now, sum(*now)
-	*now = nil
+	*now = turn[:0] // what is kept is copied
 	switch {
 	case len(turn) == 0:
-		return true
+		return true, nil
 	case v.oldest() != "" && !v.fits(needs):
 		v.next = v.oldest()
-		return false
+		return false, nil
 	}
 	if v.oldest() == "" && !v.affords(needs) && needs.tokens > 0 {
 		room := v.q.Tokens - sum(v.system).tokens
@@ -395,16 +383,18 @@ func (v *modelView) join(now *[]unit) bool {
 		kept, from := cut(turn, room)
 		v.kept = append(v.kept, kept...)
 		v.recount()
-		v.shorten()
+		if err := v.shorten(); err != nil {
+			return false, err
+		}
 		v.dropInstructions()
 		if len(kept) < len(turn) {
 			v.next = from.id
-			return false
+			return false, nil
 		}
-		return true
+		return true, nil
 	}
 	v.kept, v.taken = append(v.kept, turn...), v.taken.plus(needs)
-	return true
+	return true, nil
 }
 
 // oldest gives the first message of what is kept, empty if nothing is shown of it.
@@ -451,18 +441,23 @@ const (
 )
 
 // shorten cuts long texts until the page fits, or none is long.
-func (v *modelView) shorten() {
+func (v *modelView) shorten() (err error) {
 	for most := longestText; most >= leastText && !v.affords(extent{}); most /= 2 {
+		if v.pieces.table != nil {
+			return errNeedsSource
+		}
 		for i := range v.kept {
-			u := &v.kept[i]
-			u.list = slices.Clone(u.list)
-			for j := range u.list {
-				u.list[j].Shorten(most)
+			list := slices.Clone(v.kept[i].source)
+			for j := range list {
+				list[j].Shorten(most)
 			}
-			*u = v.unit(u.list, u.place)
+			if v.kept[i].unitBody, err = v.unitOf(list); err != nil {
+				return err
+			}
 		}
 		v.recount()
 	}
+	return nil
 }
 
 // dropInstructions leaves out the latest instructions that do not fit.
@@ -473,45 +468,4 @@ func (v *modelView) dropInstructions() {
 		v.left++
 		v.recount()
 	}
-}
-
-// page puts everything into its order.
-func (v *modelView) page(toEnd bool) (ModelPage, error) {
-	units := slices.Concat(v.system, v.kept)
-	slices.SortStableFunc(units, func(a, b unit) int { return a.place.compare(b.place) })
-	p := ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left}
-	if err := v.relate(units); err != nil {
-		return ModelPage{}, err
-	}
-	var steps []modelapi.Step
-	for i := range units {
-		for j := range units[i].list {
-			steps = append(steps, units[i].list[j].Step)
-		}
-	}
-	if v.q.Files != nil && v.q.For != "" {
-		for i := range slices.Backward(steps) { // if not all files fit, the latest are shown
-			steps[i].Fill(v.q.Files)
-		}
-	}
-	for _, t := range v.lastSaid(units) {
-		if len(t.Calls) > 0 {
-			p.Last = modelapi.Tool
-		}
-		if p.Last = cmp.Or(p.Last, t.Role); toEnd {
-			p.Open = append(t.openCalls(), p.Open...)
-		}
-	}
-	if v.q.For != "" {
-		wire := modelapi.Write(modelapi.API(v.q.For), steps)
-		p.Wire, p.System = wire.Messages, wire.System
-		return p, nil
-	}
-	for i := range units {
-		p.Messages = append(p.Messages, units[i].messages()...)
-	}
-	if !v.q.Repair {
-		p.Messages = slices.DeleteFunc(p.Messages, func(m Message) bool { return m.Synthetic != "" && m.Synthetic != SyntheticPart })
-	}
-	return p, nil
 }

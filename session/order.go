@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 )
 
 // reading walks the messages of a session in one of its orders.
@@ -17,6 +18,7 @@ type reading struct {
 	m              *meta
 	tree           bool       // depth first, whatever the session's order
 	allowance      *Allowance // counts the messages that are shown; may be nil
+	pieces         pieces
 
 	epoch uint64 // of the owner, whose beginning was read last
 	began conflict.Rank
@@ -134,12 +136,16 @@ func (s spot) compare(t spot) int {
 // spotOf finds the message at a slot in the order of the session.
 func (rd *reading) spotOf(slot uint64) (spot, error) {
 	if rd.m.order() == Chat {
-		e, err := entryAt(rd.r, rd.space, rd.session, slot)
-		if err != nil {
-			return spot{}, err
-		}
-		op, _, err := outlineAt(rd.r, rd.space, e.shown)
-		return spot{chat: string(chatKey(rd.space, rd.session, op.Stamp, op.Dot))}, err
+		key, err := piece(rd, memo.Key{Kind: pieceSpot, Slot: slot}, func() (string, int, error) {
+			e, err := entryAt(rd.r, rd.space, rd.session, slot)
+			if err != nil {
+				return "", 0, err
+			}
+			op, _, err := outlineAt(rd.r, rd.space, e.shown)
+			key := chatKey(rd.space, rd.session, op.Stamp, op.Dot)
+			return string(key), len(key), err
+		})
+		return spot{chat: *key}, err
 	}
 	if rd.segments == nil {
 		if err := rd.loadLine(); err != nil {

@@ -137,7 +137,7 @@ func (rd *reading) overtaken(op *Op) (bool, error) {
 // is none near.
 func (rd *reading) turnOf(id string) (clocksync.Stamp, error) {
 	for n := 0; id != "" && n < maxAncestors; n++ {
-		at, ok, err := locate(rd.r, rd.space, rd.session, rd.m, id)
+		at, ok, err := rd.find(id)
 		if err != nil || !ok {
 			return clocksync.Stamp{}, err
 		}

@@ -2,73 +2,69 @@ package modelapi
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 )
-
-// opening stands before a conversation that the model began, where an API wants the
-// user to begin.
-const opening = "[start of the conversation]"
 
 // maxCached is how many blocks of a request can end a cached prefix.
 const maxCached = 4
 
-// block is one of Anthropic's blocks of content.
-type block struct {
-	kind   string
-	json   json.RawMessage
-	cached json.RawMessage // cache_control
-}
-
-func writeAnthropic(steps []Step) Page {
-	var system []block
-	var list turns[block]
-	broken := brokenPairs(steps)
-	for i := range steps {
-		s := &steps[i]
-		if s.Role == System {
-			system = append(system, s.anthropic(nil)...)
-			continue
-		}
-		list.add(s.Role, s.anthropic(broken))
-		for j := range s.Answers {
-			list.add(User, []block{s.Answers[j].anthropic(s.IDs[j])})
+func (p *Prepared) forAnthropic(s *Step) {
+	p.said, p.marks, p.speaks = s.anthropic(), s.marks(), s.Role == User && !s.Empty()
+	for i := range s.Answers {
+		p.results = append(p.results, s.Answers[i].anthropic(s.IDs[i]))
+	}
+	for _, list := range [...][]block{p.said, p.results} {
+		for i := range list {
+			if typeOf(list[i].cached) != "ephemeral" {
+				list[i].cached = nil
+			}
 		}
 	}
-	list.begin(block{kind: "text", json: textPart("text", opening)})
+}
+
+func joinAnthropic(steps []Placed) Page {
+	var system []block
+	list := make(turns, 0, len(steps))
+	broken := brokenPairs(steps)
+	for i, s := range steps {
+		blocks := s.said
+		if s.marks != nil && s.role != System {
+			blocks = slices.DeleteFunc(slices.Clone(blocks), func(b block) bool { return broken[partAt{i, b.part}] })
+		}
+		for len(blocks) > 0 && strings.HasSuffix(blocks[len(blocks)-1].kind, "thinking") { // the API refuses it at the end
+			blocks = blocks[:len(blocks)-1]
+		}
+		if s.role == System {
+			system = append(system, blocks...)
+			continue
+		}
+		list.add(s.role, blocks)
+		list.add(User, s.results)
+	}
+	list.begin(textPart("text", opening))
 	left := maxCached
 	for i := range system {
 		left = system[i].cache(left)
 	}
-	for i := len(list) - 1; i >= 0; i-- {
-		blocks := list[i].parts
-		for j := len(blocks) - 1; j >= 0; j-- {
-			left = blocks[j].cache(left)
+	for i := len(list) - 1; i >= 0 && left > 0; i-- {
+		if t := &list[i]; slices.ContainsFunc(t.parts, func(b block) bool { return b.cached != nil }) {
+			t.parts = slices.Clone(t.parts)
+			for j := len(t.parts) - 1; j >= 0; j-- {
+				left = t.parts[j].cache(left)
+			}
 		}
 	}
-	page := Page{Messages: []json.RawMessage{}}
-	for _, t := range list {
-		var o Object
-		o.Text("role", t.role)
-		o.Raw("content", blocksJSON(t.parts))
-		page.Messages = append(page.Messages, o.JSON())
-	}
+	page := Page{Messages: list.messages("content")}
 	if len(system) > 0 {
-		page.System = blocksJSON(system)
+		page.System = appendArray(nil, system)
 	}
 	return page
 }
 
-func blocksJSON(blocks []block) json.RawMessage {
-	list := make([]json.RawMessage, len(blocks))
-	for i := range blocks {
-		list[i] = blocks[i].json
-	}
-	return array(list)
-}
-
 // cache marks a block as its client did, if there is one of the marks left.
 func (b *block) cache(left int) int {
-	if left == 0 || str(object(b.cached)["type"]) != "ephemeral" {
+	if left == 0 || b.cached == nil {
 		return left
 	}
 	b.json = Joined(b.json, wrapped("cache_control", b.cached))
@@ -87,7 +83,7 @@ func originalBlock(raw json.RawMessage) block {
 }
 
 // anthropic gives the blocks of a step without the results of its calls. Translated calls come last.
-func (s *Step) anthropic(broken map[*Part]bool) []block {
+func (s *Step) anthropic() []block {
 	var blocks, calls []block
 	for i := range s.Parts {
 		switch p := &s.Parts[i]; {
@@ -95,17 +91,14 @@ func (s *Step) anthropic(broken map[*Part]bool) []block {
 			blocks = append(blocks, s.toolUse(p.Call))
 		case p.Kind == CallAt:
 			calls = append(calls, s.toolUse(p.Call))
-		case !broken[p]:
+		default:
 			if b := p.anthropic(s.Role == User); b != nil {
+				b.part = i + 1
 				blocks = append(blocks, *b)
 			}
 		}
 	}
-	blocks = append(blocks, calls...)
-	for len(blocks) > 0 && strings.HasSuffix(blocks[len(blocks)-1].kind, "thinking") { // the API refuses it at the end
-		blocks = blocks[:len(blocks)-1]
-	}
-	return blocks
+	return append(blocks, calls...)
 }
 
 func (s *Step) toolUse(i int) block {
@@ -118,18 +111,45 @@ func (s *Step) toolUse(i int) block {
 	o.Text("id", s.IDs[i])
 	o.Text("name", ToolName(c.Name))
 	o.Raw("input", c.arguments())
-	return block{"tool_use", o.JSON(), object(c.raw)["cache_control"]}
+	return block{kind: "tool_use", json: o.JSON(), cached: object(c.raw)["cache_control"]}
 }
+
+// mark is a part that matters to brokenPairs: the use of a tool that ran at the API, its result, or else a text.
+type mark struct {
+	part        int // as in block
+	isUse       bool
+	use, result string // the id of the use
+}
+
+// marks returns nil for a step without such uses and results.
+func (s *Step) marks() (list []mark) {
+	for i := range s.Parts {
+		switch p := &s.Parts[i]; {
+		case p.Kind == Text && !s.changed && list != nil:
+			list = append(list, mark{})
+		case p.Kind == Other:
+			b := object(p.keptFor(Anthropic))
+			if id := str(b["tool_use_id"]); id != "" {
+				list = append(list, mark{part: i + 1, result: id})
+			} else if strings.HasSuffix(str(b["type"]), "tool_use") {
+				list = append(list, mark{part: i + 1, isUse: true, use: str(b["id"])})
+			}
+		}
+	}
+	return list
+}
+
+// partAt names a part of a history.
+type partAt struct{ step, part int }
 
 // brokenPairs finds the blocks about tools that ran at the API which have lost their other half. The API refuses
 // them. A use and its result may stand in different answers of one turn, and a paused turn ends with a use.
-func brokenPairs(steps []Step) map[*Part]bool {
-	broken, used := map[*Part]bool{}, map[string]bool{}
-	waiting := map[string]*Part{} // uses with which an answer ended, or that stand in an edited one
-	damaged := false              // something of this turn is missing
-	for i := range steps {
-		s := &steps[i]
-		if speaks := s.Role == User && !s.Empty(); speaks || s.Gap {
+func brokenPairs(steps []Placed) map[partAt]bool {
+	broken, used := map[partAt]bool{}, map[string]bool{}
+	waiting := map[string]partAt{} // uses with which an answer ended, or that stand in an edited one
+	damaged := false               // something of this turn is missing
+	for i, s := range steps {
+		if s.speaks || s.Gap {
 			for _, p := range waiting {
 				broken[p] = true
 			}
@@ -137,24 +157,19 @@ func brokenPairs(steps []Step) map[*Part]bool {
 		}
 		damaged = damaged || s.changed
 		var last []string // uses that no text has followed
-		for j := range s.Parts {
-			p := &s.Parts[j]
-			if p.Kind == Text && !s.changed {
+		for _, m := range s.marks {
+			switch p := (partAt{i, m.part}); {
+			case m.result != "":
+				broken[p] = damaged && !used[m.result]
+				delete(broken, waiting[m.result])
+				delete(waiting, m.result)
+			case m.isUse:
+				used[m.use], waiting[m.use], last = true, p, append(last, m.use)
+			default:
 				for _, id := range last {
 					delete(waiting, id)
 				}
 				last = nil
-			}
-			if p.Kind != Other {
-				continue
-			}
-			b := object(p.keptFor(Anthropic))
-			if id := str(b["tool_use_id"]); id != "" {
-				broken[p] = damaged && !used[id]
-				delete(broken, waiting[id])
-				delete(waiting, id)
-			} else if id := str(b["id"]); strings.HasSuffix(str(b["type"]), "tool_use") {
-				used[id], waiting[id], last = true, p, append(last, id)
 			}
 		}
 	}
@@ -179,9 +194,9 @@ func (p *Part) anthropic(files bool) *block {
 	case p.fitsAnthropic(files):
 		return new(originalBlock(p.raw))
 	case (p.Kind == Text || p.Kind == Refusal) && !blank(p.Text):
-		return &block{"text", textPart("text", p.Text), object(p.raw)["cache_control"]}
+		return &block{kind: "text", json: textPart("text", p.Text), cached: object(p.raw)["cache_control"]}
 	case p.Kind == Media:
-		b := block{"text", textPart("text", p.Media.note()), object(p.raw)["cache_control"]}
+		b := block{kind: "text", json: textPart("text", p.Media.note()), cached: object(p.raw)["cache_control"]}
 		if source := p.Media.anthropic(); files && source != nil {
 			var o Object
 			b.kind = map[string]string{"image": "image"}[p.Media.Kind]
@@ -242,36 +257,10 @@ func (r *Result) anthropic(id string) block {
 	if len(inside) == 0 || len(inside) == 1 && inside[0].kind == "text" {
 		o.Text("content", r.text())
 	} else {
-		o.Raw("content", blocksJSON(inside))
+		o.Raw("content", appendArray(nil, inside))
 	}
 	if r.Failed {
 		o.Raw("is_error", json.RawMessage("true"))
 	}
-	return block{"tool_result", o.JSON(), object(r.raw)["cache_control"]}
-}
-
-// turns are messages of which no two of one role follow one another.
-type turns[P any] []turn[P]
-
-type turn[P any] struct {
-	role  string
-	parts []P
-}
-
-func (t *turns[P]) add(role string, parts []P) {
-	if len(parts) == 0 {
-		return
-	}
-	if n := len(*t); n > 0 && (*t)[n-1].role == role {
-		(*t)[n-1].parts = append((*t)[n-1].parts, parts...)
-		return
-	}
-	*t = append(*t, turn[P]{role, parts})
-}
-
-// begin has the user begin.
-func (t *turns[P]) begin(said P) {
-	if len(*t) > 0 && (*t)[0].role != User {
-		*t = append(turns[P]{{User, []P{said}}}, *t...)
-	}
+	return block{kind: "tool_result", json: o.JSON(), cached: object(r.raw)["cache_control"]}
 }

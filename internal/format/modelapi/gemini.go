@@ -8,38 +8,39 @@ import "encoding/json"
 // Source: ai.google.dev/gemini-api/docs/thought-signatures.
 const unsigned = "skip_thought_signature_validator"
 
-func writeGemini(steps []Step) Page {
-	var system []json.RawMessage
-	var list turns[json.RawMessage]
-	for i := range steps {
-		s := &steps[i]
-		switch s.Role {
+func (p *Prepared) forGemini(s *Step) {
+	if s.Role == System {
+		for _, one := range said(s.Parts) {
+			p.said = append(p.said, block{json: wrapped("text", text(one))})
+		}
+		return
+	}
+	p.said = blocksOf(s.gemini()...)
+	for _, part := range s.Parts { // results are told apart by their order
+		if i := part.Call; part.Kind == CallAt {
+			p.results = append(p.results, block{json: s.Answers[i].gemini(&s.Calls[i], s.IDs[i])})
+		}
+	}
+}
+
+func joinGemini(steps []Placed) Page {
+	var system []block
+	list := make(turns, 0, len(steps))
+	for _, s := range steps {
+		switch s.role {
 		case System:
-			for _, one := range said(s.Parts) {
-				system = append(system, wrapped("text", text(one)))
-			}
-			continue
+			system = append(system, s.said...)
 		case Assistant:
-			list.add("model", s.gemini())
+			list.add("model", s.said)
 		default:
-			list.add(User, s.gemini())
+			list.add(User, s.said)
 		}
-		for i := range s.Parts { // results are told apart by their order
-			if p := &s.Parts[i]; p.Kind == CallAt {
-				list.add(User, []json.RawMessage{s.Answers[p.Call].gemini(&s.Calls[p.Call], s.IDs[p.Call])})
-			}
-		}
+		list.add(User, s.results)
 	}
 	list.begin(wrapped("text", text(opening)))
-	page := Page{Messages: []json.RawMessage{}}
-	for _, t := range list {
-		var o Object
-		o.Text("role", t.role)
-		o.Raw("parts", array(t.parts))
-		page.Messages = append(page.Messages, o.JSON())
-	}
+	page := Page{Messages: list.messages("parts")}
 	if len(system) > 0 {
-		page.System = wrapped("parts", array(system))
+		page.System = wrapped("parts", appendArray(nil, system))
 	}
 	return page
 }

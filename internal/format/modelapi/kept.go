@@ -58,6 +58,12 @@ func (Named) Find(string) *Kept { return named }
 
 func (f *File) isKept() bool { return strings.HasPrefix(f.ID, "sha256-") }
 
+// NamesFiles reports whether a step names kept files. If not, [Step.Fill] and [Step.FileTokens] have nothing to do.
+func (s *Step) NamesFiles() bool {
+	kept := func(p Part) bool { return p.Kind == Media && p.Media.isKept() }
+	return slices.ContainsFunc(s.Parts, kept) || slices.ContainsFunc(s.Answers, func(r Result) bool { return slices.ContainsFunc(r.Parts, kept) })
+}
+
 // Fill puts the content of kept files into a step, or a text where a model cannot have it.
 func (s *Step) Fill(files Files) {
 	s.Parts = filled(s.Parts, files, false)

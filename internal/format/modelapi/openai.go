@@ -15,19 +15,22 @@ type Completion struct {
 	More       json.RawMessage // what the server attached to the message, to go back to it; nil: nothing
 }
 
-func writeOpenAI(steps []Step) Page {
-	list := []json.RawMessage{}
-	for i := range steps {
-		s := &steps[i]
-		if s.Empty() && !slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Kind == Other && p.api == OpenAI }) {
-			continue
-		}
-		c := s.Completion()
-		list = append(list, c.json())
-		for j := range s.Answers {
-			c := s.ToolMessage(j)
-			list = append(list, c.json())
-		}
+func (p *Prepared) forOpenAI(s *Step) {
+	if s.Empty() && !slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Kind == Other && p.api == OpenAI }) {
+		return
+	}
+	c := s.Completion()
+	p.said = blocksOf(c.json())
+	for i := range s.Answers {
+		c := s.ToolMessage(i)
+		p.results = append(p.results, block{json: c.json()})
+	}
+}
+
+func joinOpenAI(steps []Placed) Page {
+	list := make([]json.RawMessage, 0, len(steps))
+	for _, s := range steps {
+		list = appendValues(appendValues(list, s.said), s.results)
 	}
 	return Page{Messages: list}
 }
@@ -51,6 +54,10 @@ func (c *Completion) json() json.RawMessage {
 // Completion gives the message without the results of its calls.
 func (s *Step) Completion() Completion {
 	c := Completion{Role: s.Role, Name: plainName(s.Name, maxName), Content: json.RawMessage("null"), More: s.attached()}
+	if len(s.Parts) == 1 && len(s.Calls) == 0 && !s.Listed && s.Parts[0].Kind == Text && !blank(s.Parts[0].Text) { // most messages
+		c.Content = text(s.Parts[0].Text)
+		return c
+	}
 	var parts []json.RawMessage
 	var last *Part
 	for _, refusals := range []bool{false, true} { // which say all that is said where there is no text

@@ -5,60 +5,73 @@ import (
 	"strings"
 )
 
-// writeResponses keeps the items of one answer together, and puts the outputs of their calls behind them.
+func (p *Prepared) forResponses(s *Step) {
+	p.item = s.item != nil
+	if p.reasons = p.item && len(s.Parts) == 1 && s.Parts[0].Kind == Thought; p.reasons {
+		p.said = blocksOf(s.item)
+		return
+	}
+	if p.said, p.results = s.responses(!p.item); p.item {
+		p.loose, _ = s.responses(true)
+	}
+	if len(s.Calls) > 0 {
+		p.whole = s.Calls[0].fitsResponses(&s.Answers[0])
+	} else {
+		p.whole = !s.Empty() || s.itemFits(false)
+	}
+}
+
+// responses gives the items of a step, and the outputs of its calls.
+func (s *Step) responses(loose bool) (items, outputs []block) {
+	if s.itemFits(loose) {
+		items = blocksOf(s.item)
+	} else {
+		items = blocksOf(s.easyMessage())
+	}
+	for i := range s.Calls {
+		call, output := s.Calls[i].responses(s.IDs[i], &s.Answers[i], loose)
+		items, outputs = append(items, block{json: call}), append(outputs, blocksOf(output)...)
+	}
+	return items, outputs
+}
+
+// joinResponses keeps the items of one answer together, and puts the outputs of their calls behind them.
 //
 // The API ties reasoning to the items that came of it by their ids, and refuses either without the other. So
 // when a piece of an answer is missing, the items behind it are loose: they are sent without their ids.
-func writeResponses(steps []Step) Page {
-	list := []json.RawMessage{}
+func joinResponses(steps []Placed) Page {
+	list := make([]json.RawMessage, 0, len(steps))
 	var outputs []json.RawMessage
 	followed := followedReasoning(steps)
 	loose := false
-	for i := range steps {
-		s := &steps[i]
+	for i, s := range steps {
 		if !s.Joins {
-			list, outputs = append(list, outputs...), nil
-			loose = s.Gap || i > 0 && steps[i-1].Role == Assistant && steps[i-1].changed
+			list, outputs = append(list, outputs...), outputs[:0]
+			loose = s.Gap || i > 0 && steps[i-1].role == Assistant && steps[i-1].changed
 		}
-		switch {
-		case s.reasons():
-			if loose = !followed[i]; !loose {
-				list = append(list, s.item)
-			}
-		case s.itemFits(loose):
-			list = append(list, s.item)
-		default:
-			if m := s.easyMessage(); m != nil {
-				list = append(list, m)
-			}
+		if s.reasons {
+			loose = !followed[i]
 		}
-		for j := range s.Calls {
-			call, output := s.Calls[j].responses(s.IDs[j], &s.Answers[j], loose || s.item == nil)
-			if list = append(list, call); output != nil {
-				outputs = append(outputs, output)
-			}
+		if loose && s.item {
+			list = appendValues(list, s.loose)
+		} else {
+			list = appendValues(list, s.said)
 		}
+		outputs = appendValues(outputs, s.results)
 	}
 	return Page{Messages: append(list, outputs...)}
 }
 
-// reasons reports whether a step is reasoning of Responses.
-func (s *Step) reasons() bool {
-	return s.item != nil && len(s.Parts) == 1 && s.Parts[0].Kind == Thought
-}
-
 // followedReasoning tells for each step of reasoning whether the item that came of it is sent as it was.
-func followedReasoning(steps []Step) []bool {
+func followedReasoning(steps []Placed) []bool {
 	followed := make([]bool, len(steps))
 	for i := len(steps) - 2; i >= 0; i-- {
-		switch next := &steps[i+1]; {
-		case !steps[i].reasons() || !next.Joins || next.changed:
-		case next.reasons():
+		switch next := steps[i+1]; {
+		case !steps[i].reasons || !next.Joins || next.changed:
+		case next.reasons:
 			followed[i] = followed[i+1]
-		case len(next.Calls) > 0:
-			followed[i] = next.Calls[0].fitsResponses(&next.Answers[0])
 		default:
-			followed[i] = next.itemFits(false) || !next.Empty()
+			followed[i] = next.whole
 		}
 	}
 	return followed

@@ -14,30 +14,6 @@ type Step struct {
 	Message
 	IDs     []string
 	Answers []Result
-
-	Gap   bool // what the model or a tool said right before it is not in the history
-	Joins bool // it and the step before it are items of one answer of Responses
-}
-
-// Page is a history in the form of an API.
-type Page struct {
-	Messages []json.RawMessage
-	System   json.RawMessage // where the API has instructions apart; else nil
-}
-
-// Write puts steps into the form of an API. Consecutive messages, their order and
-// what they hold are as it takes them.
-func Write(api API, steps []Step) Page {
-	switch api {
-	case Responses:
-		return writeResponses(steps)
-	case Anthropic:
-		return writeAnthropic(steps)
-	case Gemini:
-		return writeGemini(steps)
-	default:
-		return writeOpenAI(steps)
-	}
 }
 
 // Empty reports whether a step has nothing that any model could be told.

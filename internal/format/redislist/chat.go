@@ -37,36 +37,69 @@ type Chat struct {
 	answer   *modelapi.Message // translated, and not yet among the elements: more calls may follow
 }
 
-// Add takes the next message, and returns about how many bytes it adds.
-func (c *Chat) Add(m *session.Message) int {
-	var element []byte
+// Entry is a message as a [Reader] reads it. It depends on no other message, so many replies can share it.
+type Entry struct {
+	element []byte
+	said    *modelapi.Message // nil unless the message must be translated for the reader
+	bytes   int               // that it adds to a reply, about
+}
+
+// What a translated message takes in memory, at most.
+const (
+	saidBytes  = 256 // the message, and each of its parts, calls and results
+	saidCopies = 3   // of its text: as stored, as the original of a part, and decoded
+)
+
+// Read parses a message, and returns about how much memory the entry points to.
+func (r Reader) Read(m *session.Message) (Entry, int) {
+	var e Entry
 	var said modelapi.Message
 	var translate bool
 	if _, pushed := NoteOf(m.Metadata); pushed {
-		if element = Of(m, Text); c.Shared {
-			said, translate = readElement(element, c.Shape)
+		if e.element = Of(m, Text); r.Shared {
+			said, translate = readElement(e.element, r.Shape)
 		}
-	} else if element = Of(m, c.Shape); c.Shape != Text {
+	} else if e.element = Of(m, r.Shape); r.Shape != Text {
 		said = modelapi.Read(modelapi.Stored{
 			Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls, More: m.More,
 		})
 		translate = len(said.Calls)+len(said.Results) > 0
 	}
-	switch {
-	case !translate:
+	if e.bytes = len(e.element) + len(m.ToolCalls) + len(m.More); !translate {
+		return e, cap(e.element)
+	}
+	said.Parts, said.Calls = slices.Clip(said.Parts), slices.Clip(said.Calls) // a chat appends to them
+	e.element, e.said = nil, new(said)
+	parts := 1 + len(said.Parts) + len(said.Calls) + len(said.Results)
+	for i := range said.Results {
+		parts += len(said.Results[i].Parts)
+	}
+	return e, saidCopies*e.bytes + saidBytes*parts
+}
+
+// Add takes the next message, and returns about how many bytes it adds.
+func (c *Chat) Add(m *session.Message) int {
+	e, _ := c.Read(m)
+	return c.AddEntry(&e)
+}
+
+// AddEntry is [Chat.Add] for a message that the chat's reader has read.
+func (c *Chat) AddEntry(e *Entry) int {
+	switch said := e.said; {
+	case said == nil:
 		c.flush()
-		c.elements = append(c.elements, element)
+		c.elements = append(c.elements, e.element)
 	case said.Role == "": // it means nothing to the reader
 	case c.answer != nil && said.Role == modelapi.Assistant && len(said.Results) == 0 && len(c.answer.Calls)+len(said.Calls) > 0:
 		c.answer.Parts = append(c.answer.Parts, said.Parts...)
 		c.answer.Calls = append(c.answer.Calls, said.Calls...)
 	default:
 		c.flush()
-		if c.answer = &said; said.Role != modelapi.Assistant || c.Shape != LangChain {
+		if c.answer = new(*said); said.Role != modelapi.Assistant || c.Shape != LangChain {
 			c.flush()
 		}
 	}
-	return len(element) + len(m.ToolCalls) + len(m.More)
+	return e.bytes
 }
 
 // Elements returns the elements of all messages, the oldest first.

@@ -39,7 +39,7 @@ var pure = []string{
 	"vclock", "clocksync", "conflict", "conflict/text", "session", "sim/netem",
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
-	"internal/format/redislist", "internal/format/wire", "internal/format/erasureindex", "internal/sync/erasure",
+	"internal/format/memo", "internal/format/redislist", "internal/format/wire", "internal/format/erasureindex", "internal/sync/erasure",
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop", "internal/sync/regionlink", "internal/region",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",

@@ -1,0 +1,33 @@
+// Package memo lets pure code use a cache that it does not own. Pure code names a result and computes it from a reader of
+// the store. The cache, internal/store/readcache, notes which records were read, and decides how long the result is valid.
+package memo
+
+// Source is a reader of the store that can keep results between reads.
+type Source interface {
+	// Memo returns the results of a scope as this reader may see them, or nil if none are kept.
+	Memo(Scope) Table
+}
+
+// Scope names the results that one kind of read needs of one session.
+type Scope struct {
+	Space, Session string
+	// Form has all that the results depend on, other than their keys and the records that are read for them. It must
+	// be comparable.
+	Form any
+}
+
+// Key names a result within a scope.
+type Key struct {
+	Kind, Slot uint64
+	Name       string
+}
+
+// Table has the results of a scope. It belongs to one goroutine and one read.
+type Table interface {
+	// Find returns a result, or nil. Readers share the result, so nobody may change it.
+	Find(Key) any
+	// Begin starts the computation of a result. Computations do not nest.
+	Begin()
+	// End offers the result, which takes so many bytes, and depends on the records read since Begin. A nil result is not kept.
+	End(key Key, result any, bytes int)
+}

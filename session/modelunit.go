@@ -1,0 +1,214 @@
+package session
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// This file makes the pieces of a model's view. All parsing and encoding of messages is done here, so that it is done
+// once for a message, and not once for each page that has the message.
+
+// unit is what is shown together or not at all: calls and their results.
+type unit struct {
+	*unitBody
+	place spot
+}
+
+// unitBody is a unit wherever it stands. Pages share it, so nobody changes it.
+type unitBody struct {
+	extent
+	speaks bool           // it begins a turn
+	id     string         // of its first message that somebody wrote
+	list   []readyMessage // first to last
+	source []modelMessage // of which list was made; nil if the unit may be kept for other pages
+}
+
+// readyMessage is a [modelMessage] in the form that the page needs.
+type readyMessage struct {
+	id, parent, role string
+	item             bool              // of Responses
+	calls            *readyCalls       // nil if it has none
+	form             modelapi.Prepared // with [Query].For
+	messages         []Message         // without [Query].For
+	dot              vclock.Dot        // of an item
+	version          string            // of an item
+}
+
+type readyCalls struct {
+	closedBy []string // ids of the results, or of what stands for them
+	open     []OpenCall
+}
+
+// closedBy returns the ids of the results of the message's calls.
+func (t *readyMessage) closedBy() []string {
+	if t.calls == nil {
+		return nil
+	}
+	return t.calls.closedBy
+}
+
+// modelGroup is a group as a model is told it.
+type modelGroup struct {
+	heads       bool        // the slot heads a group; else the rest is empty
+	counts      []toolCount // of its messages, without the instruction
+	body        *unitBody   // of those messages; nil if there are none, or if they wait for earlier ones
+	instruction *unitBody   // nil unless the system said the first message
+}
+
+// toolCount says how many calls a message has, and how many results of the calls of other messages.
+type toolCount struct{ calls, results int }
+
+// maxHeld bounds how many messages are shown together for the sake of results that
+// stand apart from their calls.
+const maxHeld = 64
+
+// waits reports whether the first messages of a list have results of calls that are
+// not in it.
+func waits(list []toolCount) bool {
+	calls, results := 0, 0
+	for _, t := range list {
+		if t.results > 0 {
+			results += max(0, t.results-calls)
+			calls = 0
+		} else {
+			calls += t.calls
+		}
+	}
+	return results > 0 && len(list) < maxHeld
+}
+
+// modelGroupAt reads the group at a slot. A group that is not on the line of thought has no messages.
+func (v *modelView) modelGroupAt(slot uint64) (*modelGroup, error) {
+	if !v.line.has(slot) {
+		_, heads, err := v.groupOf(stop{slot: slot})
+		return &modelGroup{heads: heads}, err
+	}
+	return piece(&v.reading, memo.Key{Kind: pieceModelGroup, Slot: slot}, func() (g modelGroup, size int, err error) {
+		instruction, list, heads, err := v.readGroup(slot)
+		g.heads = heads
+		for i := range list {
+			g.counts = append(g.counts, toolCount{len(list[i].Calls), len(list[i].Results)})
+		}
+		if err == nil && len(instruction) > 0 {
+			g.instruction, err = v.unitOf(instruction)
+		}
+		if err == nil && len(list) > 0 && !waits(g.counts) {
+			g.body, err = v.unitOf(list)
+		}
+		return g, bytesOf[toolCount](cap(g.counts)) + v.detachUnit(g.instruction) + v.detachUnit(g.body), err
+	})
+}
+
+// readGroup reads the messages of the group at a slot, and sets the first one apart if the system said it.
+func (v *modelView) readGroup(slot uint64) (instruction, list []modelMessage, heads bool, err error) {
+	g, heads, err := v.readGroupAt(slot)
+	if heads {
+		list, err = v.modelMessages(g, modelapi.API(v.q.For))
+	}
+	if len(list) > 0 && list[0].Role == modelapi.System {
+		instruction, list = list[:1], list[1:]
+	}
+	return instruction, list, heads, err
+}
+
+// unitOfGroups makes one unit of the groups at some slots, which are nearest first. The allowance has counted them already.
+func (v *modelView) unitOfGroups(slots []uint64) (*unitBody, error) {
+	allowance := v.allowance
+	v.allowance = nil
+	defer func() { v.allowance = allowance }()
+	body, err := piece(&v.reading, memo.Key{Kind: pieceUnit, Name: nameOfSlots(slots...)}, func() (*unitBody, int, error) {
+		var all []modelMessage
+		for _, slot := range slices.Backward(slots) {
+			_, list, _, err := v.readGroup(slot)
+			if err != nil {
+				return nil, 0, err
+			}
+			all = append(all, list...)
+		}
+		body, err := v.unitOf(all)
+		return body, v.detachUnit(body), err
+	})
+	return *body, err
+}
+
+func nameOfSlots(slots ...uint64) string {
+	name := make([]byte, 0, 16)
+	for _, slot := range slots {
+		name = binary.AppendUvarint(name, slot)
+	}
+	return string(name)
+}
+
+// unitOf counts and encodes messages that are shown together.
+func (v *modelView) unitOf(list []modelMessage) (_ *unitBody, err error) {
+	api := modelapi.API(v.q.For)
+	list = linked(list)
+	u := &unitBody{source: list, list: make([]readyMessage, len(list))}
+	for i := range list {
+		t := &list[i]
+		messages := t.messages()
+		for j := range messages {
+			u.tokens += messages[j].EstimateTokens()
+		}
+		u.count, u.tokens = u.count+len(messages), u.tokens+t.OriginalTokens(api)
+		u.id = cmp.Or(u.id, edgeOf(messages, true))
+		if u.list[i] = t.ready(); api == "" {
+			u.list[i].messages = messages
+			continue
+		}
+		if t.Opaque() {
+			u.id = cmp.Or(u.id, t.head.ID)
+		}
+		if t.NamesFiles() {
+			v.pieces.volatile = true // files come and go without a commit
+			if v.q.Files != nil {
+				u.tokens += t.FileTokens(api, v.q.Files)
+			}
+		}
+		if u.list[i].form, err = modelapi.Prepare(api, &t.Step); err != nil {
+			return nil, err
+		}
+	}
+	u.speaks = list[0].Role == modelapi.User && !list[0].IsItem() // an approval goes on with the turn
+	return u, nil
+}
+
+// ready returns what every page needs to know of a message.
+func (t *modelMessage) ready() readyMessage {
+	r := readyMessage{id: t.head.ID, parent: t.head.Parent, role: t.Role, item: t.IsItem()}
+	if r.item {
+		r.dot, r.version = t.head.Dot, t.head.Version
+	}
+	if len(t.Calls) > 0 {
+		r.calls = &readyCalls{open: t.openCalls()}
+		for i := range t.closed {
+			r.calls.closedBy = append(r.calls.closedBy, t.closed[i].ID)
+		}
+	}
+	return r
+}
+
+// detachUnit is [reading.detach] for a unit, which may be nil.
+func (v *modelView) detachUnit(u *unitBody) int {
+	if u == nil || !v.pieces.computing || v.pieces.volatile {
+		return 0
+	}
+	u.source = nil
+	size := bytesOf[unitBody](1) + bytesOf[readyMessage](len(u.list))
+	for i := range u.list {
+		t := &u.list[i]
+		size += textBytes(t.id, t.parent, t.version, string(t.dot.Origin)) + t.form.Bytes() + v.detachAll(t.messages)
+		if c := t.calls; c != nil {
+			size += bytesOf[readyCalls](1) + bytesOf[string](cap(c.closedBy)) + textBytes(c.closedBy...) + bytesOf[OpenCall](cap(c.open))
+			for _, call := range c.open {
+				size += textBytes(call.ID, call.Name, call.By) + len(call.Arguments)
+			}
+		}
+	}
+	return size
+}
