@@ -49,7 +49,7 @@ func (s KeyStore) Look(ctx context.Context, space string, read func(session.Read
 			set := s.node.ahead.Load()
 			return s.node.read(ctx, func(r session.Reader) error { return read(x.Over(set.Guarded(r, s.node.cfg.Name, space))) })
 		}
-		return s.node.show(ctx, func(r session.Reader) error { return read(x.Over(r)) })
+		return s.node.showMessages(ctx, space, x, read)
 	})
 }
 

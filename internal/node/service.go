@@ -410,6 +410,7 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 			"no more writes are taken: %v; restart when the disk is sound", stats.Failed))
 	}
 	st.Intake, st.Guard, st.Retention = n.admission.Status(), n.breakerStatus(), n.retention()
+	st.Store.ReadCache = new(service.ReadCacheStatus(n.store.ReadCache().Stats()))
 	st.Disk = n.diskBytes()
 	if err := n.inventory.Report(ctx, &st); err != nil {
 		return st, err
@@ -466,7 +467,7 @@ func (n *Node) Ready(context.Context) error {
 func (n *Node) showLarge(ctx context.Context, space string, read func(session.Reader) error) error {
 	return largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		x.Unreserved()
-		return n.show(ctx, func(r session.Reader) error { return read(x.Over(r)) })
+		return n.showMessages(ctx, space, x, read)
 	})
 }
 

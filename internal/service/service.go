@@ -458,4 +458,13 @@ type StoreStatus struct {
 	Problems  []string `json:"problems"` // never nil
 
 	Compaction *CompactionStatus `json:"compaction,omitempty"`
+	ReadCache  *ReadCacheStatus  `json:"read_cache,omitempty"`
+}
+
+// ReadCacheStatus says how full the read cache is and how well it serves.
+type ReadCacheStatus struct {
+	Bytes  int    `json:"bytes"`
+	Limit  int    `json:"limit" doc:"bytes that it may take now"`
+	Hits   uint64 `json:"hits" doc:"a read looks up one or two entries for each message"`
+	Misses uint64 `json:"misses"`
 }

@@ -37,6 +37,7 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 			return s.fail(err)
 		}
 	}
+	s.reads.Invalidate(next, b.All())
 	s.show(func(now *snapshot) *snapshot {
 		return &snapshot{base: now.base, tables: now.tables, number: next}
 	})

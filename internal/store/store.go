@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/journal"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -98,6 +99,8 @@ type Store struct {
 	cache   *cache
 	pace    pace
 
+	reads *readcache.Cache
+
 	counters    counters
 	unconfirmed bool
 }
@@ -166,7 +169,7 @@ func open(o Options) (*Store, error) {
 		opt: o, log: log, lock: lock, space: newGauge(o),
 		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
-		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()),
+		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), reads: readcache.New(),
 	}
 	if err := s.open(); err != nil {
 		return nil, errors.Join(err, s.release())
@@ -306,6 +309,14 @@ func (s *Store) View(fn func(r session.Reader) error) error {
 	defer s.drop(snap)
 	return fn(reader{store: s, snap: snap})
 }
+
+// CachedView is [Store.View] with a reader that uses the read cache.
+func (s *Store) CachedView(fn func(*readcache.View) error) error {
+	return s.View(func(r session.Reader) error { return s.reads.View(r, r.(reader).snap.number, fn) })
+}
+
+// ReadCache returns the cache of [Store.CachedView]. It has no room until somebody resizes it.
+func (s *Store) ReadCache() *readcache.Cache { return s.reads }
 
 // Close ends the store: it waits for views, writes the high-water file for the
 // last time and closes Badger. Run must have ended or never been called; after

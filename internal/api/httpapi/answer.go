@@ -118,7 +118,7 @@ func (m messageAnswer) MarshalJSON() ([]byte, error) {
 }
 
 // maxPooled keeps one huge answer from staying in memory.
-const maxPooled = 64 << 10
+const maxPooled = 256 << 10
 
 // encoder is a buffer with a JSON encoder on it; making one costs more than using it.
 type encoder struct {
@@ -164,7 +164,11 @@ func (e *encoder) encode(v any) error {
 	var err error
 	switch v := v.(type) {
 	case listing:
-		return e.encodeListing(v)
+		return e.encodeListing(v.rest, len(v.messages), func(i int) ([]byte, error) {
+			return session.AppendMessageJSON(e.buf.AvailableBuffer(), &v.messages[i])
+		})
+	case wireListing:
+		return e.encodeListing(v.rest, len(v.messages), func(i int) ([]byte, error) { return v.messages[i], nil })
 	case *session.Message:
 		b, err = session.AppendMessageJSON(e.buf.AvailableBuffer(), v)
 	case json.Marshaler:
@@ -185,22 +189,28 @@ type listing struct {
 	rest     any
 }
 
-// encodeListing writes the messages itself: json.Encoder would check each one again, byte by byte.
-func (e *encoder) encodeListing(l listing) error {
-	if err := e.enc.Encode(l.rest); err != nil {
+// wireListing is a listing whose messages are JSON that was checked already.
+type wireListing struct {
+	messages []json.RawMessage
+	rest     any
+}
+
+// encodeListing writes the n messages itself: json.Encoder would check each one again, byte by byte.
+func (e *encoder) encodeListing(page any, n int, message func(i int) ([]byte, error)) error {
+	if err := e.enc.Encode(page); err != nil {
 		return err
 	}
 	rest, ok := strings.CutPrefix(e.buf.String(), `{"messages":null`)
 	if !ok {
-		return fmt.Errorf("%T does not begin with messages", l.rest)
+		return fmt.Errorf("%T does not begin with messages", page)
 	}
 	e.buf.Reset()
 	e.buf.WriteString(`{"messages":[`)
-	for i := range l.messages {
+	for i := range n {
 		if i > 0 {
 			e.buf.WriteByte(',')
 		}
-		b, err := session.AppendMessageJSON(e.buf.AvailableBuffer(), &l.messages[i])
+		b, err := message(i)
 		if err != nil {
 			return err
 		}

@@ -38,8 +38,7 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 	if mq.For == "" {
 		return reply(w, http.StatusOK, listing{p.Messages, &page})
 	}
-	page.Messages = list(p.Wire)
-	return reply(w, http.StatusOK, &page)
+	return reply(w, http.StatusOK, wireListing{p.Wire, &page})
 }
 
 // openTools lists the tool calls that are to be run now.

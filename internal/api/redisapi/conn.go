@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -262,12 +263,13 @@ func (c *conn) beginIn(db int, r session.Reader, w loop.Writing) *txn {
 	s, who := c.server, c.present.Load().who
 	space, now := s.Spaces[db], s.now()
 	files, _ := r.(large.Expander) // it reads only what the guarded store refers to
+	cache, _ := r.(memo.Source)    // it is asked only after the guard has allowed the head of the session
 	if r = service.GuardReader(who, space, r); w != nil {
 		w = service.GuardWriting(who, space, w, now)
 	}
 	return &txn{
 		Reader: r, w: w, space: space, now: now, origin: s.Store.Origin(),
-		db: db, files: files, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
+		db: db, files: files, cache: cache, who: who, cursors: &s.cursors, views: &s.views, memory: &c.replies,
 	}
 }
 

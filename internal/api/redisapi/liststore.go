@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -134,10 +135,13 @@ func (l *keyList) window(items []*item) ([]any, error) {
 // chat is window for elements in the order of the conversation.
 func (l *keyList) chat(items []*item) ([]any, error) {
 	chat := redislist.Chat{Reader: l.form()}
-	for _, one := range items {
-		m, err := l.message(one)
-		if err == nil {
-			err = l.t.reserve(valueBytes + chat.Add(m))
+	ids := make([]string, len(items))
+	for i, one := range items {
+		ids[i] = one.id
+	}
+	for entry, err := range session.MapMessages(l.t, l.t.space, l.h.id, ids, chat.Reader, redislist.Reader.Read) {
+		if l.t.visits++; err == nil {
+			err = l.t.reserve(valueBytes + chat.AddEntry(entry))
 		}
 		if err != nil {
 			return nil, err
@@ -148,6 +152,14 @@ func (l *keyList) chat(items []*item) ([]any, error) {
 		reply = append(reply, b)
 	}
 	return reply, nil
+}
+
+// Memo implements [memo.Source]. A transaction that writes uses no cache, since it must see its own writes.
+func (t *txn) Memo(scope memo.Scope) memo.Table {
+	if t.cache == nil {
+		return nil
+	}
+	return t.cache.Memo(scope)
 }
 
 // search calls found with each element that equals the given one and its distance from the end where the search

@@ -92,7 +92,7 @@ type (
 	readers struct{ pool sync.Pool }
 )
 
-const writeBuffer = 16 << 10
+const writeBuffer = 32 << 10
 
 func (p *writers) get() *bufio.Writer {
 	if w, ok := p.pool.Get().(*bufio.Writer); ok {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
@@ -47,6 +48,7 @@ type txn struct {
 	heldBytes int
 
 	files      large.Expander // reads large values; nil if the store keeps none
+	cache      memo.Source    // nil if the reader has none
 	fetchFirst error          // ends the transaction, which runs again when a file is here
 
 	who     *token.Claims

@@ -19,13 +19,15 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/readcache"
 )
 
-// Store tells how full the disk is. [store.Store] implements it.
+// Store tells how full the disk is, and has a cache that counts against the memory. [store.Store] implements it.
 type Store interface {
 	Free() (bytes uint64, known bool)
 	Admits(store.Class) bool
 	Refusal(store.Class) error
+	ReadCache() *readcache.Cache
 }
 
 // Controller admits the writes of one node. It is the shell around package intake: its lock, its clock, and those
@@ -37,6 +39,7 @@ type Controller struct {
 	maxWait      time.Duration
 	memory       uint64 // that the process may take; 0: not known
 	budget       *limits.Budget
+	readCache    int // bytes that the read cache may take while memory is not short
 
 	mu         sync.Mutex // guards what follows
 	buckets    *intake.Buckets
@@ -57,10 +60,11 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 	if memory == 0 {
 		memory = process.MemoryLimit()
 	}
+	s.ReadCache().Resize(c.readCacheIn(memory))
 	return &Controller{
 		store: s, reserveBytes: reserveBytes, modes: modes,
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
-		budget:  limits.NewBudget(memory),
+		budget: limits.NewBudget(memory), readCache: c.readCacheIn(memory),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
 		waiting: make(map[intake.Ticket]chan bool), limited: make(map[intake.Scope]uint64),
 	}
@@ -210,6 +214,11 @@ func (a *Controller) noteIntake(used uint64, at time.Time) {
 	overloaded := !a.shedAt.IsZero() && at.Sub(a.shedAt) < shedFor
 	inside, queued := a.gate.Inside(), a.gate.Queued()
 	a.mu.Unlock()
+	if mem == intake.Ample {
+		a.store.ReadCache().Resize(a.readCache)
+	} else { // the cache must not be why writes are refused
+		a.store.ReadCache().Resize(0)
+	}
 	a.modes.Note("disk_low", disk == intake.Low, "%d bytes are free; imports and backlog are turned away", free)
 	if unmappable {
 		a.modes.Note("disk_reserve", true, "new writes are refused: %v", store.ErrAddresses)

@@ -1,8 +1,10 @@
 package admission
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
@@ -43,11 +45,14 @@ type LimitsConfig struct {
 	// imports and backlog are. A quarter is for clients that stay connected: see
 	// [Controller.Clients].
 	Memory config.Bytes `yaml:"memory" help:"memory that the process may take; 0: GOMEMLIMIT or that of the control group"`
+	// ReadCache bounds the memory that keeps recently read messages ready to send. The cache takes at
+	// most an eighth of Memory, and nothing while memory is short.
+	ReadCache config.Bytes `yaml:"read_cache" help:"memory for recently read messages, at most an eighth of limits.memory; 0: no cache"`
 }
 
 // DefaultLimitsConfig limits no rates.
 func DefaultLimitsConfig() LimitsConfig {
-	return LimitsConfig{FileBytes: 64 << 20, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
+	return LimitsConfig{FileBytes: 64 << 20, ReadCache: 32 << 20, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
 }
 
 // Validate reports everything that is wrong at once.
@@ -93,6 +98,11 @@ func (c LimitsConfig) Validate() error {
 		bad("memory", c.Memory, "0, or at least 16MiB")
 	}
 	return errors.Join(errs...)
+}
+
+// readCacheIn returns the size of the read cache in a process that may take so much memory, 0 for not known.
+func (c LimitsConfig) readCacheIn(memory uint64) int {
+	return int(min(uint64(c.ReadCache), cmp.Or(memory/8, math.MaxInt), math.MaxInt))
 }
 
 func (c LimitsConfig) quotas() intake.Quotas {

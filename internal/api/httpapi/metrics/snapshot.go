@@ -193,6 +193,11 @@ func (out sink) storage(s *service.Status) {
 	out.gauge("causeway_store_commits", "Commits of the store.")(float64(s.Store.Commits))
 	out.gauge("causeway_store_free_bytes", "Free space under the data directory.")(float64(s.Store.BytesFree))
 	out.gauge("causeway_store_repairs", "Damaged records repaired.")(float64(s.Store.Repairs))
+	if c := s.Store.ReadCache; c != nil {
+		out.gauge("causeway_read_cache_bytes", "Memory that the read cache takes.")(float64(c.Bytes))
+		out.counter("causeway_read_cache_hits_total", "Lookups that the read cache answered; a read makes one or two for each message.")(float64(c.Hits))
+		out.counter("causeway_read_cache_misses_total", "Lookups that went to the store instead.")(float64(c.Misses))
+	}
 	out.gauge("causeway_files_waiting", "Files of sessions that too few core nodes are known to have.")(float64(s.Files.Waiting))
 	out.gauge("causeway_files_waiting_bytes", "Size of the files that too few core nodes are known to have.")(float64(s.Files.Bytes))
 	items := out.gauge("causeway_stored_items", "Ops, files and trust records that the node holds.", "kind")
