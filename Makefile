@@ -20,7 +20,7 @@ help:
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
-	@echo "make bench   the numbers of docs/BENCHMARKS.md, each beside its raw reference"
+	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about five minutes (ARGS=-write updates docs/BENCHMARKS.md)"
 	@echo "make sim     2,000 clusters under drawn faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about a minute, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
@@ -56,7 +56,7 @@ PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/
 # These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
 WORLDS := ./sim/scenario ./sim/check
 # These test JavaScript, or tools of the project. Other tests run the same nodes under the race detector.
-TOOLS := ./integrations/js ./sim/report ./sim/mistakes ./internal/testing/purity
+TOOLS := ./integrations/js ./sim/report ./sim/mistakes ./internal/testing/purity ./internal/tool/bench
 # Tests that spend their time on drawn worlds, large inputs or searching files. The other tests of their packages keep the race detector.
 BULK := Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits|Docs|Sim(Run|Expl)[A-Za-z]*|ParsersOf[A-Za-z]+|BitFlips|Truncation|StartReadsLittle|DeletedSpaceIsFree|RestartsLeaveFewFiles|ErasureLeavesNothingOnAnyDisk)
 BULK_PACKAGES = $$(grep -rlE --include='*_test.go' --exclude-dir=node_modules --exclude-dir='.?*' '^func $(BULK)\(' . | xargs -n1 dirname | sort -u)
@@ -153,7 +153,7 @@ fuzz:
 	    echo "fuzz $$pkg $$f"; $(GO) test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; \
 	  done; done
 
-bench: build
+bench: build integrations/python/.venv
 	$(GO) run ./internal/tool/bench -binary $(BIN) $(ARGS)
 
 SOAK ?= ./internal/cluster/gossip ./internal/store ./internal/testing/e2e/... ./sim/live ./cmd/causeway

@@ -62,6 +62,8 @@ var homes = map[string][]string{
 	"github.com/modelcontextprotocol": {"internal/api/mcpserver"},
 	"github.com/prometheus":           {"internal/api/httpapi/metrics"},
 	"go.opentelemetry.io":             {"internal/run/telemetry"},
+	"github.com/jackc":                {"internal/tool/bench"},
+	"gonum.org":                       {"internal/tool/bench"},
 	"github.com/twmb":                 {"internal/tool/feed"},
 	"github.com/standard-webhooks":    {"internal/tool/feed"},
 }

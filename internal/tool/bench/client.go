@@ -12,11 +12,38 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/httpraw"
 )
 
+const (
+	clients      = 64
+	payloadBytes = 500
+)
+
 // writes is what a load came to.
 type writes struct {
 	rate     float64
 	total    int // with those before the measurement
 	p50, p99 time.Duration
+}
+
+// series holds the rounds of one measurement.
+type series []writes
+
+func (s series) median() writes {
+	rates, p50s, p99s := make([]float64, len(s)), make([]time.Duration, len(s)), make([]time.Duration, len(s))
+	for i, w := range s {
+		rates[i], p50s[i], p99s[i] = w.rate, w.p50, w.p99
+	}
+	return writes{rate: median(rates), p50: median(p50s), p99: median(p99s)}
+}
+
+func (s *series) take(w writes, err error) error {
+	*s = append(*s, w)
+	return err
+}
+
+func (w writes) String() string { return fmt.Sprintf("%s, p99 %s", perSecond(w.rate), millis(w.p99)) }
+
+func single(c *httpraw.Client, i int) []byte {
+	return c.Request("POST", fmt.Sprintf("%s/a%d/messages", sessionsPath, i), messageBody(payloadBytes))
 }
 
 // load has n clients send one request after the other for a while, after a

@@ -82,9 +82,8 @@ func singleFrameLine(ctx context.Context, b *bench) error {
 		if err != nil {
 			return err
 		}
-		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, %d core, packed", burstEdges, cores), budget: ">= 3",
-			measured: packed.String(), reference: "not packed " + single.String(), ratio: ratio(packed.rate, single.rate),
-			verdict: judge(packed.rate >= 3*single.rate)})
+		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, %d core, packed", burstEdges, cores),
+			measured: packed.String(), reference: "not packed " + single.String(), ratio: ratio(packed.rate, single.rate)})
 	}
 	return nil
 }

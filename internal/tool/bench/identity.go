@@ -176,16 +176,14 @@ func identityLine(ctx context.Context, b *bench) error {
 			}
 		}
 	}
-	const most = 300 * time.Microsecond
 	plain, secure := sides[0], sides[1]
-	add := func(what, budget string, with, without time.Duration, verdict string) {
-		b.add(row{what: what, budget: budget, measured: millis(with), reference: "without: " + millis(without),
-			ratio: ratio(float64(with), float64(without)), verdict: verdict})
+	add := func(what string, with, without []time.Duration) {
+		b.add(row{what: what, measured: millis(median(with)), reference: "without: " + millis(median(without)),
+			ratio: ratio(float64(median(with)), float64(median(without)))})
 	}
-	add("with certificates: append at an edge, p50", "", median(secure.wrote), median(plain.wrote), "")
-	way, before := quantile(secure.crossed, 0.5), quantile(plain.crossed, 0.5)
-	add("  edge to edge, 1 core, p50", "<= 0.30 ms more", way, before, judge(way <= before+most))
-	add("  start of an edge until ready", "", median(secure.started), median(plain.started), "")
+	add("with certificates: append at an edge, p50", secure.wrote, plain.wrote)
+	add("  edge to edge, 1 core, p50", secure.crossed, plain.crossed)
+	add("  start of an edge until ready", secure.started, plain.started)
 	var memory [2]int64
 	for i, s := range sides {
 		var err error

@@ -22,9 +22,13 @@ type bench struct {
 	data   string        // directory of recorded conversations
 	rounds int           // of each measurement; the median counts
 	span   time.Duration // of one measurement of throughput
+	only   []string      // names of the parts, or of the lines, to measure
+	sizing bool          // they are lines
+	python string        // the interpreter that has the OpenAI Agents SDK
+	write  bool          // the comparison goes into the manual
 }
 
-// line measures one or more budgets that belong together.
+// line measures figures for sizing that belong together. Pages cite lines by name, so names are not used again.
 type line struct {
 	name string
 	run  func(context.Context, *bench) error
@@ -32,27 +36,19 @@ type line struct {
 
 func lines() []line {
 	return []line{
-		{"1", appendLine},
-		{"2", committerLine},
-		{"3", oneCoreLine},
-		{"4", threeCoreLine},
-		{"5", ingestLine},
+		{"5", catchUpLine},
 		{"6", footprintLine},
-		{"7", batchLine},
 		{"8", importLine},
 		{"9", textLine},
 		{"10", pushLine},
-		{"11", pipelineLine},
 		{"12", fanOutLine},
 		{"13", returnLine},
 		{"14", identityLine},
-		{"15", protocolLine},
 		{"16", fileLine},
 		{"17", sharedLine},
 		{"18", fleetLine},
 		{"19", growthLine},
 		{"20", singleFrameLine},
-		{"21", toolLine},
 		{"22", scaleLine},
 		{"23", refillLine},
 		{"24", idleLine},
@@ -89,14 +85,15 @@ func run(ctx context.Context, args []string) (err error) {
 	if len(args) == 2 && args[0] == bareRole {
 		return serveBare(ctx, args[1])
 	}
-	b := &bench{}
-	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
-	only := fs.String("only", "", "comma-separated numbers of the lines to measure; all when empty")
-	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; the median counts")
-	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
-	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; built from this source when empty")
-	fs.StringVar(&b.data, "data", conversations(), "directory of recorded conversations")
-	if err := fs.Parse(args); err != nil {
+	isolated := len(args) > 0 && args[0] == isolatedRole
+	if isolated {
+		if err := raiseLoopback(); err != nil {
+			return err
+		}
+		args = args[1:]
+	}
+	b, err := parseFlags(args)
+	if err != nil {
 		return err
 	}
 	if b.dir, err = os.MkdirTemp("", "causeway-bench-"); err != nil {
@@ -106,8 +103,62 @@ func run(ctx context.Context, args []string) (err error) {
 	if err := b.build(ctx); err != nil {
 		return err
 	}
+	switch {
+	case b.sizing:
+		return b.runLines(ctx)
+	case isolated:
+		return b.runParts(ctx)
+	default:
+		return isolate(ctx, append(args, "-binary", b.binary))
+	}
+}
+
+func parseFlags(args []string) (*bench, error) {
+	var partNames, lineNames []string
+	for _, p := range parts() {
+		partNames = append(partNames, p.name)
+	}
 	for _, l := range lines() {
-		if *only != "" && !slices.Contains(strings.Split(*only, ","), l.name) {
+		lineNames = append(lineNames, l.name)
+	}
+	b, whole := &bench{}, strings.Join(partNames, ",")
+	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
+	only := fs.String("only", whole, "parts of the comparison, or lines for sizing, with commas; sizing: all lines")
+	quick := fs.Bool("quick", false, "one short round, in place of -rounds and -span")
+	fs.IntVar(&b.rounds, "rounds", 3, "times that each figure is measured; the median counts")
+	fs.DurationVar(&b.span, "span", 1500*time.Millisecond, "length of one measurement of throughput")
+	fs.BoolVar(&b.write, "write", false, "put the table, its summary and the chart into the manual")
+	fs.StringVar(&b.binary, "binary", "", "the causeway to measure; built from this source when empty")
+	fs.StringVar(&b.python, "python", "integrations/python/.venv/bin/python", "a Python with the OpenAI Agents SDK")
+	fs.StringVar(&b.data, "data", conversations(), "directory of recorded conversations")
+	if err := fs.Parse(args); err != nil {
+		return nil, err
+	}
+	if *quick {
+		b.rounds, b.span = 1, 450*time.Millisecond
+	}
+	if b.only = strings.Split(*only, ","); *only == "sizing" {
+		b.only = lineNames
+	}
+	allIn := func(names []string) bool {
+		return !slices.ContainsFunc(b.only, func(name string) bool { return !slices.Contains(names, name) })
+	}
+	switch b.sizing = allIn(lineNames); {
+	case fs.NArg() > 0:
+		return nil, fmt.Errorf("%q is no flag", fs.Arg(0))
+	case b.rounds < 1 || b.span <= 0:
+		return nil, errors.New("-rounds and -span must be above zero")
+	case !b.sizing && !allIn(partNames):
+		return nil, fmt.Errorf("-only takes either parts (%s) or lines (%s), not %q", whole, strings.Join(lineNames, ","), *only)
+	case b.write && *only != whole:
+		return nil, errors.New("-write needs the whole comparison: leave out -only")
+	}
+	return b, nil
+}
+
+func (b *bench) runLines(ctx context.Context) (err error) {
+	for _, l := range lines() {
+		if !slices.Contains(b.only, l.name) {
 			continue
 		}
 		began := time.Now()

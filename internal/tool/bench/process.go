@@ -78,7 +78,7 @@ func (p *process) stop() {
 	kill := time.AfterFunc(10*time.Second, func() { _ = p.cmd.Process.Kill() })
 	defer kill.Stop()
 	if err := p.cmd.Wait(); err != nil {
-		progress("%s: %v: %s", strings.Join(p.cmd.Args[1:4], " "), err, p.errs.String())
+		progress("%s: %v: %s", p.cmd, err, p.errs.String())
 	}
 }
 
@@ -134,22 +134,15 @@ func (p *process) metric(name string) (string, error) {
 	return "", errors.Join(err, fmt.Errorf("%s has no %s", p.url, name))
 }
 
-// ticksPerSecond is what Linux counts processor time in, on every machine.
-const ticksPerSecond = 100
-
-// processor gives the processor time that the process has used.
-func (p *process) processor() (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+// output runs a program and gives what it printed. An error has what the program complained of.
+func output(c *exec.Cmd) (string, error) {
+	var complaints bytes.Buffer
+	c.Stderr = &complaints
+	out, err := c.Output()
 	if err != nil {
-		return 0, err
+		return "", fmt.Errorf("%s: %w: %s", c.Path, err, &complaints)
 	}
-	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])) // from the third field on
-	if len(fields) < 13 {
-		return 0, errors.New("this system does not tell processor time")
-	}
-	user, err1 := strconv.Atoi(fields[11])
-	system, err2 := strconv.Atoi(fields[12])
-	return time.Duration(user+system) * time.Second / ticksPerSecond, errors.Join(err1, err2)
+	return strings.TrimSpace(string(out)), nil
 }
 
 // until asks done again and again, often at first: asking costs the node too.

@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/nats-io/nats.go"
-
 	"github.com/causeway-sync/causeway/internal/tool/httpraw"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
@@ -76,54 +74,6 @@ func (w *watcher) measure(writer *httpraw.Client, id string) ([]time.Duration, e
 	return took, nil
 }
 
-// ping measures round trips of the protocol's own pings on the same WebSocket.
-func (w *watcher) ping() ([]time.Duration, error) {
-	var took []time.Duration
-	for range samples {
-		began := time.Now()
-		if err := w.Write(wsraw.Ping, []byte("bench")); err != nil {
-			return nil, err
-		}
-		if f, err := w.Next(); err != nil || f.Opcode != wsraw.Pong {
-			return nil, errors.Join(err, fmt.Errorf("frame %d after a ping", f.Opcode))
-		}
-		took = append(took, time.Since(began))
-		time.Sleep(pauseTime)
-	}
-	return took, nil
-}
-
-// natsTrips measures core NATS from one connection to another one and back.
-func natsTrips(url string) ([]time.Duration, error) {
-	one, err := nats.Connect(url)
-	if err != nil {
-		return nil, err
-	}
-	defer one.Close()
-	two, err := nats.Connect(url)
-	if err != nil {
-		return nil, err
-	}
-	defer two.Close()
-	if _, err := two.Subscribe("bench.ping", func(m *nats.Msg) { _ = m.Respond(m.Data) }); err != nil { // a lost answer times out
-		return nil, err
-	}
-	if err := two.Flush(); err != nil {
-		return nil, err
-	}
-	var took []time.Duration
-	payload := messageBody(payloadBytes)
-	for range samples {
-		began := time.Now()
-		if _, err := one.Request("bench.ping", payload, time.Second); err != nil {
-			return nil, err
-		}
-		took = append(took, time.Since(began))
-		time.Sleep(pauseTime)
-	}
-	return took, nil
-}
-
 // polled gives the times until a poll each second sees a write.
 func (p *path) polled(id string) ([]time.Duration, error) {
 	post := p.writer.Request(http.MethodPost, sessionsPath+"/"+id+"/messages", messageBody(payloadBytes))
@@ -151,7 +101,7 @@ func (p *path) polled(id string) ([]time.Duration, error) {
 }
 
 // pushed is what a change takes from edge to edge over each rung.
-type pushed struct{ socket, long, poll, trip, ping, sync []time.Duration }
+type pushed struct{ socket, long, poll []time.Duration }
 
 func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (pushed, error) {
 	var m pushed
@@ -185,8 +135,6 @@ func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (
 			into *[]time.Duration
 			from func() ([]time.Duration, error)
 		}{
-			{&m.trip, func() ([]time.Duration, error) { return natsTrips(cores[0].nats) }},
-			{&m.ping, w.ping}, {&m.sync, b.rawSync},
 			{&m.socket, func() ([]time.Duration, error) { return w.measure(long.writer, "push") }},
 			{&m.long, func() ([]time.Duration, error) { return long.measure("long") }},
 		} {
@@ -219,10 +167,8 @@ func pushLine(ctx context.Context, b *bench) error {
 		}
 		p50, p99 := quantile(m.socket, 0.5), quantile(m.socket, 0.99)
 		b.add(row{fmt.Sprintf("edge to WebSocket at another edge, %d core, p50", c.cores), "<= " + millis(c.goal), millis(p50),
-			fmt.Sprintf("NATS there and back %s, WebSocket ping %s, fsync %s", millis(quantile(m.trip, 0.5)),
-				millis(quantile(m.ping, 0.5)), millis(quantile(m.sync, 0.5))), "", judge(p50 <= c.goal)})
-		b.add(row{what: "  p99", measured: millis(p99), reference: fmt.Sprintf("NATS %s, WebSocket ping %s, fsync %s",
-			millis(quantile(m.trip, 0.99)), millis(quantile(m.ping, 0.99)), millis(quantile(m.sync, 0.99)))})
+			"", "", judge(p50 <= c.goal)})
+		b.add(row{what: "  p99", measured: millis(p99)})
 		b.add(row{what: "  over the other rungs", measured: fmt.Sprintf("long-poll p50 %s, p99 %s",
 			millis(quantile(m.long, 0.5)), millis(quantile(m.long, 0.99))),
 			reference: fmt.Sprintf("poll each second p50 %s, p99 %s", millis(quantile(m.poll, 0.5)), millis(quantile(m.poll, 0.99))),

@@ -261,10 +261,8 @@ func (b *bench) tellAll(ctx context.Context, cores []*process, all []*sharer, js
 		}
 		costs[i] = (after.processor - before.processor) / sharedTold
 	}
-	budget := time.Duration(len(all)) * 20 * time.Microsecond
-	b.add(row{what: "  one op told to all, processor", budget: "<= " + millis(budget), measured: millis(costs[0]),
-		reference: "a plain message to each, and its answer " + millis(costs[1]), ratio: ratio(float64(costs[0]), float64(costs[1])),
-		verdict: judge(costs[0] <= budget)})
+	b.add(row{what: "  one op told to all, processor", measured: millis(costs[0]),
+		reference: "a plain message to each, and its answer " + millis(costs[1]), ratio: ratio(float64(costs[0]), float64(costs[1]))})
 	b.add(row{what: "  the same", measured: millis(costs[0]), reference: "one plain message to all, no answers " + millis(costs[2]),
 		ratio: ratio(float64(costs[0]), float64(costs[2]))})
 	return nil

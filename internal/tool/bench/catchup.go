@@ -5,13 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
-
-	"github.com/nats-io/nats.go"
-	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/region"
@@ -22,42 +18,11 @@ import (
 )
 
 const (
-	feeds         = 16
-	framesPerFeed = 48
-	opsPerFrame   = 64
-	partitions    = 4 // the core's default
-	catchUpOps    = 100_000
-	catchUpLimit  = 60 * time.Second
+	opsPerFrame  = 64
+	partitions   = 4 // the core's default
+	catchUpOps   = 100_000
+	catchUpLimit = 60 * time.Second
 )
-
-// feedFrames is a feed made beforehand: one session, encoded frames.
-type feedFrames struct {
-	subject string
-	ids     []string
-	data    [][]byte
-}
-
-// makeFeed makes a conversation of one origin in a space of its own.
-func makeFeed(space string, origin vclock.Origin) (feedFrames, error) {
-	f := protocol.Feed{Space: space, Origin: origin}
-	made := feedFrames{subject: protocol.OpSubject(f, partitions)}
-	ops, err := makeOps(f, framesPerFeed*opsPerFrame)
-	if err != nil {
-		return made, err
-	}
-	var head protocol.Head
-	for part := range slices.Chunk(ops, opsPerFrame) {
-		frame := protocol.NewFrame(f, head, part)
-		head = frame.Head()
-		data, err := protocol.AppendMessage(nil, protocol.Upload{Frame: frame})
-		if err != nil {
-			return made, err
-		}
-		made.data = append(made.data, data)
-		made.ids = append(made.ids, protocol.MsgID(&frame, 1))
-	}
-	return made, nil
-}
 
 // makeOps makes the ops of a conversation: it is opened, then come messages.
 func makeOps(f protocol.Feed, count int) ([][]byte, error) {
@@ -85,45 +50,6 @@ func makeOps(f protocol.Feed, count int) ([][]byte, error) {
 		last = op.Dot
 	}
 	return ops, nil
-}
-
-// publish sends the frames of all feeds, one in flight per feed.
-func (r *rawStream) publish(ctx context.Context, all []feedFrames) (time.Duration, error) {
-	var wg sync.WaitGroup
-	errs := make([]error, len(all))
-	began := time.Now()
-	for i, f := range all {
-		wg.Go(func() {
-			last := uint64(0)
-			for j, data := range f.data {
-				m := &nats.Msg{Subject: f.subject, Data: data, Header: nats.Header{}}
-				m.Header.Set(nats.MsgIdHdr, f.ids[j])
-				m.Header.Set(nats.ExpectedLastSubjSeqHdr, strconv.FormatUint(last, 10))
-				ack, err := r.insist(ctx, m)
-				if err != nil {
-					errs[i] = fmt.Errorf("publish frame %d of %s: %w", j, f.subject, err)
-					return
-				}
-				last = ack.Sequence
-			}
-		})
-	}
-	wg.Wait()
-	return time.Since(began), errors.Join(errs...)
-}
-
-// insist publishes again as long as the server says that the message before is
-// still on its way: a cluster says so for a moment after it acknowledged it.
-func (r *rawStream) insist(ctx context.Context, m *nats.Msg) (ack *jetstream.PubAck, err error) {
-	err = until(ctx, 5*time.Second, func() (bool, error) {
-		ack, err = r.js.PublishMsg(ctx, m)
-		var refused *jetstream.APIError
-		if errors.As(err, &refused) && (refused.ErrorCode == 10071 || refused.ErrorCode == 10164) {
-			return false, nil
-		}
-		return true, err
-	})
-	return ack, err
 }
 
 // nodeStatus is what this program reads of a node's status.
@@ -199,19 +125,12 @@ func majorityHolds(ctx context.Context, cores []*process, want uint64) error {
 	})
 }
 
-// ingestLine measures what a core of three takes in, and how soon an edge is
-// rid of a long outbox.
-func ingestLine(ctx context.Context, b *bench) error {
+// catchUpLine measures how soon an edge is rid of a long outbox, with one core node and with three.
+func catchUpLine(ctx context.Context, b *bench) error {
 	if err := b.catchUp(ctx, filepath.Join(b.dir, "catch-1"), 1); err != nil {
 		return err
 	}
-	dir := filepath.Join(b.dir, "catch-3")
-	return b.withCores(ctx, dir, 3, func(cores []*process) error {
-		if err := b.ingest(ctx, cores); err != nil {
-			return err
-		}
-		return b.catchUpOn(ctx, dir, cores)
-	})
+	return b.catchUp(ctx, filepath.Join(b.dir, "catch-3"), 3)
 }
 
 func (b *bench) withCores(ctx context.Context, dir string, n int, do func([]*process) error) error {
@@ -225,47 +144,6 @@ func (b *bench) withCores(ctx context.Context, dir string, n int, do func([]*pro
 
 func (b *bench) catchUp(ctx context.Context, dir string, n int) error {
 	return b.withCores(ctx, dir, n, func(cores []*process) error { return b.catchUpOn(ctx, dir, cores) })
-}
-
-// ingest publishes the same frames to a plain stream and to the core.
-func (b *bench) ingest(ctx context.Context, cores []*process) error {
-	raw, err := newRawStream(ctx, cores[0].nats, len(cores))
-	if err != nil {
-		return err
-	}
-	defer raw.stop()
-	var ref, acked, applied []float64
-	const total = feeds * framesPerFeed * opsPerFrame
-	for round := range b.rounds {
-		plain, real := make([]feedFrames, feeds), make([]feedFrames, feeds)
-		for i := range feeds {
-			f, err := makeFeed(fmt.Sprintf("in-%d-%d", round, i), vclock.Origin(fmt.Sprintf("gen-%d~aaaaaaaa", i)))
-			if err != nil {
-				return err
-			}
-			plain[i], real[i] = f, f
-			plain[i].subject = fmt.Sprintf("bench.frames.%d.%d", round, i)
-		}
-		took, err := raw.publish(ctx, plain)
-		if err != nil {
-			return err
-		}
-		ref = append(ref, total/took.Seconds())
-		began := time.Now()
-		if took, err = raw.publish(ctx, real); err != nil {
-			return err
-		}
-		acked = append(acked, total/took.Seconds())
-		if err := majorityHolds(ctx, cores, uint64(total*(round+1))); err != nil {
-			return fmt.Errorf("stores have not taken the frames: %w", err)
-		}
-		applied = append(applied, total/time.Since(began).Seconds())
-	}
-	m, a, r := median(acked), median(applied), median(ref)
-	b.add(row{"core ingest, 3 core, 16 feeds: stream", ">= 0.60 of raw", "ops " + perSecond(m),
-		"framed publish, 16 in flight, ops " + perSecond(r), ratio(m, r), judge(m >= 0.6*r)})
-	b.add(row{what: "  until 2 of 3 stores hold them", measured: "ops " + perSecond(a), ratio: ratio(a, r)})
-	return nil
 }
 
 // catchUpOn cuts an edge off, fills its outbox, heals the link and measures
@@ -303,8 +181,7 @@ func (b *bench) catchUpOn(ctx context.Context, dir string, cores []*process) err
 		return fmt.Errorf("outbox does not empty: %w", err)
 	}
 	rate := catchUpOps / time.Since(began).Seconds()
-	b.add(row{what: fmt.Sprintf("catch-up of 100,000 ops, %d core", len(cores)), budget: ">= 25,000/s",
-		measured: "ops " + perSecond(rate), verdict: judge(rate >= 25_000)})
+	b.add(row{what: fmt.Sprintf("catch-up of 100,000 ops, %d core", len(cores)), measured: "ops " + perSecond(rate)})
 	return nil
 }
 

@@ -1,0 +1,190 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
+)
+
+// Names of the systems in the table.
+const (
+	plainEdge      = "edge"
+	productionEdge = "edge in production"
+	localRedis     = "Redis"
+	localPostgres  = "PostgreSQL"
+	bareHandler    = "bare handler"
+)
+
+// farTrip is the round trip to a data centre.
+const farTrip = 40 * time.Millisecond
+
+// system is a running server, and the way in which clients use it.
+type system struct {
+	name   string
+	server *process
+	dial   func(context.Context) (talker, error)
+	addr   string // where it speaks the protocol of Redis or PostgreSQL
+	edge   bool
+
+	core   *process                            // of an edge that has one
+	synced func(context.Context) (bool, error) // that core has all writes
+}
+
+// as gives the same server with another kind of client.
+func (s system) as(name string, dial func(context.Context) (talker, error)) system {
+	s.name, s.dial = name, dial
+	return s
+}
+
+// stage has the servers of one part of the comparison. Each part starts with empty ones.
+type stage struct {
+	*comparison
+	dir   string
+	stops []func()
+}
+
+func (s *stage) clear() error {
+	for _, stop := range slices.Backward(s.stops) {
+		stop()
+	}
+	return os.RemoveAll(s.dir)
+}
+
+// systems starts the servers with these names, in that order.
+func (s *stage) systems(ctx context.Context, names ...string) ([]system, error) {
+	starts := map[string]func(context.Context) (system, error){plainEdge: s.startEdge, productionEdge: s.startProduction,
+		localRedis: s.startRedis, localPostgres: s.startPostgres, bareHandler: s.startBare}
+	all := make([]system, len(names))
+	for i, name := range names {
+		var err error
+		if all[i], err = starts[name](ctx); err != nil {
+			return nil, fmt.Errorf("start %s: %w", name, err)
+		}
+		all[i].name = name
+	}
+	return all, nil
+}
+
+// startEdge starts an edge without a core, with default settings and the Redis endpoint.
+func (s *stage) startEdge(ctx context.Context) (system, error) {
+	addr, err := freeAddress()
+	if err != nil {
+		return system{}, err
+	}
+	p, err := s.edge(ctx, filepath.Join(s.dir, "edge"), "", "--redis.listen", addr)
+	s.stops = append(s.stops, p.stop)
+	if err != nil {
+		return system{}, err
+	}
+	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true}, nil
+}
+
+func (s *stage) startBare(context.Context) (system, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return system{}, err
+	}
+	p, err := start(self, bareRole, filepath.Join(s.dir, "bare"))
+	if err != nil {
+		return system{}, err
+	}
+	s.stops = append(s.stops, p.stop)
+	return system{server: p, dial: apiOf(p).dial}, nil
+}
+
+// startProduction starts a core node and an edge with certificates and encrypted stores. Clients use HTTPS and a token.
+func (s *stage) startProduction(ctx context.Context) (system, error) {
+	atCore, data, key := filepath.Join(s.dir, "core-1"), filepath.Join(s.dir, "edge-1"), filepath.Join(s.dir, "store.key")
+	_, err := credentials.Found(atCore, "bench", "core-1", credentials.Settings{})
+	if err := errors.Join(err, os.WriteFile(key, []byte(rand.Text()+rand.Text()), 0o600)); err != nil {
+		return system{}, err
+	}
+	cores, err := s.cores(ctx, s.dir, 1, "--store-key", key)
+	if err != nil {
+		return system{}, err
+	}
+	s.stops = append(s.stops, cores[0].stop)
+	if _, err := join(ctx, atCore, data, "edge-1"); err != nil {
+		return system{}, err
+	}
+	api, err := s.secureAPI(ctx, atCore)
+	if err != nil {
+		return system{}, err
+	}
+	p, err := start(s.binary, "edge", "--node", "edge-1", "--data", data, "--api", "0.0.0.0:"+portOf(api.host),
+		"--core", cores[0].nats, "--store-key", key, "--tokens.require", "always", "--log", "warn")
+	if err != nil {
+		return system{}, err
+	}
+	s.stops = append(s.stops, p.stop)
+	var why error // HTTPS fails until the core has made the edge's certificate
+	if err := until(ctx, time.Minute, func() (ok bool, _ error) {
+		ok, why = api.synced(ctx)
+		return ok, nil
+	}); err != nil {
+		return system{}, errors.Join(err, why)
+	}
+	return system{server: p, dial: api.dial, edge: true, core: cores[0], synced: api.synced}, nil
+}
+
+// secureAPI gives a free address, and what a client needs for an edge of the cluster there.
+func (s *stage) secureAPI(ctx context.Context, atCore string) (httpAPI, error) {
+	token, err := output(exec.CommandContext(ctx, s.binary, "token", "create", "agent", "--scope", "write:default,status", "--data", atCore))
+	if err != nil {
+		return httpAPI{}, err
+	}
+	root, err := output(exec.CommandContext(ctx, s.binary, "cluster", "root", "show", "--data", atCore))
+	if err != nil {
+		return httpAPI{}, err
+	}
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM([]byte(root)) {
+		return httpAPI{}, fmt.Errorf("no root certificate in %q", root)
+	}
+	host, err := freeAddress()
+	return httpAPI{host: host, view: viewFor("openai"), header: "Authorization: Bearer " + token + "\r\n",
+		tls: &tls.Config{RootCAs: roots, ServerName: "localhost"}}, err
+}
+
+// synced reports whether the edge is attached to its core and has an empty outbox.
+func (a httpAPI) synced(ctx context.Context) (bool, error) {
+	c, err := a.connect(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer c.Conn.Close()
+	status, err := c.Do(c.Request("GET", "/v1/status", nil))
+	if err != nil || status != http.StatusOK {
+		return false, errors.Join(err, fmt.Errorf("status of the edge: %d: %s", status, c.Body))
+	}
+	var st nodeStatus
+	err = json.Unmarshal(c.Body, &st)
+	return st.Link != nil && st.Link.State == "attached" && st.backlog() == 0, err
+}
+
+// far gives an address that leads to addr with a round trip of farTrip.
+func (s *stage) far(ctx context.Context, addr string) (string, error) {
+	l, err := newLink(ctx, addr)
+	if err != nil {
+		return "", err
+	}
+	s.stops = append(s.stops, l.stop)
+	l.proxy.Set(linkproxy.State{Up: true, Latency: farTrip / 2})
+	return l.proxy.Addr(), nil
+}
+
+func portOf(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }

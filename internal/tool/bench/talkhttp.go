@@ -1,0 +1,99 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/http"
+
+	"github.com/causeway-sync/causeway/internal/tool/httpraw"
+)
+
+// httpAPI says how clients use the HTTP API of an edge.
+type httpAPI struct {
+	host   string
+	tls    *tls.Config // nil for plain HTTP
+	header string      // whole lines that each request has
+	view   string      // parameters of the model view
+	echo   bool        // appends are answered with the whole message
+}
+
+func viewFor(model string) string { return fmt.Sprintf("for=%s&limit=%d", model, pageMessages) }
+
+func apiOf(p *process) httpAPI { return httpAPI{host: p.host(), view: viewFor("openai")} }
+
+func (a httpAPI) connect(ctx context.Context) (*httpraw.Client, error) {
+	conn, err := dialWithin(ctx, a.host)
+	if err != nil {
+		return nil, err
+	}
+	if a.tls != nil {
+		conn = tls.Client(conn, a.tls)
+	}
+	return httpraw.New(conn, a.host, a.header), nil
+}
+
+// dialWithin makes a connection that fails at the deadline of ctx, so that a stuck server ends the run.
+func dialWithin(ctx context.Context, host string) (net.Conn, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", host)
+	if err != nil {
+		return nil, err
+	}
+	deadline, _ := ctx.Deadline() // the zero time means none
+	return conn, conn.SetDeadline(deadline)
+}
+
+func (a httpAPI) dial(ctx context.Context) (talker, error) {
+	c, err := a.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &httpTalker{a, c}, nil
+}
+
+type httpTalker struct {
+	api    httpAPI
+	client *httpraw.Client
+}
+
+func (c *httpTalker) Close() error { return c.client.Conn.Close() }
+
+func (c *httpTalker) do(method, path string, body []byte, want int) error {
+	status, err := c.client.Do(c.client.Request(method, sessionsPath+path, body))
+	if err == nil && status != want {
+		err = fmt.Errorf("%s %s: status %d: %.300s", method, sessionsPath+path, status, c.client.Body)
+	}
+	return err
+}
+
+func (c *httpTalker) begin(t *talk) error {
+	if err := c.do("POST", "", fmt.Appendf(nil, `{"id":%q}`, t.name), http.StatusCreated); err != nil {
+		return err
+	}
+	return c.write(t, historyMessages)
+}
+
+func (c *httpTalker) write(t *talk, n int) error {
+	body := t.next()
+	if n > 1 {
+		body = append([]byte(`{"messages":[`), body...)
+		for range n - 1 {
+			body = append(append(body, ','), t.next()...)
+		}
+		body = append(body, "]}"...)
+	}
+	route := "/messages?brief=true"
+	if c.api.echo {
+		route = "/messages"
+	}
+	return c.do("POST", "/"+t.name+route, body, http.StatusCreated)
+}
+
+func (c *httpTalker) read(t *talk) error {
+	if err := c.do("GET", "/"+t.name+"/messages?view=model&"+c.api.view, nil, http.StatusOK); err != nil {
+		return err
+	}
+	return t.check(bytes.Count(c.client.Body, []byte{markSign}), c.client.Body)
+}
