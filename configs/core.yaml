@@ -201,6 +201,9 @@ limits:
   # Memory that the process may take. 0 takes GOMEMLIMIT, or that of the control
   # group. Writes are refused with an eighth of it left, imports with a quarter.
   memory: 0B
+  # Memory that keeps recently read messages ready to send; at most an eighth of
+  # the memory above. 0 switches the cache off.
+  read_cache: 32MiB
 
 # Where the node gets the time from. The system clock is read and never set;
 # stamps use a corrected time. See docs/operations/clocks.md.

@@ -84,7 +84,7 @@ func runNode[T interface{ Validate() error }](
 	if ownsProcess(ctx) {
 		process.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
-		defer node.RelaxWhenBusy()()
+		defer node.RelaxWhenBusy(key.limits)()
 		defer node.ReleaseWhenIdle()()
 	}
 	lines := newLogQueue(std.err)

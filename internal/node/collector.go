@@ -51,7 +51,7 @@ func ReleaseWhenIdle() (stop func()) {
 // RelaxWhenBusy lets the heap grow further between two collections while the process allocates fast, until stop is
 // called. A node's live heap is small, so a load of writes would start dozens of collections a second. The memory
 // limit holds all the same. GOGC, if set, stays as it is.
-func RelaxWhenBusy() (stop func()) {
+func RelaxWhenBusy(c *admission.LimitsConfig) (stop func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
@@ -60,7 +60,7 @@ func RelaxWhenBusy() (stop func()) {
 	stopWatching := every(admission.Every, func() {
 		metrics.Read(samples)
 		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
-		if next := growth(total-last, live); next != percent {
+		if next := growth(total-last, live, uint64(c.ReadCache)); next != percent {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
@@ -79,8 +79,12 @@ const (
 )
 
 // growth gives the collector's percentage for a process that has allocated so much in admission.Every. It moves in steps
-// of 50, since each change stops the world.
-func growth(allocated, live uint64) int {
+// of 25 or 50, since each change stops the world. The read cache earns the heap no room to grow, or it would cost twice its size.
+func growth(allocated, live, readCache uint64) int {
+	if live > busyGrowth {
+		room := max(busyGrowth, live-min(live, readCache))
+		return max(usualGrowth/2, int((room*4+live/2)/live)*25)
+	}
 	if allocated < busyBytes {
 		return usualGrowth
 	}

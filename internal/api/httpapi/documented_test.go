@@ -69,6 +69,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st, err := b.Service.Status(ctx)
 	moment := time.Now()
 	st.Core, st.Retention, st.Guard = &service.CoreStatus{}, &service.RetentionStatus{}, &service.GuardStatus{}
+	st.Store.ReadCache = &service.ReadCacheStatus{}
 	st.Store.Compaction = &service.CompactionStatus{}
 	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}
 	st.Gossip = &service.GossipStatus{Members: []service.Member{{State: "alive"}}, Refused: map[string]uint64{"forged": 1}}
