@@ -13,7 +13,6 @@ import (
 	"hash/maphash"
 	"iter"
 	"maps"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -43,10 +42,11 @@ type Cache struct {
 	mu         sync.Mutex // guards what follows; taken before the lock of a table
 	limit      int
 	bytes      int
+	peak       int // most entries since tables and dependents were made
 	tables     map[memo.Scope]*table
-	queue      list.List           // of *entry; eviction begins at the front
-	dependents map[uint64][]*entry // by the hash of a key or of a range; a collision only drops a valid result
-	written    [stripes]uint64     // the last commit that wrote a key or a range with a hash in the stripe
+	queue      list.List // of *entry; eviction begins at the front
+	dependents dependents
+	written    [stripes]uint64 // the last commit that wrote a key or a range with a hash in the stripe
 }
 
 // table has the results of one scope. It has a lock of its own, so that reads of different sessions do not wait for each other.
@@ -65,22 +65,22 @@ type entry struct {
 
 	table *table
 	key   memo.Key
-	reads []uint64 // hashes, each once
+	reads []dependency // one for each hash
 	bytes int
 	place *list.Element
 }
 
 // New returns a cache that keeps nothing until [Cache.Resize] gives it room.
-func New() *Cache { return &Cache{seed: maphash.MakeSeed()} }
+func New() *Cache {
+	return &Cache{seed: maphash.MakeSeed(), tables: map[memo.Scope]*table{}, dependents: dependents{}}
+}
 
 // Resize sets how many bytes the cache may take.
 func (c *Cache) Resize(limit int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.limit = limit
-	if c.evict(); c.queue.Len() == 0 {
-		c.tables, c.dependents = nil, nil // a map keeps the memory of its largest size
-	}
+	c.evict()
 }
 
 // Stats says how full the cache is and how well it serves.
@@ -116,11 +116,8 @@ func (c *Cache) Invalidate(commit uint64, writes iter.Seq[kv.Write]) {
 func (c *Cache) drop(commit uint64, key string) {
 	hash := maphash.String(c.seed, key)
 	c.written[hash%stripes] = commit
-	if stale, ok := c.dependents[hash]; ok {
-		delete(c.dependents, hash)
-		for _, e := range stale {
-			c.remove(e)
-		}
+	for d := c.dependents[hash]; d != nil; d = c.dependents[hash] {
+		c.remove(d.entry)
 	}
 }
 
@@ -139,8 +136,8 @@ func (c *Cache) keep(scope memo.Scope, e *entry, snapshot uint64) {
 	e.bytes += entryBytes + len(e.key.Name) + dependencyBytes*len(e.reads)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, hash := range e.reads {
-		e.since = max(e.since, c.written[hash%stripes])
+	for _, d := range e.reads {
+		e.since = max(e.since, c.written[d.hash%stripes])
 	}
 	if e.since > snapshot || e.bytes > c.limit/largestShare {
 		return
@@ -150,13 +147,13 @@ func (c *Cache) keep(scope memo.Scope, e *entry, snapshot uint64) {
 		return
 	}
 	e.table, e.place = t, c.queue.PushBack(e)
-	for _, hash := range e.reads {
-		c.dependents[hash] = append(c.dependents[hash], e)
+	for i := range e.reads {
+		c.dependents.add(&e.reads[i])
 	}
 	t.mu.Lock()
 	t.entries[e.key] = e
 	t.mu.Unlock()
-	t.peak = max(t.peak, len(t.entries))
+	t.peak, c.peak = max(t.peak, len(t.entries)), max(c.peak, c.queue.Len())
 	c.bytes += e.bytes
 	c.evict()
 }
@@ -165,9 +162,6 @@ func (c *Cache) keep(scope memo.Scope, e *entry, snapshot uint64) {
 func (c *Cache) tableOf(scope memo.Scope) *table {
 	if t := c.tables[scope]; t != nil {
 		return t
-	}
-	if c.tables == nil {
-		c.tables, c.dependents = map[memo.Scope]*table{}, map[uint64][]*entry{}
 	}
 	scope.Space, scope.Session = strings.Clone(scope.Space), strings.Clone(scope.Session) // they may be parts of a long request
 	t := &table{scope: scope, entries: map[memo.Key]*entry{}}
@@ -185,17 +179,19 @@ func (c *Cache) evict() {
 			c.remove(e)
 		}
 	}
+	if n := c.queue.Len(); n < c.peak/4 {
+		c.tables, c.dependents, c.peak = shrunk(c.tables), shrunk(c.dependents), n
+	}
 }
+
+// shrunk returns a copy of a map. The map itself keeps the memory of its largest size.
+func shrunk[K comparable, V any](m map[K]V) map[K]V { return maps.Collect(maps.All(m)) }
 
 func (c *Cache) remove(e *entry) {
 	c.queue.Remove(e.place)
 	c.bytes -= e.bytes
-	for _, hash := range e.reads {
-		if rest := slices.DeleteFunc(c.dependents[hash], func(other *entry) bool { return other == e }); len(rest) > 0 {
-			c.dependents[hash] = rest
-		} else {
-			delete(c.dependents, hash)
-		}
+	for i := range e.reads {
+		c.dependents.remove(&e.reads[i])
 	}
 	t := e.table
 	t.mu.Lock()
@@ -204,7 +200,7 @@ func (c *Cache) remove(e *entry) {
 	case len(t.entries) == 0:
 		delete(c.tables, t.scope)
 		c.bytes -= tableBytes
-	case len(t.entries) < t.peak/4: // a map does not shrink by itself
-		t.entries, t.peak = maps.Collect(maps.All(t.entries)), len(t.entries)
+	case len(t.entries) < t.peak/4:
+		t.entries, t.peak = shrunk(t.entries), len(t.entries)
 	}
 }

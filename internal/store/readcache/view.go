@@ -96,7 +96,12 @@ func (s *scoped) Begin() { s.computing, s.reads = true, s.reads[:0] }
 func (s *scoped) End(key memo.Key, result any, bytes int) {
 	if s.computing && result != nil {
 		slices.Sort(s.reads)
-		s.cache.keep(s.scope, &entry{result: result, key: key, reads: slices.Clone(slices.Compact(s.reads)), bytes: bytes}, s.snapshot)
+		hashes := slices.Compact(s.reads)
+		e := &entry{result: result, key: key, reads: make([]dependency, len(hashes)), bytes: bytes}
+		for i, hash := range hashes {
+			e.reads[i] = dependency{hash: hash, entry: e}
+		}
+		s.cache.keep(s.scope, e, s.snapshot)
 	}
 	s.computing = false
 }
