@@ -58,7 +58,7 @@ WORLDS := ./sim/scenario ./sim/check
 # These test JavaScript, or tools of the project. Other tests run the same nodes under the race detector.
 TOOLS := ./integrations/js ./sim/report ./sim/mistakes ./internal/testing/purity ./internal/tool/bench
 # Tests that spend their time on drawn worlds, large inputs or searching files. The other tests of their packages keep the race detector.
-BULK := Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits|Docs|Sim(Run|Expl)[A-Za-z]*|ParsersOf[A-Za-z]+|BitFlips|Truncation|StartReadsLittle|DeletedSpaceIsFree|RestartsLeaveFewFiles|ErasureLeavesNothingOnAnyDisk)
+BULK := Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits|Docs|Sim(Run|Expl)[A-Za-z]*|ParsersOf[A-Za-z]+|BitFlips|Truncation|StartReadsLittle|ReadCacheCountsItsMemory|DeletedSpaceIsFree|RestartsLeaveFewFiles|ErasureLeavesNothingOnAnyDisk)
 BULK_PACKAGES = $$(grep -rlE --include='*_test.go' --exclude-dir=node_modules --exclude-dir='.?*' '^func $(BULK)\(' . | xargs -n1 dirname | sort -u)
 # The settings of `make build`. With other settings, Go would compile all dependencies once more.
 SHIPPED := env CGO_ENABLED=0 GOFLAGS=-trimpath

@@ -58,9 +58,9 @@ type pieces struct {
 }
 
 // usePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
-func (rd *reading) usePieces(form any, showsOvertaken bool) {
+func (rd *reading) usePieces(form any) {
 	b := basis{form: form, order: rd.m.order(), tools: rd.m.tools, unnamed: rd.m.unnamed, clocked: rd.m.lastClock != 0}
-	if showsOvertaken {
+	if !rd.hidesOvertaken {
 		b.epoch = rd.m.owner.epoch
 	}
 	rd.pieces.basis = b
@@ -100,7 +100,7 @@ func piece[T any](rd *reading, key memo.Key, compute func() (T, int, error)) (*T
 		p.table.End(key, nil, 0)
 	} else {
 		size += bytesOf[keptPiece[T]](1)
-		p.table.End(key, kept, size+size/8) // the allocator rounds sizes up
+		p.table.End(key, kept, size+size/16) // the allocator rounds the sizes of strings and structs up
 	}
 	return &kept.value, err
 }
@@ -130,7 +130,7 @@ func (rd *reading) detach(m *Message) int {
 		return 0
 	}
 	m.Content, m.ToolCalls, m.Metadata, m.More = bytes.Clone(m.Content), bytes.Clone(m.ToolCalls), bytes.Clone(m.Metadata), bytes.Clone(m.More)
-	return len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More) + textBytes(m.Others...) +
+	return cap(m.Content) + cap(m.ToolCalls) + cap(m.Metadata) + cap(m.More) + textBytes(m.Others...) +
 		textBytes(m.ID, m.Role, m.Name, m.ToolCallID, m.Parent, m.Actor, m.Origin, m.Version)
 }
 
@@ -167,8 +167,8 @@ func MapMessages[F comparable, T any](
 			yield(nil, err)
 			return
 		}
-		rd := &reading{r: r, space: space, session: session, m: m}
-		rd.usePieces(form, false)
+		rd := &reading{r: r, space: space, session: session, m: m, hidesOvertaken: true}
+		rd.usePieces(form)
 		for _, id := range ids {
 			result, err := piece(rd, memo.Key{Kind: pieceMapped, Name: id}, func() (result T, size int, err error) {
 				msg, err := rd.byID(id)

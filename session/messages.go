@@ -68,7 +68,7 @@ func Messages(r Reader, space, session string, q Query) (page []Message, next st
 	}
 	rd := reading{r: r, space: space, session: session, m: m, tree: q.Tree, allowance: q.Allowance.begin()}
 	if !q.Tree { // each reply changes its parent there
-		rd.usePieces(nil, true)
+		rd.usePieces(nil)
 	}
 	slot, err := rd.marked(mark)
 	if err != nil {

@@ -206,7 +206,7 @@ func (v *modelView) detachUnit(u *unitBody) int {
 		if c := t.calls; c != nil {
 			size += bytesOf[readyCalls](1) + bytesOf[string](cap(c.closedBy)) + textBytes(c.closedBy...) + bytesOf[OpenCall](cap(c.open))
 			for _, call := range c.open {
-				size += textBytes(call.ID, call.Name, call.By) + len(call.Arguments)
+				size += textBytes(call.ID, call.Name, call.By) + cap(call.Arguments)
 			}
 		}
 	}

@@ -60,8 +60,9 @@ func viewForModel(r Reader, space, session string, q Query, usePieces bool) (Mod
 		return ModelPage{}, err
 	}
 	v := modelView{q: q, reading: reading{r: r, space: space, session: session, m: m, allowance: q.Allowance.begin()}}
+	v.hidesOvertaken = q.For != ""
 	if usePieces {
-		v.usePieces(modelapi.API(strings.Clone(q.For)), q.For == "")
+		v.usePieces(modelapi.API(strings.Clone(q.For)))
 	}
 	files := modelapi.Show(q.Files, q.Allowance.take)
 	if q.Files != nil {

@@ -19,6 +19,7 @@ type reading struct {
 	tree           bool       // depth first, whatever the session's order
 	allowance      *Allowance // counts the messages that are shown; may be nil
 	pieces         pieces
+	hidesOvertaken bool // the answer has no [Message.Overtaken], so nothing is read for it
 
 	epoch uint64 // of the owner, whose beginning was read last
 	began conflict.Rank

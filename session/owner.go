@@ -116,7 +116,7 @@ func epochAt(r Reader, space, session string, epoch uint64) (began conflict.Rank
 // Only stamps tell, so that it is the same in a copy, whose ops have other names.
 func (rd *reading) overtaken(op *Op) (bool, error) {
 	put, ok := op.Body.(Put)
-	if !ok || put.Role == roleUser || put.Epoch == 0 || put.Epoch >= rd.m.owner.epoch || rd.m.order() == Chat {
+	if !ok || rd.hidesOvertaken || put.Role == roleUser || put.Epoch == 0 || put.Epoch >= rd.m.owner.epoch || rd.m.order() == Chat {
 		return false, nil
 	}
 	if rd.epoch != put.Epoch+1 {

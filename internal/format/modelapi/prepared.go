@@ -87,7 +87,7 @@ func (p *Prepared) Bytes() int {
 	for _, list := range [...][]block{p.said, p.results, p.loose} {
 		n += cap(list) * int(reflect.TypeFor[block]().Size())
 		for _, b := range list {
-			n += len(b.kind) + len(b.json) + len(b.cached)
+			n += len(b.kind) + cap(b.json) + cap(b.cached)
 		}
 	}
 	return n

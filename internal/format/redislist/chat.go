@@ -74,7 +74,7 @@ func (r Reader) Read(m *session.Message) (Entry, int) {
 	for i := range said.Results {
 		parts += len(said.Results[i].Parts)
 	}
-	return e, saidCopies*e.bytes + saidBytes*parts
+	return e, saidCopies*e.bytes + e.bytes/4 + saidBytes*parts // the allocator rounds each copy up
 }
 
 // Add takes the next message, and returns about how many bytes it adds.
