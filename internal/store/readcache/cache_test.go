@@ -1,0 +1,216 @@
+package readcache_test
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/store/readcache"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// bench keeps named results in the cache of a disk.
+type bench struct {
+	t *testing.T
+	memDisk
+}
+
+func newBench(t *testing.T) bench { return bench{t, newMemDisk(1 << 20)} }
+
+func (b bench) snapshot() bench { return bench{b.t, b.memDisk.snapshot()} }
+
+func (b bench) write(keys ...string) {
+	must(b.t, b.Update(func(tx session.Tx) (err error) {
+		for _, key := range keys {
+			err = errors.Join(err, tx.Put([]byte(key), fmt.Append(nil, b.Commits())))
+		}
+		return err
+	}))
+}
+
+// offer offers a result of so many bytes, also if its computation has met an error. It returns that error.
+func (b bench) offer(name string, bytes int, compute func(session.Reader) error) error {
+	return b.CachedView(func(v *readcache.View) error {
+		table := v.Memo(memo.Scope{})
+		table.Begin()
+		defer table.End(memo.Key{Name: name}, name, bytes)
+		return compute(v)
+	})
+}
+
+func (b bench) keep(name string, compute func(session.Reader) error) {
+	must(b.t, b.offer(name, 10_000, compute))
+}
+
+func (b bench) want(name string, kept bool) {
+	b.t.Helper()
+	var found any
+	must(b.t, b.CachedView(func(v *readcache.View) error {
+		found = v.Memo(memo.Scope{}).Find(memo.Key{Name: name})
+		return nil
+	}))
+	if (found == name) != kept {
+		b.t.Errorf("found %v for %q; want it kept: %v", found, name, kept)
+	}
+}
+
+func gets(keys ...string) func(session.Reader) error {
+	return func(r session.Reader) error {
+		for _, key := range keys {
+			if _, err := r.Get([]byte(key)); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+func scans(prefix string) func(session.Reader) error {
+	return func(r session.Reader) error {
+		for _, err := range r.Scan([]byte(prefix), nil, false) {
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+func TestCommitDropsWhatDependsOnIt(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	b.write("a", "b")
+	for _, keys := range []string{"a", "a b a", "a absent", "b", "a c"} {
+		b.keep(keys, gets(strings.Fields(keys)...))
+	}
+	b.write("absent", "c")
+	b.want("a absent", false)
+	b.want("a c", false)
+	b.want("a b a", true)
+	must(t, b.Update(func(tx session.Tx) error { return tx.Delete([]byte("a")) }))
+	b.want("a", false)
+	b.want("a b a", false)
+	b.want("b", true)
+	var many []string // more than are dropped under one lock
+	for i := range 1500 {
+		many = append(many, strconv.Itoa(i))
+	}
+	b.write(append(many, "b")...)
+	if got, want := b.cache.Stats(), (readcache.Stats{Limit: 1 << 20, Hits: 2, Misses: 4}); got != want {
+		t.Errorf("%+v, want %+v", got, want)
+	}
+}
+
+func TestOldSnapshots(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	b.keep("unchanged", gets("b"))
+	old := b.snapshot()
+	b.write("a")
+	old.want("unchanged", true)
+	old.keep("outdated", gets("a"))
+	b.want("outdated", false)
+	b.keep("new", gets("a"))
+	b.want("new", true)
+	old.want("new", false)
+}
+
+func TestCommitDuringComputation(t *testing.T) {
+	t.Parallel()
+	const key = "s/shop\x00s\x00y1"
+	for name, read := range map[string]func(session.Reader) error{"get": gets(key), "scan": scans(key[:len(key)-1])} {
+		b := newBench(t)
+		b.snapshot().keep(name, func(r session.Reader) error {
+			err := read(r)
+			b.cache.Resize(0) // commits count while the cache has no room too
+			b.write(key)
+			b.cache.Resize(1 << 20)
+			return err
+		})
+		b.want(name, false)
+	}
+}
+
+func TestScanDependsOnItsRange(t *testing.T) {
+	t.Parallel()
+	const of = "s/shop\x00s\x00"
+	for _, c := range []struct {
+		prefix, written string
+		kept            bool
+	}{
+		{of + "y", of + "y1", false},
+		{of + "y", of + "y", false},
+		{of + "y1\x00", of + "y1\x002", false},
+		{of + "y", of + "z1", true},
+		{of + "y", "s/shop\x00t\x00y1", true},
+		{of, "other", false}, // a wider scan is never kept
+		{"s/", "other", false},
+	} {
+		b, name := newBench(t), c.prefix+" after "+c.written
+		b.keep(name, scans(c.prefix))
+		b.write(c.written)
+		b.want(name, c.kept)
+	}
+}
+
+func TestResultOfFailedReadIsNotKept(t *testing.T) {
+	t.Parallel()
+	const key = "s/shop\x00s\x00y1"
+	b := newBench(t)
+	b.write(key)
+	b.Rot([]byte(key), rand.New(rand.NewPCG(1, 1)))
+	for name, read := range map[string]func(session.Reader) error{"get": gets(key), "scan": scans(key)} {
+		if err := b.offer(name, 1, read); !errors.Is(err, session.ErrCorrupt) {
+			t.Errorf("%s: %v, want ErrCorrupt", name, err)
+		}
+		b.want(name, false)
+	}
+}
+
+func TestEvictionSparesWhatIsUsed(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	b.keep("used", gets("shared"))
+	for i := range 300 {
+		b.keep(strconv.Itoa(i), gets("shared", strconv.Itoa(i)))
+		b.want("used", true)
+	}
+	must(t, b.offer("huge", 1<<19, gets("shared")))
+	b.want("huge", false)
+	b.want("0", false)
+	b.want("299", true)
+	if s := b.cache.Stats(); s.Bytes > s.Limit || s.Bytes < s.Limit*9/10 {
+		t.Errorf("the full cache has %+v", s)
+	}
+	if b.write("shared"); b.cache.Stats().Bytes != 0 {
+		t.Errorf("the empty cache has %+v", b.cache.Stats())
+	}
+}
+
+func TestResize(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	for i := range 50 {
+		b.keep(strconv.Itoa(i), gets("a"))
+	}
+	b.cache.Resize(50_000)
+	b.want("40", false)
+	b.want("49", true)
+	must(t, b.CachedView(func(v *readcache.View) error {
+		begun := v.Memo(memo.Scope{})
+		begun.Begin()
+		b.cache.Resize(0)
+		begun.End(memo.Key{}, "late", 1)
+		if begun.Find(memo.Key{Name: "49"}) != nil || v.Memo(memo.Scope{}) != nil || b.cache.Stats().Bytes != 0 {
+			t.Errorf("a cache without room is in use: %+v", b.cache.Stats())
+		}
+		return nil
+	}))
+	b.cache.Resize(1 << 20)
+	b.keep("again", gets("a"))
+	b.want("again", true)
+}
