@@ -374,18 +374,35 @@ func (c *cursor) frame(r session.Reader, until uint64, b *Budget) (*protocol.Fra
 	return f, nil
 }
 
+// fewOps is how many ops at the end of a feed are looked up one by one. A scan opens every layer of the store, which
+// costs more than these look-ups.
+const fewOps = 3
+
 // extend adds to a frame what follows in the feed.
 func (c *cursor) extend(r session.Reader, f *protocol.Frame, until uint64, left *Budget) error {
-	if c.next > c.head.Seq || left.Ops <= 0 || left.Bytes <= 0 {
-		return nil
-	}
-	if err := c.peek(r); err != nil || c.rec.Arrival >= until { // mostly so where many write in turns
-		c.read = err == nil
-		if errors.Is(err, session.ErrCorrupt) {
-			return nil
+	for c.next <= c.head.Seq && left.Ops > 0 && left.Bytes > 0 {
+		if err := c.peek(r); err != nil || endsFrame(&c.rec, until, left) { // mostly so where many write in turns
+			c.read = err == nil
+			if errors.Is(err, session.ErrCorrupt) {
+				return nil
+			}
+			return err
 		}
-		return err
+		if c.head.Seq-c.next >= fewOps {
+			return c.scan(r, f, until, left)
+		}
+		c.take(f, c.rec, left)
 	}
+	return nil
+}
+
+// endsFrame reports whether a frame ends before a record.
+func endsFrame(rec *session.Record, until uint64, left *Budget) bool {
+	return left.Ops <= 0 || len(rec.Bytes) > left.Bytes || rec.Arrival >= until || rec.Fold != nil || rec.Outline != nil
+}
+
+// scan is [cursor.extend] for many ops.
+func (c *cursor) scan(r session.Reader, f *protocol.Frame, until uint64, left *Budget) error {
 	for rec, err := range session.Records(r, c.feed.Space, c.feed.Origin, c.next) {
 		if err == nil {
 			rec, err = session.Whole(r, c.feed.Space, rec)
@@ -395,7 +412,7 @@ func (c *cursor) extend(r session.Reader, f *protocol.Frame, until uint64, left 
 			return nil
 		case err != nil:
 			return fmt.Errorf("read ops of %s of %s: %w", c.feed.Origin, c.feed.Space, err)
-		case left.Ops <= 0 || len(rec.Bytes) > left.Bytes || rec.Arrival >= until || rec.Fold != nil || rec.Outline != nil:
+		case endsFrame(&rec, until, left):
 			return nil
 		}
 		if c.take(f, rec, left); c.next > c.head.Seq {
