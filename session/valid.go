@@ -307,6 +307,9 @@ func decodeValue(b []byte) any {
 	if n := len(b); n > 1 && b[0] == '"' && b[n-1] == '"' && bytes.IndexByte(b, '\\') < 0 {
 		return string(b[1 : n-1]) // as most values are
 	}
+	if len(b) > 0 && len(bytes.TrimLeft(b, "-.0123456789")) == 0 { // a decoder would allocate a kilobyte for it
+		return json.Number(b)
+	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	var v any
