@@ -21,7 +21,7 @@ var ErrNoCheckpoint = errors.New("session: the checkpoint of the version is not 
 // Checkpoint gives a vector a name that all nodes know, so that a [Version] needs to list only what goes beyond it.
 // It changes no session. As an [Action] it asks for the op; nothing is written if the checkpoint is known.
 type Checkpoint struct {
-	Of   uint64        // whose versions it shortens, see [CheckpointOf]
+	Of   uint64        // whose versions it shortens, see [CheckpointOf] and [Checkpoints.Steps]
 	Held vclock.Vector // with a Base, only what goes beyond that
 	// At is what the author's clock showed, in milliseconds since 1970; zero: the stamp of the op counts. That stamp is
 	// later than those of all checkpoints before it, so one clock that was ahead puts all later stamps ahead.
@@ -228,14 +228,14 @@ func (c *Checkpoints) Latest(sum uint64) ([]CheckpointID, error) {
 	if has, err := hasCheckpoint(c.r, c.space, ""); !has || err != nil { // cheaper than a scan
 		return nil, err
 	}
-	return c.listed(CheckpointOf(""), sum, checkpointTries)
+	return c.listed(CheckpointOf(""), 0, sum, checkpointTries)
 }
 
 // checkpointTries bounds the checkpoints that are tried for a version.
 const checkpointTries = 4
 
-// listed gives so many checkpoints with the greatest sums up to most, the greatest first.
-func (c *Checkpoints) listed(of, most uint64, count int) (ids []CheckpointID, err error) {
+// listed gives so many checkpoints with the greatest sums from least to most, the greatest first.
+func (c *Checkpoints) listed(of, least, most uint64, count int) (ids []CheckpointID, err error) {
 	from := listedKey(c.space, of, most)
 	for e, err := range c.r.Scan(checkpointsPrefix(c.space, of), from, false) {
 		if err != nil {
@@ -243,6 +243,9 @@ func (c *Checkpoints) listed(of, most uint64, count int) (ids []CheckpointID, er
 		}
 		if len(e.Key) != len(from)+len(CheckpointID{}) {
 			return nil, &CorruptError{Key: e.Key, Err: errPacked, Hint: repairHint}
+		}
+		if sum := ^binary.BigEndian.Uint64(e.Key[len(from)-8:]); sum < least {
+			break
 		}
 		if ids = append(ids, CheckpointID(e.Key[len(from):])); len(ids) == count {
 			break
@@ -254,7 +257,15 @@ func (c *Checkpoints) listed(of, most uint64, count int) (ids []CheckpointID, er
 // within gives the greatest checkpoint that v includes and that was made up to a time, of the first so many; the zero
 // value if it finds none.
 func (c *Checkpoints) within(of uint64, v vclock.Vector, until uint64, tries int) (checkpoint, error) {
-	ids, err := c.listed(of, v.Sum(), tries)
+	ids, err := c.listed(of, 0, v.Sum(), tries)
+	if err != nil {
+		return checkpoint{}, err
+	}
+	return c.firstWithin(ids, v, until)
+}
+
+// firstWithin gives the first of some checkpoints that v includes and that was made up to a time, or the zero value.
+func (c *Checkpoints) firstWithin(ids []CheckpointID, v vclock.Vector, until uint64) (_ checkpoint, err error) {
 	for i := 0; i < len(ids) && err == nil; i++ {
 		var parts []Checkpoint
 		if parts, err = c.Parts(ids[i]); errors.Is(err, ErrNoCheckpoint) { // a base was taken out with a fork
@@ -281,11 +292,20 @@ func (c *Checkpoints) last(of uint64, v vclock.Vector, until uint64) (checkpoint
 // Shorten gives the shortest form of a version of a session, or of the space if id is empty. Nodes that have the same
 // checkpoints give the same form. After an error the form is the long one.
 func (c *Checkpoints) Shorten(id string, v vclock.Vector) (Version, error) {
-	found, err := c.within(CheckpointOf(id), v, math.MaxUint64, checkpointTries)
+	of := CheckpointOf(id)
+	found, err := c.within(of, v, math.MaxUint64, checkpointTries)
 	if err == nil && found.held.IsEmpty() && id != "" { // a version of the space is good for its sessions too
 		found, err = c.within(CheckpointOf(""), v, math.MaxUint64, checkpointTries)
 	}
-	return Version{Checkpoint: found.id, Beyond: v.Beyond(found.held)}, err
+	short := Version{Checkpoint: found.id, Beyond: v.Beyond(found.held)}
+	if err != nil || short.Beyond.Len() < WideVersion {
+		return short, err
+	}
+	step, err := c.stepAfter(found, of, v)
+	if beyond := v.Beyond(step.held); err != nil || beyond.Len() < short.Beyond.Len() {
+		short = Version{Checkpoint: step.id, Beyond: beyond}
+	}
+	return short, err
 }
 
 // checkpointAge is how old a checkpoint must be before the same origins get another one. Checkpoints are never forgotten:

@@ -87,10 +87,17 @@ func Checkpoints(r session.Reader, node string, changed Changed, wide int, now u
 		if is && id == "" {
 			x.Chains, err = chainsOf(r, changed.Space, x.Held)
 		}
-		if is && err == nil {
+		if !is || err != nil {
+			return err
+		}
+		steps, err := known.Steps(id, v, now)
+		if err != nil {
+			return err
+		}
+		for _, x := range append(steps, x) { // the steps first: none is due after the checkpoint
 			due = append(due, session.Command{Space: changed.Space, Session: session.CheckpointSession, Actor: node, Do: x})
 		}
-		return err
+		return nil
 	}
 	if err := look("", held); err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func (p *peer) checkpoint() {
 		if len(due) == 0 {
 			return
 		}
-		p.must(due[0].Session, due[0].Do)
+		p.writeAll(due)
 	}
 }
 

@@ -13,10 +13,16 @@ import (
 )
 
 // headerLine measures the versions that clients send back in headers, for a session in which many origins have
-// written. It fails if one is refused. At 10 n the long version is more than all headers together may be.
+// written. It fails if one is refused, or if an edge does not resume exactly behind an event id of the core.
+// At 10 n the long version is more than all headers together may be.
 func headerLine(ctx context.Context, b *bench) error {
 	return b.withCores(ctx, filepath.Join(b.dir, "headers"), 1, func(cores []*process) error {
 		core := cores[0]
+		edge, err := b.edge(ctx, filepath.Join(b.dir, "headers", "edge"), core.nats)
+		defer edge.stop()
+		if err != nil {
+			return err
+		}
 		news := core.url + sessionsPath + "/news"
 		return b.tenfold("writers of a session", 200, func(from, to int) ([]sample, error) {
 			if err := writeAs(ctx, core, from, to, writer, answerNews); err != nil {
@@ -34,10 +40,13 @@ func headerLine(ctx context.Context, b *bench) error {
 			if _, err := exchange(ctx, "POST", news+"/messages", hello, "If-Match", tag); err != nil {
 				return nil, err
 			}
+			if err := (site{core: core}).caughtUp(ctx, edge); err != nil {
+				return nil, err
+			}
 			figures := []sample{{"version in full", float64(len(long)), "B"},
 				{"ETag, taken as If-Match", float64(len(tag)), "B"}}
-			for _, of := range [][2]string{{"session", news}, {"space", core.url + "/v1/spaces/default"}} {
-				more, err := eventFigures(ctx, of[0], of[1]+"/events")
+			for _, of := range [][2]string{{"session", sessionsPath + "/news"}, {"space", "/v1/spaces/default"}} {
+				more, err := eventFigures(ctx, of[0], core.url+of[1]+"/events", edge.url+of[1]+"/events")
 				if err != nil {
 					return nil, fmt.Errorf("events of the %s: %w", of[0], err)
 				}
@@ -64,19 +73,22 @@ func shortTag(ctx context.Context, url string) (tag string, err error) {
 	return tag, nil
 }
 
-// eventFigures follows events from the beginning, and resumes with the last id and with the longest.
-func eventFigures(ctx context.Context, of, url string) ([]sample, error) {
+// eventFigures follows events from the beginning, and resumes at another node with the last id and with the longest.
+func eventFigures(ctx context.Context, of, url, other string) ([]sample, error) {
 	all, err := follow(ctx, url, "")
 	if err != nil {
 		return nil, err
 	}
+	if all.messages == 0 {
+		return nil, errors.New("the replay has no message")
+	}
 	for _, id := range []string{all.last, all.longest} {
-		rest, err := follow(ctx, url, id)
+		rest, err := follow(ctx, other, id)
 		if err != nil {
 			return nil, err
 		}
-		if rest.ids >= all.ids {
-			return nil, fmt.Errorf("%d of %d events come again after Last-Event-ID", rest.ids, all.ids)
+		if want := all.messages - all.before[id]; rest.messages != want {
+			return nil, fmt.Errorf("%d messages come after Last-Event-ID, want %d", rest.messages, want)
 		}
 	}
 	return []sample{{"last event id of the " + of + ", taken as Last-Event-ID", float64(len(all.last)), "B"},
@@ -85,7 +97,8 @@ func eventFigures(ctx context.Context, of, url string) ([]sample, error) {
 
 // events is what a stream of Server-Sent Events has sent.
 type events struct {
-	ids           int
+	messages      int
+	before        map[string]int // by id: the messages up to its event
 	bytes         int64
 	last, longest string // ids
 }
@@ -99,6 +112,7 @@ func follow(ctx context.Context, url, lastID string) (got events, err error) {
 		return got, err
 	}
 	defer res.Body.Close()
+	got.before = map[string]int{}
 	lines := bufio.NewScanner(res.Body)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
@@ -107,10 +121,13 @@ func follow(ctx context.Context, url, lastID string) (got events, err error) {
 		}
 		got.bytes += int64(len(lines.Bytes()) + 1)
 		if id, ok := strings.CutPrefix(lines.Text(), "id: "); ok {
-			if got.ids, got.last = got.ids+1, id; len(id) > len(got.longest) {
+			if got.last = id; len(id) > len(got.longest) {
 				got.longest = id
 			}
+		} else if strings.HasPrefix(lines.Text(), `data: {"type":"message"`) {
+			got.messages++
 		}
+		got.before[got.last] = got.messages
 	}
 	return got, errors.Join(errors.New("the stream has ended before caught_up"), lines.Err())
 }
