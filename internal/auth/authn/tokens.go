@@ -279,6 +279,7 @@ func (t *Tokens) forget() {
 // remember keeps a checked token, in the place of arbitrary others if there is no room. The caller holds the lock.
 func (t *Tokens) remember(name [sha256.Size]byte, k knownToken) {
 	if _, ok := t.known[name]; ok {
+		t.known[name] = k // it may have been checked under a newer map of regions
 		return
 	}
 	t.knownBytes += k.bytes

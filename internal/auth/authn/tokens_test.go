@@ -1,6 +1,7 @@
 package authn
 
 import (
+	"crypto/sha256"
 	"errors"
 	"log/slog"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
+	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 )
@@ -121,5 +123,17 @@ func TestRateOfNewTokens(t *testing.T) {
 	elapsed += time.Second
 	if n := admitted(TokensAtOnce, ann); n != TokensPerSecond {
 		t.Errorf("%d tokens after a second, want %d", n, TokensPerSecond)
+	}
+}
+
+// Else each call with the token would check its signature again, once the map of regions has changed.
+func TestTokenIsRememberedUnderTheNewMap(t *testing.T) {
+	t.Parallel()
+	tokens := &Tokens{known: map[[sha256.Size]byte]knownToken{}}
+	name, placed := sha256.Sum256([]byte("token")), &region.Map{}
+	tokens.remember(name, knownToken{bytes: 5})
+	tokens.remember(name, knownToken{bytes: 5, placed: placed})
+	if tokens.known[name].placed != placed || tokens.knownBytes != 5 {
+		t.Errorf("remembered %+v in %d bytes, want the new map in 5", tokens.known[name], tokens.knownBytes)
 	}
 }
