@@ -59,7 +59,7 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 }
 
 // authorOnce carries out a command unless its idempotency key is known. patch is what [Command.check] gave.
-func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch map[string]any) (Written, error) {
+func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch *ParsedPatch) (Written, error) {
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = importedPrefix+cmd.Said.Op, Digest{}
 	}
@@ -119,7 +119,7 @@ func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch map[string]any) (Wri
 
 // check is what can be said of a command without looking at the session. It gives the object
 // that a patch of the context is.
-func (cmd *Command) check() (patch map[string]any, err error) {
+func (cmd *Command) check() (patch *ParsedPatch, err error) {
 	if err := cmd.checkNames(); err != nil {
 		return nil, err
 	}
@@ -127,10 +127,10 @@ func (cmd *Command) check() (patch map[string]any, err error) {
 	switch {
 	case !patches:
 		return nil, checkAction(cmd.Do)
-	case len(do.Patch) > MaxOpBytes:
-		return nil, &LimitError{Err: ErrTooBig, What: "patch", Got: len(do.Patch), Max: MaxOpBytes}
+	case cmd.Parsed.of(do.Patch):
+		return cmd.Parsed, nil
 	}
-	return parseObject(do.Patch)
+	return ParsePatch(do.Patch)
 }
 
 func (cmd *Command) checkNames() error {
@@ -316,7 +316,7 @@ type author struct {
 	again bool // a part of the command is here already
 
 	present clocksync.Stamp // for SetExpiry: the node's time
-	parsed  map[string]any  // for PatchContext: the patch
+	parsed  *ParsedPatch    // for PatchContext: the patch
 
 	listing listing // which dependencies the ops list
 
@@ -424,7 +424,7 @@ func (w *author) editable(id string) error {
 }
 
 func (w *author) patch() ([]Body, error) {
-	l, err := touched(w.tx, w.cmd.Space, w.cmd.Session, w.m, w.parsed)
+	l, err := touched(w.tx, w.cmd.Space, w.cmd.Session, w.m, w.parsed.object)
 	if err != nil {
 		return nil, err
 	}
@@ -502,7 +502,7 @@ func stampAfter(env Env, after clocksync.Stamp) (clocksync.Stamp, error) {
 
 // fits refuses an op that could not be encoded. Small ones are only looked at.
 func (op *Op) fits() error {
-	if put, ok := op.Body.(Put); ok && op.Deps.Len() <= 16 && put.bytes() < MaxOpBytes/2 {
+	if op.Deps.Len() <= 16 && isSmall(op.Body) {
 		if err := op.validate(); err != nil {
 			return fmt.Errorf("%w: %w", ErrInvalid, err)
 		}
@@ -510,6 +510,15 @@ func (op *Op) fits() error {
 	}
 	_, err := op.Append(nil)
 	return err
+}
+
+// isSmall reports whether a body is a message or a single value that takes less than half of an op.
+func isSmall(body Body) bool {
+	if set, ok := body.(Set); ok && len(set.Leaves) == 1 {
+		return len(set.Leaves[0].Path)+len(set.Leaves[0].Value) < MaxOpBytes/2
+	}
+	put, ok := body.(Put)
+	return ok && put.bytes() < MaxOpBytes/2
 }
 
 // emit hands the ops of the command to env, behind those that only list dependencies.

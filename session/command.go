@@ -25,6 +25,8 @@ type Command struct {
 	Said *Said
 	// Protect restricts what the command may remove or hide; nil: nothing is protected.
 	Protect *Protection
+	// Parsed saves the parsing of a [PatchContext]. It may be nil, and is ignored if it was made from another patch.
+	Parsed *ParsedPatch
 }
 
 // subjectBeside is the subject that an op keeps beside its actor.

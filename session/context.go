@@ -80,7 +80,7 @@ func readNamed[T any](r Reader, key []byte, decode decoder[T]) (T, bool, error) 
 type binaryAppender interface{ AppendBinary([]byte) []byte }
 
 func (a *applier) store(kind byte, path string, v binaryAppender) error {
-	if err := a.tx.Put(namedKey(a.op.Space, a.op.Session, kind, path), v.AppendBinary(nil)); err != nil {
+	if err := putEncoded(a.tx, namedKey(a.op.Space, a.op.Session, kind, path), v.AppendBinary); err != nil {
 		return fmt.Errorf("store context at %q: %w", path, err)
 	}
 	return nil

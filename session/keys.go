@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/vclock"
@@ -119,6 +120,21 @@ func Prefix(space, session string) []byte {
 	b := make([]byte, 0, 2+len(space)+1+len(session)+1+24)
 	b = append(append(append(b, "s/"...), space...), 0)
 	return append(append(b, session...), 0)
+}
+
+// ValuesPrefix returns the beginning that the key of a value in a context shares with all values of that context. For other
+// keys it returns "". Each patch of the context scans this prefix.
+func ValuesPrefix(key string) string {
+	rest, ok := strings.CutPrefix(key, "s/")
+	if !ok {
+		return ""
+	}
+	_, rest, _ = strings.Cut(rest, "\x00") // the space
+	_, rest, _ = strings.Cut(rest, "\x00") // the session
+	if rest == "" || rest[0] != recRegister {
+		return ""
+	}
+	return key[:len(key)-len(rest)+1]
 }
 
 func spacePrefix(space string) []byte { return append([]byte("s/"+space), 0) }

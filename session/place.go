@@ -1,12 +1,11 @@
 package session
 
 import (
+	"bytes"
 	"crypto/sha256"
-	"encoding/base32"
 	"encoding/binary"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -35,11 +34,9 @@ func MessageID(op *Op) string {
 }
 
 func keyedID(session, key string, index uint32) string {
-	h := sha256.New()
-	h.Write(packText(packText(nil, session), key))
-	h.Write(binary.AppendUvarint(nil, uint64(index)))
-	sum := h.Sum(nil)
-	return keyedPrefix + strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(sum[:16]))
+	b := packText(packText(make([]byte, 0, 128), session), key)
+	sum := sha256.Sum256(binary.AppendUvarint(b, uint64(index)))
+	return keyedPrefix + string(bytes.TrimRight(lowerBase32.AppendEncode(b[:0], sum[:16]), "="))
 }
 
 func (a *applier) put(x *Put) error {

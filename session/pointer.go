@@ -2,7 +2,6 @@ package session
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -45,13 +44,7 @@ func parseObject(b []byte) (map[string]any, error) {
 	if err := checkJSON(b); err != nil {
 		return nil, err
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	d.UseNumber()
-	var v any
-	if err := d.Decode(&v); err != nil {
-		return nil, fmt.Errorf("read JSON: %w: %w", ErrInvalid, err)
-	}
-	object, ok := v.(map[string]any)
+	object, ok := decodeChecked(b).(map[string]any)
 	if !ok {
 		return nil, fmt.Errorf("not a JSON object: %w", ErrInvalid)
 	}
@@ -118,14 +111,12 @@ func objectLeaves(object map[string]any) ([]Leaf, error) {
 
 // patch gives the leaves that a merge patch writes. Where the context has nothing but values at
 // the paths that it sets, those are all; else see [patchLeaves].
-func (l *leaves) patch(patch map[string]any) ([]Leaf, error) {
-	if len(l.counters)+len(l.sets) == 0 && len(patch) > 0 && !removes(patch) {
-		if list, err := objectLeaves(patch); err == nil && l.within(list) {
-			return list, nil
-		}
+func (l *leaves) patch(p *ParsedPatch) ([]Leaf, error) {
+	if len(l.counters)+len(l.sets) == 0 && p.plain != nil && l.within(p.plain) {
+		return slices.Clone(p.plain), nil
 	}
 	shown, _ := l.render()
-	return patchLeaves(shown, patch, l)
+	return patchLeaves(shown, p.object, l)
 }
 
 // removes reports whether a merge patch takes a member away.

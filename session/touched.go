@@ -19,6 +19,7 @@ func touched(r Reader, space, session string, m *meta, patch map[string]any) (le
 	t := toucher{r: r, space: space, session: session, m: m, leaves: leaves{
 		registers: map[string]conflict.Register{}, counters: map[string]conflict.Counter{}, sets: map[string]conflict.Set{},
 	}}
+	t.spans = make([]span, 0, 4)
 	t.mark("", patch)
 	if err := t.read(t.spans); err != nil {
 		return leaves{}, err
@@ -77,7 +78,9 @@ func below(path string) span { return span{path + "/", path + string(rune('/'+1)
 
 // mark lists what is to be read for the members that the patch names.
 func (t *toucher) mark(path string, patch map[string]any) {
-	for _, name := range slices.Sorted(maps.Keys(patch)) {
+	names := slices.AppendSeq(make([]string, 0, 8), maps.Keys(patch))
+	slices.Sort(names)
+	for _, name := range names {
 		at := pointerTo(path, name)
 		t.spans = append(t.spans, exactly(at))
 		if inner, ok := patch[name].(map[string]any); ok && len(inner) > 0 {

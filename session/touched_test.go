@@ -89,7 +89,7 @@ func (r *replica) drawChange(t *rapid.T) Action {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := some.patch(patch); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := some.patch(&ParsedPatch{object: patch, plain: plainLeaves(patch)}); err != nil || !reflect.DeepEqual(got, want) {
 		t.Fatalf("%s of %s writes %+v, %v, want %+v", mustEncode(patch), mustEncode(shown), got, err, want)
 	}
 	return PatchContext{Patch: mustEncode(patch)}

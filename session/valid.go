@@ -285,6 +285,9 @@ func canonical(b []byte) ([]byte, error) {
 
 // encodeJSON writes a decoded value in canonical form.
 func encodeJSON(v any) ([]byte, error) {
+	if s, ok := v.(string); ok {
+		return rawjson.AppendString(nil, s), nil
+	}
 	var out bytes.Buffer
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)

@@ -22,7 +22,7 @@ func AppendString(b []byte, s string) []byte {
 	if !utf8.ValidString(s) || strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
 		return appendEncoded(b, s)
 	}
-	out := append(slices.Grow(b, len(s)+2), '"')
+	out := append(slices.Grow(b, len(s)+min(len(s)/8, 256)+2), '"') // with room for some escapes
 	for rest := []byte(s); ; {
 		n := skipPlain(rest, 0)
 		if out = append(out, rest[:n]...); n == len(rest) {

@@ -1,0 +1,45 @@
+package session
+
+import (
+	"bytes"
+	"encoding/json"
+	"reflect"
+	"testing"
+)
+
+func FuzzDecodeChecked(f *testing.F) {
+	for _, s := range []string{`7`, `null `, `"\ud83d\/\"ä"`, `[[],{},-0.50e+3]`,
+		` { "b" : [ 1.50 , true,false , null, [ ], { } ] , "\u0061" : {"<":"x","":null}, "b\n":1e999, "c":1,"c":"2" } `} {
+		f.Add([]byte(s))
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if checkJSON(b) != nil {
+			return
+		}
+		var want any
+		d := json.NewDecoder(bytes.NewReader(b))
+		d.UseNumber()
+		if err := d.Decode(&want); err != nil {
+			t.Fatal(err)
+		}
+		if got := decodeChecked(b); !reflect.DeepEqual(got, want) {
+			t.Errorf("decodeChecked(%q) = %#v, want %#v", b, got, want)
+		}
+	})
+}
+
+// A node may rewrite a patch after it was parsed, to put large values into files.
+func TestParsedPatchServesOnlyItsOwnText(t *testing.T) {
+	t.Parallel()
+	parsed, err := ParsePatch([]byte(`{"a":1}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for value, reused := range map[string]bool{"1": true, "2": false} {
+		cmd := Command{Space: space, Session: "s", Do: PatchContext{Patch: []byte(`{"a":` + value + `}`)}, Parsed: parsed}
+		got, err := cmd.check()
+		if err != nil || (got == parsed) != reused || !reflect.DeepEqual(got.plain, []Leaf{{Path: "/a", Value: []byte(value)}}) {
+			t.Errorf("the patch to %s gives %+v, %v", value, got, err)
+		}
+	}
+}
