@@ -1,6 +1,11 @@
 package store
 
-import "slices"
+import (
+	"iter"
+	"slices"
+
+	"github.com/causeway-sync/causeway/session"
+)
 
 // Bounds of the cache.
 const (
@@ -22,6 +27,8 @@ type cache struct {
 	young, old map[string][]byte // nil: the key is known to be absent
 	bytes      int               // in young
 	limit      int               // of one generation
+
+	contexts *contexts
 }
 
 func newCache(p Profile) *cache {
@@ -29,7 +36,7 @@ func newCache(p Profile) *cache {
 	if p == CoreProfile {
 		limit = cacheCoreBytes
 	}
-	return &cache{young: make(map[string][]byte), limit: limit / 2}
+	return &cache{young: make(map[string][]byte), limit: limit / 2, contexts: newContexts(limit)}
 }
 
 // find gives a value that the caller must not change.
@@ -84,6 +91,9 @@ type cached struct {
 func (r cached) Get(key []byte) ([]byte, error) {
 	value, ok := r.cache.find(key)
 	if !ok {
+		value, ok = r.cache.contexts.get(key)
+	}
+	if !ok {
 		var err error
 		if value, err = r.reader.Get(key); err != nil {
 			return nil, err
@@ -91,4 +101,9 @@ func (r cached) Get(key []byte) ([]byte, error) {
 		r.cache.keep(string(key), value)
 	}
 	return slices.Clip(value), nil
+}
+
+// Scan is described at [session.Reader].
+func (r cached) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry, error] {
+	return r.cache.contexts.scan(r.reader, prefix, from, reverse)
 }

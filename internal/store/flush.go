@@ -135,7 +135,9 @@ func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
 	}
 	s.show(func(now *snapshot) *snapshot {
 		rest := slices.DeleteFunc(slices.Clone(now.tables), func(t *memtable) bool { return t == m })
-		return &snapshot{base: s.db().newBase(), tables: rest, number: now.number}
+		next := s.db().newBase()
+		next.inherit(now.base, m)
+		return &snapshot{base: next, tables: rest, number: now.number}
 	})
 	return true
 }

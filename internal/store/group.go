@@ -62,7 +62,7 @@ func (s *Store) begin() *group {
 func (s *Store) rest(g *group) {
 	last := g.snap
 	g.snap = s.hold()
-	r := cached{reader: reader{store: s, snap: g.snap}, cache: s.cache}
+	r := cached{reader: reader{store: s, snap: g.snap, committer: true}, cache: s.cache}
 	if g.batch == nil {
 		g.batch = kv.NewBatch(r, s.limits.threshold)
 	} else {
@@ -95,7 +95,10 @@ func (s *Store) land(g *group) bool {
 	if f.err != nil {
 		s.cache = newCache(s.opt.Profile)
 		g.stale = g.batch != nil
-	} else if g.batch != nil {
+		return true
+	}
+	s.cache.contexts.committed(f.batch.All())
+	if g.batch != nil {
 		s.rest(g)
 	}
 	return true

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -37,12 +38,12 @@ type base struct {
 
 // Bounds of the absent keys that a base remembers.
 const (
-	absentKeysMax  = 1024
+	absentKeysMax  = 4096
 	absentBytesMax = 256 // of one
 )
 
-// get is [badger.Txn.Get]; it gives nil for an absent key.
-func (b *base) get(key []byte) (*badger.Item, error) {
+// get is [badger.Txn.Get]; it gives nil for an absent key, and remembers that if it is told to.
+func (b *base) get(key []byte, remember bool) (*badger.Item, error) {
 	b.mu.RLock()
 	_, absent := b.absent[string(key)]
 	b.mu.RUnlock()
@@ -53,7 +54,7 @@ func (b *base) get(key []byte) (*badger.Item, error) {
 	if !errors.Is(err, badger.ErrKeyNotFound) {
 		return item, err
 	}
-	if len(key) <= absentBytesMax {
+	if remember && len(key) <= absentBytesMax {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		if b.absent == nil || len(b.absent) == absentKeysMax {
@@ -62,6 +63,18 @@ func (b *base) get(key []byte) (*badger.Item, error) {
 		b.absent[string(key)] = struct{}{}
 	}
 	return nil, nil
+}
+
+// inherit takes over the keys that are still absent from the base before b. Between the two, Badger has taken only m and
+// the store's own marks. Nobody uses b yet.
+func (b *base) inherit(before *base, m *memtable) {
+	before.mu.Lock()
+	b.absent, before.absent = before.absent, nil
+	before.mu.Unlock()
+	maps.DeleteFunc(b.absent, func(key string, _ struct{}) bool { return m.latest[key] != nil })
+	for _, mark := range [][]byte{commitKey, journalKey, partialKey} {
+		delete(b.absent, string(mark))
+	}
 }
 
 // hold takes a share in the present snapshot.
@@ -126,6 +139,8 @@ func (s *Store) end(snap *snapshot) {
 type reader struct {
 	store *Store
 	snap  *snapshot
+
+	committer bool // it has a cache of its own, and most absent keys that it asks for are about to be written
 }
 
 // recent gives the last write at key that Badger does not have.
@@ -166,7 +181,7 @@ func (r reader) Get(key []byte) ([]byte, error) {
 func (r reader) get(key []byte) (value []byte, err error) {
 	defer func() { err = caught(recover(), key, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	item, err := r.snap.base.get(key)
+	item, err := r.snap.base.get(key, !r.committer)
 	if err != nil {
 		return nil, kv.Damaged(key, err)
 	}
