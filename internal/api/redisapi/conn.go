@@ -190,7 +190,8 @@ type batch struct {
 	before func(*txn) error // may refuse all; nil: nothing does
 	failed []*halfDone      // commands that failed in earlier attempts, after they had written
 
-	scripts *scripts // nil: the list has none
+	scripts  *scripts      // nil: the list has none
+	prepared []preparedSet // for each command of the list, or nil
 }
 
 // together carries out commands in one transaction, and returns the replies of those that were
@@ -198,6 +199,8 @@ type batch struct {
 func (c *conn) together(ctx context.Context, b batch) ([]any, error) {
 	space := c.server.Spaces[c.space]
 	defer c.prepareScripts(ctx, &b)()
+	counted := b.prepareSets(&c.in.parsed)
+	defer c.in.parsed.sub(counted)
 	var absent *absences
 	if c.server.Store.Behind(space) {
 		absent = &absences{judged: map[string]error{}}
@@ -288,6 +291,9 @@ func (t *txn) run(b batch, absent *absences) ([]any, error) {
 		}
 		if !b.atomic && (t.replied > togetherBytes || t.visits > togetherVisits) {
 			break
+		}
+		if b.prepared != nil {
+			t.prepared = b.prepared[i]
 		}
 		reply, err := t.command(r)
 		if t.fetchFirst != nil {

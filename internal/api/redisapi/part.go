@@ -122,13 +122,23 @@ func pathBytes(at place, field string) int {
 // patch changes what the context says of a key; members that are nil are removed. after does the same to
 // the part in memory. If after is nil, the session is read again.
 func (t *txn) patch(key []byte, change map[string]any, after func(*part)) error {
+	return t.writePatch(key, patchOf(key, change), after)
+}
+
+// patchOf returns the patch of the context that makes a change to a key.
+func patchOf(key []byte, change map[string]any) session.PatchContext {
 	at := placeOf(string(key))
 	if !at.named(key) {
 		if change["key"] = string(key); len(key) == 0 || !utf8.Valid(key) {
 			change["bytes"] = valueOf(key)
 		}
 	}
-	do := session.PatchContext{Patch: encode(map[string]any{root: map[string]any{at.part: change}})}
+	return session.PatchContext{Patch: encode(map[string]any{root: map[string]any{at.part: change}})}
+}
+
+// writePatch is [txn.patch] for what [patchOf] has returned.
+func (t *txn) writePatch(key []byte, do session.PatchContext, after func(*part)) error {
+	at := placeOf(string(key))
 	if after == nil {
 		return t.write(at.session, do, nil)
 	}

@@ -50,10 +50,14 @@ func (p place) named(key []byte) bool { return p.part == own && p.session == str
 // longest is how much of a key that is no name stays readable in the name.
 const longest = 24
 
+// shortKey is a length at which a key fits into a name even if each byte is escaped.
+const shortKey = session.MaxNameBytes / 4
+
 // sessionName is the key, if a session can be called so, and can be called so again. Others get
 // a name that is made of their beginning and a hash.
 func sessionName(key string) string {
-	if session.CheckSessionName(key) == nil && !session.IsExact(key) && len(session.SessionOf(key, 1)) <= session.MaxNameBytes-8 {
+	if session.CheckSessionName(key) == nil && !session.IsExact(key) &&
+		(len(key) <= shortKey || len(session.SessionOf(key, 1)) <= session.MaxNameBytes-8) {
 		return key
 	}
 	sum := sha256.Sum256([]byte(key))

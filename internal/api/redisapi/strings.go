@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // valueOf is how a string stands in the context: as text, or as ["base64", …] if it is none.
@@ -109,8 +111,17 @@ func (t *txn) put(key, value []byte) error {
 	if err != nil {
 		return err
 	}
-	stored := encode(setAfter(value, p.Added))
-	return t.patch(key, map[string]any{"string": stored}, func(p *part) { p.String, p.Added = stored, p.Added.on(stored) })
+	stored, do := t.prepared.stored, t.prepared.do
+	if p.Added != nil || !t.prepared.sets(key, value) {
+		stored, do = stringPatch(key, value, p.Added)
+	}
+	return t.writePatch(key, do, func(p *part) { p.String, p.Added = stored, p.Added.on(stored) })
+}
+
+// stringPatch returns a string as the context stores it, and the patch that sets a key to it.
+func stringPatch(key, value []byte, added *counter) (json.RawMessage, session.PatchContext) {
+	stored := encode(setAfter(value, added))
+	return stored, patchOf(key, map[string]any{"string": stored})
 }
 
 // setting is what SET or GETEX was asked for beside the value.

@@ -1,7 +1,6 @@
 package redisapi
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -35,6 +34,8 @@ type txn struct {
 	refused string // the session in which it was last refused
 	trail   trail
 	undo    undo
+
+	prepared preparedSet // for the present command; mostly zero
 
 	noRollout map[string]bool // sessions that the present command has found to hold no rollout
 
@@ -75,13 +76,11 @@ type held struct {
 
 // encode is for values that can always be encoded.
 func encode(v any) json.RawMessage {
-	var b bytes.Buffer
-	enc := json.NewEncoder(&b)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(v); err != nil {
+	b, err := appendJSON(nil, v)
+	if err != nil {
 		panic("redisapi: " + err.Error())
 	}
-	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
+	return b
 }
 
 func (t *txn) hold(name string) (*held, error) {
@@ -299,7 +298,7 @@ func (t *txn) write(name string, do session.Action, after func(*held)) error {
 		return nil
 	}
 	t.keep(name, &next)
-	t.noteAt(&next, done.Grown)
+	t.noteAt(&next, done.Grown, t.extendLineage(done.Grown))
 	return nil
 }
 
@@ -308,7 +307,7 @@ func (t *txn) say(id string, do session.Action) (done loop.Answer, err error) {
 	if err := cmp.Or(t.overtime(), t.spareRollout(id, do)); err != nil {
 		return done, err
 	}
-	cmd := session.Command{Space: t.space, Session: id, Do: do}
+	cmd := session.Command{Space: t.space, Session: id, Do: do, Parsed: t.prepared.parsed}
 	done, err = t.w.Write(cmd)
 	t.wrote = t.wrote || !lacksRight(err)
 	name, _ := session.NameOf(id)

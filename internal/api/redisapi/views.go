@@ -16,13 +16,15 @@ type views struct {
 	known map[string][]*noted // by space and session, the latest last
 	size  int                 // of all, about
 
-	lists listIndexes
+	lists    listIndexes
+	lineages sync.Map // the present *lineage of each space
 }
 
 // noted is a session at a version. Nobody changes it.
 type noted struct {
 	held
-	made protocol.FeedHead // where the node's own feed was: a write that failed leaves its numbers to others
+	made    protocol.FeedHead // where the node's own feed was: a write that failed leaves its numbers to others
+	lineage *lineage          // that has made; nil if the view was read from the store
 }
 
 const (
@@ -81,8 +83,10 @@ func (t *txn) usable(n *noted) (*held, error) {
 	if n == nil || n.blank && !t.blind() {
 		return nil, nil
 	}
-	if ok, err := t.wasWritten(n.made); !ok {
-		return nil, err
+	if !t.holds(n.lineage) {
+		if ok, err := t.wasWritten(n.made); !ok {
+			return nil, err
+		}
 	}
 	h := n.held
 	return &h, nil
@@ -102,11 +106,11 @@ func (t *txn) note(h *held) error {
 	made := protocol.FeedHead{Feed: protocol.Feed{Space: t.space, Origin: t.origin}}
 	var err error
 	if made.Head, err = replica.HeadOf(t, made.Feed); err == nil {
-		t.noteAt(h, made)
+		t.noteAt(h, made, nil)
 	}
 	return err
 }
 
-func (t *txn) noteAt(h *held, made protocol.FeedHead) {
-	t.views.note(t.space+"/"+h.id, &noted{*h, made})
+func (t *txn) noteAt(h *held, made protocol.FeedHead, l *lineage) {
+	t.views.note(t.space+"/"+h.id, &noted{*h, made, l})
 }
