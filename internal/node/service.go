@@ -84,9 +84,13 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	}
 	level = n.level(&cmd, level)
 	w := loop.Write{Host: host, Cmd: cmd, Core: level != service.Local, Remote: level == service.Remote, Brief: service.Brief(ctx)}
-	id := cmd.Session
+	id, brief := cmd.Session, w.Brief
 	w.Do(func(out loop.Outcome, e error) {
-		a, id, err = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback), cmp.Or(out.Session, id), e
+		if id, err = cmp.Or(out.Session, id), e; brief {
+			a = service.BriefAnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
+		} else {
+			a = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
+		}
 	})
 	if _, erases := cmd.Do.(session.EraseLabel); erases && err == nil {
 		return a, n.finishErasures(ctx, cmd.Space)

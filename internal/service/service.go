@@ -141,6 +141,30 @@ func LevelOf(out *loop.Outcome) Durability {
 
 // AnswerOf puts together what the client of a write is told. fallback says why the level is lower than was asked for.
 func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
+	a := outcomeOf(w, level, fallback)
+	if a.Imported != nil {
+		return a
+	}
+	a.Messages = session.MessagesOf(w.Ops)
+	for i := range a.Messages {
+		a.Messages[i].Durability = string(a.Durability)
+	}
+	return a
+}
+
+// BriefAnswerOf is [AnswerOf] for a client that wants no echo. It lists only the appended messages, with only their ids.
+func BriefAnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
+	a := outcomeOf(w, level, fallback)
+	for i := range w.Ops {
+		if id := session.MessageID(&w.Ops[i]); id != "" {
+			a.Messages = append(a.Messages, session.Message{ID: id})
+		}
+	}
+	return a
+}
+
+// outcomeOf is [AnswerOf] without the messages.
+func outcomeOf(w *loop.Answer, level Durability, fallback string) Answer {
 	a := Answer{Version: w.Version, Seal: w.Seal, Durability: level, Replayed: w.Replayed, Degraded: fallback != "",
 		Fallback: fallback, Document: w.Document, Edits: w.Others, Tool: w.Tool, Imported: w.Imported}
 	if len(w.Ops) > 0 {
@@ -151,13 +175,6 @@ func AnswerOf(w *loop.Answer, level Durability, fallback string) Answer {
 	}
 	if a.Document != nil {
 		a.Document.ID, _ = session.NameOf(a.Document.ID) // it was written to under that
-	}
-	if a.Imported != nil {
-		return a
-	}
-	a.Messages = session.MessagesOf(w.Ops)
-	for i := range a.Messages {
-		a.Messages[i].Durability = string(a.Durability)
 	}
 	return a
 }

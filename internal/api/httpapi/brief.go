@@ -19,6 +19,9 @@ func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
 	if piped, ok := w.(*recorder); ok {
 		return piped.brief, nil
 	}
+	if raw := r.URL.RawQuery; raw == "" || raw == "brief=true" { // nearly all writes
+		return raw != "", nil
+	}
 	q := newQuery(r)
 	q.err = nil // a write takes no other parameter, so the rest of the query may be anything
 	brief := q.brief()

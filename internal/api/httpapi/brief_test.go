@@ -62,3 +62,19 @@ func TestBriefWrite(t *testing.T) {
 		t.Error("the refused write was made")
 	}
 }
+
+func TestBriefAppend(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	f.must(t, "POST", sessionsURL, `{"id":"b"}`)
+	for i, c := range []struct{ query, body string }{{"brief=true", hello}, {"%62rief=true&", `{"messages":[` + hello + `]}`}} {
+		w := f.must(t, "POST", at("b", "messages?"+c.query), c.body)
+		doc := decode[session.Document](t, f.must(t, "GET", at("b", ""), ""))
+		if w.Code != 201 || w.Body.Len() > 0 || w.Header().Get("Causeway-Version") != doc.Version || doc.MessageCount != i+1 {
+			t.Errorf("append with %s = %d %v %s; the session is %+v", c.query, w.Code, w.Header(), w.Body, doc)
+		}
+	}
+	if w := f.do(request("POST", at("b", "messages?brief=yes"), hello)); w.Code != 400 {
+		t.Errorf("append with brief=yes = %d %s, want 400", w.Code, w.Body)
+	}
+}

@@ -58,7 +58,7 @@ func (a *api) messageRoutes() []route {
 	return []route{
 		{method: http.MethodPost, path: sessionPath + "/messages", name: "append-messages",
 			summary: `Append a message, or all or none of {"messages":[…]}`,
-			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, serve: a.appendMessages},
+			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, query: briefQuery, serve: a.appendMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages", name: "list-messages", summary: "List messages in the session's order",
 			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "explain", "for", "files", "branch", "brief"},
 			answer: messagesPage{}, status: 200, scope: toRead, serve: a.listMessages},
@@ -229,5 +229,5 @@ func (a *api) nodeRoutes() []route {
 
 var (
 	sinceQuery = []string{"since", "limit", "wait", "brief"} // of calls that list changes
-	briefQuery = []string{"brief"}                           // of writes that show the session
+	briefQuery = []string{"brief"}                           // of writes that show the session, and of appends
 )

@@ -174,6 +174,13 @@ func (a *api) eraseSession(w http.ResponseWriter, r *http.Request) error {
 func readClear([]byte, *session.Command) (session.Action, error) { return session.ClearSession{}, nil }
 
 func (a *api) appendMessages(w http.ResponseWriter, r *http.Request) error {
+	brief, err := briefWrite(w, r)
+	if err != nil {
+		return err
+	}
+	if brief {
+		r = withBrief(r)
+	}
 	batch := false
 	ans, err := a.write(w, r, func(b []byte, _ *session.Command) (session.Action, error) {
 		add, many, err := readAppend(b)
@@ -185,6 +192,11 @@ func (a *api) appendMessages(w http.ResponseWriter, r *http.Request) error {
 	}
 	for i := range ans.Messages {
 		a.hub.Final(r.PathValue("space"), r.PathValue("session"), ans.Messages[i].ID)
+	}
+	if brief {
+		_, status := writeStatus(w, &ans, http.StatusCreated)
+		w.WriteHeader(status)
+		return nil
 	}
 	if batch {
 		return replyBatch(w, &ans)

@@ -64,6 +64,9 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 	if err != nil {
 		return nil // whoever reads the session reports a fault
 	}
+	if whole, err := a.svc.Covers(r.Context(), space, id, seen); whole || err != nil {
+		return nil // the usual case needs no subscription and no timer
+	}
 	woken := make(chan struct{}, 1) // closed by nobody
 	defer a.followName(space, id, func() {
 		select {

@@ -23,7 +23,7 @@ const (
 // takes out all others that are not known and names them in the answer, so a
 // handler sees what the description has and nothing else.
 func checkParams(w http.ResponseWriter, r *http.Request, known []string) (*http.Request, error) {
-	if r.URL.RawQuery == "" {
+	if allKnown(r.URL.RawQuery, known) {
 		return r, nil
 	}
 	values, err := url.ParseQuery(r.URL.RawQuery)
@@ -51,6 +51,16 @@ func checkParams(w http.ResponseWriter, r *http.Request, known []string) (*http.
 	cleaned.URL = new(*r.URL)
 	cleaned.URL.RawQuery = values.Encode()
 	return &cleaned, nil
+}
+
+// allKnown reports whether a query has only known parameters, without decoding it. An escaped name counts as unknown.
+func allKnown(query string, known []string) bool {
+	for pair := range strings.SplitSeq(query, "&") {
+		if name, _, _ := strings.Cut(pair, "="); pair != "" && !slices.Contains(known, name) {
+			return false
+		}
+	}
+	return true
 }
 
 // meantParam gives the known parameter of which name is a misspelling, or

@@ -161,7 +161,7 @@ func idempotencyKey(r *http.Request) (key, other string, err error) {
 		}
 	}
 	if other = bare; !quoted {
-		other = `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(k) + `"`
+		other = `"` + strings.ReplaceAll(strings.ReplaceAll(k, `\`, `\\`), `"`, `\"`) + `"`
 	}
 	if other == k || len(other) > session.MaxKeyBytes {
 		other = ""

@@ -24,19 +24,32 @@ const maxMended = 8
 // Mended does what a client asked for. If a damaged record is in the way, mend has it
 // repaired (see [Repairs.Mend]), and it is done again: do may run several times.
 func Mended(do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
+	do(func(err error) {
+		if err == nil {
+			then(nil)
+		} else {
+			mendAfter(err, do, mend, then)
+		}
+	})
+}
+
+// mendAfter is [Mended] after the first try has failed with err.
+func mendAfter(err error, do func(then func(error)), mend func(c *session.CorruptError, then func()), then func(error)) {
 	tried, mended := make(map[string]bool), 0
 	repeat(func(more func(bool)) {
-		do(func(err error) {
-			c, damaged := errors.AsType[*session.CorruptError](err)
-			if !damaged || tried[string(c.Key)] || mended == maxMended {
-				then(err)
-				more(false)
-				return
-			}
-			if tried[string(c.Key)] = true; !isAway(c) {
-				mended++
-			}
-			mend(c, func() { more(true) })
+		c, damaged := errors.AsType[*session.CorruptError](err)
+		if !damaged || tried[string(c.Key)] || mended == maxMended {
+			more(false)
+			return
+		}
+		if tried[string(c.Key)] = true; !isAway(c) {
+			mended++
+		}
+		mend(c, func() {
+			do(func(e error) {
+				err = e
+				more(true)
+			})
 		})
-	}, func() {})
+	}, func() { then(err) })
 }

@@ -49,7 +49,7 @@ type Write struct {
 	Core   bool // the answer is to wait for the core's quorum
 	Remote bool // and then for a second region
 
-	Brief bool // a large session is not read for the answer
+	Brief bool // the answer need not show the session
 }
 
 // Outcome is what a client is told.
@@ -159,7 +159,7 @@ func (w Write) write(then func(Outcome, error)) {
 		repeat(func(more func(bool)) {
 			w.Host.Update(func(tx session.Tx, rep *replica.Replica, now replica.Now) (err error) {
 				if out.Written, err = rep.Write(tx, now, w.Cmd); err == nil {
-					err = out.Fill(tx, w.Cmd, rep.Origin())
+					err = w.fill(tx, &out.Answer, rep.Origin())
 				}
 				w.Host.Tried(tx, now, &out.Answer, err)
 				return err
@@ -187,6 +187,14 @@ func (w Write) write(then func(Outcome, error)) {
 		}
 		AwaitLevel(w.Host, out.Ops, w.Remote, out, then)
 	})
+}
+
+// fill is [Answer.Fill], but does not read a session that nobody will see. With a key a retry may want to see it.
+func (w *Write) fill(tx session.Tx, a *Answer, origin vclock.Origin) error {
+	if document, _ := shown(w.Cmd.Do); document && w.Brief && w.Cmd.Key == "" {
+		return a.Place(tx, w.Cmd, origin)
+	}
+	return a.Fill(tx, w.Cmd, origin)
 }
 
 // Answer is what a write did and what its client is shown.
