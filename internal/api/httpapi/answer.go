@@ -78,6 +78,8 @@ type (
 		Changes []session.Change `json:"changes"`
 		Next    string           `json:"next" doc:"goes back in as since; covers everything listed"`
 		Behind  bool             `json:"behind,omitempty" doc:"since covers what this node does not hold yet"`
+
+		CaughtUp bool `json:"caught_up,omitempty" doc:"of a session, beside changes: the node has no further change"`
 	}
 	latePage struct {
 		Writes  []session.Change `json:"writes" doc:"by author"`

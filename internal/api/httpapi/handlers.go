@@ -392,7 +392,8 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	if brief {
 		dropVersions(changes)
 	}
-	page := changesPage{list(changes), next.String(), !whole}
+	page := changesPage{Changes: list(changes), Next: next.String(), Behind: !whole}
+	page.CaughtUp = id != "" && len(changes) > 0 && a.caughtUp(r.Context(), space, id, next)
 	a.shortenChanges(space, id, changes)
 	a.shorten(space, id, &page.Next)
 	return reply(w, http.StatusOK, &page)
