@@ -43,6 +43,11 @@ type Client struct {
 	// each try, also while others go on, and may give another one when the last has expired.
 	// Set it before the first call.
 	Token func(context.Context) (string, error)
+	// HistoryBytes bounds the memory of the histories that [Session.History] keeps. [New] sets it to 64 MiB; 0 keeps
+	// none. Set it before the first call.
+	HistoryBytes int
+
+	histories *histories
 
 	nodes []string
 	at    atomic.Int32 // the node in use
@@ -57,7 +62,7 @@ func New(nodes ...string) (*Client, error) {
 	if len(nodes) == 0 {
 		return nil, errors.New("no address of a node")
 	}
-	c := &Client{wait: pause}
+	c := &Client{HistoryBytes: defaultHistoryBytes, histories: new(histories), wait: pause}
 	for _, node := range nodes {
 		u, err := url.Parse(node)
 		if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" {
@@ -110,6 +115,13 @@ type Call struct {
 	seen *seen // of the session; nil: nothing is noted
 	// opens says that the caller opens the session if no node has it, also if it was seen at a node that is away now.
 	opens bool
+	brief bool // see withoutEcho
+}
+
+// withoutEcho is a write whose answer is not wanted. Nodes of earlier versions send it all the same.
+func (c Call) withoutEcho() Call {
+	c.Path, c.brief = c.Path+"?brief=true", true
+	return c
 }
 
 // Path is the path of a space, or of one of its sessions if id is not empty;
@@ -142,6 +154,7 @@ func (c *Client) Do(ctx context.Context, call Call, answer any) error {
 // reply is a good answer.
 type reply struct {
 	call     *Call
+	node     string
 	replayed bool
 	body     []byte
 }
@@ -290,7 +303,8 @@ func (c *Client) once(ctx context.Context, node string, call *Call) (got *reply,
 	if resp.StatusCode >= 400 {
 		return nil, retryAfter(resp.Header, time.Now()), call.problem(node, resp)
 	}
-	if !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
+	acknowledged := call.brief && resp.StatusCode < 300 && resp.Header.Get(headerVersion) != ""
+	if !acknowledged && !strings.HasPrefix(resp.Header.Get("Content-Type"), "application/json") {
 		// The login page of a guest network must not pass for a node that took a write.
 		return nil, 0, noAnswer(resp)
 	}
@@ -298,11 +312,11 @@ func (c *Client) once(ctx context.Context, node string, call *Call) (got *reply,
 	if err != nil {
 		return nil, 0, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
-	if call.Method != http.MethodHead && !json.Valid(b) {
+	if !acknowledged && call.Method != http.MethodHead && !json.Valid(b) {
 		return nil, 0, noAnswer(resp)
 	}
 	call.seen.note(node, resp.Header)
-	return &reply{call, resp.Header.Get("Causeway-Replayed") == "true", b}, 0, nil
+	return &reply{call, node, resp.Header.Get("Causeway-Replayed") == "true", b}, 0, nil
 }
 
 // noAnswer is the error for a success that lacks what a node answers. It comes from a guest

@@ -105,7 +105,7 @@ func (c *conversation) look(ctx context.Context) (d session.Document, open []ses
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
 	if d, err = c.session.Document(ctx); err == nil && c.served(d) {
-		open, err = c.session.Tail(ctx, questionWindow)
+		open, err = c.session.History(ctx, questionWindow)
 	}
 	open = openQuestions(open)
 	c.settled = slices.DeleteFunc(c.settled, func(id string) bool { return !among(open, id) })
@@ -256,7 +256,7 @@ func (c *conversation) renew(ctx context.Context, first holder) (kept bool, err 
 }
 
 func (c *conversation) store(ctx context.Context, text string) error {
-	messages, err := c.session.Tail(ctx, questionWindow)
+	messages, err := c.session.History(ctx, questionWindow)
 	if err != nil {
 		return err
 	}
@@ -269,7 +269,11 @@ func (c *conversation) store(ctx context.Context, text string) error {
 	if shown {
 		d.Parent = new(parentFor(c.question, messages))
 	}
-	if _, err = c.session.Append(ctx, d); IsCode(err, "message_exists", "idempotency_key_reused") {
+	call, err := c.session.appending(d)
+	if err != nil {
+		return err
+	}
+	if err = c.session.client.Do(ctx, call.withoutEcho(), nil); IsCode(err, "message_exists", "idempotency_key_reused") {
 		return nil // another agent was faster
 	}
 	return err

@@ -21,6 +21,8 @@
 // whatever becomes of nodes and links: the version of a change is where to
 // resume, at any node and in another process.
 //
+// [Session.History] is for reading a conversation before each answer: it fetches only what is new.
+//
 // An [Outbox] takes messages while no node can be reached, and keeps them, on
 // disk if it has a directory, until a node has them.
 //

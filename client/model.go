@@ -29,8 +29,13 @@ func (s *Session) ForModel(ctx context.Context, api string, tokens int) (ModelPa
 // AppendAnswer appends what a model's API gave, as it came: a message, or a list of
 // such.
 func (s *Session) AppendAnswer(ctx context.Context, answer json.RawMessage) error {
+	var body any = answer
 	if len(answer) > 0 && answer[0] == '[' {
-		return s.write(ctx, "/messages", map[string]json.RawMessage{"messages": answer}, nil)
+		body = map[string]json.RawMessage{"messages": answer}
 	}
-	return s.write(ctx, "/messages", answer, nil)
+	call, err := s.post("/messages", body)
+	if err != nil {
+		return err
+	}
+	return s.client.Do(ctx, call.withoutEcho(), nil)
 }

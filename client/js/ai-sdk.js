@@ -7,6 +7,7 @@
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
+import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
 
 const GLANCE = 500; // ms in which a node fetches a stream from another site
@@ -22,13 +23,13 @@ export function chatStore(client, { open = {} } = {}) {
     return id;
   }
 
-  const loadChat = async (chatId) => new Branches(await read(await sessionOf(chatId))).shown().filter(readable).map(uiMessageOf);
+  const loadChat = async (chatId) => new Branches(await read(client, await sessionOf(chatId))).shown().filter(readable).map(uiMessageOf);
 
   async function saveChat({ chatId, messages }) {
     for (;;) {
       const session = await sessionOf(chatId);
       try {
-        return await save(session, messages);
+        return await save(client, session, messages);
       } catch (error) {
         if (GONE.includes(error.code)) await (await sessionOf(chatId)).open(open);
         else if (error.code !== "message_exists") throw error; // else another page saved it meanwhile
@@ -54,8 +55,8 @@ export function chatStore(client, { open = {} } = {}) {
 }
 
 /** Stores a page's list. If a node refuses some messages, it stores the others and then throws the first refusal. */
-async function save(session, messages) {
-  const all = await read(session), branches = new Branches(all);
+async function save(client, session, messages) {
+  const all = await read(client, session), branches = new Branches(all);
   const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
   // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
   const [first] = wanted, last = branches.shown().at(-1);
@@ -74,7 +75,7 @@ async function save(session, messages) {
   // that falls into the same millisecond as the write that replaced it.
   let missing = hidden(all, wanted);
   for (let tries = 0; missing.length && tries < 3; tries++) {
-    missing = hidden(await read(session), wanted);
+    missing = hidden(await read(client, session), wanted);
     for (const { id, content, metadata } of missing) await session.editMessage(id, { content, metadata });
   }
   if (refusals.length) throw refusals[0];
@@ -90,7 +91,7 @@ async function appendAll(session, messages, branches) {
   };
   const append = async (some) => {
     try {
-      await session.append(some.map(placed));
+      await session.append(some.map(placed), { brief: true });
     } catch (error) {
       if (!aboutMessage(error)) throw error;
       if (some.length > 1) {
@@ -117,19 +118,12 @@ function hidden(stored, wanted) {
 /** What a page can change of a message. */
 const textOf = ({ parts, metadata = undefined }) => JSON.stringify([parts, metadata]);
 
-async function read(session) {
-  const all = [];
-  for (let after = ""; ;) {
-    let page;
-    try {
-      page = await session.messages({ view: "tree", limit: 1000, ...(after && { after }) });
-    } catch (error) {
-      if (GONE.includes(codeOf(error))) return all;
-      throw error;
-    }
-    all.push(...page.messages);
-    after = page.next;
-    if (!after) return all;
+async function read(client, session) {
+  try {
+    return await readHistory(client, session, { tree: true });
+  } catch (error) {
+    if (GONE.includes(codeOf(error))) return [];
+    throw error;
   }
 }
 

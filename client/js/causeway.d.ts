@@ -26,6 +26,8 @@ export interface ClientOptions {
   queue?: string;
   /** Writes that may wait; more are refused with a RangeError. Default: 1000. */
   most?: number;
+  /** Bounds the memory of the histories that readHistory and the adapters keep; 0 keeps none. Default: 64 MiB. */
+  historyBytes?: number;
 }
 
 export interface WriteOptions {
@@ -234,6 +236,7 @@ export class Client extends EventTarget {
   readonly space: string;
   /** Of the writes to come. */
   actor: string;
+  readonly historyBytes: number;
   /** URL of the node in use. */
   readonly node: string;
   /** Whether the nodes could be reached when it was last tried. */

@@ -49,6 +49,7 @@ export class Unavailable extends Error {
 export class Client extends EventTarget {
   space;
   actor;
+  historyBytes;
   #nodes;
   #current = 0; // of #nodes
   #failed = new Set(); // nodes that failed since one answered
@@ -61,12 +62,14 @@ export class Client extends EventTarget {
   /** @type {any} */ #token;
   #clusters = new Map(); // by node
 
-  constructor({ nodes, space = "default", actor = "", token = "", storage = pageStorage(), queue = "causeway", most = 1000 }) {
+  constructor({ nodes, space = "default", actor = "", token = "", storage = pageStorage(), queue = "causeway", most = 1000,
+    historyBytes = 64 << 20 }) {
     super();
     this.#token = token;
     this.#nodes = [nodes].flat().map((node) => new URL(node).href.replace(/\/$/, ""));
     if (!this.#nodes.length) throw new TypeError("nodes is empty");
-    Object.assign(this, { space, actor });
+    if (!(historyBytes >= 0)) throw new RangeError(`historyBytes is ${historyBytes}, want 0 or more`);
+    Object.assign(this, { space, actor, historyBytes });
     this.#queue = new Queue(storage, queue + ":", most, this.#nodes);
     const signs = { online: globalThis, visibilitychange: globalThis.document };
     for (const event in signs) {
@@ -227,7 +230,7 @@ export class Client extends EventTarget {
     }
     try {
       const [key, body] = ["open " + (printable(call.session) ? call.session : encodeURIComponent(call.session)), JSON.stringify({ ...call.open, id: call.session })];
-      await this.#ask(node, { ...call, method: "POST", path: sessionsPath(call.space), key, body });
+      await this.#ask(node, { ...call, method: "POST", path: sessionsPath(call.space), key, body, brief: false });
     } catch (error) { // somebody else has opened it since
       if (error.code !== "session_exists" && error.code !== "idempotency_key_reused") throw error;
     }
@@ -238,13 +241,18 @@ export class Client extends EventTarget {
    * @param {string} node
    * @param {any} call
    */
-  async #ask(node, { method, path, body, key, actor, durability, version, signal }) {
+  async #ask(node, { method, path, body, key, actor, durability, version, signal, brief, seen, onAnswer }) {
     const limit = AbortSignal.timeout(ANSWER + Math.ceil((body?.length ?? 0) / SLOWEST));
     const stop = AbortSignal.any([limit, this.#closed.signal, signal].filter(Boolean));
     const headers = { ...bearer(await this.#pass(node, stop)), "Content-Type": body && "application/json", "Idempotency-Key": key,
-      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": version };
+      "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": version, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
-    const response = await fetch(node + path, { method, headers: checked(headers), body, signal: stop });
+    const response = await fetch(node + path + (brief ? "?brief=true" : ""), { method, headers: checked(headers), body, signal: stop });
+    onAnswer?.({ node, behind: response.headers.has("Causeway-Behind") });
+    if (brief && response.ok && response.headers.has("Causeway-Version")) {
+      await response.arrayBuffer(); // nodes of earlier versions send the echo all the same
+      return { version: response.headers.get("Causeway-Version") };
+    }
     const answer = await (response.status === 413 ? response.json().catch(() => ({})) : response.json());
     if (response.ok && (!key || answer.version || answer.writes?.[0]?.version)) return answer; // each write that a node has made has a version
     throw refusal(answer, response.status, retryAfter(response));

@@ -5,10 +5,11 @@
 
 import { MemorySession, UserError } from "@openai/agents-core";
 import { GONE, codeOf, digest, textsIn } from "./adapter.js";
+import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
 import { MOST_MESSAGES, appendInBatch, ofEarlierVersion, replaceMessages } from "./replace.js";
 
-const PAGE = { least: 20, most: 1_000 }; // messages
+const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
 const UNPAIRED = ["tool_call_unknown", "tool_call_answered"];
 
@@ -129,27 +130,25 @@ export class CausewaySession {
 
   /** The latest items, each with the id of its message. */
   async #latest(limit) {
-    const found = [], replaced = new Set(), most = Math.min(Math.max(limit, PAGE.least), PAGE.most);
+    if (!(limit >= 1)) return [];
     const session = await this.#session();
-    for (let before = ""; found.length < limit;) {
-      const query = { view: "tree", tail: true, limit: most, ...(before && { before }) };
-      const page = await orNothing(session.messages(query));
-      for (const message of page?.messages.reverse() ?? []) {
+    for (let last = Math.max(Math.ceil(limit), LEAST_READ); ; last *= 4) { // some messages have no item
+      const messages = await orNothing(readHistory(this.#client, session, { last, tree: true })) ?? [];
+      const found = [], replaced = new Set();
+      for (const message of messages.reverse()) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);
         if (message.redacted || replaced.has(message.id)) continue;
         found.push(...itemsOf(message).reverse().map((item) => ({ id: message.id, item })));
       }
-      before = page?.next;
-      if (!before) break;
+      if (found.length >= limit || messages.length < last) return found.slice(0, limit).reverse();
     }
-    return found.slice(0, Math.max(limit, 0)).reverse();
   }
 
   async #append(messages, options) {
     try {
       const session = await this.#session();
       if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, this.#open, messages);
-      else await session.append(messages, options);
+      else await session.append(messages, { ...options, brief: true });
     } catch (error) {
       if (GONE.includes(error.code)) await (await this.#session()).open(this.#open);
       else if (UNPAIRED.includes(error.code)) messages = messages.map(asNote);

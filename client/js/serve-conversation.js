@@ -3,6 +3,7 @@
 
 import { GONE, codeOf } from "./adapter.js";
 import { takenOver } from "./causeway.js";
+import { readHistory } from "./history.js";
 import { answerId, openQuestions, parentFor } from "./questions.js";
 
 const TOOL = "causeway.answer";
@@ -76,8 +77,8 @@ export class Conversation {
 
   #report(what, cause) { this.#settings.onError(new Error(`session ${this.#session.id}: ${what}`, { cause })); }
   #get(rest = "") { return this.#agent.call("GET", this.#path + rest); }
-  #post(rest, body, key = undefined) { return this.#agent.call("POST", this.#path + rest, { body, key }); }
-  async #tail() { return (await this.#get(`/messages?tail=true&limit=${WINDOW}`)).messages; }
+  #post(rest, body, key = undefined, brief = false) { return this.#agent.call("POST", this.#path + rest, { body, key, brief }); }
+  #tail() { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last: WINDOW, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
 
   #served(document) {
@@ -209,7 +210,7 @@ export class Conversation {
     if (!content || among(messages) && !among(openQuestions(messages))) return this.#tell({ ended: true });
     const parent = among(messages) ? parentFor(question, messages) : undefined;
     try {
-      await this.#post("/messages", { id, role: "assistant", content, parent }, `message:${id}`);
+      await this.#post("/messages", { id, role: "assistant", content, parent }, `message:${id}`, true);
     } catch (error) {
       if (!["message_exists", "idempotency_key_reused"].includes(error.code)) throw error; // another agent was faster
     }

@@ -86,10 +86,14 @@ class Agent {
   }
 
   /** Makes a call, and tries again for some ms while no node answers. Unlike a queued write, it ends with the agent. */
-  async call(method, path, options = {}, within = 30_000) {
+  call(method, path, options = {}, within = undefined) {
+    return this.retry((signal) => this.client.call(method, path, { ...options, actor: this.settings.name, signal }), within);
+  }
+
+  async retry(attempt, within = 30_000) {
     for (const end = performance.now() + within; ;) {
       try {
-        return await this.client.call(method, path, { ...options, actor: this.settings.name, signal: this.signal });
+        return await attempt(this.signal);
       } catch (error) {
         if (!(error instanceof Unavailable) || error.problem && within < Infinity || performance.now() > end) throw error;
         this.settings.onError(error);

@@ -32,7 +32,7 @@ from redis.utils import HIREDIS_AVAILABLE
 
 MESSAGE_BYTES = 500
 CONVERSATIONS = 64  # of each length in each store
-READ_PER_ROUND = 1200  # messages that a conversation reads in a round, so that long ones get fewer turns
+READ_PER_ROUND = 400  # messages that a conversation reads in a round, so that long ones get fewer turns
 
 Figures = dict[str, float]
 Stores = dict[str, Callable[[str], Session]]
@@ -109,7 +109,10 @@ async def measure(stores: Stores, messages: int, concurrency: list[int], rounds:
 
 async def main(flags: argparse.Namespace) -> None:
     async with AsyncExitStack() as stack:
-        client = await stack.enter_async_context(AsyncClient(flags.causeway, token=os.environ.get("CAUSEWAY_TOKEN")))
+        client = AsyncClient(
+            flags.causeway, token=os.environ.get("CAUSEWAY_TOKEN"), history_bytes=flags.history_mib << 20
+        )
+        await stack.enter_async_context(client)
         redis = await stack.enter_async_context(Redis.from_url(f"redis://{flags.redis}"))
         settings = await redis.config_get("append*")
         if (settings["appendonly"], settings["appendfsync"]) != ("yes", "always"):
@@ -121,7 +124,16 @@ async def main(flags: argparse.Namespace) -> None:
             "sqlite": lambda id: stack.enter_context(closing(SQLiteSession(id, database))),
         }
         rows = [row for count in flags.messages for row in await measure(stores, count, flags.sessions, flags.rounds)]
-    print(json.dumps({"sdk": version("openai-agents"), "hiredis": HIREDIS_AVAILABLE, "rows": rows}))
+    print(
+        json.dumps(
+            {
+                "sdk": version("openai-agents"),
+                "hiredis": HIREDIS_AVAILABLE,
+                "history_mib": flags.history_mib,
+                "rows": rows,
+            }
+        )
+    )
 
 
 def positive(text: str) -> int:
@@ -143,4 +155,5 @@ if __name__ == "__main__":
     parser.add_argument("--messages", type=numbers, default="20,200,2000", help="lengths of the histories")
     parser.add_argument("--sessions", type=numbers, default="1,64", help="conversations that talk at once")
     parser.add_argument("--rounds", type=positive, default=3)
+    parser.add_argument("--history-mib", type=int, default=128, help="twice the client's default, to hold 64 of 2,000")
     asyncio.run(main(parser.parse_args()))

@@ -12,12 +12,14 @@ from typing import Any, Literal, Self, Unpack
 
 import httpx2
 
-from . import _http, _takeover
+from . import _history, _http, _takeover
 from ._answer import AsyncAnswer
 from ._client import Client
 from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
+from ._kept import HISTORY_BYTES
+from ._lanes import Lanes
 from ._serve import Agent
 from ._session import SessionCalls, decoded, path_of, sessions_call
 from ._turn import AsyncTurn, ServeOptions, Settings
@@ -36,7 +38,7 @@ class AsyncClient:
     again under the same idempotency key, so a write has one effect; after ``timeout`` seconds its last error stands
     (None: it is tried for as long as it takes). ``token`` shows the nodes who asks: a text, or a function that is
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
-    those of the machine.
+    those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
     """
 
     def __init__(
@@ -45,22 +47,23 @@ class AsyncClient:
         token: str | Callable[[], str | Awaitable[str]] | None = None,
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
+        history_bytes: int = HISTORY_BYTES,
     ) -> None:
-        self._begin(_http.setup(nodes, token, timeout, trust))
+        self._begin(_http.setup(nodes, token, timeout, trust, history_bytes))
 
     def _begin(self, setup: _http.Setup) -> None:
         self._setup, self._core = setup, setup.core
-        self._pools: dict[asyncio.AbstractEventLoop, httpx2.AsyncClient] = {}  # a connection belongs to one event loop
+        self._pools: dict[asyncio.AbstractEventLoop, Lanes] = {}  # a connection belongs to one event loop
         self._twin: Client | None = None
         self._lock = threading.Lock()  # guards the pools and the twin
 
     @property
-    def _http(self) -> httpx2.AsyncClient:
+    def _http(self) -> Lanes:
         loop = asyncio.get_running_loop()
         with self._lock:
             if loop not in self._pools:
                 self._pools = {other: pool for other, pool in self._pools.items() if not other.is_closed()}
-                self._pools[loop] = httpx2.AsyncClient(**self._setup.options)
+                self._pools[loop] = Lanes(self._setup.options)
             return self._pools[loop]
 
     def _blocking(self) -> Client:
@@ -172,7 +175,7 @@ class AsyncClient:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
         if inspect.isawaitable(token):
             token = await token
-        return self._http.build_request(**_http.request(step, token))
+        return self._http.shared.build_request(**_http.request(step, token))
 
     async def _follow(self, steps: Following) -> AsyncIterator[Change]:
         async with aclosing(self._listen(steps)) as events:
@@ -211,7 +214,7 @@ class _Stream:
     async def open(self, step: Listen) -> Outcome:
         await self.close()
         try:
-            self.response = await self.client._http.send(await self.client._request(step), stream=True)
+            self.response = await self.client._http.shared.send(await self.client._request(step), stream=True)
             good = self.response.status_code == 200
             self.events = aiter(httpx2.EventSource(self.response, _http.MOST_EVENT))
             return _http.reply(self.response, b"" if good else await self.response.aread())
@@ -267,6 +270,9 @@ class AsyncSession:
                 yield message
             if not after:
                 return
+
+    async def history(self, last: int | None = None) -> list[Message]:
+        return await self._run(_history.read(self._calls, _history.MESSAGES, last))
 
     async def tail(self, count: int) -> list[Message]:
         return (await self._run(self._calls.messages({"tail": "true", "limit": count})))[0]

@@ -12,11 +12,12 @@ from typing import Any, Literal, Self, Unpack
 
 import httpx2
 
-from . import _http, _takeover
+from . import _history, _http, _takeover
 from ._answer import Answer
 from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
+from ._kept import HISTORY_BYTES
 from ._serve import serve_threads
 from ._session import SessionCalls, decoded, path_of, sessions_call
 from ._turn import ServeOptions, Settings, Turn
@@ -34,7 +35,7 @@ class Client:
     again under the same idempotency key, so a write has one effect; after ``timeout`` seconds its last error stands
     (None: it is tried for as long as it takes). ``token`` shows the nodes who asks: a text, or a function that is
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
-    those of the machine.
+    those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
     """
 
     def __init__(
@@ -43,8 +44,9 @@ class Client:
         token: str | Callable[[], str] | None = None,
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
+        history_bytes: int = HISTORY_BYTES,
     ) -> None:
-        self._begin(_http.setup(nodes, token, timeout, trust))
+        self._begin(_http.setup(nodes, token, timeout, trust, history_bytes))
 
     def _begin(self, setup: _http.Setup) -> None:
         self._setup, self._core = setup, setup.core
@@ -243,6 +245,13 @@ class Session:
             yield from page
             if not after:
                 return
+
+    def history(self, last: int | None = None) -> list[Message]:
+        """All messages in the session's order, or the last ones, without ``durability`` and ``missing_files``.
+
+        The client keeps what it has read, and the next call asks only for the changes since.
+        """
+        return self._run(_history.read(self._calls, _history.MESSAGES, last))
 
     def tail(self, count: int) -> list[Message]:
         """The last messages, at most 1,000."""

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from ._answer import log, say
 from ._errors import CausewayError, Problem
 from ._questions import answer_id, open_questions, parent_for
+from ._session import keyed
 from ._takeover import moment, taken_over
 from ._turn import AsyncTurn
 from ._types import Document, Message, Tool
@@ -80,7 +81,7 @@ class Conversation:
         if not self.served(document):
             return None
         oldest = time.time() - self.settings.max_age
-        questions = [q for q in open_questions(await self.session.tail(WINDOW)) if moment(q["at"]) > oldest]
+        questions = [q for q in open_questions(await self.session.history(WINDOW)) if moment(q["at"]) > oldest]
         self.settled &= {q["id"] for q in questions}
         question = next((q for q in questions if q["id"] not in self.settled), None)
         if not question:
@@ -189,14 +190,15 @@ class Conversation:
                 log.warning("the claim in session %s was not renewed: %s", self.session.id, error)
 
     async def store(self, text: str) -> None:
-        question, messages = self.progress.question, await self.session.tail(WINDOW)
+        question, messages = self.progress.question, await self.session.history(WINDOW)
         shown = any(message["id"] == question for message in messages)
         if not text or (shown and all(q["id"] != question for q in open_questions(messages))):
             await self.tell(ended=True)
             return
         place = {"parent": parent_for(question, messages)} if shown else {}
+        answer = {"id": answer_id(question), "role": "assistant", "content": text, **place}
         try:
-            await self.session.append({"id": answer_id(question), "role": "assistant", "content": text, **place})
+            await self.session._run(self.session._calls.append_briefly(answer, keyed(answer)))
         except Problem as problem:
             if problem.code not in ("message_exists", "idempotency_key_reused"):  # another agent was faster
                 raise

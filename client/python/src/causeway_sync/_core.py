@@ -17,6 +17,7 @@ from typing import Any, TypeAlias, TypeVar
 from urllib.parse import urlsplit
 
 from ._errors import CausewayError, Problem, Unreachable
+from ._kept import HISTORY_BYTES, Histories
 
 T = TypeVar("T")
 Token: TypeAlias = str | Callable[[], str | Awaitable[str]] | None
@@ -43,6 +44,8 @@ class Call:
     """The answer is a file."""
     opens: bool = False
     """The caller opens the session if no node has it, also if it was seen at a node that is away now."""
+    brief: bool = False
+    """The write asks for no echo, so its version alone acknowledges it."""
 
     def problem(self, reply: Reply) -> Problem:
         """Reads an error answer.
@@ -204,7 +207,13 @@ def backoff(rounds: int) -> float:
 class Core:
     """The nodes of a cluster and which of them is in use."""
 
-    def __init__(self, nodes: Sequence[str], timeout: float | None, clock: Callable[[], float]) -> None:
+    def __init__(
+        self,
+        nodes: Sequence[str],
+        timeout: float | None,
+        clock: Callable[[], float],
+        history_bytes: int = HISTORY_BYTES,
+    ) -> None:
         if not nodes:
             raise ValueError("no address of a node")
         for node in nodes:
@@ -215,6 +224,7 @@ class Core:
         self.timeout = timeout
         self.clock = clock
         self.at = 0  # the node in use
+        self.histories = Histories(history_bytes)
 
     def leave(self, node: int) -> None:
         """Has everybody who uses the node use the next one."""
@@ -236,9 +246,10 @@ class Core:
         # Neither the login page of a guest network nor the empty answer of an earlier version that is stopping must
         # pass for a node that took a write, or for a file. A node gives each file a media type, and never HTML.
         expected = kind and not kind.startswith("text/html") if call.file else kind.startswith("application/json")
-        if got.status >= 300 or not expected:
+        acknowledged = call.brief and "causeway-version" in got.headers
+        if got.status >= 300 or not (expected or acknowledged):
             raise Unreachable(f"{self.nodes[node]}: answer {got.status} of something that is no node")
-        if not call.file and call.method != "HEAD":
+        if not acknowledged and not call.file and call.method != "HEAD":
             try:
                 got = replace(got, value=json.loads(got.content), node=self.nodes[node])
             except ValueError as broken:
@@ -247,15 +258,16 @@ class Core:
             call.seen.note(self.nodes[node], got.headers)
         return got
 
-    def call(self, call: Call, forever: bool = False) -> Steps[Reply]:
-        """Makes a call at one node after another until one carries it out, all refuse it, or the time is over."""
+    def call(self, call: Call, forever: bool = False, tries: int | None = None) -> Steps[Reply]:
+        """Makes a call at one node after another until one carries it out, all refuse it, or time or tries are over."""
         call.check()
         if call.method != "GET" and not call.key:
             call = replace(call, key=secrets.token_hex(16))
         tour = Tour(self, call.doubted)
         end = None if forever or self.timeout is None else self.clock() + self.timeout
+        tried = 0
         while True:
-            after = 0.0
+            after, tried = 0.0, tried + 1
             try:
                 return (yield from self.once(tour.node, call))
             except Refused as refused:
@@ -267,7 +279,7 @@ class Core:
             if stands:
                 raise stands
             pause = tour.pause_after(error, after)
-            if end is not None and self.clock() + pause > end:
+            if tried == tries or (end is not None and self.clock() + pause > end):
                 raise error
             yield Pause(pause)
 

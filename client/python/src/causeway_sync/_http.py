@@ -30,9 +30,15 @@ class Setup:
     options: dict[str, Any]  # of an httpx2 client
 
 
-def setup(nodes: tuple[str, ...], token: Token, timeout: float | None, trust: str | os.PathLike[str] | None) -> Setup:
+def setup(
+    nodes: tuple[str, ...],
+    token: Token,
+    timeout: float | None,
+    trust: str | os.PathLike[str] | None,
+    history_bytes: int,
+) -> Setup:
     """Checks what a client is given. Nodes of this machine are never asked through a proxy."""
-    core = Core(nodes, timeout, time.monotonic)
+    core = Core(nodes, timeout, time.monotonic, history_bytes)
     verify: ssl.SSLContext | bool = False  # there is nothing to verify, and certificates take long to load
     if any(node.startswith("https") for node in core.nodes):
         verify = ssl.create_default_context()

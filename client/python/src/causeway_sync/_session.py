@@ -79,10 +79,14 @@ class SessionCalls:
     def append(self, message: NewMessage) -> Steps[Message]:
         return (yield from self.ask("POST", "messages", body=message, key=keyed(message)))
 
-    def append_all(self, messages: Sequence[NewMessage], key: str = "", opens: bool = False) -> Steps[list[Message]]:
-        call = replace(self.call("POST", "messages", body={"messages": list(messages)}, key=key), opens=opens)
-        answer: dict[str, Any] = decoded((yield from self.core.call(call)))
+    def append_all(self, messages: Sequence[NewMessage]) -> Steps[list[Message]]:
+        answer: dict[str, Any] = yield from self.ask("POST", "messages", body={"messages": list(messages)})
         return answer["messages"]  # type: ignore[no-any-return]
+
+    def append_briefly(self, body: Mapping[str, Any], key: str = "", opens: bool = False) -> Steps[None]:
+        """Appends a message, or ``{"messages": […]}``, without the echo. Earlier nodes send it all the same."""
+        call = self.call("POST", "messages", body=body, key=key, query={"brief": "true"})
+        yield from self.core.call(replace(call, opens=opens, brief=True))
 
     def edit_message(self, id: str, content: Any, metadata: Any) -> Steps[Message]:
         body = {"content": content, **({} if metadata is None else {"metadata": metadata})}

@@ -13,13 +13,13 @@ from ._both import Both
 from ._client import Client
 from ._core import Steps
 from ._errors import Problem
+from ._history import View, read
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, to_item, to_message
 from ._replace import append_messages, of_earlier_version, replace_messages
-from ._types import Message
 
 LABELS = {"kind": "openai-agents"}
-PAGE = 500
+ITEMS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
 # Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
 # for a role that the token lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
@@ -59,9 +59,7 @@ class CausewaySession:
         limit = resolve_session_limit(limit, self.session_settings)
         if limit is not None and limit <= 0:
             return []
-        found = await self._both.run_async(self._read(limit))
-        items = [item for _, item in found]
-        return items if limit is None else items[-limit:]
+        return [item for _, item in await self._both.run_async(self._read(limit))]
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
         """Adds items: all or none, unless they are larger than a request to a node may be."""
@@ -85,23 +83,15 @@ class CausewaySession:
         """Deletes the history. What is written at other sites at the same time stays."""
         await self._both.run_async(self._clear())
 
-    def _read(self, limit: int | None) -> Steps[list[tuple[Message, TResponseInputItem]]]:
-        """Messages from the end on, each with its items, until there are enough."""
-        found: list[tuple[Message, TResponseInputItem]] = []
-        before: str | None = None
-        size = PAGE if limit is None else min(limit + 1, PAGE)
+    def _read(self, limit: int | None) -> Steps[list[tuple[str, TResponseInputItem]]]:
+        """The latest items, each with the id of its message."""
         calls = yield from self._home.locate()
-        while True:
-            end: dict[str, str | int] = {"tail": "true"} if before is None else {"before": before}
-            try:
-                page, before = yield from calls.messages({"view": "tree", "limit": size, **end})
-            except Problem as problem:
-                if problem.code in MISSING:
-                    return []
-                raise
-            found[:0] = [(message, item) for message in page for item in to_item(message)]
-            if not before or (limit is not None and len(found) >= limit):
-                return found
+        try:
+            return (yield from read(calls, ITEMS, limit))
+        except Problem as problem:
+            if problem.code in MISSING:
+                return []
+            raise
 
     def _pop(self) -> Steps[TResponseInputItem | None]:
         while True:
@@ -111,7 +101,7 @@ class CausewaySession:
             message, item = found[-1]
             calls = yield from self._home.locate()
             try:
-                yield from calls.ask("DELETE", "messages", message["id"])
+                yield from calls.ask("DELETE", "messages", message)
                 return item
             except Problem as problem:
                 if problem.code not in ("message_redacted", "message_not_found", *MISSING):  # somebody was first

@@ -1,0 +1,42 @@
+"""The connections of one event loop."""
+
+from __future__ import annotations
+
+import time
+from collections import deque
+from typing import Any
+
+import httpx2
+
+IDLE = 5.0  # seconds after which httpx2 does not use a connection again
+
+
+class Lanes:
+    """Gives each request that is under way an httpx2 client of its own.
+
+    An httpx2 client looks at all its connections before and after each request. With 64 connections that takes a
+    third of the time of a call.
+    """
+
+    def __init__(self, options: dict[str, Any]) -> None:
+        self.shared = httpx2.AsyncClient(**options)
+        """Builds the requests, and carries the streams of events."""
+        self._options = {**options, "cookies": self.shared.cookies.jar}
+        self._all: set[httpx2.AsyncClient] = set()
+        self._idle: deque[tuple[float, httpx2.AsyncClient]] = deque()  # each with the time of its last use
+
+    async def send(self, request: httpx2.Request) -> httpx2.Response:
+        while len(self._idle) > 1 and self._idle[0][0] < time.monotonic() - IDLE:
+            _, unused = self._idle.popleft()
+            await unused.aclose()
+            self._all.discard(unused)
+        lane = self._idle.pop()[1] if self._idle else httpx2.AsyncClient(**self._options)
+        self._all.add(lane)
+        try:
+            return await lane.send(request)
+        finally:
+            self._idle.append((time.monotonic(), lane))
+
+    async def aclose(self) -> None:
+        for lane in [self.shared, *self._all]:
+            await lane.aclose()

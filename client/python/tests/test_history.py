@@ -1,0 +1,57 @@
+"""Answers that a kept history must not outlive. integrations/python compares histories at real nodes."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+from fake import Handler, Request, serve
+
+from causeway_sync import Client, Problem
+
+
+def message(n: int) -> dict[str, Any]:
+    return {"id": f"m{n}", "parent": f"m{n - 1}", "role": "user", "at": "2027-01-01T00:00:00Z", "version": f"v{n}"}
+
+
+def change(n: int, **more: bool) -> dict[str, Any]:
+    return {"changes": [{"type": "message", "version": f"v{n}", "message": message(n)}], "next": f"v{n}", **more}
+
+
+def second_read(*answers: dict[str, Any] | str) -> list[str]:
+    """Reads a history of one message, and reads again with these answers, which must all be asked for."""
+    script = [{"messages": [message(1)]}, *answers]
+
+    def take(handler: Handler, request: Request) -> None:
+        answer = script.pop(0)
+        if isinstance(answer, str):
+            handler.scripted(answer)
+        else:
+            handler.reply(200, json.dumps(answer).encode())
+
+    with serve(take) as url, Client(url, timeout=0) as client:
+        client.session("s").history()[0].clear()  # type: ignore[attr-defined]
+        ids = [one["id"] for one in client.session("s").history()]
+    assert not script
+    return ids
+
+
+def test_changes_are_read_until_the_node_has_no_more() -> None:
+    assert second_read(change(2), change(3, caught_up=True)) == ["m1", "m2", "m3"]
+    assert second_read(change(2), {"changes": [], "next": "v2"}) == ["m1", "m2"]  # an earlier release
+
+
+@pytest.mark.parametrize("answer", ["503 file_away", "503 version_away", change(2, behind=True, caught_up=True)])
+def test_changes_that_cannot_be_had_lead_to_a_fresh_read(answer: dict[str, Any] | str) -> None:
+    assert second_read(answer, {"messages": [message(7)]}) == ["m7"]
+
+
+def test_a_token_that_may_not_read_gets_nothing() -> None:
+    with pytest.raises(Problem, match="scope_missing"):
+        second_read("403 scope_missing", "403 scope_missing")
+
+
+def test_a_forgotten_session_is_not_shown() -> None:
+    with pytest.raises(Problem, match="session_not_found"):
+        second_read({"changes": [], "next": "v1"}, "404 session_not_found", "404 session_not_found")
