@@ -118,6 +118,7 @@ function hidden(stored, wanted) {
 /** What a page can change of a message. */
 const textOf = ({ parts, metadata = undefined }) => JSON.stringify([parts, metadata]);
 
+/** @returns {Promise<any[]>} messages whose content and metadata have the SDK's form, or that of another client */
 async function read(client, session) {
   try {
     return await readHistory(client, session, { tree: true });
