@@ -110,7 +110,10 @@ async def measure(stores: Stores, messages: int, concurrency: list[int], rounds:
 async def main(flags: argparse.Namespace) -> None:
     async with AsyncExitStack() as stack:
         client = AsyncClient(
-            flags.causeway, token=os.environ.get("CAUSEWAY_TOKEN"), history_bytes=flags.history_mib << 20
+            flags.causeway,
+            token=os.environ.get("CAUSEWAY_TOKEN"),
+            history_bytes=flags.history_mib << 20,
+            aiohttp=flags.aiohttp,
         )
         await stack.enter_async_context(client)
         redis = await stack.enter_async_context(Redis.from_url(f"redis://{flags.redis}"))
@@ -130,6 +133,7 @@ async def main(flags: argparse.Namespace) -> None:
                 "sdk": version("openai-agents"),
                 "hiredis": HIREDIS_AVAILABLE,
                 "history_mib": flags.history_mib,
+                "aiohttp": flags.aiohttp,
                 "rows": rows,
             }
         )
@@ -156,4 +160,5 @@ if __name__ == "__main__":
     parser.add_argument("--sessions", type=numbers, default="1,64", help="conversations that talk at once")
     parser.add_argument("--rounds", type=positive, default=3)
     parser.add_argument("--history-mib", type=int, default=128, help="twice the client's default, to hold 64 of 2,000")
+    parser.add_argument("--aiohttp", action="store_true", help="the option of AsyncClient")
     asyncio.run(main(parser.parse_args()))

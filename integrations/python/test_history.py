@@ -113,7 +113,7 @@ def converge(here: Client, there: Client, name: str) -> None:
 async def test_a_kept_history_equals_a_fresh_read(name: str, order: str) -> None:
     random = Random(os.environ.get("RAPID_SEED", "1") + order)
     with Client(EDGES[0]) as here, Client(EDGES[1]) as there:
-        async with AsyncClient(EDGES[0]) as other:
+        async with AsyncClient(EDGES[0], aiohttp=order == "chat") as other:
             for phase in range(9):
                 with cut("links/edge-2") if phase % 2 else nullcontext():
                     for _ in range(30):

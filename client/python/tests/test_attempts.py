@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -23,16 +24,16 @@ def append(nodes: list[str], calls: int) -> None:
             client.session("s").append(MESSAGE)
 
 
-def append_async(nodes: list[str], calls: int) -> None:
+def append_async(nodes: list[str], calls: int, aiohttp: bool = False) -> None:
     async def main() -> None:
-        async with AsyncClient(*nodes) as client:
+        async with AsyncClient(*nodes, aiohttp=aiohttp) as client:
             for _ in range(calls):
                 await client.session("s").append(MESSAGE)
 
     asyncio.run(main())
 
 
-@pytest.mark.parametrize("how", [append, append_async])
+@pytest.mark.parametrize("how", [append, append_async, partial(append_async, aiohttp=True)])
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])
 def test_attempts(case: dict[str, Any], how: Any) -> None:
     asked: list[tuple[int, Request]] = []

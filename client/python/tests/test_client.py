@@ -94,3 +94,18 @@ def test_wrong_arguments_are_told() -> None:
         client.session(42)  # type: ignore[arg-type]
     with pytest.raises(TypeError, match="a message is a dictionary"):
         client.session("s").append("hi")  # type: ignore[arg-type]
+
+
+async def test_aiohttp_sends_what_httpx2_sends() -> None:
+    asked = []
+
+    def take(handler: Handler, request: Request) -> None:
+        names = ("authorization", "causeway-actor", "content-type", "idempotency-key")
+        asked.append((request.path, request.body, [request.headers[name] for name in names]))
+        handler.scripted("ok")
+
+    with serve(take) as url:
+        for aiohttp in (False, True):
+            async with AsyncClient(url, token="t", aiohttp=aiohttp) as client:
+                await client.session("a/b ü%2F?", actor="Zoë").append({"id": "m", "role": "user", "content": "ü"})
+    assert asked[0] == asked[1]

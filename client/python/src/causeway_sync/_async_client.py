@@ -8,7 +8,7 @@ import os
 import threading
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import aclosing
-from typing import Any, Literal, Self, Unpack
+from typing import TYPE_CHECKING, Any, Literal, Self, Unpack
 
 import httpx2
 
@@ -25,10 +25,14 @@ from ._session import SessionCalls, decoded, path_of, sessions_call
 from ._turn import AsyncTurn, ServeOptions, Settings
 from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
+if TYPE_CHECKING:
+    from ._aiohttp import Connections
+
 Api = Literal["openai", "responses", "anthropic", "gemini"]
 Handler = Callable[[AsyncTurn], Awaitable[str | None]]
 Stop = asyncio.Event
 LARGE = 2 << 20  # bytes of a body that every node reads
+MOST_AIOHTTP = 1 << 20  # bytes of a body; aiohttp warns of larger ones
 
 
 class AsyncClient:
@@ -39,6 +43,9 @@ class AsyncClient:
     (None: it is tried for as long as it takes). ``token`` shows the nodes who asks: a text, or a function that is
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
+
+    With ``aiohttp``, calls take less processor time. That needs the extra ``causeway-sync[aiohttp]``, nodes that are
+    reached without a proxy, and a program that closes the client before its event loop ends.
     """
 
     def __init__(
@@ -48,12 +55,18 @@ class AsyncClient:
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
+        aiohttp: bool = False,
     ) -> None:
         self._begin(_http.setup(nodes, token, timeout, trust, history_bytes))
+        if aiohttp:
+            from ._aiohttp import Connections  # an optional dependency
+
+            self._aiohttp: type[Connections] | None = Connections
 
     def _begin(self, setup: _http.Setup) -> None:
         self._setup, self._core = setup, setup.core
         self._pools: dict[asyncio.AbstractEventLoop, Lanes] = {}  # a connection belongs to one event loop
+        self._aiohttp = None
         self._twin: Client | None = None
         self._lock = threading.Lock()  # guards the pools and the twin
 
@@ -63,7 +76,7 @@ class AsyncClient:
         with self._lock:
             if loop not in self._pools:
                 self._pools = {other: pool for other, pool in self._pools.items() if not other.is_closed()}
-                self._pools[loop] = Lanes(self._setup.options)
+                self._pools[loop] = Lanes(self._setup.options, self._aiohttp)
             return self._pools[loop]
 
     def _blocking(self) -> Client:
@@ -159,6 +172,8 @@ class AsyncClient:
         if isinstance(step, Pause):
             await asyncio.sleep(step.seconds)
             return None
+        if (aiohttp := self._http.aiohttp) and len((content := step.call.content()) or b"") <= MOST_AIOHTTP:
+            return await aiohttp.send(step, content, await self._token())
         try:
             request = await self._request(step)
             if len(request.content) > LARGE:
@@ -171,11 +186,12 @@ class AsyncClient:
         except httpx2.HTTPError as error:
             return _http.failure(step.node, error)
 
-    async def _request(self, step: Ask | Listen) -> httpx2.Request:
+    async def _token(self) -> str | None:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
-        if inspect.isawaitable(token):
-            token = await token
-        return self._http.shared.build_request(**_http.request(step, token))
+        return await token if inspect.isawaitable(token) else token
+
+    async def _request(self, step: Ask | Listen) -> httpx2.Request:
+        return self._http.shared.build_request(**_http.request(step, await self._token()))
 
     async def _follow(self, steps: Following) -> AsyncIterator[Change]:
         async with aclosing(self._listen(steps)) as events:

@@ -16,9 +16,10 @@ from ._errors import CausewayError, Unreachable
 from ._follow import SILENCE, Event, Listen, Silent
 
 MOST_EVENT = 16 << 20  # bytes
+IDLE = 5.0  # seconds after which a connection is not used again
 TIMEOUT = httpx2.Timeout(30, connect=5, pool=None)
 STREAMING = httpx2.Timeout(SILENCE, connect=5, pool=None)
-LIMITS = httpx2.Limits(max_connections=None, max_keepalive_connections=1024)
+LIMITS = httpx2.Limits(max_connections=None, max_keepalive_connections=1024, keepalive_expiry=IDLE)
 
 
 @dataclass(frozen=True)
@@ -66,6 +67,8 @@ def reply(response: httpx2.Response, content: bytes) -> Reply:
 def retry_after(headers: Any, now: float) -> float:
     """How many seconds a node, or a proxy, asks to wait: it says seconds or a date."""
     said = headers.get("retry-after", "")
+    if not said:
+        return 0.0
     try:
         wait = float(said) if said.isdecimal() else parsedate_to_datetime(said).timestamp() - now
     except ValueError:
@@ -73,7 +76,7 @@ def retry_after(headers: Any, now: float) -> float:
     return min(max(wait, 0.0), LONGEST_ASKED)
 
 
-def failure(node: str, error: httpx2.HTTPError) -> CausewayError:
+def failure(node: str, error: Exception) -> CausewayError:
     why = str(error) or type(error).__name__
     return Unreachable(f"{node}: {why}")
 

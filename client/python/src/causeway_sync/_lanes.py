@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import time
 from collections import deque
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import httpx2
 
-IDLE = 5.0  # seconds after which httpx2 does not use a connection again
+from ._http import IDLE
+
+if TYPE_CHECKING:
+    from ._aiohttp import Connections
 
 
 class Lanes:
@@ -18,7 +21,8 @@ class Lanes:
     third of the time of a call.
     """
 
-    def __init__(self, options: dict[str, Any]) -> None:
+    def __init__(self, options: dict[str, Any], aiohttp: type[Connections] | None) -> None:
+        self.aiohttp = aiohttp(options["verify"]) if aiohttp else None
         self.shared = httpx2.AsyncClient(**options)
         """Builds the requests, and carries the streams of events."""
         self._options = {**options, "cookies": self.shared.cookies.jar}
@@ -38,5 +42,7 @@ class Lanes:
             self._idle.append((time.monotonic(), lane))
 
     async def aclose(self) -> None:
+        if self.aiohttp:
+            await self.aiohttp.aclose()
         for lane in [self.shared, *self._all]:
             await lane.aclose()
