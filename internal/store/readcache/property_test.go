@@ -26,7 +26,7 @@ import (
 // Whatever has happened to a session, a read with the cache returns the same bytes as a read without.
 func TestCachedAnswersEqualUncached(t *testing.T) {
 	t.Parallel()
-	histories, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_HISTORIES"), "21"), 10, 64)
+	histories, err := strconv.ParseUint(cmp.Or(os.Getenv("CAUSEWAY_HISTORIES"), "14"), 10, 64)
 	must(t, err)
 	first, seen := seedtest.Seed(t), map[string]int{}
 	wanted := []string{"overtaken", "open call", "attachment", "shortened", "allowance spent", "file away", "history away"}

@@ -17,7 +17,10 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-const space = "shop"
+const (
+	space = "shop"
+	start = 1_000_000 // of the clocks, in milliseconds
+)
 
 // disk is a store with a read cache.
 type disk interface {
@@ -82,7 +85,7 @@ type site struct {
 }
 
 func newSite(t *testing.T, name string, d disk) *site {
-	s := &site{disk: d, t: t, now: replica.Now{Wall: 1_000_000}}
+	s := &site{disk: d, t: t, now: replica.Now{Wall: start}}
 	s.replica = look(s, func(r session.Reader) (*replica.Replica, error) { return replica.Open(r, vclock.Origin(name+"~1")) })
 	return s
 }
