@@ -50,7 +50,7 @@ func sans(size vg.Length) font.Font {
 // panel plots one figure of the curves on logarithmic axes, and tells named how each curve looks.
 func panel(title string, curves []curve, figure func(writes) time.Duration, named func(string, ...plot.Thumbnailer)) (*plot.Plot, error) {
 	colours := []color.RGBA{{0, 114, 178, 255}, {0, 158, 115, 255}, {213, 94, 0, 255}, {90, 90, 90, 255}}
-	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.CrossGlyph{}}
+	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
 	p := plot.New()
 	p.Title.Text, p.Title.TextStyle.Font, p.Title.Padding = title, sans(13), 6
 	p.X.Label.Text, p.Y.Label.Text = "turns offered per second", "time of a turn, ms"

@@ -4,10 +4,9 @@ import (
 	"context"
 	"fmt"
 	"strconv"
-)
 
-// defaultReadCache is the default of limits.read_cache in bytes.
-const defaultReadCache = 32 << 20
+	"github.com/causeway-sync/causeway/internal/node/admission"
+)
 
 // coldPart measures the turn with ten times as many sessions as the read cache of an edge holds.
 func coldPart(ctx context.Context, s *stage) error {
@@ -63,7 +62,7 @@ func (s *stage) sessionsInCache(ctx context.Context, edge system) (int, error) {
 	if cache.bytes < clients*shortestPage*payloadBytes/2 {
 		return 0, fmt.Errorf("the read cache has only %.0f bytes for %d sessions", cache.bytes, clients)
 	}
-	return int(defaultReadCache / (cache.bytes / clients)), nil
+	return int(float64(admission.DefaultLimitsConfig().ReadCache) / (cache.bytes / clients)), nil
 }
 
 // readCache has the metrics of an edge's read cache.

@@ -36,7 +36,7 @@ func curvePart(ctx context.Context, s *stage) error {
 			if err := t.connected(ctx, func(conns []talker) error {
 				_, err := t.warm(ctx, conns)
 				for j := 0; j < len(shares) && err == nil; j++ {
-					err = points[i][j].take(t.offer(conns, shares[j]*t.rounds[0].rate, s.span*2/3))
+					err = points[i][j].take(t.offer(conns, shares[j]*t.rounds[0].rate, s.span/2))
 				}
 				if err == nil {
 					_, err = t.rest(ctx)

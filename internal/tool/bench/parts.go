@@ -105,31 +105,36 @@ func alonePart(ctx context.Context, s *stage) error {
 	return nil
 }
 
-// readPart measures reads of sessions that do not change.
+// readPart measures reads of sessions that do not change. Each kind of read has an edge of its own, so that no cache
+// holds what another kind left there.
 func readPart(ctx context.Context, s *stage) error {
+	var trials []*trial
+	for _, v := range []struct {
+		name, view string
+		tools      bool
+	}{
+		{openAIView, viewFor("openai"), false},
+		{"edge, `for=responses`", viewFor("responses"), false},
+		{"edge, `for=anthropic`", viewFor("anthropic"), false},
+		{"edge, `for=gemini`", viewFor("gemini"), false},
+		{"edge, `for=openai&tokens=8000`", "for=openai&tokens=8000", false},
+		{openAIView + ", a tool call in each turn", viewFor("openai"), true},
+	} {
+		edge, err := s.startEdge(ctx)
+		if err != nil {
+			return err
+		}
+		t := s.trial(edge.as(v.name, httpAPI{host: edge.server.host(), view: v.view}.dial), "", talker.read)
+		t.talks = newTalks("s", activeSessions, v.tools)
+		trials = append(trials, t)
+	}
 	systems, err := s.systems(ctx, plainEdge, localRedis, localPostgres)
 	if err != nil {
 		return err
 	}
-	edge, texts := systems[0], newTalks("s", activeSessions, false)
-	var trials []*trial
-	for _, v := range []struct {
-		name, view string
-		talks      []talk
-	}{
-		{openAIView, viewFor("openai"), texts},
-		{"edge, `for=responses`", viewFor("responses"), texts},
-		{"edge, `for=anthropic`", viewFor("anthropic"), texts},
-		{"edge, `for=gemini`", viewFor("gemini"), texts},
-		{"edge, `for=openai&tokens=8000`", "for=openai&tokens=8000", texts},
-		{openAIView + ", a tool call in each turn", viewFor("openai"), newTalks("tools", activeSessions, true)},
-	} {
-		t := s.trial(edge.as(v.name, httpAPI{host: edge.server.host(), view: v.view}.dial), "", talker.read)
-		t.talks = v.talks
-		trials = append(trials, t)
-	}
-	for _, on := range []system{edge.as("edge, `LRANGE`", redisAPI(edge.addr).dial), systems[1], systems[2]} {
-		trials = append(trials, s.trial(on, "list", talker.read))
+	systems[0] = systems[0].as("edge, `LRANGE`", redisAPI(systems[0].addr).dial)
+	for _, on := range systems {
+		trials = append(trials, s.trial(on, "s", talker.read))
 	}
 	for _, t := range trials {
 		t.span = t.span * 2 / 3 // reads wait for no disk, and vary less

@@ -85,7 +85,7 @@ func (s *stage) startEdge(ctx context.Context) (system, error) {
 	if err != nil {
 		return system{}, err
 	}
-	p, err := s.edge(ctx, filepath.Join(s.dir, "edge"), "", "--redis.listen", addr)
+	p, err := s.edge(ctx, filepath.Join(s.dir, fmt.Sprint("plain-", len(s.stops))), "", "--redis.listen", addr)
 	s.stops = append(s.stops, p.stop)
 	if err != nil {
 		return system{}, err
