@@ -1,0 +1,105 @@
+package main
+
+import (
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestPagesQuoteTheTable(t *testing.T) {
+	t.Parallel()
+	blockOf := func(page string) string {
+		_, block, _, err := cutPage(filepath.Join("../../..", page))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return block
+	}
+	want, err := headline(blockOf(tablePage))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range headlinePages() {
+		if got := blockOf(page); got != want {
+			t.Errorf("%s says\n%s\nbut the table of %s gives\n%s", page, got, tablePage, want)
+		}
+	}
+}
+
+func TestMessagesAreJSONOfOneSize(t *testing.T) {
+	t.Parallel()
+	for n := range len(proseJSON) { // the text is cut at every place
+		session := talk{name: strings.Repeat("s", n), tools: true}
+		for range 4 {
+			if m := session.next(); len(m) != payloadBytes || !json.Valid(m) {
+				t.Fatalf("%d bytes: %s", len(m), m)
+			}
+		}
+	}
+}
+
+func TestWrongPagesAreRefused(t *testing.T) {
+	t.Parallel()
+	session, other := talk{name: "s1"}, talk{name: "s11", length: 1}
+	stale, latest := session.next(), session.next()
+	if err := session.check(pageMessages, latest); err != nil {
+		t.Error(err)
+	}
+	for what, err := range map[string]error{
+		"stale":   session.check(pageMessages, stale),
+		"foreign": session.check(pageMessages, other.next()),
+		"empty":   session.check(pageMessages, nil),
+		"short":   session.check(shortestPage-1, latest),
+		"long":    session.check(pageMessages+1, latest),
+	} {
+		if err == nil {
+			t.Errorf("a page that is %s was accepted", what)
+		}
+	}
+}
+
+func TestTimeCountsFromWhenAStepWasDue(t *testing.T) {
+	t.Parallel()
+	tr := trial{talks: newTalks("s", 6, false), step: func(_ talker, session *talk) error {
+		session.next()
+		return nil
+	}}
+	w, err := tr.drive(make([]talker, 2), func(done int) (time.Time, bool) { return time.Now().Add(-time.Hour), done < 6 })
+	if err != nil || w.total != 12 || w.p50 < time.Hour {
+		t.Errorf("%d steps, p50 %v, %v; want 12 steps of an hour", w.total, w.p50, err)
+	}
+	for _, session := range tr.talks {
+		if session.length != 2 {
+			t.Errorf("%s had %d steps, want 2", session.name, session.length)
+		}
+	}
+}
+
+func TestReportSaysSlowerAndFaster(t *testing.T) {
+	t.Parallel()
+	r := report{sections: []section{{turnTitle, []result{
+		{name: plainEdge, writes: writes{rate: 2000}, beside: []string{localRedis, localPostgres}},
+		{name: localRedis, writes: writes{rate: 10000}},
+		{name: localPostgres, writes: writes{rate: 1000}},
+	}}}}
+	if got, want := r.markdown(), "slower than Redis: 0.20<br>faster than PostgreSQL: 2.00"; !strings.Contains(got, want) {
+		t.Errorf("no %q in\n%s", want, got)
+	}
+	if rows := r.budgets().rows; len(rows) != 2 || rows[0].verdict != missed || rows[1].verdict != held {
+		t.Errorf("budgets %v, want one missed and one held", rows)
+	}
+	if text, err := headline(r.markdown()); err == nil {
+		t.Errorf("a table that lacks systems has the headline %q", text)
+	}
+}
+
+func TestBadFlagsAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, args := range []string{"-only turns", "-only turn,19", "-only turn -write", "-rounds 0", "turn"} {
+		if _, err := parseFlags(strings.Fields(args)); err == nil {
+			t.Errorf("%q was accepted", args)
+		}
+	}
+}
