@@ -108,23 +108,6 @@ func (st nodeStatus) backlog() (n uint64) {
 	return n
 }
 
-// majorityHolds waits until a majority of the stores hold want ops.
-func majorityHolds(ctx context.Context, cores []*process, want uint64) error {
-	return until(ctx, catchUpLimit, func() (bool, error) {
-		have := 0
-		for _, c := range cores {
-			st, err := c.status()
-			if err != nil {
-				return false, err
-			}
-			if st.ops() >= want {
-				have++
-			}
-		}
-		return have > len(cores)/2, nil
-	})
-}
-
 // catchUpLine measures how soon an edge is rid of a long outbox, with one core node and with three.
 func catchUpLine(ctx context.Context, b *bench) error {
 	if err := b.catchUp(ctx, filepath.Join(b.dir, "catch-1"), 1); err != nil {

@@ -56,10 +56,10 @@ func headline(table string) (string, error) {
 		return ""
 	}
 	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes. One node serves %s turns a second to %d clients, or %s with\n"+
-		"TLS, tokens, encryption and a core on the same machine. There, Redis serves %s and PostgreSQL %s. Under that load a turn takes\n"+
-		"%s at the node, or %s with all of that, and %s with Redis in a data centre %d ms away.\n",
+		"TLS, tokens, encryption and a core. On the same machine, Redis serves %s and PostgreSQL %s. Under that load a turn takes\n"+
+		"%s at the node, and %s with Redis in a data centre %d ms away.\n",
 		pageMessages, cell(plainEdge, rate), clients, cell(productionEdge, rate), cell(localRedis, rate), cell(localPostgres, rate),
-		cell(plainEdge, p50), cell(productionEdge, p50), cell(farName(localRedis), p50), farTrip.Milliseconds())
+		cell(plainEdge, p50), cell(farName(localRedis), p50), farTrip.Milliseconds())
 	return text, err
 }
 
