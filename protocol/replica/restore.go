@@ -21,8 +21,8 @@ import (
 // has no slot until the session is rebuilt ([Rebuild]).
 //
 // What proves the content is behind it, so ask for all that is damaged in a row, see
-// [DamagedThrough]. Of our own feed nobody may have the last of these: there the chain is
-// enough that was kept with the outbox cursor, see [KeepReleased].
+// [DamagedThrough]. Of our own feed nobody may have the last of these: then the outbox cursor
+// and the kept hashes are the proof, see [provedByHashes].
 func Restore(tx session.Tx, f *protocol.Frame, own bool) error {
 	head, err := HeadOf(tx, f.Feed)
 	if err != nil {
@@ -75,17 +75,30 @@ func provedPart(tx session.Tx, f *protocol.Frame, head protocol.Head, own bool) 
 	if !own || !errors.Is(err, session.ErrCorrupt) {
 		return f, err
 	}
-	released, damage := releasedHead(tx, f.Feed)
-	if damage != nil || released.Chain == (protocol.Chain{}) || released.Seq < f.From || released.Seq > f.To() {
-		return nil, err
+	if released, damage := releasedHead(tx, f.Feed); damage == nil && f.From <= released.Seq && released.Seq < f.To() {
+		f, _ = f.Split(int(released.Seq + 1 - f.From)) // the cursor proves this part even if the hashes are lost
 	}
-	if released.Seq < f.To() {
-		f, _ = f.Split(int(released.Seq + 1 - f.From))
+	return f, provedByHashes(tx, f.Feed, f.Head(), err)
+}
+
+// provedByHashes is [proved] for an op of our own that is followed by a damaged op. That op may never have left this node,
+// and it can be given up only when the chain before it is known. So the proof must not wait for its repair.
+// If neither the outbox cursor nor the kept hashes tell the chain, provedByHashes returns unproved.
+func provedByHashes(r session.Reader, f protocol.Feed, at protocol.Head, unproved error) error {
+	var chain protocol.Chain
+	released, err := releasedHead(r, f)
+	if err == nil {
+		chain, err = chainByHashes(r, f, released, at.Seq)
 	}
-	if f.Last != released.Chain {
-		return nil, &ForkError{Feed: f.Feed, At: released.Seq}
+	switch {
+	case err != nil && !errors.Is(err, session.ErrCorrupt):
+		return err
+	case chain == protocol.Chain{}:
+		return unproved
+	case chain != at.Chain:
+		return &ForkError{Feed: f, At: at.Seq}
 	}
-	return f, nil
+	return nil
 }
 
 // disown takes the record before proved ops away if they do not follow it: its content was
@@ -165,6 +178,9 @@ func refold(tx session.Tx, f *protocol.Frame, head protocol.Head, held session.F
 		return err
 	}
 	err = foldProved(tx, f, last, head)
+	if own && f.To() <= head.Seq && errors.Is(err, session.ErrCorrupt) {
+		err = provedByHashes(tx, f.Feed, f.Head(), err)
+	}
 	if own && f.To() > head.Seq && errors.Is(err, ErrFork) {
 		if released, damage := releasedHead(tx, f.Feed); damage == nil && released.Seq >= last {
 			if err = nil; released.Seq == last {

@@ -119,7 +119,7 @@ func TestRestoreBeforeAFold(t *testing.T) {
 }
 
 // TestRestoreOfOwnOps: where damaged ops of our own are followed by damaged ones that never
-// left, the chain at the outbox cursor proves them. Without it they stay as they are.
+// left, the chain at the outbox cursor proves them. Without it and without the kept hashes they stay as they are.
 func TestRestoreOfOwnOps(t *testing.T) {
 	t.Parallel()
 	core, a := newPeer(t, "core~1"), newPeer(t, "a~1")
@@ -153,6 +153,10 @@ func TestRestoreOfOwnOps(t *testing.T) {
 	b := &peer{t: t, disk: unknown, wall: a.wall}
 	b.reopen("a~1")
 	b.rot(2, 3, 4)
+	hashes := append([]byte("c/"+space+"\x00a~1\x00"), make([]byte, 8)...)
+	if !b.disk.Rot(hashes, rand.New(rand.NewPCG(1, 1))) {
+		t.Fatal("no record of hashes")
+	}
 	mustName(t, "ops that nothing proves", b.restoreFrom(sound, true), 4)
 	mustName(t, "what was not put back", b.disk.View(func(r session.Reader) error {
 		_, err := replica.FrameAt(r, feed("a~1"), 2, replica.Budget{Ops: 1, Bytes: 1 << 20})
@@ -452,4 +456,49 @@ func TestRebuildOfAnErasedSession(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// TestRestoreBeforeAnUnsentOp damages two ops of a node's own feed in a row. The core has the first, and the second
+// never left the node. The second can be given up only after the first is repaired, so the repair must not need it.
+func TestRestoreBeforeAnUnsentOp(t *testing.T) {
+	t.Parallel()
+	for _, forgotten := range []bool{false, true} {
+		for released := range vclock.Seq(3) {
+			t.Run(fmt.Sprintf("forgotten %v, released %d", forgotten, released), func(t *testing.T) {
+				t.Parallel()
+				core, a := newPeer(t, "core~1"), newPeer(t, "a~1")
+				a.must("s", session.OpenSession{}, "")
+				a.must("s", say("sent"), "")
+				core.pull(a, 100)
+				a.must("live", session.OpenSession{}, "")
+				a.must("live", say("waits behind the damage"), "")
+				if err := a.update(func(tx session.Tx) error { return replica.KeepReleased(tx, feed("a~1"), released) }); err != nil {
+					t.Fatal(err)
+				}
+				a.rot(2, 3)
+				sound := core.frame(feed("a~1"), 2, 9)
+				other := forged(t, sound)
+				if forgotten {
+					core.forget("s")
+					sound = core.frame(feed("a~1"), 1, 9)
+					sound.From, sound.Folded, sound.Prev = 2, 1, protocol.Chain{}
+					*other = *sound
+					other.Last[0] ^= 1
+				}
+				if err := a.restoreFrom(other, true); !errors.Is(err, replica.ErrFork) {
+					t.Errorf("another history: %v, want ErrFork", err)
+				}
+				if err := a.restoreFrom(sound, true); err != nil {
+					t.Fatal(err)
+				}
+				a.view(func(r session.Reader) error {
+					chain, _, err := replica.ChainAt(r, feed("a~1"), 2)
+					if chain != sound.Last {
+						t.Errorf("the chain before the unsent op is %x, want %x", chain[:4], sound.Last[:4])
+					}
+					return err
+				})
+			})
+		}
+	}
 }
