@@ -30,9 +30,10 @@ type Placing struct {
 const maxAncestors = 1024
 
 // explain says of each message of a page, in the session's order, why it stands
-// behind the one before it.
+// behind the one before it. Synthetic messages have no op, so the comparison passes over them.
 func (rd *reading) explain(page []Message) error {
-	var before Op
+	var last *Message // that somebody wrote
+	var before Op     // of last
 	for i := range page {
 		if page[i].Synthetic != "" {
 			continue
@@ -46,16 +47,17 @@ func (rd *reading) explain(page []Message) error {
 		if op.Stamp.Trust != clocksync.Unsynced {
 			p.BoundMS = new(clocksync.MaxAhead.Milliseconds())
 		}
-		if with := standsBehind(op, before); i > 0 && with != "" {
-			p.After, p.Why = page[i-1].ID, "result"
-			p.Detail = "it closes a call of " + with + " and stands with it"
-		} else if i > 0 {
-			p.After = page[i-1].ID
-			if err := rd.place(p, page[i-1:i+1], before, op); err != nil {
+		if i > 0 {
+			p.After, p.Detail = page[i-1].ID, "the first message of the page that somebody wrote"
+		}
+		if with := standsBehind(op, before); with != "" {
+			p.Why, p.Detail = "result", "it closes a call of "+with+" and stands with it"
+		} else if last != nil {
+			if err := rd.place(p, []Message{*last, page[i]}, before, op); err != nil {
 				return err
 			}
 		}
-		page[i].Placing, before = p, op
+		page[i].Placing, last, before = p, &page[i], op
 	}
 	return nil
 }
@@ -80,7 +82,7 @@ func (rd *reading) place(p *Placing, msgs []Message, a, b Op) error {
 		p.Why = "causality"
 		p.Path = fmt.Sprintf("%v was written after its author had seen %v:%d", b.Dot, a.Dot.Origin, seenOf(b, a.Dot.Origin))
 		p.Detail = "its author had seen the message before it"
-		if msgs[1].Parent == msgs[0].ID {
+		if msgs[1].Parent == p.After {
 			p.Detail = "it replies to the message before it"
 		}
 		return nil
@@ -104,7 +106,7 @@ func (rd *reading) place(p *Placing, msgs []Message, a, b Op) error {
 		return err
 	}
 	where := "the branch before it, which begins with " + top.ID
-	if top.ID == msgs[0].ID {
+	if top.ID == p.After {
 		where = "the message before it"
 	}
 	if b.Deps.Covers(first.Dot) {

@@ -138,10 +138,21 @@ func (q query) compare(v *readcache.View) (answer, error) {
 		uncached, err2 := json.Marshal(want)
 		return want, errors.Join(fmt.Errorf("%+v\n  cached: %s\nuncached: %s", q, cached, uncached), err1, err2)
 	}
+	if q.Explain && want.Error != "" { // both reads may fail alike
+		if q.Explain = false; q.ask(plain).Error == "" && isSound(v, q.session) && !q.files.away {
+			return want, fmt.Errorf("%+v fails only with Explain: %s", q, want.Error)
+		}
+	}
 	clear(got.Messages) // the lists belong to the caller, who changes them
 	clear(got.Wire)
 	clear(got.Open)
 	return want, nil
+}
+
+// isSound reports whether all messages of a session can be read.
+func isSound(v *readcache.View, id string) bool {
+	_, err := messagesIn(struct{ session.Reader }{v}, id)
+	return err == nil
 }
 
 // compareDrawn compares a drawn query of a form, and returns the answer.
