@@ -262,3 +262,53 @@ func TestABulkTransactionStopsBeforeAddressesRunOut(t *testing.T) {
 		t.Errorf("the transaction ends with %v after %d bytes", err, taken)
 	}
 }
+
+// A large commit writes a damaged record again, even if the committer remembers the value from before the damage.
+func TestALargeCommitRepairsWhatTheCommitterRemembers(t *testing.T) {
+	t.Parallel()
+	s := openLarge(t, largeOptions(t))
+	runLarge(t, s)
+	update := func(do func(session.Tx) error) {
+		t.Helper()
+		if err := s.Update(t.Context(), Bulk, do); err != nil {
+			t.Fatal(err)
+		}
+	}
+	head, value := []byte("s/a\x00x\x00m"), []byte("s/a\x00x\x00r/v")
+	rebuild := func(tx session.Tx) error {
+		return errors.Join(tx.Put(head, []byte("sound")), tx.Put(value, []byte("sound")), writeLarge(1)(tx))
+	}
+	update(rebuild)
+	s.awaitFlush()
+	update(func(tx session.Tx) error { // one record for each cache of the committer
+		if got := scanned(tx.Scan(value, nil, false)); len(got) != 1 {
+			return fmt.Errorf("the context has %q", got)
+		}
+		_, err := tx.Get(head)
+		return err
+	})
+
+	txn := s.db().NewTransaction(true)
+	if err := errors.Join(txn.Set(head, []byte("damaged")), txn.Set(value, []byte("damaged")), txn.Commit()); err != nil {
+		t.Fatal(err)
+	}
+	s.show(func(now *snapshot) *snapshot {
+		return &snapshot{base: s.db().newBase(), tables: now.tables, number: now.number}
+	})
+	expect := func(want error) {
+		t.Helper()
+		for _, key := range [][]byte{head, value} {
+			err := s.View(func(r session.Reader) error {
+				_, err := r.Get(key)
+				return err
+			})
+			if !errors.Is(err, want) {
+				t.Errorf("read %q: %v, want %v", key, err, want)
+			}
+		}
+	}
+	expect(session.ErrCorrupt)
+	update(func(session.Tx) error { return nil }) // the next group cannot share a snapshot from before the damage
+	update(rebuild)
+	expect(nil)
+}

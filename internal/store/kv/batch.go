@@ -153,14 +153,28 @@ func (b *Batch) Size() Size { return b.size }
 
 // Changed returns a batch over the same base, without the writes that leave a key as the base has it. It reads every
 // pending key. A write to a key that cannot be read stays: it may be the repair.
-func (b *Batch) Changed() *Batch {
+//
+// stored is read in the place of the reader that lies below all batches, and must show the same commit.
+//
+// HAZARD: stored must have no cache. A cache still has the sound value of a damaged record, so the repair would be dropped.
+func (b *Batch) Changed(stored session.Reader) *Batch {
 	changed := NewBatch(b.base, b.inline)
 	for _, w := range b.pending {
-		if was, err := b.base.Get([]byte(w.Key)); err != nil || (was == nil) != w.Deleted || !bytes.Equal(was, w.Value) {
+		if was, err := b.below(w.Key, stored); err != nil || (was == nil) != w.Deleted || !bytes.Equal(was, w.Value) {
 			changed.add(w)
 		}
 	}
 	return changed
+}
+
+// below returns the value that a key has without the writes of b.
+func (b *Batch) below(key string, stored session.Reader) ([]byte, error) {
+	for under, ok := b.base.(*Batch); ok; under, ok = under.base.(*Batch) {
+		if at, pending := under.index[key]; pending {
+			return under.pending[at].Value, nil
+		}
+	}
+	return stored.Get([]byte(key))
 }
 
 // Write is one pending write.

@@ -199,3 +199,26 @@ func TestKeyLimits(t *testing.T) {
 		t.Errorf("Put of the longest key = %v", err)
 	}
 }
+
+// A write that restores the stored value is a change if a batch below it is about to write another value.
+func TestChangedOverAPendingBatch(t *testing.T) {
+	t.Parallel()
+	over := func(base session.Reader, pairs ...string) *kv.Batch {
+		b := kv.NewBatch(base, 0)
+		for _, pair := range pairs {
+			key, value, _ := strings.Cut(pair, "=")
+			if err := b.Put([]byte(key), []byte(value)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return b
+	}
+	stored, pending := over(nil, "a=1", "b=1", "c=1", "d=1"), over(nil, "a=2", "b=2")
+	var got []string
+	for w := range over(pending, "a=1", "b=2", "c=1", "d=2").Changed(stored).All() {
+		got = append(got, w.Key)
+	}
+	if want := []string{"a", "d"}; !slices.Equal(got, want) {
+		t.Errorf("the changed keys are %q, want %q", got, want)
+	}
+}

@@ -116,7 +116,7 @@ func (m *Mem) update(fn func(tx session.Tx) error, bulk bool) error {
 		return err
 	}
 	if !bulk && b.Size().Memory() > kv.MaxCommitBytes {
-		if b = b.Changed(); b.Size().Memory() > kv.MaxCommitBytes {
+		if b = b.Changed(reader{m}); b.Size().Memory() > kv.MaxCommitBytes {
 			return ErrTooBig
 		}
 	}
