@@ -134,6 +134,21 @@ func Path(space, id, rest string) string {
 	return p + rest
 }
 
+// checkPath refuses a path with a segment that is empty, "." or "..". A proxy may resolve such a segment, and the call
+// would then act on something else, such as the session in place of one of its messages.
+func checkPath(path string) error {
+	if path, _, _ = strings.Cut(path, "?"); path == "/" {
+		return nil
+	}
+	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
+		if name, err := url.PathUnescape(segment); err == nil && (name == "" || name == "." || name == "..") {
+			return &Problem{Status: http.StatusUnprocessableEntity, Code: "bad_name", Title: "not a valid name",
+				Detail: "a name in " + path + ` is empty, "." or ".."`}
+		}
+	}
+	return nil
+}
+
 // Do makes a call and decodes the answer into answer unless that is nil; a
 // *[json.RawMessage] gets it as it came.
 //
@@ -172,9 +187,6 @@ func (r *reply) decode(into any) error {
 
 // do makes a call, at most so many times; 0: until ctx ends.
 func (c *Client) do(ctx context.Context, call Call, tries int) (*reply, error) {
-	if path, _, _ := strings.Cut(call.Path, "?"); strings.Contains(path, "//") {
-		return nil, fmt.Errorf("%s %s: the name of a space or session is empty", call.Method, call.Path)
-	}
 	if call.Key == "" && call.Method != http.MethodGet {
 		call.Key = rand.Text()
 	}
@@ -346,6 +358,9 @@ var errSilent = errors.New("the node says nothing")
 
 // send makes the request; the answer has begun when it returns.
 func (c *Client) send(ctx context.Context, node string, call *Call) (*http.Response, error) {
+	if err := checkPath(call.Path); err != nil {
+		return nil, err
+	}
 	var body io.Reader
 	if call.Body != nil {
 		body = bytes.NewReader(call.Body)

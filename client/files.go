@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 )
@@ -83,7 +84,7 @@ type upload struct {
 	at         int64
 }
 
-func (u *upload) files() string { return Path(u.s.Space, u.s.ID, "/files") }
+func (u *upload) files() string { return u.s.path("/files") }
 
 func (u *upload) send(ctx context.Context, node string) (File, error) {
 	known, err := u.known(ctx, node)
@@ -213,7 +214,7 @@ func (u *upload) do(ctx context.Context, node, method, path string, body []byte,
 // OpenFile reads a file; its node fetches it if it is not there. One that has not come from another
 // site yet is asked for again, as long as the client tries. What is damaged ends with an error.
 func (s *Session) OpenFile(ctx context.Context, id string) (io.ReadCloser, error) {
-	return s.client.open(ctx, Path(s.Space, s.ID, "/files/"+id))
+	return s.client.open(ctx, s.path("/files/"+url.PathEscape(id)))
 }
 
 // Backup reads a copy of everything that the node holds, as of one commit, in the form that the
@@ -233,6 +234,9 @@ func isFile(h http.Header) bool {
 
 // open reads an answer while it comes.
 func (c *Client) open(ctx context.Context, path string) (io.ReadCloser, error) {
+	if err := checkPath(path); err != nil {
+		return nil, err
+	}
 	t := tour{node: c.at.Load()}
 	for try := 1; ; try++ {
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[t.node]+path, nil)

@@ -44,7 +44,7 @@ const (
 // as session_erased. A refusal by something on the way to the node is waited out for a
 // quarter of a minute, or not at all if it says that the request itself is at fault.
 func (s *Session) Follow(ctx context.Context, since string) iter.Seq2[session.Change, error] {
-	return s.client.follow(ctx, Path(s.Space, s.ID, ""), since)
+	return s.client.follow(ctx, s.path(""), since)
 }
 
 // Follow is [Session.Follow] of all sessions of a space, those included that

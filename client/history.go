@@ -23,7 +23,7 @@ func (s *Session) History(ctx context.Context, n int) ([]session.Message, error)
 	if n < 0 {
 		return nil, fmt.Errorf("history of the last %d messages: want 0 or more", n)
 	}
-	kept, path := s.client.histories, Path(s.Space, s.ID, "")
+	kept, path := s.client.histories, s.path("")
 	var h *history
 	if old := kept.get(path); old != nil && (old.whole || 0 < n && n <= len(old.messages)) {
 		h = s.updated(ctx, old)
@@ -51,7 +51,7 @@ type historyPage struct {
 }
 
 func (s *Session) historyPage(ctx context.Context, rest string, saw *seen, tries int) (historyPage, error) {
-	got, err := s.client.do(ctx, Call{Method: http.MethodGet, Path: Path(s.Space, s.ID, rest), seen: saw}, tries)
+	got, err := s.client.do(ctx, Call{Method: http.MethodGet, Path: s.path(rest), seen: saw}, tries)
 	if err != nil {
 		return historyPage{}, err
 	}
@@ -63,7 +63,7 @@ func (s *Session) historyPage(ctx context.Context, rest string, saw *seen, tries
 // readHistory reads pages from the end on. The version is that of the last message: a node that shows a message has
 // all that its author had seen.
 func (s *Session) readHistory(ctx context.Context, n int) (*history, error) {
-	h := history{path: Path(s.Space, s.ID, "")}
+	h := history{path: s.path("")}
 	var messages []session.Message
 	for end, saw := "tail=true", &s.seen; !h.whole && (n == 0 || len(messages) < n); {
 		limit := pageSize

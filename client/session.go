@@ -36,16 +36,21 @@ func (c *Client) Session(space, id string) *Session {
 	return &Session{Space: space, ID: id, client: c}
 }
 
+// path is [Path], except that an empty ID does not stand for the space: checkPath refuses it.
+func (s *Session) path(rest string) string {
+	return Path(s.Space, "", "/sessions/"+url.PathEscape(s.ID)+rest)
+}
+
 // get reads what the session has at rest.
 func (s *Session) get(ctx context.Context, rest string, answer any) error {
-	return s.client.Do(ctx, Call{Method: http.MethodGet, Path: Path(s.Space, s.ID, rest), seen: &s.seen}, answer)
+	return s.client.Do(ctx, Call{Method: http.MethodGet, Path: s.path(rest), seen: &s.seen}, answer)
 }
 
 // post is a write of a body that encodes as JSON.
 func (s *Session) post(rest string, body any) (Call, error) {
 	b, err := encode(body)
 	return Call{
-		Method: http.MethodPost, Path: Path(s.Space, s.ID, rest), Body: b, Actor: s.Actor, Durability: s.Durability,
+		Method: http.MethodPost, Path: s.path(rest), Body: b, Actor: s.Actor, Durability: s.Durability,
 		seen: &s.seen,
 	}, err
 }
@@ -110,7 +115,7 @@ func (s *Session) Document(ctx context.Context) (session.Document, error) {
 // to it. It reports whether the session is there already.
 func (s *Session) Prefetch(ctx context.Context) (here bool, err error) {
 	var answer struct{ Here bool }
-	err = s.client.Do(ctx, Call{Method: http.MethodPost, Path: Path(s.Space, s.ID, "/prefetch")}, &answer)
+	err = s.client.Do(ctx, Call{Method: http.MethodPost, Path: s.path("/prefetch")}, &answer)
 	return answer.Here, err
 }
 

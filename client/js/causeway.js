@@ -169,6 +169,7 @@ export class Client extends EventTarget {
   }
 
   async #round(call) {
+    checkPath(call.path);
     let cause, clearest, after = 0, refusals = 0, oversized = 0;
     const all = [...this.#nodes.slice(this.#current), ...this.#nodes.slice(0, this.#current)];
     const nodes = call.nodes ? all.filter((node) => call.nodes.includes(node)) : all; // a write goes to those it was made for
@@ -292,6 +293,7 @@ export class Client extends EventTarget {
 
   /** Stores a Blob at path; goes on where it was after a lost connection, and anew at another node. */
   async upload(path, blob, { signal = undefined, progress = undefined } = {}) {
+    checkPath(path);
     const tus = { "Tus-Resumable": "1.0.0" };
     let begun; // { node, at } of the upload
     return this.#insist(signal, async (node) => {
@@ -316,10 +318,12 @@ export class Client extends EventTarget {
 
   /** Reads a file; one that has not come from another site yet is waited for. */
   async download(path, { signal = undefined } = {}) {
+    checkPath(path);
     return this.#insist(signal, async (node) => (await this.#file(node, "GET", path, { signal })).blob());
   }
 
   async *follow({ space = this.space, session = undefined, since = "", signals = true, signal = undefined } = {}) {
+    checkPath(followedPath(space, session));
     const stop = AbortSignal.any([this.#closed.signal, signal].filter(Boolean));
     const repeats = new Repeats(), wrong = new Set();
     for (let tries = 0, barred = 0; !stop.aborted;) {
@@ -703,7 +707,7 @@ async function* eventStream(node, { space, session, since, signals }, stop, toke
   const silent = new AbortController();
   let timer;
   const heard = () => { clearTimeout(timer); timer = setTimeout(() => silent.abort(), SILENCE); };
-  const path = session ? `${sessionsPath(space)}/${encodeURIComponent(session)}` : spacePath(space);
+  const path = followedPath(space, session);
   const query = { wait: "5m", ...(session && { signals }) };
   const ask = (options, more) => fetch(`${node}${path}/events?${new URLSearchParams({ ...query, ...more })}`,
     { signal: AbortSignal.any([stop, silent.signal]), ...options, headers: { ...bearer(token), ...options.headers } });
@@ -762,6 +766,13 @@ function checked(headers) {
   throw new Problem({ status: 400, code: "bad_header", title: "request header is not valid", detail: bad });
 }
 
+/** Refuses a segment that is empty, "." or "..". fetch or a proxy resolves it, and the call would act on something else. */
+function checkPath(address) {
+  const [path] = address.split("?");
+  if (path === "/" || !/\/(\.|%2e){0,2}(\/|$)/i.test(path)) return;
+  throw new Problem({ status: 422, code: "bad_name", title: "not a valid name", detail: `a name in ${path} is empty, "." or ".."` });
+}
+
 /** For which clusters a token is; none if it cannot be read. */
 function clustersOf(token) {
   try {
@@ -774,6 +785,7 @@ function clustersOf(token) {
 const bearer = (token) => (token ? { Authorization: "Bearer " + token } : {});
 const spacePath = (space) => `/v1/spaces/${encodeURIComponent(space)}`;
 const sessionsPath = (space) => `${spacePath(space)}/sessions`;
+const followedPath = (space, session) => (session ? `${sessionsPath(space)}/${encodeURIComponent(session)}` : spacePath(space));
 const printable = (text) => /^[ -~]*[!-~]$/.test(text); // as a key must be
 const length = (text) => [...text].length; // in code points
 

@@ -30,6 +30,12 @@ func TestServing(t *testing.T) {
 	runNode(t, "testdata/serving.mjs", "causeway.js", "questions.js", "../testdata/serving.json")
 }
 
+// TestPaths: no name leads a call to another path.
+func TestPaths(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/paths.mjs", "causeway.js", "history.js")
+}
+
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
 	node, err := exec.LookPath("node")

@@ -27,6 +27,19 @@ LONGEST_PAUSE = 2.0
 LONGEST_ASKED = 5.0  # that a node may ask to wait
 DOUBTED = 6  # rounds that a refusal is doubted while some node does not answer
 UNSENDABLE = re.compile(r"[\x00-\x08\x0a-\x1f\x7f\ud800-\udfff]|^[ \t]|[ \t]$")  # in the value of a header
+NO_NAME = re.compile(r"/(\.|%2[eE]){0,2}(/|\Z)")  # in a path
+
+
+def check_path(path: str) -> None:
+    """Refuses a path with a segment that is empty, "." or "..".
+
+    An HTTP library or a proxy resolves such a segment, and the call would then act on something else, such as the
+    session in place of one of its messages.
+    """
+    path = path.partition("?")[0]
+    if path != "/" and NO_NAME.search(path):
+        detail = f'a name in {path} is empty, "." or ".."'
+        raise Problem(422, {"code": "bad_name", "title": "not a valid name", "detail": detail})
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,6 +249,7 @@ class Core:
 
     def once(self, node: int, call: Call) -> Steps[Reply]:
         """One try."""
+        check_path(call.path)
         got = yield Ask(self.nodes[node], call)
         if isinstance(got, CausewayError):
             raise got

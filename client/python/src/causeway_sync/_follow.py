@@ -20,6 +20,7 @@ from ._core import (
     Reply,
     Tour,
     Verdict,
+    check_path,
     judge,
     on_the_way,
     passes,
@@ -85,6 +86,7 @@ class Follower:
         self.signals, self.said = signals, Said()
 
     def run(self) -> Following:
+        check_path(self.path)
         while True:
             before, begun = self.since, self.core.clock()
             self.heard = False
