@@ -32,7 +32,6 @@ Api = Literal["openai", "responses", "anthropic", "gemini"]
 Handler = Callable[[AsyncTurn], Awaitable[str | None]]
 Stop = asyncio.Event
 LARGE = 2 << 20  # bytes of a body that every node reads
-MOST_AIOHTTP = 1 << 20  # bytes of a body; aiohttp warns of larger ones
 
 
 class AsyncClient:
@@ -44,8 +43,7 @@ class AsyncClient:
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
 
-    With ``aiohttp``, calls take less processor time. That needs the extra ``causeway-sync[aiohttp]``, nodes that are
-    reached without a proxy, and a program that closes the client before its event loop ends.
+    With ``aiohttp``, calls take less processor time. That needs the extra ``causeway-sync[aiohttp]``.
     """
 
     def __init__(
@@ -76,7 +74,9 @@ class AsyncClient:
         with self._lock:
             if loop not in self._pools:
                 self._pools = {other: pool for other, pool in self._pools.items() if not other.is_closed()}
-                self._pools[loop] = Lanes(self._setup.options, self._aiohttp)
+                options = self._setup.options
+                aiohttp = self._aiohttp(self._core.nodes, options["verify"]) if self._aiohttp else None
+                self._pools[loop] = Lanes(options, aiohttp)
             return self._pools[loop]
 
     def _blocking(self) -> Client:
@@ -172,16 +172,18 @@ class AsyncClient:
         if isinstance(step, Pause):
             await asyncio.sleep(step.seconds)
             return None
-        if (aiohttp := self._http.aiohttp) and len((content := step.call.content()) or b"") <= MOST_AIOHTTP:
-            return await aiohttp.send(step, content, await self._token())
         try:
-            request = await self._request(step)
+            token, content = await self._token(), step.call.content()
+            lanes = self._http  # after the wait for the token, during which the client may have been closed
+            if lanes.aiohttp and lanes.aiohttp.takes(step.node, content):
+                return await lanes.aiohttp.send(step, content, token)
+            request = lanes.shared.build_request(**_http.request(step, token), content=content)
             if len(request.content) > LARGE:
                 # A node that refuses a body closes the connection while the body is being sent. asyncio then drops
                 # the answer, and the refusal would look like a node that is away. A blocking socket reads the answer.
                 response = await asyncio.to_thread(self._blocking()._http.send, request)
             else:
-                response = await self._http.send(request)
+                response = await lanes.send(request)
             return _http.reply(response, response.content)
         except httpx2.HTTPError as error:
             return _http.failure(step.node, error)
@@ -190,8 +192,8 @@ class AsyncClient:
         token = self._setup.token() if callable(self._setup.token) else self._setup.token
         return await token if inspect.isawaitable(token) else token
 
-    async def _request(self, step: Ask | Listen) -> httpx2.Request:
-        return self._http.shared.build_request(**_http.request(step, await self._token()))
+    async def _request(self, step: Listen) -> httpx2.Request:
+        return self._http.shared.build_request(**_http.request(step, await self._token()), content=step.call.content())
 
     async def _follow(self, steps: Following) -> AsyncIterator[Change]:
         async with aclosing(self._listen(steps)) as events:

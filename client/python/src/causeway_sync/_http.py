@@ -51,13 +51,12 @@ def setup(
 
 
 def request(step: Ask | Listen, token: str | None) -> dict[str, Any]:
-    """Arguments of ``client.build_request``."""
+    """Arguments of ``client.build_request``, except the content."""
     headers = {name: value.encode() for name, value in Ask(step.node, step.call).headers().items()}
     if token:
         headers["Authorization"] = b"Bearer " + token.encode()
     timeout = STREAMING if isinstance(step, Listen) else TIMEOUT
-    parts = {"method": step.call.method, "url": step.node + step.call.path, "content": step.call.content()}
-    return {**parts, "headers": headers, "timeout": timeout}
+    return {"method": step.call.method, "url": step.node + step.call.path, "headers": headers, "timeout": timeout}
 
 
 def reply(response: httpx2.Response, content: bytes) -> Reply:

@@ -21,8 +21,8 @@ class Lanes:
     third of the time of a call.
     """
 
-    def __init__(self, options: dict[str, Any], aiohttp: type[Connections] | None) -> None:
-        self.aiohttp = aiohttp(options["verify"]) if aiohttp else None
+    def __init__(self, options: dict[str, Any], aiohttp: Connections | None) -> None:
+        self.aiohttp = aiohttp
         self.shared = httpx2.AsyncClient(**options)
         """Builds the requests, and carries the streams of events."""
         self._options = {**options, "cookies": self.shared.cookies.jar}
