@@ -2,7 +2,7 @@
 
 import { BaseCheckpointSaver, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
 import { textOfId } from "./names.js";
-import { place } from "./threads/archive.js";
+import { Foreign, place } from "./threads/archive.js";
 import { Link } from "./threads/link.js";
 import { giveIds } from "./threads/messages.js";
 import { BEGINNING, Reader, START } from "./threads/reader.js";
@@ -57,7 +57,11 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const { thread_id: only, checkpoint_ns: ns, checkpoint_id: checkpoint } = config.configurable ?? {};
     const bound = before && getCheckpointId(before);
     for await (const id of only === undefined ? this.#ids() : [only]) {
-      const reader = await this.#withHistory(id, async (link) => this.#reader(link));
+      const reader = await this.#withHistory(id, async (link) => this.#reader(link)).catch((error) => {
+        if (only === undefined && error instanceof Foreign) return undefined; // none of this saver's threads
+        throw error;
+      });
+      if (!reader) continue;
       for (const entry of reader.thread.archive.history()) {
         if (limit <= 0) return;
         if (entry.ns !== (ns ?? entry.ns) || checkpoint && entry.id !== checkpoint || bound && entry.id >= bound) continue;

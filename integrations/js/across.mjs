@@ -1,8 +1,10 @@
-// The JavaScript side of integrations/python/test_across.py: node across.mjs agent|chat ID
+// The JavaScript side of integrations/python/test_across.py: node across.mjs agent|chat|threads ID
 import { Agent, Runner, setTracingDisabled, tool } from "@openai/agents-core";
 import { ScriptedModel, assistantMessage, functionCall } from "@openai/agents-core/testing";
+import { emptyCheckpoint } from "@langchain/langgraph-checkpoint";
 import { z } from "zod";
 import { chatStore } from "@causeway-sync/client/ai-sdk";
+import { CausewaySaver } from "@causeway-sync/client/langgraph";
 import { CausewaySession } from "@causeway-sync/client/openai-agents";
 import { clientOf, edges } from "./cluster.mjs";
 
@@ -27,4 +29,16 @@ async function chat() {
   return null;
 }
 
-console.log(JSON.stringify(await { agent, chat }[what]()));
+/** Writes the thread "js" under the id as a prefix. Gives the threads of two lists of all, and the error of "py". */
+async function threads() {
+  const saver = new CausewaySaver(client, { prefix: id });
+  await saver.put({ configurable: { thread_id: "js" } }, emptyCheckpoint(), { source: "input", step: -1, parents: {} }, {});
+  const list = async (configurable) => {
+    const ids = [];
+    for await (const { config } of saver.list({ configurable })) ids.push(config.configurable.thread_id);
+    return ids;
+  };
+  return [await list({}), await list({}), await list({ thread_id: "py" }).catch(({ message }) => message)];
+}
+
+console.log(JSON.stringify(await { agent, chat, threads }[what]()));

@@ -8,10 +8,13 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+import pytest
 from agents import Agent, Runner, function_tool
 from agents.testing import ScriptedModel, assistant_message, function_call
-from causeway_sync import Client
+from causeway_sync import CausewayError, Client
+from causeway_sync.langgraph import CausewaySaver
 from causeway_sync.openai_agents import CausewaySession
+from langgraph.checkpoint.base import empty_checkpoint
 
 from conftest import EDGES
 
@@ -58,3 +61,14 @@ async def test_agents_read_the_text_of_a_chat_of_the_ai_sdk(name: str) -> None:
         {"role": "user", "content": "Is it here?"},
         {"role": "assistant", "content": "Yes."},
     ]
+
+
+async def test_savers_list_the_threads_of_their_own_language(name: str) -> None:
+    saver = CausewaySaver(Client(EDGES[0]), prefix=name)
+    await saver.aput({"configurable": {"thread_id": "py", "checkpoint_ns": ""}}, empty_checkpoint(), {}, {})
+    refusal = "the thread was written by the checkpointer for Python"
+    assert await javascript("threads", name) == [["js"], ["js"], refusal]
+    for listed in (list(saver.list(None)), [one async for one in saver.alist(None)]):
+        assert [one.config["configurable"]["thread_id"] for one in listed] == ["py"]
+    with pytest.raises(CausewayError, match="written by the checkpointer of LangGraph"):
+        list(saver.list({"configurable": {"thread_id": "js"}}))

@@ -19,6 +19,11 @@ const HEADER = new RegExp(`^${FORMAT}:([\\w-]{16}):(\\d{1,2}):(\\d{1,2}):`);
 /** A part of a thread is not among what was read. */
 export class Lacking extends Error {}
 
+/** The thread belongs to the checkpointer of the other language. */
+export class Foreign extends Error {
+  constructor() { super("the thread was written by the checkpointer for Python"); }
+}
+
 /**
  * Namespace and id of a checkpoint, as a key.
  * @type {(ns: string, id: string) => string}
@@ -94,6 +99,7 @@ export class Archive {
    * @param {unknown} piece
    */
   take(piece) {
+    if (typeof piece === "string" && /^py\d+:/.test(piece)) throw new Foreign();
     const header = typeof piece === "string" && HEADER.exec(piece);
     if (!header) throw new Error(`the context's key "${KEY}" has a value that the JavaScript checkpointer did not write`);
     const [start, name, n, count] = header;

@@ -1,6 +1,7 @@
 // Reads the threads of earlier releases, which kept checkpoints as messages. It does no IO.
 
 import { WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
+import { Foreign } from "./archive.js";
 
 /** @param {import("./messages.js").Stored} message */
 export const isLegacy = ({ role }) => ["checkpoint", "writes", "part"].includes(role);
@@ -19,7 +20,7 @@ export async function legacyEntries(messages, decode) {
   };
   const found = new Map(), values = new Map(); // a value is stored with the first checkpoint that has it
   for (const { id, role: kind, content } of messages.filter(({ role }) => role !== "part")) {
-    if (content.at === undefined) throw new Error("the thread was written by the checkpointer for Python");
+    if (content.at === undefined) throw new Foreign();
     const entry = { ...content, kind, legacy: true };
     found.set(id, entry);
     if (kind === "writes") {

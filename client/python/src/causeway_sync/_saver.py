@@ -22,7 +22,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from ._core import Steps
 from ._errors import Problem
 from ._homes import MISSING
-from ._threads.archive import Entry, Place, place_of
+from ._threads.archive import Entry, Foreign, Place, place_of
 from ._threads.link import Link
 from ._threads.merge import Rules
 from ._threads.reader import BEGINNING, Reader, config_of
@@ -104,7 +104,12 @@ class SaverSteps:
     ) -> Steps[list[CheckpointTuple]]:
         given = config["configurable"] if config else {}
         last = get_checkpoint_id(before) if before else None
-        yield from self._read_all()
+        try:
+            yield from self._read_all()
+        except Foreign:
+            if "thread_id" in given:
+                raise
+            return []  # none of this saver's threads
         found: list[CheckpointTuple] = []
         for entry in self.thread.archive.history():
             ns, id = place_of(entry)

@@ -28,6 +28,10 @@ MOST_SPLIT = 2 << 20  # characters; a longer entry goes into a file all the same
 HEADER = re.compile(FORMAT + r":([\w-]{16}):(\d{1,2}):(\d{1,2}):")
 
 
+class Foreign(CausewayError):
+    """The thread belongs to the checkpointer of the other language."""
+
+
 class Lacking(CausewayError):
     """A part of a thread is not among what was read."""
 
@@ -88,6 +92,8 @@ class Archive:
 
     def take(self, piece: object) -> str:
         """Reads a value of the context, and returns the name of its entry."""
+        if isinstance(piece, str) and re.match(r"js\d+:", piece):
+            raise Foreign("the thread was written by the checkpointer of LangGraph.js")
         if not (header := HEADER.match(piece) if isinstance(piece, str) else None):
             raise CausewayError(f"the context's key {KEY!r} has a value that the Python checkpointer did not write")
         name, count = header[1], int(header[3])

@@ -8,8 +8,7 @@ import zlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .._errors import CausewayError
-from .archive import Entry
+from .archive import Entry, Foreign
 
 ROLES = ("checkpoint", "writes", "part")
 
@@ -26,7 +25,7 @@ def entries(messages: Sequence[Mapping[str, Any]]) -> dict[str, Entry]:
     for message in messages:
         content = message["content"]
         if isinstance(content, str) or (message["role"] != "part" and "at" in content):
-            raise CausewayError("the thread was written by the checkpointer of LangGraph.js")
+            raise Foreign("the thread was written by the checkpointer of LangGraph.js")
         if message["role"] == "part":
             parts.setdefault(content["of"], {})[content["at"]] = content["text"]
     found: dict[str, Entry] = {}
