@@ -177,3 +177,11 @@ async def test_the_least_recently_read_history_is_dropped(name: str) -> None:
         await begin(client, name + "a", 20)
         await begin(client, name + "b", 20)
         assert (await turn(client, name + "b", 20))[1] < 20 * 500 < (await turn(client, name + "a", 20))[1]
+
+
+async def test_a_popped_item_is_not_kept(name: str) -> None:
+    with Client(EDGES[0]) as client:
+        session = CausewaySession(name, client)
+        await session.add_items([{"role": "user", "content": "secret"}])
+        assert await session.get_items() == [await session.pop_item()]
+        assert not client._core.histories._kept

@@ -57,6 +57,12 @@ def read(calls: SessionCalls, view: View[T], last: int | None) -> Steps[list[T]]
     return list(map(marshal.loads, history.values[-last:] if last else history.values))
 
 
+def forget(calls: SessionCalls, *views: View[Any]) -> None:
+    """Drops what is kept of a session."""
+    for view in views:
+        calls.core.histories.put((calls.space, calls.id, view), None)
+
+
 def _suffices(history: History, last: int | None) -> bool:
     return history.whole or (last is not None and last <= len(history.values))
 

@@ -68,7 +68,7 @@ def to_message(item: Mapping[str, Any], how: Form, further: bool = False) -> dic
 
     Without `further`, an item for which `is_further` holds goes into the metadata, which no model is shown.
     """
-    plain = {name: value for name, value in item.items() if name not in OWN | {"id"}}
+    plain = {name: value for name, value in item.items() if name not in OWN and name != "id"}
     kind = item.get("type", "message")
     if "id" in item:
         if how is Form.NAMED and isinstance(item["id"], str) and NAME.fullmatch(item["id"]):

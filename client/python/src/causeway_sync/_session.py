@@ -49,10 +49,11 @@ class SessionCalls:
             raise ValueError(f"a session cannot be called {id!r}")
         self.core, self.space, self.id, self.doubted = core, space, id, doubted
         self.seen = Seen()
+        self._path = path_of(space, id)
         self.headers = {"Causeway-Actor": actor, "Causeway-Durability": durability}
 
     def call(self, method: str, *rest: str, body: Any = None, key: str = "", query: Query | None = None) -> Call:
-        path = with_query(path_of(self.space, self.id, *rest), query or {})
+        path = with_query("/".join([self._path, *(quote(name, safe="") for name in rest)]), query or {})
         headers = {} if method == "GET" else self.headers
         return Call(method, path, body, headers, key, self.seen, self.doubted)
 
@@ -85,8 +86,9 @@ class SessionCalls:
 
     def append_briefly(self, body: Mapping[str, Any], key: str = "", opens: bool = False) -> Steps[None]:
         """Appends a message, or ``{"messages": […]}``, without the echo. Earlier nodes send it all the same."""
-        call = self.call("POST", "messages", body=body, key=key, query={"brief": "true"})
-        yield from self.core.call(replace(call, opens=opens, brief=True))
+        path = self._path + "/messages?brief=true"
+        call = Call("POST", path, body, self.headers, key, self.seen, self.doubted, opens=opens, brief=True)
+        yield from self.core.call(call)
 
     def edit_message(self, id: str, content: Any, metadata: Any) -> Steps[Message]:
         body = {"content": content, **({} if metadata is None else {"metadata": metadata})}

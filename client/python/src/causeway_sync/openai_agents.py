@@ -11,15 +11,16 @@ from agents.memory.session_settings import SessionSettings, coerce_session_setti
 from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
-from ._core import Steps
+from ._core import Steps, T
 from ._errors import Problem
-from ._history import View, read
+from ._history import View, forget, read
 from ._homes import MISSING, Home, Homes
 from ._items import Form, is_further, to_item, to_message
 from ._replace import append_messages, of_earlier_version, replace_messages
 
 LABELS = {"kind": "openai-agents"}
-ITEMS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
+ITEMS = View(True, to_item)
+ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
 # Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
 # for a role that the token lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
@@ -59,7 +60,7 @@ class CausewaySession:
         limit = resolve_session_limit(limit, self.session_settings)
         if limit is not None and limit <= 0:
             return []
-        return [item for _, item in await self._both.run_async(self._read(limit))]
+        return await self._both.run_async(self._read(ITEMS, limit))
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
         """Adds items: all or none, unless they are larger than a request to a node may be."""
@@ -83,11 +84,11 @@ class CausewaySession:
         """Deletes the history. What is written at other sites at the same time stays."""
         await self._both.run_async(self._clear())
 
-    def _read(self, limit: int | None) -> Steps[list[tuple[str, TResponseInputItem]]]:
-        """The latest items, each with the id of its message."""
+    def _read(self, view: View[T], limit: int | None) -> Steps[list[T]]:
+        """The latest items; none if there is no session."""
         calls = yield from self._home.locate()
         try:
-            return (yield from read(calls, ITEMS, limit))
+            return (yield from read(calls, view, limit))
         except Problem as problem:
             if problem.code in MISSING:
                 return []
@@ -95,11 +96,12 @@ class CausewaySession:
 
     def _pop(self) -> Steps[TResponseInputItem | None]:
         while True:
-            found = yield from self._read(1)
+            found = yield from self._read(ITEMS_WITH_IDS, 1)
             if not found:
                 return None
             message, item = found[-1]
             calls = yield from self._home.locate()
+            forget(calls, ITEMS, ITEMS_WITH_IDS)
             try:
                 yield from calls.ask("DELETE", "messages", message)
                 return item
@@ -139,7 +141,7 @@ class CausewaySession:
         except Problem as problem:
             if not of_earlier_version(problem):
                 raise
-        before = [dict(item) for _, item in (yield from self._read(None))]
+        before = [dict(item) for item in (yield from self._read(ITEMS, None))]
         yield from self._clear()
         try:
             yield from self._add(items)
