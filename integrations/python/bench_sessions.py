@@ -17,6 +17,7 @@ import time
 from collections import defaultdict
 from collections.abc import Callable
 from contextlib import AsyncExitStack, closing
+from functools import partial
 from importlib.metadata import version
 from pathlib import Path
 from statistics import median
@@ -108,14 +109,13 @@ async def measure(stores: Stores, messages: int, concurrency: list[int], rounds:
 
 
 async def main(flags: argparse.Namespace) -> None:
+    if not HIREDIS_AVAILABLE:
+        raise SystemExit("install hiredis: without it the Redis client is slower than it can be")
+    token = os.environ.get("CAUSEWAY_TOKEN")
+    connect = partial(AsyncClient, flags.causeway, token=token, history_bytes=flags.history_mib << 20)
     async with AsyncExitStack() as stack:
-        client = AsyncClient(
-            flags.causeway,
-            token=os.environ.get("CAUSEWAY_TOKEN"),
-            history_bytes=flags.history_mib << 20,
-            aiohttp=flags.aiohttp,
-        )
-        await stack.enter_async_context(client)
+        client = await stack.enter_async_context(connect())
+        with_aiohttp = await stack.enter_async_context(connect(aiohttp=True))
         redis = await stack.enter_async_context(Redis.from_url(f"redis://{flags.redis}"))
         settings = await redis.config_get("append*")
         if (settings["appendonly"], settings["appendfsync"]) != ("yes", "always"):
@@ -123,6 +123,7 @@ async def main(flags: argparse.Namespace) -> None:
         database = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=flags.dir))) / "sessions.db"
         stores: Stores = {
             "causeway": lambda id: CausewaySession(id, client, space=flags.space),
+            "causeway-aiohttp": lambda id: CausewaySession(id + "-aiohttp", with_aiohttp, space=flags.space),
             "redis": lambda id: RedisSession(id, redis_client=redis),
             "sqlite": lambda id: stack.enter_context(closing(SQLiteSession(id, database))),
         }
@@ -131,9 +132,8 @@ async def main(flags: argparse.Namespace) -> None:
         json.dumps(
             {
                 "sdk": version("openai-agents"),
-                "hiredis": HIREDIS_AVAILABLE,
+                "hiredis": version("hiredis"),
                 "history_mib": flags.history_mib,
-                "aiohttp": flags.aiohttp,
                 "rows": rows,
             }
         )
@@ -160,5 +160,4 @@ if __name__ == "__main__":
     parser.add_argument("--sessions", type=numbers, default="1,64", help="conversations that talk at once")
     parser.add_argument("--rounds", type=positive, default=3)
     parser.add_argument("--history-mib", type=int, default=128, help="twice the client's default, to hold 64 of 2,000")
-    parser.add_argument("--aiohttp", action="store_true", help="the option of AsyncClient")
     asyncio.run(main(parser.parse_args()))

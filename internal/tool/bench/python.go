@@ -10,7 +10,10 @@ import (
 	"time"
 )
 
-const sdkMessages = 200
+const (
+	sdkMessages = 200
+	aiohttpEdge = "edge, `aiohttp=True`"
+)
 
 func sdkTitle(sessions int) string {
 	return fmt.Sprintf("Turn in the Python SDK, %d messages, %d at a time", sdkMessages, sessions)
@@ -40,20 +43,16 @@ func pythonPart(ctx context.Context, s *stage) error {
 	if err != nil {
 		return err
 	}
-	var told struct {
-		Rows    []sdkRow
-		Hiredis bool
-	}
+	var told struct{ Rows []sdkRow }
 	if err := json.Unmarshal([]byte(out), &told); err != nil {
 		return fmt.Errorf("bench_sessions.py says %q: %w", out, err)
-	}
-	if !told.Hiredis {
-		s.notes = append(s.notes, "The Redis client of Python ran without hiredis, its faster parser.")
 	}
 	ms := func(v float64) time.Duration { return time.Duration(v * float64(time.Millisecond)) }
 	for _, sessions := range []int{1, clients} {
 		sec := section{title: sdkTitle(sessions)}
-		for _, store := range [][2]string{{"causeway", plainEdge}, {"redis", localRedis}, {"sqlite", "SQLite"}} {
+		for _, store := range [][2]string{
+			{"causeway", plainEdge}, {"causeway-aiohttp", aiohttpEdge}, {"redis", localRedis}, {"sqlite", "SQLite"},
+		} {
 			i := slices.IndexFunc(told.Rows, func(r sdkRow) bool { return r.Store == store[0] && r.Sessions == sessions })
 			if i < 0 {
 				return fmt.Errorf("bench_sessions.py has no row for %s with %d sessions", store[0], sessions)
@@ -63,6 +62,7 @@ func pythonPart(ctx context.Context, s *stage) error {
 				writes: writes{rate: r.Rate, p50: ms(r.P50), p99: ms(r.P99)}})
 		}
 		sec.results[0].beside = []string{localRedis, "SQLite"}
+		sec.results[1].beside = sec.results[0].beside
 		s.sections = append(s.sections, sec)
 	}
 	return nil
