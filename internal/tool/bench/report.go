@@ -107,6 +107,8 @@ func (r *report) budgets() (t table) {
 		{turnTitle, plainEdge, localPostgres, 1},
 		{sdkTitle(1), plainEdge, localRedis, 1},
 		{sdkTitle(clients), plainEdge, localRedis, 1},
+		{sdkTitle(1), aiohttpEdge, localRedis, 1},
+		{sdkTitle(clients), aiohttpEdge, localRedis, 1},
 		{appendTitle, plainEdge, bareHandler, 0.7},
 		{appendTitle, briefAppend, bareHandler, 0.7},
 		{setTitle, plainEdge, localRedis, 0.17},
