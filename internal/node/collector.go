@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/process"
+	"github.com/causeway-sync/causeway/internal/store"
 )
 
 // LimitCollector tells the garbage collector the memory limit until stop is called, for a process that runs one
@@ -60,7 +61,7 @@ func RelaxWhenBusy(c *admission.LimitsConfig) (stop func()) {
 	stopWatching := every(admission.Every, func() {
 		metrics.Read(samples)
 		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
-		if next := growth(total-last, live, uint64(c.ReadCache)); next != percent {
+		if next := growth(total-last, live, uint64(c.ReadCache)+store.BuilderBytes); next != percent {
 			percent = next
 			debug.SetGCPercent(percent)
 		}
@@ -74,16 +75,18 @@ func RelaxWhenBusy(c *admission.LimitsConfig) (stop func()) {
 
 const (
 	usualGrowth = 100      // of the heap between two collections, in percent of the live heap
+	leastGrowth = 40       // with less, the collector would mark a large read cache too often
 	busyBytes   = 16 << 20 // allocated in admission.Every
 	busyGrowth  = 40 << 20 // bytes
 )
 
 // growth gives the collector's percentage for a process that has allocated so much in admission.Every. It moves in steps
-// of 25 or 50, since each change stops the world. The read cache earns the heap no room to grow, or it would cost twice its size.
-func growth(allocated, live, readCache uint64) int {
+// of 10 or 50, since each change stops the world. fixed is the size of caches and buffers. They earn the heap no room to
+// grow, or they would cost twice their size.
+func growth(allocated, live, fixed uint64) int {
 	if live > busyGrowth {
-		room := max(busyGrowth, live-min(live, readCache))
-		return max(usualGrowth/2, int((room*4+live/2)/live)*25)
+		room := max(busyGrowth, live-min(live, fixed))
+		return max(leastGrowth, int((room*10+live/2)/live)*10)
 	}
 	if allocated < busyBytes {
 		return usualGrowth

@@ -26,17 +26,17 @@ func TestBurstEnds(t *testing.T) {
 	}
 }
 
-// A busy process with a small heap gets about 40 MB of room, and so does one whose heap is mostly the read cache.
-// Every other one keeps the runtime's default.
+// A busy process with a small heap gets about 40 MB of room, and so does one whose heap is mostly caches and buffers.
+// Every other one stays near the runtime's default.
 func TestGrowth(t *testing.T) {
 	t.Parallel()
 	const mb = 1 << 20
 	for _, c := range []struct {
 		allocated, live uint64
 		want            int
-	}{{mb, 10 * mb, 100}, {50 * mb, 10 * mb, 400}, {50 * mb, 15 * mb, 250}, {50 * mb, 0, 500}, {50 * mb, 500 * mb, 100},
-		{50 * mb, 55 * mb, 75}, {mb, 70 * mb, 50}} {
-		if got := growth(c.allocated, c.live, 32*mb); got != c.want {
+	}{{mb, 10 * mb, 100}, {50 * mb, 10 * mb, 400}, {50 * mb, 15 * mb, 250}, {50 * mb, 0, 500}, {50 * mb, 800 * mb, 90},
+		{50 * mb, 55 * mb, 70}, {mb, 70 * mb, 60}, {50 * mb, 90 * mb, 40}, {50 * mb, 104 * mb, 40}} {
+		if got := growth(c.allocated, c.live, 64*mb); got != c.want {
 			t.Errorf("growth(%d MB, %d MB) = %d, want %d", c.allocated/mb, c.live/mb, got, c.want)
 		}
 	}

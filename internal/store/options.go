@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
@@ -23,6 +24,9 @@ const (
 	// CoreProfile has big write buffers and bigger transactions.
 	CoreProfile
 )
+
+// BuilderBytes is the memory that a busy store keeps for building tables, with [EdgeProfile]. [CoreProfile] takes more.
+const BuilderBytes = badgerdb.BuilderBytes
 
 // Options configure a [Store]. Begin with [DefaultOptions].
 type Options struct {

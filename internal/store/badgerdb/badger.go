@@ -47,11 +47,19 @@ func (db *DB) options() badger.Options {
 	o.NumMemtables = 2
 	o.NumLevelZeroTables = 2
 	o.NumLevelZeroTablesStall = 6
-	o.BaseTableSize = 1 << 20
+	o.BaseTableSize, o.TableSizeMultiplier = edgeTableBytes, 1
 	o.BaseLevelSize = 8 << 20
 	o.ValueThreshold = 256
 	return o
 }
+
+// edgeTableBytes is the size of an edge's tables on all levels. Badger builds a table in a buffer of twice that size, which
+// has room for a usual memtable too. A larger table would add a second buffer of twice the first, and Badger keeps both for
+// later tables. So tables that grow from level to level would make the memory grow with the store.
+const edgeTableBytes = 2 << 20
+
+// BuilderBytes is the memory that Badger keeps for building the tables of a busy edge: up to eight of those buffers.
+const BuilderBytes = 8 * 2 * edgeTableBytes
 
 // valueFileBytes is the size at which Badger begins the next file of the value log.
 func valueFileBytes(large bool) int64 {

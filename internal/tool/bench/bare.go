@@ -41,7 +41,7 @@ func bareOptions(dir string) badger.Options {
 	o.NumCompactors, o.NumGoroutines = 2, 1
 	o.MemTableSize, o.NumMemtables = 4<<20, 2
 	o.NumLevelZeroTables, o.NumLevelZeroTablesStall = 2, 6
-	o.BaseTableSize, o.BaseLevelSize = 1<<20, 8<<20
+	o.BaseTableSize, o.TableSizeMultiplier, o.BaseLevelSize = 2<<20, 1, 8<<20
 	o.ValueThreshold, o.ValueLogFileSize = 256, 32<<20
 	return o
 }
