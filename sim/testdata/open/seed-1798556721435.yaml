@@ -1,0 +1,286 @@
+# The clock of an edge is set by two years while ops wait there. A follower of the space gets changes before their causes.
+drawn: true
+name: ""
+shows: ""
+length: 56.927554774s
+settle: 4m
+required: 0
+messages: true
+window: 3
+ahead_ops: 1
+timing: {}
+nodes:
+  - {core: core-1, drift: 42.75ppm}
+  - {core: core-2, drift: -21.5ppm}
+  - {core: core-3, drift: -3.25ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 2.75ppm, compress: true, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 19.75ppm, ntp: true, compress: true, site: yard}
+  - {edge: edge-3, drift: 49.5ppm, ntp: true, site: shop}
+  - {edge: edge-4, spaces: ["*"], drift: 7.75ppm, clock: -20135h22m37.511694972s, site: yard}
+  - {edge: edge-5, spaces: ["*"], drift: 1ppm, join: 46.410096029s, site: shop}
+links:
+  default: {delay: 23.024485ms, jitter: 17.939327ms, loss: 19.588349866642324%, burst: {enter: 1.6690525321820648%, leave: 26.57927604178257%, bad: 81.16667887750082%, good: 0%}, duplicate: 0.12183742893789873%, reorder: 11.3024736623707%, corrupt: 0.6767719347653471%}
+time: {poll: 1.387735847s, servers: [{name: ntp-1, delay: 48.199822ms, jitter: 825.993µs}, {name: ntp-2, delay: 47.876065ms, jitter: 47.876065ms, conduct: lying, by: 69.503817ms}, {name: ntp-3, delay: 28.628848ms, jitter: 1.006083ms}, {name: ntp-4, delay: 56.213369ms, jitter: 729.05µs, conduct: lying, by: -16.31371ms}, {name: ntp-5, delay: 117.044579ms, jitter: 117.044579ms, loss: 21.01716965434844%}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-2, open: s1, space: default, keyed: true, order: turns}
+  - {at: 3ms, client: opener, node: edge-3, open: s2, space: default, keyed: true, order: chat}
+  - {at: 43.310803ms, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true}
+  - {at: 276.917281ms, client: c6, node: edge-4, append: s0, space: default, batch: 3}
+  - {at: 317.562646ms, client: c3, node: edge-4, read: s0, space: default, target: 1, keyed: true}
+  - {at: 787.78395ms, client: c5, node: edge-1, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 8.337s}, {after: 15.667s, node: edge-5}]}
+  - {at: 948.7334ms, client: c1, node: edge-2, patch: s1, space: default, target: 3}
+  - {at: 975.146236ms, client: c3, node: edge-4, append: s1, space: default, target: 3, batch: 3, keyed: true}
+  - {at: 1.521655333s, client: c2, node: edge-2, patch: s2, space: default, target: 2, core: true, keyed: true, if_match: true, retries: [{after: 4.056s, node: edge-4}]}
+  - {at: 1.637996866s, client: c6, node: edge-4, add: s0, space: default, target: 3, keyed: true}
+  - {at: 3.895815457s, client: c5, node: edge-1, patch: s0, space: default, target: 3, keyed: true, retries: [{after: 6.852s, node: edge-4}]}
+  - {at: 3.974827676s, client: c2, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 4.04231828s, client: c3, node: edge-4, patch: s1, space: default, keyed: true}
+  - {at: 4.358648426s, client: c5, node: edge-1, read: s1, space: default, target: 6, core: true, keyed: true}
+  - {at: 4.360851598s, client: c4, node: edge-1, patch: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 7.25s, node: edge-3}, {after: 11.122s, node: edge-5}]}
+  - {at: 4.407858708s, client: c3, node: edge-4, append: s1, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 8.952s}, {after: 10.593s}]}
+  - {at: 4.466634247s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 4.561s}]}
+  - {at: 4.501177196s, client: c5, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 1.155s, node: edge-2}]}
+  - {at: 4.946519104s, client: c1, node: edge-2, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 5.1167484s, client: c3, node: edge-4, add: s0, space: default, target: 4, keyed: true, retries: [{after: 8.32s}]}
+  - {at: 5.459714055s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 5.952s, node: edge-1}, {after: 6.287s, node: edge-3}]}
+  - {at: 5.514980015s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 5.221s, always: true}]}
+  - {at: 5.539470305s, client: c5, node: edge-1, read: s0, space: default, target: 4, keyed: true}
+  - {at: 5.566069608s, client: c0, node: edge-1, append: s1, space: default, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 1.543s}, {after: 4.815s}]}
+  - {at: 5.592595247s, client: c3, node: edge-4, add: s0, space: default, target: 2}
+  - {at: 6.02159641s, client: c6, node: edge-2, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 1.938s, node: edge-2}]}
+  - {at: 6.02889243s, client: c4, node: edge-1, append: s2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 1.807s, node: edge-2}, {after: 9.99s}]}
+  - {at: 6.031593718s, client: c0, node: edge-1, move: s0, space: default, target: 6, core: true, keyed: true, to: paused, retries: [{after: 2.75s, node: edge-3}]}
+  - {at: 6.338601236s, client: c4, node: edge-2, insert: s0, space: default, target: 7}
+  - {at: 6.413748126s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 5.362s, always: true}]}
+  - {at: 6.50947313s, client: c4, node: edge-2, append: s2, space: default, batch: 3, keyed: true, retries: [{after: 7.354s}]}
+  - {at: 7.060999732s, client: c1, node: edge-2, patch: s0, space: default, target: 6, keyed: true}
+  - {at: 7.243843359s, client: c5, node: edge-1, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 6.497s, node: edge-3, always: true}, {after: 13.733s}]}
+  - {at: 7.426459436s, client: c1, node: edge-2, append: s1, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 7.537887641s, client: c3, node: edge-4, append: s2, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 3.688s, always: true}]}
+  - {at: 7.821400814s, client: c6, node: edge-2, patch: s0, space: default, target: 2}
+  - {at: 7.837689892s, client: c1, node: edge-2, read: s0, space: default, target: 5, core: true}
+  - {at: 8.059059498s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 2, keyed: true}
+  - {at: 8.118508319s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 7.136s}]}
+  - {at: 8.301544057s, client: c3, node: edge-4, insert: s1, space: default, target: 7, core: true}
+  - {at: 8.38332487s, client: c1, node: edge-2, move: s0, space: default, to: active}
+  - {at: 8.622388049s, client: c1, node: edge-2, patch: s0, space: default, target: 4, keyed: true}
+  - {at: 8.775909078s, client: c1, node: edge-2, append: s2, space: default, target: 1, batch: 1, core: true, keyed: true, reuse: true}
+  - {at: 8.804494672s, client: c1, node: edge-2, read: s1, space: default, target: 4, core: true, keyed: true}
+  - {at: 8.824467547s, client: c1, node: edge-2, patch: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 8.884308535s, client: c1, node: edge-2, read: s0, space: default, target: 4, keyed: true}
+  - {at: 9.113563323s, client: c5, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 8.743s, always: true}]}
+  - {at: 9.397100577s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 9.882545003s, client: c4, node: edge-2, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 10.080924974s, client: c6, node: edge-2, append: s1, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 10.149861945s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 2.223s}]}
+  - {at: 10.382692017s, client: c0, node: edge-1, append: s2, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 10.51230752s, client: c0, node: edge-4, add: s0, space: default, target: 6, keyed: true, retries: [{after: 6.498s, node: edge-4, always: true}]}
+  - {at: 10.805115069s, client: c4, node: edge-2, append: s1, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 3.404s}, {after: 10.324s, node: edge-5}]}
+  - {at: 11.097858114s, client: c2, node: edge-1, read: s0, space: default, target: 6, keyed: true}
+  - {at: 11.161749996s, client: c2, node: edge-2, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 8.548s, node: edge-2}]}
+  - {at: 11.720449253s, client: c6, node: edge-2, patch: s0, space: default, target: 4, keyed: true}
+  - {at: 11.798101837s, client: c4, node: edge-2, patch: s2, space: default, target: 5, keyed: true}
+  - {at: 11.828172327s, client: c6, node: edge-2, read: s0, space: default}
+  - {at: 11.842335915s, client: c4, node: edge-2, add: s0, space: default, target: 7, keyed: true}
+  - {at: 11.862600087s, client: c6, node: edge-2, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true, retries: [{after: 4.655s, node: edge-4}]}
+  - {at: 11.896074982s, client: c1, node: edge-2, read: s2, space: default, core: true}
+  - {at: 11.95209637s, client: c1, node: edge-2, patch: s1, space: default, target: 2, core: true}
+  - {at: 11.962797052s, client: c1, node: edge-1, read: s2, space: default, target: 2, keyed: true}
+  - {at: 12.425901956s, client: c0, node: edge-4, add: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 12.477258039s, client: c4, node: edge-2, insert: s2, space: default, target: 7, core: true, keyed: true, retries: [{after: 6.877s}]}
+  - {at: 12.508994341s, client: c4, node: edge-2, append: s0, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 12.598856404s, client: c0, node: edge-1, patch: s0, space: default, target: 5}
+  - {at: 12.610406256s, client: c5, node: edge-1, append: s1, space: default, target: 2, batch: 2, keyed: true}
+  - {at: 12.844296561s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 1.572s, always: true}, {after: 7.387s}]}
+  - {at: 13.007516337s, client: c4, node: edge-3, read: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 13.124542545s, client: c6, node: edge-4, append: s0, space: default, target: 6, batch: 3, keyed: true, retries: [{after: 7.366s, node: edge-1}]}
+  - {at: 13.207485434s, client: c2, node: edge-2, read: s0, space: default, target: 7}
+  - {at: 13.673716932s, client: c2, node: edge-2, insert: s1, space: default, target: 3, core: true, keyed: true, retries: [{after: 5.074s, always: true}]}
+  - {at: 15.702394437s, client: c6, node: edge-4, remove: s1, space: default, target: 5, core: true, keyed: true}
+  - {at: 16.254169426s, client: c2, node: edge-2, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 3.664s}, {after: 3.907s}]}
+  - {at: 16.382088069s, client: c5, node: edge-2, insert: s0, space: default}
+  - {at: 17.199199008s, client: c2, node: edge-2, append: s1, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 17.224231748s, client: c5, node: edge-2, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 7.631s, always: true}]}
+  - {at: 17.415088966s, client: c1, node: edge-1, append: s1, space: default, target: 6, batch: 2, core: true}
+  - {at: 17.562186087s, client: c6, node: edge-4, append: s0, space: default, target: 5, batch: 2}
+  - {at: 17.770788157s, client: c2, node: edge-2, append: s2, space: default, batch: 3}
+  - {at: 17.778991915s, client: c1, node: edge-4, append: s1, space: default, target: 7, batch: 3}
+  - {at: 18.348883564s, client: c0, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 18.428618026s, client: c3, node: edge-4, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 4.631s}]}
+  - {at: 18.602734467s, client: c3, node: edge-4, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 7.256s, node: edge-4, always: true}, {after: 13.477s, node: edge-4, always: true}]}
+  - {at: 19.135258243s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, reuse: true}
+  - {at: 19.147958233s, client: c3, node: edge-4, append: s2, space: default, batch: 2}
+  - {at: 19.152063376s, client: c6, node: edge-3, remove: s0, space: default}
+  - {at: 19.196863502s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 1.626s, node: edge-3}]}
+  - {at: 19.320813707s, client: c1, node: edge-4, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 8.678s}, {after: 16.945s, node: edge-4}]}
+  - {at: 19.369370397s, client: c2, node: edge-2, patch: s1, space: default, target: 7, keyed: true, retries: [{after: 3.223s}]}
+  - {at: 19.712708264s, client: c5, node: edge-2, read: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 19.812542078s, client: c6, node: edge-3, append: s0, space: default, target: 2, batch: 3, core: true, keyed: true}
+  - {at: 20.300756729s, client: c1, node: edge-4, append: s1, space: default, target: 5, batch: 3}
+  - {at: 20.343867679s, client: c5, node: edge-2, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 7.113s, node: edge-1}]}
+  - {at: 20.495618358s, client: c2, node: edge-5, append: s0, space: default, batch: 3, core: true, reuse: true}
+  - {at: 20.668336425s, client: c2, node: edge-5, move: s0, space: default, target: 2, core: true, keyed: true, to: reopened}
+  - {at: 20.943539458s, client: c6, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 21.260192835s, client: c1, node: edge-4, read: s0, space: default, target: 5}
+  - {at: 21.282131348s, client: c3, node: edge-4, patch: s2, space: default, target: 5, core: true, keyed: true, retries: [{after: 4.339s}]}
+  - {at: 21.309625464s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 5.998s, node: edge-4}]}
+  - {at: 21.319456938s, client: c1, node: edge-4, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 21.400108661s, client: c6, node: edge-3, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 7.635s}, {after: 14.582s}]}
+  - {at: 21.57582666s, client: c4, node: edge-3, patch: s0, space: default, target: 1}
+  - {at: 21.690319541s, client: c5, node: edge-2, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 1.811s}]}
+  - {at: 21.998341306s, client: c0, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 3.261s}]}
+  - {at: 22.330080939s, client: c5, node: edge-2, remove: s1, space: default, target: 6, keyed: true, retries: [{after: 4.101s}]}
+  - {at: 22.365336155s, client: c6, node: edge-3, append: s2, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 7.479s, always: true}]}
+  - {at: 22.38339226s, client: c3, node: edge-4, append: s0, space: default, target: 4, batch: 3, core: true}
+  - {at: 22.640965178s, client: c1, node: edge-4, append: s2, space: default, batch: 3, keyed: true}
+  - {at: 22.848840096s, client: c2, node: edge-5, read: s1, space: default, target: 3, keyed: true}
+  - {at: 23.072283014s, client: c4, node: edge-3, patch: s0, space: default, target: 7, core: true}
+  - {at: 23.074375272s, client: c2, node: edge-5, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 6.841s, node: edge-2}, {after: 8.024s}]}
+  - {at: 23.295471332s, client: c3, node: edge-4, append: s1, space: default, target: 6, batch: 1, core: true}
+  - {at: 23.674039703s, client: c5, node: edge-2, append: s2, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 8.799s, node: edge-2}]}
+  - {at: 23.715422906s, client: c2, node: edge-5, append: s0, space: default, target: 5, batch: 2, core: true, reuse: true}
+  - {at: 24.238695084s, client: c3, node: edge-4, append: s0, space: default, target: 7, batch: 3, keyed: true, retries: [{after: 711ms, always: true}]}
+  - {at: 24.333988439s, client: c6, node: edge-3, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 6.714s}]}
+  - {at: 24.341623839s, client: c4, node: edge-5, patch: s2, space: default, target: 1, core: true, keyed: true}
+  - {at: 24.419210192s, client: c2, node: edge-5, add: s2, space: default, target: 4}
+  - {at: 24.476920291s, client: c6, node: edge-3, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 7.767s, always: true}]}
+  - {at: 25.281231137s, client: c6, node: edge-3, append: s1, space: default, target: 4, batch: 3, keyed: true}
+  - {at: 25.289741223s, client: c3, node: edge-4, insert: s0, space: default, target: 5, keyed: true, retries: [{after: 2.167s}, {after: 9.083s}]}
+  - {at: 25.327640318s, client: c4, node: edge-5, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 4.753s}]}
+  - {at: 25.359172334s, client: c2, node: edge-5, append: s2, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 7.961s, always: true}, {after: 9.797s}]}
+  - {at: 25.475849575s, client: c4, node: edge-5, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 6.348s}, {after: 13.33s}]}
+  - {at: 25.629469189s, client: c3, node: edge-4, patch: s0, space: default, target: 5, keyed: true, if_match: true}
+  - {at: 25.755355759s, client: c4, node: edge-5, patch: s0, space: default, target: 5}
+  - {at: 25.89221072s, client: c0, node: edge-1, append: s2, space: default, batch: 2, keyed: true}
+  - {at: 26.421711713s, client: c4, node: edge-5, append: s0, space: default, target: 7, batch: 3, core: true, keyed: true}
+  - {at: 26.473356164s, client: c3, node: edge-4, patch: s1, space: default, core: true, keyed: true, if_match: true, retries: [{after: 2.476s}, {after: 11.239s, node: edge-3, always: true}]}
+  - {at: 26.479669037s, client: c2, node: edge-5, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true}
+  - {at: 26.651451332s, client: c0, node: edge-2, insert: s1, space: default, target: 5, keyed: true, retries: [{after: 6.44s, node: edge-2}, {after: 14.236s, node: edge-4}]}
+  - {at: 27.1933931s, client: c3, node: edge-4, append: s2, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 1.005s}]}
+  - {at: 27.30913642s, client: c3, node: edge-4, append: s0, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 3.961s, node: edge-1, always: true}]}
+  - {at: 27.38494318s, client: c3, node: edge-4, append: s0, space: default, target: 5, batch: 3, keyed: true}
+  - {at: 27.41195555s, client: c2, node: edge-5, append: s0, space: default, batch: 3, keyed: true, retries: [{after: 995ms}, {after: 5.832s, node: edge-3}]}
+  - {at: 27.526003579s, client: c1, node: edge-4, patch: s1, space: default, target: 3, core: true}
+  - {at: 27.840598005s, client: c2, node: edge-5, append: s0, space: default, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 8.984s, always: true}, {after: 12.883s, always: true}]}
+  - {at: 28.156476254s, client: c3, node: edge-4, insert: s0, space: default, target: 1, keyed: true, retries: [{after: 358ms, node: edge-1, always: true}, {after: 7.838s}]}
+  - {at: 28.158716508s, client: c3, node: edge-5, append: s0, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 3.55s}]}
+  - {at: 28.257175365s, client: c4, node: edge-5, patch: s0, space: default, target: 6, core: true, keyed: true}
+  - {at: 28.361675094s, client: c2, node: edge-5, append: s2, space: default, batch: 2, keyed: true, retries: [{after: 4.925s}, {after: 11.685s, node: edge-2}]}
+  - {at: 28.433863979s, client: c0, node: edge-2, append: s0, space: default, target: 6, batch: 3}
+  - {at: 28.882529065s, client: c4, node: edge-5, add: s0, space: default, target: 4, keyed: true, retries: [{after: 1.319s, node: edge-4}, {after: 8.232s}]}
+  - {at: 29.004633215s, client: c1, node: edge-4, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 5.129s}, {after: 12.244s, always: true}]}
+  - {at: 29.048432786s, client: c2, node: edge-5, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 29.168044963s, client: c3, node: edge-5, move: s2, space: default, target: 7, keyed: true, to: reopened, retries: [{after: 7.155s}, {after: 7.526s}]}
+  - {at: 29.295470893s, client: c0, node: edge-2, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 4.106s}, {after: 7.536s}]}
+  - {at: 29.35879149s, client: c4, node: edge-5, patch: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 29.692816712s, client: c5, node: edge-2, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 7.13s, always: true}]}
+  - {at: 29.791618816s, client: c6, node: edge-3, append: s1, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 1.645s, node: edge-3, always: true}, {after: 7.711s}]}
+  - {at: 29.880008825s, client: c3, node: edge-5, append: s0, space: default, batch: 2, core: true}
+  - {at: 29.909390748s, client: c3, node: edge-5, insert: s1, space: default, target: 3}
+  - {at: 29.928495382s, client: c4, node: edge-5, append: s1, space: default, batch: 3, keyed: true, retries: [{after: 775ms}, {after: 4.097s, always: true}]}
+  - {at: 30.249179505s, client: c0, node: edge-2, append: s2, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 2.295s}, {after: 9.102s}]}
+  - {at: 30.307725107s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 6.186s, node: edge-2}]}
+  - {at: 30.592119329s, client: c3, node: edge-5, add: s2, space: default, target: 7, core: true}
+  - {at: 30.599344428s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 5.543s, node: edge-1}, {after: 14.329s, node: edge-5, always: true}]}
+  - {at: 30.73338478s, client: c6, node: edge-3, read: s0, space: default, target: 1, keyed: true}
+  - {at: 30.876745966s, client: c2, node: edge-5, patch: s2, space: default, target: 5, core: true, keyed: true, retries: [{after: 3.666s, node: edge-5}, {after: 10.302s}]}
+  - {at: 31.151451078s, client: c0, node: edge-2, append: s0, space: default, target: 3, batch: 3, keyed: true}
+  - {at: 31.3705056s, client: c0, node: edge-2, append: s0, space: default, batch: 3, keyed: true}
+  - {at: 31.51158689s, client: c1, node: edge-2, add: s0, space: default, target: 3, keyed: true}
+  - {at: 31.526920068s, client: c0, node: edge-2, read: s1, space: default, target: 4, keyed: true}
+  - {at: 31.556278628s, client: c4, node: edge-5, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 4.065s}, {after: 12.601s}]}
+  - {at: 31.929218853s, client: c3, node: edge-5, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 32.055719657s, client: c5, node: edge-2, read: s2, space: default, target: 1, core: true, keyed: true}
+  - {at: 32.07822874s, client: c3, node: edge-5, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 3.326s}]}
+  - {at: 32.08030141s, client: c4, node: edge-5, append: s0, space: default, target: 1, batch: 1}
+  - {at: 32.18284895s, client: c0, node: edge-2, append: s1, space: default, target: 6, batch: 3, core: true, keyed: true, retries: [{after: 2.294s, always: true}, {after: 9.966s, node: edge-1}]}
+  - {at: 32.370229497s, client: c1, node: edge-2, read: s0, space: default, target: 3, keyed: true}
+  - {at: 32.373382133s, client: c5, node: edge-2, append: s0, space: default, target: 7, batch: 1}
+  - {at: 32.663035233s, client: c2, node: edge-5, append: s2, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 3.493s}, {after: 6.774s, always: true}]}
+  - {at: 32.677218039s, client: c1, node: edge-2, add: s0, space: default, keyed: true, retries: [{after: 3.908s}]}
+  - {at: 32.709370937s, client: c3, node: edge-5, move: s0, space: default, core: true, keyed: true, to: active, retries: [{after: 8.336s, node: edge-2}]}
+  - {at: 32.757526109s, client: c0, node: edge-1, insert: s1, space: default, target: 3, keyed: true, retries: [{after: 4.677s, node: edge-5}, {after: 5.973s, node: edge-3, always: true}]}
+  - {at: 32.817281533s, client: c0, node: edge-1, append: s1, space: default, batch: 2}
+  - {at: 33.062850967s, client: c5, node: edge-2, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 3.822s}]}
+  - {at: 33.351060182s, client: c3, node: edge-5, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 33.416010878s, client: c3, node: edge-5, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 7.021s, node: edge-1}, {after: 14.742s}]}
+  - {at: 33.553398501s, client: c1, node: edge-2, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 4.236s, always: true}]}
+  - {at: 33.712726621s, client: c3, node: edge-5, append: s0, space: default, batch: 1}
+  - {at: 34.076700978s, client: c4, node: edge-5, read: s2, space: default, target: 5, keyed: true}
+  - {at: 34.233542888s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 7.806s}]}
+  - {at: 34.338427153s, client: c0, node: edge-1, patch: s1, space: default, target: 7, core: true, keyed: true}
+  - {at: 35.469844501s, client: c0, node: edge-1, append: s1, space: default, target: 1, batch: 3, keyed: true, retries: [{after: 3.861s, always: true}]}
+  - {at: 35.526449581s, client: c4, node: edge-5, read: s2, space: default, target: 4}
+  - {at: 35.769579728s, client: c4, node: edge-5, append: s1, space: default, target: 1, batch: 3}
+  - {at: 43.524279399s, client: c2, node: edge-1, patch: s1, space: default, target: 7, keyed: true, if_match: true, retries: [{after: 8.639s}]}
+  - {at: 43.66517074s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 3, core: true, keyed: true, retries: [{after: 6.697s, always: true}, {after: 14.141s, node: edge-4}]}
+  - {at: 44.026856436s, client: c1, node: edge-2, read: s1, space: default, target: 4, keyed: true}
+  - {at: 44.108871223s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 44.333774939s, client: c1, node: edge-2, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 2.877s}, {after: 3.277s}]}
+  - {at: 44.521607409s, client: c4, node: edge-5, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 44.545621193s, client: c2, node: edge-1, remove: s0, space: default, target: 1, core: true}
+  - {at: 44.816254061s, client: c1, node: edge-2, append: s2, space: default, target: 4, batch: 3, keyed: true, retries: [{after: 5.278s, node: edge-5}]}
+  - {at: 44.849227655s, client: c3, node: edge-5, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 2.119s}]}
+  - {at: 44.858606066s, client: c4, node: edge-5, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 6.977s, node: edge-2}, {after: 11.526s, node: edge-2}]}
+  - {at: 44.999296035s, client: c5, node: edge-5, append: s0, space: default, target: 1, batch: 3, core: true, keyed: true, retries: [{after: 7.776s, node: edge-1}]}
+  - {at: 45.119286701s, client: c1, node: edge-2, append: s1, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.48s}]}
+  - {at: 45.178146881s, client: c1, node: edge-2, append: s2, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 6.592s}, {after: 14.038s}]}
+  - {at: 45.22929257s, client: c1, node: edge-2, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 45.745375405s, client: c6, node: edge-5, read: s2, space: default, target: 1, core: true, keyed: true}
+  - {at: 45.915446187s, client: c1, node: edge-2, patch: s0, space: default, target: 2}
+  - {at: 45.992298409s, client: c6, node: edge-5, read: s2, space: default, target: 2, keyed: true}
+  - {at: 46.196531977s, client: c3, node: edge-5, append: s0, space: default, target: 1, batch: 2}
+  - {at: 46.205816661s, client: c4, node: edge-5, patch: s1, space: default, target: 7, core: true, keyed: true, retries: [{after: 7.383s}]}
+  - {at: 46.428957695s, client: c0, node: edge-1, patch: s0, space: default, target: 1, keyed: true, retries: [{after: 902ms}, {after: 9.465s, node: edge-5}]}
+  - {at: 46.571700508s, client: c5, node: edge-5, patch: s0, space: default, target: 3, keyed: true, if_match: true}
+  - {at: 46.699702954s, client: c1, node: edge-2, read: s1, space: default, target: 2, keyed: true}
+  - {at: 46.759190539s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 46.797606299s, client: c3, node: edge-5, patch: s2, space: default, target: 6, keyed: true, retries: [{after: 5.695s}, {after: 7.081s}]}
+  - {at: 46.858384208s, client: c0, node: edge-1, append: s2, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 3.938s}]}
+  - {at: 47.260352576s, client: c4, node: edge-5, read: s1, space: default, target: 7, keyed: true}
+  - {at: 47.261933184s, client: c3, node: edge-5, append: s0, space: default, batch: 1, keyed: true}
+  - {at: 47.28466563s, client: c2, node: edge-1, read: s2, space: default, target: 5, core: true, keyed: true}
+  - {at: 47.490592s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 8.921s, always: true}]}
+  - {at: 47.553743072s, client: c1, node: edge-2, append: s2, space: default, batch: 3, keyed: true}
+  - {at: 47.561541258s, client: c2, node: edge-1, append: s2, space: default, target: 3, batch: 2}
+  - {at: 47.604190263s, client: c6, node: edge-5, append: s2, space: default, target: 6, batch: 3, core: true}
+  - {at: 47.675638436s, client: c2, node: edge-1, add: s0, space: default, target: 1, core: true, keyed: true, retries: [{after: 3.254s, node: edge-5}]}
+  - {at: 47.776897283s, client: c5, node: edge-5, insert: s0, space: default, target: 2}
+  - {at: 48.011556336s, client: c3, node: edge-5, patch: s0, space: default, target: 6, keyed: true, retries: [{after: 2.966s}, {after: 7.297s, always: true}]}
+  - {at: 48.168362886s, client: c2, node: edge-1, move: s1, space: default, target: 2, keyed: true, to: ended, retries: [{after: 6.036s}]}
+  - {at: 48.252632116s, client: c2, node: edge-1, move: s1, space: default, target: 1, core: true, to: ended}
+  - {at: 48.255375455s, client: c6, node: edge-5, append: s2, space: default, target: 1, batch: 3}
+  - {at: 48.577213645s, client: c0, node: edge-1, patch: s2, space: default, target: 4, keyed: true, if_match: true, retries: [{after: 2.566s, node: edge-1}, {after: 6.423s, node: edge-2}]}
+  - {at: 48.727207446s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 49.278957829s, client: c1, node: edge-2, append: s1, space: default, target: 1, batch: 2}
+  - {at: 49.783097972s, client: c4, node: edge-5, add: s0, space: default, target: 3}
+  - {at: 50.081855167s, client: c5, node: edge-5, append: s0, space: default, target: 4, batch: 3, core: true}
+  - {at: 50.362659303s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 4.816s}, {after: 13.688s}]}
+  - {at: 50.459575237s, client: c0, node: edge-1, append: s2, space: default, target: 5, batch: 1}
+  - {at: 50.668252868s, client: c1, node: edge-2, remove: s1, space: default, target: 4, keyed: true, retries: [{after: 8.668s}, {after: 9.483s}]}
+  - {at: 51.186518048s, client: c0, node: edge-1, append: s1, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 639ms}, {after: 8.983s, node: edge-3, always: true}]}
+  - {at: 51.258954531s, client: c0, node: edge-1, append: s1, space: default, target: 3, batch: 2, keyed: true, reuse: true}
+  - {at: 51.322845224s, client: c4, node: edge-5, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 51.345019905s, client: c6, node: edge-5, patch: s0, space: default, target: 5}
+  - {at: 51.654243065s, client: c5, node: edge-5, patch: s0, space: default, target: 1}
+  - {at: 51.658483347s, client: c1, node: edge-2, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 1.726s}, {after: 6.377s}]}
+  - {at: 51.667511191s, client: c6, node: edge-5, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true}
+  - {at: 51.832085914s, client: c3, node: edge-5, add: s0, space: default, target: 6, keyed: true, retries: [{after: 3.926s, node: edge-4}, {after: 8.186s}]}
+  - {at: 52.023209627s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true}
+  - {at: 55.563460804s, client: c1, node: edge-2, append: s1, space: default, target: 4, batch: 3, core: true, keyed: true}
+  - {at: 55.641630963s, client: c4, node: edge-1, append: s1, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 55.649478525s, client: c4, node: edge-1, insert: s0, space: default, target: 7, keyed: true, retries: [{after: 8.808s}, {after: 14.308s}]}
+  - {at: 55.674797169s, client: c3, node: edge-5, read: s0, space: default, target: 3, keyed: true}
+  - {at: 55.719154969s, client: c3, node: edge-5, append: s1, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 55.873673515s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 5.23s, always: true}, {after: 5.841s, always: true}]}
+  - {at: 55.936331218s, client: c3, node: edge-5, append: s2, space: default, target: 7, batch: 3, core: true, keyed: true, retries: [{after: 8.171s}, {after: 11.683s, node: edge-3, always: true}]}
+  - {at: 55.954548311s, client: c5, node: edge-5, add: s2, space: default, target: 4, core: true}
+  - {at: 56.367763537s, client: c2, node: edge-1, append: s2, space: default, target: 4, batch: 1, core: true, keyed: true}
+  - {at: 56.705289735s, client: c2, node: edge-3, patch: s1, space: default, target: 5, core: true}
+  - {at: 56.77452918s, client: c2, node: edge-3, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 5.091s, node: edge-5}, {after: 12.451s, node: edge-5, always: true}]}
+faults:
+  - {at: 34.822877835s, for: 31.102941868s, crash: {nodes: [edge-4]}}
+  - {at: 40.966928576s, for: 166.976299ms, crash: {nodes: [core-2]}}
+  - {at: 48.66798727s, for: 2.439638575s, stop: {nodes: [edge-5]}}
+expect: {converge: true}

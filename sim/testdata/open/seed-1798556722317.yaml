@@ -1,0 +1,756 @@
+# After two memory snapshots of an edge, messages stand before a message that their author had seen.
+drawn: true
+name: ""
+shows: ""
+length: 1m54.837655245s
+settle: 4m
+required: 0
+messages: false
+pack_frames: true
+tool_calls: 19
+timing: {}
+nodes:
+  - {core: core-1, drift: 42ppm}
+  - {core: core-2, drift: 42.75ppm}
+  - {core: core-3, drift: 48.5ppm}
+  - {edge: edge-1, spaces: ["*"], drift: 0.25ppm, site: shop}
+  - {edge: edge-2, spaces: ["*"], drift: 34.75ppm, site: shop}
+  - {edge: edge-3, spaces: ["*"], drift: 31.25ppm, compress: true, site: shop}
+  - {edge: edge-4, spaces: ["*"], drift: -17ppm, site: shop}
+  - {edge: edge-5, drift: -12.5ppm, ntp: true, site: shop}
+links:
+  default: {delay: 1.710861ms, jitter: 221.833µs}
+time: {poll: 1.425399714s, servers: [{name: ntp-1, delay: 6.103238ms, jitter: 5.051592ms}]}
+calls:
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: default, keyed: true, order: turns}
+  - {at: 1ms, client: opener, node: edge-1, open: s0, space: store-42, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-3, open: s1, space: default, keyed: true, order: turns}
+  - {at: 2ms, client: opener, node: edge-3, open: s1, space: store-42, keyed: true, order: turns}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: default, keyed: true, order: chat}
+  - {at: 3ms, client: opener, node: edge-1, open: s2, space: store-42, keyed: true, order: chat}
+  - {at: 3.454129ms, client: c4, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 1.572s, node: edge-3}]}
+  - {at: 4ms, client: opener, node: edge-3, open: s3, space: default, keyed: true, order: turns}
+  - {at: 4ms, client: opener, node: edge-3, open: s3, space: store-42, keyed: true, order: turns}
+  - {at: 5ms, client: opener, node: edge-1, open: s4, space: default, keyed: true, order: turns}
+  - {at: 5ms, client: opener, node: edge-1, open: s4, space: store-42, keyed: true, order: turns}
+  - {at: 43.972097ms, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true}
+  - {at: 77.872314ms, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 136.528582ms, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 194.931334ms, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 254.570358ms, client: c4, node: edge-1, append: s4, space: default, target: 7, batch: 2}
+  - {at: 425.603195ms, client: c3, node: edge-3, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 498.080064ms, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 573.89162ms, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 637.736269ms, client: c1, node: edge-1, read: s0, space: store-42, target: 3}
+  - {at: 644.955118ms, client: c0, node: edge-1, remove: s0, space: default, target: 5}
+  - {at: 671.748901ms, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 8.337s, node: edge-3}]}
+  - {at: 693.373732ms, client: c2, node: edge-3, read: s0, space: default, target: 4, core: true, keyed: true}
+  - {at: 703.119375ms, client: c3, node: edge-3, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 713.966068ms, client: c4, node: edge-1, move: s0, space: default, target: 4, keyed: true, to: active, retries: [{after: 5.529s}]}
+  - {at: 734.295795ms, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, core: true, keyed: true}
+  - {at: 807.465625ms, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 5.763s, node: edge-3}, {after: 10.729s, node: edge-3}]}
+  - {at: 833.295517ms, client: c2, node: edge-3, read: s0, space: default, target: 6}
+  - {at: 1.56839948s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 1.635053883s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 1.683287996s, client: c2, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 1.69622505s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 1.710009908s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 1.762798624s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, if_match: true}
+  - {at: 1.791553394s, client: c1, node: edge-1, read: s0, space: store-42, target: 2, core: true, keyed: true}
+  - {at: 1.811326773s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 2, core: true}
+  - {at: 1.831856034s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 6.853s}]}
+  - {at: 1.856212571s, client: c2, node: edge-3, append: s0, space: default, target: 6, batch: 1, keyed: true}
+  - {at: 1.901823075s, client: c3, node: edge-3, edit: s0, space: store-42, target: 4, core: true}
+  - {at: 1.943707785s, client: c1, node: edge-1, read: s0, space: store-42, target: 2, core: true}
+  - {at: 2.013969359s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 4.839s}, {after: 8.936s, always: true}]}
+  - {at: 2.04636603s, client: c3, node: edge-3, move: s0, space: store-42, target: 6, core: true, to: active}
+  - {at: 2.065826795s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 2.092928534s, client: c4, node: edge-1, read: s0, space: default, target: 3, keyed: true}
+  - {at: 2.113265127s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 2.133271879s, client: c1, node: edge-1, edit: s0, space: store-42, target: 1, core: true}
+  - {at: 2.266349512s, client: c0, node: edge-1, read: s0, space: default}
+  - {at: 2.482373872s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2}
+  - {at: 2.530366832s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 2.642268603s, client: c1, node: edge-1, edit: s0, space: store-42, target: 1}
+  - {at: 2.656639392s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 2.705275504s, client: c4, node: edge-1, edit: s0, space: default, core: true, keyed: true, retries: [{after: 8.843s}]}
+  - {at: 2.801981892s, client: c0, node: edge-1, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 2.98626434s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 3.105096203s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 3.142291472s, client: c4, node: edge-1, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 3.185790395s, client: c3, node: edge-3, edit: s0, space: store-42, target: 7, core: true}
+  - {at: 3.398326793s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 3.442771387s, client: c4, node: edge-1, edit: s0, space: default, target: 2}
+  - {at: 3.450701416s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 125ms}]}
+  - {at: 3.540459044s, client: c1, node: edge-1, redact: s0, space: store-42, target: 1, keyed: true, retries: [{after: 4.264s}]}
+  - {at: 3.599575675s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 3.743015555s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 3.79139631s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 3.831981809s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, core: true}
+  - {at: 3.835965554s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, keyed: true, retries: [{after: 4.768s}]}
+  - {at: 3.884748843s, client: c2, node: edge-3, append: s0, space: default, batch: 2, core: true, keyed: true}
+  - {at: 3.914002913s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 3.971310585s, client: c0, node: edge-1, changes: s0, space: default, target: 1, core: true}
+  - {at: 4.176328005s, client: c3, node: edge-3, read: s0, space: store-42, target: 4}
+  - {at: 5.015890236s, client: c3, node: edge-3, move: s0, space: store-42, target: 5, core: true, to: active}
+  - {at: 5.195711592s, client: c1, node: edge-1, read: s0, space: store-42, target: 5, core: true, keyed: true}
+  - {at: 5.394743261s, client: c0, node: edge-1, edit: s0, space: default, target: 4}
+  - {at: 5.413788464s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 8.125s}]}
+  - {at: 5.546397046s, client: c0, node: edge-1, read: s0, space: default}
+  - {at: 5.641856109s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 5.75105305s, client: c4, node: edge-1, read: s2, space: default, target: 6, core: true}
+  - {at: 5.76223503s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 5.808378193s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 2, core: true}
+  - {at: 5.831407588s, client: c0, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 5.988614265s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 6.04969779s, client: c2, node: edge-3, append: s0, space: default, target: 1, batch: 2}
+  - {at: 6.125468519s, client: c2, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 6.259206994s, client: c4, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 6.292523889s, client: c1, node: edge-1, move: s0, space: store-42, target: 7, core: true, to: paused}
+  - {at: 6.3273126s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 8.996s, node: edge-3}]}
+  - {at: 6.339282451s, client: c2, node: edge-1, append: s3, space: default, target: 2, batch: 1, core: true}
+  - {at: 6.462845146s, client: c3, node: edge-3, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 6.473435021s, client: c0, node: edge-1, append: s4, space: default, target: 6, batch: 2}
+  - {at: 6.598699015s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 6.638522774s, client: c4, node: edge-1, move: s0, space: default, target: 5, core: true, to: reopened}
+  - {at: 6.661220905s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 6.8242751s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 6.897448269s, client: c1, node: edge-1, read: s0, space: store-42, target: 7}
+  - {at: 6.957362794s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 6.992129282s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true}
+  - {at: 7.013018661s, client: c3, node: edge-3, read: s1, space: store-42, target: 2}
+  - {at: 7.080680806s, client: c1, node: edge-1, remove: s0, space: store-42, target: 1}
+  - {at: 9.740489809s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 2, core: true}
+  - {at: 9.832971088s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true, retries: [{after: 1.885s, node: edge-1}, {after: 8.285s}]}
+  - {at: 9.878391437s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1}
+  - {at: 9.989398394s, client: c3, node: edge-3, move: s0, space: store-42, target: 7, to: active}
+  - {at: 10.019416984s, client: c0, node: edge-1, edit: s4, space: default, target: 3, core: true, keyed: true, retries: [{after: 2.128s, always: true}, {after: 10.24s, always: true}]}
+  - {at: 10.026761952s, client: c3, node: edge-3, read: s0, space: store-42, target: 4, keyed: true}
+  - {at: 10.034932385s, client: c1, node: edge-1, append: s0, space: store-42, batch: 2, core: true}
+  - {at: 10.054777935s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, keyed: true, retries: [{after: 8.366s, node: edge-1}, {after: 17.203s, node: edge-3}]}
+  - {at: 10.109661489s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 10.207044626s, client: c3, node: edge-3, redact: s2, space: store-42, target: 6, keyed: true, retries: [{after: 394ms, node: edge-3}]}
+  - {at: 10.21721749s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, core: true, to: paused}
+  - {at: 10.252299216s, client: c2, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 10.265074156s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 10.325883088s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 1, core: true}
+  - {at: 10.326561292s, client: c3, node: edge-3, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 10.330813737s, client: c2, node: edge-1, redact: s4, space: default, target: 7, core: true}
+  - {at: 10.37298867s, client: c4, node: edge-3, move: s2, space: default, target: 2, core: true, to: reopened}
+  - {at: 10.433111119s, client: c2, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 10.501910231s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true}
+  - {at: 10.507279176s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 10.60257341s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 10.662654901s, client: c0, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 10.685973856s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2, core: true}
+  - {at: 10.776810143s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 1}
+  - {at: 10.797561468s, client: c3, node: edge-3, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 10.831714221s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 1, keyed: true, if_match: true, retries: [{after: 1.979s}, {after: 4.28s, node: edge-1}]}
+  - {at: 10.870523677s, client: c1, node: edge-1, read: s0, space: store-42, target: 4, core: true, keyed: true}
+  - {at: 10.911685225s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 10.971197015s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2}
+  - {at: 11.061712279s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true}
+  - {at: 11.094159389s, client: c1, node: edge-1, move: s1, space: store-42, target: 7, keyed: true, to: paused, retries: [{after: 6.088s}]}
+  - {at: 11.147443841s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true}
+  - {at: 11.207171168s, client: c1, node: edge-1, read: s0, space: store-42, target: 1, core: true}
+  - {at: 11.242671651s, client: c4, node: edge-3, read: s0, space: default, target: 7, core: true}
+  - {at: 11.379264635s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 1, core: true}
+  - {at: 11.413120118s, client: c1, node: edge-1, append: s4, space: store-42, target: 7, batch: 2}
+  - {at: 11.421595263s, client: c0, node: edge-1, append: s4, space: default, target: 4, batch: 1, core: true}
+  - {at: 11.561407954s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 4.587s}, {after: 7.346s}]}
+  - {at: 11.679097229s, client: c4, node: edge-3, edit: s0, space: default, target: 7}
+  - {at: 11.743172342s, client: c4, node: edge-3, append: s3, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 7.15s, always: true}, {after: 10.653s, node: edge-3}]}
+  - {at: 11.753557388s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 11.802171638s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 11.826845727s, client: c4, node: edge-3, read: s0, space: default, target: 7}
+  - {at: 11.868656782s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 11.89586993s, client: c2, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 11.916282329s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 1}
+  - {at: 11.936100159s, client: c2, node: edge-1, read: s3, space: default}
+  - {at: 11.956279316s, client: c4, node: edge-3, append: s0, space: default, target: 1, batch: 1}
+  - {at: 11.957856852s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 11.998272763s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, if_match: true, retries: [{after: 904ms}, {after: 6.962s}]}
+  - {at: 12.164869029s, client: c3, node: edge-3, append: s4, space: store-42, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 6.667s}, {after: 14.615s}]}
+  - {at: 12.239397617s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true, if_match: true}
+  - {at: 12.240856203s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 12.365698405s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 12.481005519s, client: c1, node: edge-1, read: s0, space: store-42, target: 5}
+  - {at: 12.514595683s, client: c4, node: edge-3, append: s0, space: default, batch: 2}
+  - {at: 13.891794175s, client: c2, node: edge-1, append: s2, space: default, target: 5, batch: 1, core: true}
+  - {at: 13.959120679s, client: c0, node: edge-1, read: s0, space: default, target: 5, core: true}
+  - {at: 13.967160577s, client: c0, node: edge-1, append: s1, space: default, batch: 2, keyed: true}
+  - {at: 13.990165656s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 8.854s}, {after: 10.796s, node: edge-3}]}
+  - {at: 13.999256423s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 1.735s}, {after: 6.62s}]}
+  - {at: 14.001702172s, client: c4, node: edge-3, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 14.063971816s, client: c2, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 1.416s, always: true}, {after: 7.976s, node: edge-1}]}
+  - {at: 14.130765941s, client: c1, node: edge-1, read: s0, space: store-42, target: 5, core: true, keyed: true}
+  - {at: 14.259287279s, client: c2, node: edge-1, append: s4, space: default, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 5.908s, always: true}, {after: 13.843s}]}
+  - {at: 14.330117635s, client: c1, node: edge-1, remove: s0, space: store-42, target: 1, keyed: true}
+  - {at: 14.344350589s, client: c2, node: edge-1, move: s0, space: default, target: 2, core: true, to: active}
+  - {at: 14.344600984s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2, keyed: true, retries: [{after: 216ms, node: edge-1}, {after: 9.176s}]}
+  - {at: 14.36766561s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 3.266s}, {after: 4.059s, node: edge-1}]}
+  - {at: 14.458426582s, client: c4, node: edge-3, read: s0, space: default, core: true, keyed: true}
+  - {at: 15.286872639s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 15.548056934s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 15.581650185s, client: c4, node: edge-3, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 15.586046855s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2, core: true, if_match: true}
+  - {at: 15.599216413s, client: c2, node: edge-1, read: s0, space: default, target: 2, core: true}
+  - {at: 15.652478697s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, if_match: true}
+  - {at: 15.748103739s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 15.894100636s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, if_match: true}
+  - {at: 16.000516368s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 16.08910325s, client: c2, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 16.14393317s, client: c2, node: edge-1, redact: s0, space: default, target: 1, core: true}
+  - {at: 16.238441949s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 868ms, node: edge-3}]}
+  - {at: 16.241235727s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 16.249107813s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 2.257s, node: edge-1}]}
+  - {at: 18.631550016s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 18.650704278s, client: c4, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 18.659751004s, client: c4, node: edge-3, read: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 18.719713323s, client: c4, node: edge-3, remove: s0, space: default, target: 5, core: true, keyed: true, retries: [{after: 3.054s}, {after: 4.186s, node: edge-3, always: true}]}
+  - {at: 18.747558146s, client: c0, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 18.777976552s, client: c0, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 18.818630025s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 7.343s, node: edge-3}, {after: 15.313s, always: true}]}
+  - {at: 18.871944046s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 18.87463834s, client: c2, node: edge-1, remove: s3, space: default, target: 5, core: true}
+  - {at: 18.881596273s, client: c2, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 18.893406461s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, core: true}
+  - {at: 18.956064268s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 18.994687824s, client: c1, node: edge-1, move: s0, space: store-42, target: 6, keyed: true, to: paused, retries: [{after: 5.012s, node: edge-3}, {after: 8.682s}]}
+  - {at: 19.064070527s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 20.973787907s, client: c2, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 20.993789647s, client: c4, node: edge-3, append: s1, space: default, target: 7, batch: 2, core: true}
+  - {at: 21.051010241s, client: c0, node: edge-1, edit: s0, space: default, core: true}
+  - {at: 21.196990491s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 7.289s, always: true}]}
+  - {at: 21.355567016s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2}
+  - {at: 21.606823103s, client: c3, node: edge-3, read: s0, space: store-42, target: 4}
+  - {at: 21.615400546s, client: c4, node: edge-3, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 8.404s}]}
+  - {at: 21.875354428s, client: c2, node: edge-1, read: s4, space: default, target: 2, core: true}
+  - {at: 21.985713259s, client: c0, node: edge-1, move: s0, space: default, target: 2, to: reopened}
+  - {at: 22.020424879s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true}
+  - {at: 22.023255773s, client: c4, node: edge-3, read: s0, space: default, target: 1, keyed: true}
+  - {at: 22.067403325s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 22.212415075s, client: c3, node: edge-3, edit: s0, space: store-42, target: 1, keyed: true, retries: [{after: 6.35s, node: edge-3}]}
+  - {at: 22.25357662s, client: c0, node: edge-1, append: s4, space: default, target: 7, batch: 2}
+  - {at: 22.322909038s, client: c1, node: edge-1, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 22.344962255s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2, keyed: true, if_match: true}
+  - {at: 22.367870395s, client: c2, node: edge-1, edit: s0, space: default, target: 4}
+  - {at: 22.453697432s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 22.45373671s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, core: true}
+  - {at: 22.45609267s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true, keyed: true}
+  - {at: 22.465785038s, client: c4, node: edge-3, read: s0, space: default, core: true, keyed: true}
+  - {at: 22.482109941s, client: c3, node: edge-3, read: s0, space: store-42, target: 4, core: true}
+  - {at: 22.489287808s, client: c1, node: edge-1, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 22.505132017s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1}
+  - {at: 22.533766124s, client: c4, node: edge-3, read: s0, space: default, target: 5}
+  - {at: 22.575803867s, client: c0, node: edge-1, read: s0, space: default, target: 5}
+  - {at: 22.658808723s, client: c3, node: edge-3, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 2.877s, node: edge-1, always: true}]}
+  - {at: 22.766441348s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true, retries: [{after: 406ms, node: edge-1}]}
+  - {at: 22.771864572s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 23.09508719s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1}
+  - {at: 23.171231755s, client: c3, node: edge-3, append: s0, space: store-42, target: 1, batch: 1, core: true}
+  - {at: 23.232726715s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 23.308868629s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1}
+  - {at: 23.355189554s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 23.358973473s, client: c4, node: edge-3, remove: s0, space: default, target: 3}
+  - {at: 23.374445786s, client: c4, node: edge-3, append: s0, space: default, batch: 1, core: true}
+  - {at: 23.615597972s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 2}
+  - {at: 23.740447784s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2}
+  - {at: 23.752604346s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 23.766828784s, client: c3, node: edge-3, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 23.784442269s, client: c4, node: edge-3, move: s4, space: default, target: 5, keyed: true, to: paused, retries: [{after: 480ms}, {after: 597ms}]}
+  - {at: 23.876728695s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 24.00200422s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 24.238373312s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 24.239287959s, client: c3, node: edge-3, append: s0, space: store-42, batch: 1}
+  - {at: 24.280633006s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true}
+  - {at: 24.425987736s, client: c4, node: edge-3, read: s0, space: default, core: true}
+  - {at: 24.427993562s, client: c2, node: edge-1, changes: s4, space: default, core: true}
+  - {at: 24.507723186s, client: c0, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 24.584071128s, client: c0, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 24.644507827s, client: c3, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 24.742297056s, client: c3, node: edge-3, append: s0, space: store-42, batch: 2}
+  - {at: 24.782932627s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2.222s, node: edge-3, always: true}]}
+  - {at: 24.796165118s, client: c0, node: edge-1, append: s0, space: default, batch: 2, keyed: true, retries: [{after: 753ms}, {after: 2.171s, node: edge-1, always: true}]}
+  - {at: 24.850160442s, client: c2, node: edge-1, remove: s0, space: default, target: 5, core: true, keyed: true}
+  - {at: 25.031543274s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 5.29s, always: true}]}
+  - {at: 25.113120816s, client: c3, node: edge-3, read: s0, space: store-42, target: 6}
+  - {at: 25.126710932s, client: c4, node: edge-3, append: s0, space: default, target: 1, batch: 1, keyed: true}
+  - {at: 25.135523916s, client: c0, node: edge-1, append: s4, space: default, target: 7, batch: 2, core: true}
+  - {at: 25.283308029s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 25.515555189s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 25.541801017s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 25.745760795s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 1}
+  - {at: 26.00308173s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 5.21s, node: edge-3, always: true}]}
+  - {at: 26.034102838s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 3.992s}]}
+  - {at: 26.041550968s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 8.154s, node: edge-1}, {after: 9.477s, node: edge-1, always: true}]}
+  - {at: 26.108684581s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 26.113294405s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true, retries: [{after: 6.764s}, {after: 11.082s, node: edge-3}]}
+  - {at: 26.182877998s, client: c0, node: edge-1, read: s0, space: default, target: 7, core: true}
+  - {at: 26.241103633s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, if_match: true}
+  - {at: 30.074545114s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 6.11s, always: true}]}
+  - {at: 30.282341306s, client: c0, node: edge-1, edit: s0, space: default, target: 7}
+  - {at: 30.926322899s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 30.971442159s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 30.986097879s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true, keyed: true}
+  - {at: 30.997220871s, client: c4, node: edge-3, read: s0, space: default, target: 5}
+  - {at: 31.31465467s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 31.328877997s, client: c4, node: edge-3, append: s0, space: default, target: 6, batch: 2}
+  - {at: 31.366633968s, client: c0, node: edge-1, changes: s0, space: default, target: 1, core: true, keyed: true}
+  - {at: 31.462140158s, client: c1, node: edge-1, remove: s0, space: store-42, target: 2}
+  - {at: 31.491748357s, client: c2, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 31.557272074s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 1}
+  - {at: 31.679349476s, client: c4, node: edge-3, append: s0, space: default, batch: 1}
+  - {at: 31.787617256s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, keyed: true}
+  - {at: 33.524089468s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 33.540429527s, client: c3, node: edge-1, append: s0, space: store-42, batch: 2}
+  - {at: 33.902164863s, client: c1, node: edge-1, edit: s0, space: store-42, target: 2, core: true, keyed: true, retries: [{after: 5.374s, node: edge-1}]}
+  - {at: 33.950095946s, client: c4, node: edge-3, append: s0, space: default, batch: 2, core: true}
+  - {at: 33.964952224s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 33.977999194s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 33.998573615s, client: c0, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 34.047922573s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 3.402s, node: edge-3}]}
+  - {at: 34.084588857s, client: c3, node: edge-1, remove: s2, space: store-42, target: 7, core: true}
+  - {at: 34.154730748s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.678s}]}
+  - {at: 34.172729765s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 34.304839347s, client: c4, node: edge-3, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 34.337373628s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1}
+  - {at: 34.357542389s, client: c0, node: edge-1, edit: s0, space: default, target: 4}
+  - {at: 34.393989685s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 8.09s, node: edge-3}]}
+  - {at: 34.483542706s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true}
+  - {at: 34.54851979s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, keyed: true, retries: [{after: 917ms, node: edge-1}, {after: 1.541s}]}
+  - {at: 34.598901395s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 34.635136317s, client: c3, node: edge-1, append: s1, space: store-42, batch: 2, core: true}
+  - {at: 34.679700491s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, core: true}
+  - {at: 34.685263316s, client: c4, node: edge-3, append: s0, space: default, batch: 2, core: true}
+  - {at: 34.733516245s, client: c0, node: edge-1, move: s0, space: default, target: 5, to: paused}
+  - {at: 34.976839308s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true, keyed: true}
+  - {at: 35.021554384s, client: c1, node: edge-1, edit: s0, space: store-42, target: 4, core: true}
+  - {at: 35.11084857s, client: c0, node: edge-1, read: s0, space: default}
+  - {at: 35.18615908s, client: c4, node: edge-3, append: s0, space: default, target: 5, batch: 2, keyed: true, retries: [{after: 7.724s}, {after: 11.511s}]}
+  - {at: 35.219984423s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 4.283s}, {after: 6.71s}]}
+  - {at: 35.227763391s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 35.439350911s, client: c0, node: edge-1, changes: s0, space: default, target: 3}
+  - {at: 35.450582718s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 35.455255803s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 2.706s, always: true}, {after: 4.859s, node: edge-3}]}
+  - {at: 35.47345911s, client: c0, node: edge-1, read: s0, space: default, target: 1, core: true}
+  - {at: 35.58942498s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 6.098s}]}
+  - {at: 35.624742349s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 35.6459222s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 35.671222746s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 35.766685472s, client: c4, node: edge-3, redact: s0, space: default, target: 5, core: true}
+  - {at: 35.771394048s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 35.805135556s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 35.907129781s, client: c4, node: edge-3, append: s2, space: default, target: 1, batch: 2, core: true}
+  - {at: 35.958024598s, client: c3, node: edge-1, read: s0, space: store-42, target: 4, core: true, keyed: true}
+  - {at: 36.007213968s, client: c4, node: edge-3, read: s0, space: default, core: true, keyed: true}
+  - {at: 38.917147939s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 39.01290424s, client: c0, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 39.018132925s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, if_match: true}
+  - {at: 39.045892904s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 39.076127348s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true}
+  - {at: 39.18276042s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 4.475s, node: edge-3, always: true}]}
+  - {at: 39.273740648s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 39.33207596s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, core: true}
+  - {at: 39.399871212s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 39.545541453s, client: c0, node: edge-1, move: s0, space: default, target: 5, core: true, to: active}
+  - {at: 39.560271103s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 39.581253726s, client: c4, node: edge-3, append: s0, space: default, target: 2, batch: 2}
+  - {at: 39.598356513s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 39.627072959s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 39.652092815s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 2}
+  - {at: 39.71156056s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 39.823993862s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true}
+  - {at: 39.832474508s, client: c3, node: edge-1, read: s0, space: store-42}
+  - {at: 39.958832999s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 40.019360281s, client: c4, node: edge-3, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 1.277s}, {after: 5.51s}]}
+  - {at: 40.072622964s, client: c4, node: edge-3, read: s0, space: default, target: 7, core: true}
+  - {at: 40.086526194s, client: c4, node: edge-3, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 40.099434925s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 40.130597493s, client: c3, node: edge-1, read: s0, space: store-42, target: 2, core: true}
+  - {at: 40.151972013s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true, keyed: true, retries: [{after: 4.594s}]}
+  - {at: 40.241027982s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 40.329143762s, client: c4, node: edge-3, remove: s0, space: default, target: 5, keyed: true, retries: [{after: 3.601s, always: true}]}
+  - {at: 40.459458357s, client: c2, node: edge-1, move: s0, space: default, target: 7, to: reopened}
+  - {at: 40.587372835s, client: c3, node: edge-1, read: s0, space: store-42, target: 3}
+  - {at: 40.617210134s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 40.622295414s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 40.701463993s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 40.730643846s, client: c2, node: edge-1, move: s0, space: default, target: 7, keyed: true, to: paused, retries: [{after: 2.395s}, {after: 8.578s}]}
+  - {at: 40.822950855s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 40.836102516s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 189ms}, {after: 1.782s}]}
+  - {at: 40.836659336s, client: c4, node: edge-1, read: s0, space: default, target: 5, keyed: true}
+  - {at: 40.874964441s, client: c3, node: edge-1, read: s0, space: store-42, target: 1}
+  - {at: 40.953842153s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 40.977271242s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2, keyed: true, retries: [{after: 488ms}, {after: 761ms, node: edge-1}]}
+  - {at: 41.061851027s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true, keyed: true, retries: [{after: 4.396s, always: true}]}
+  - {at: 41.117241667s, client: c3, node: edge-1, read: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 41.223340982s, client: c4, node: edge-1, edit: s0, space: default, target: 6, keyed: true, retries: [{after: 4.596s}, {after: 13.548s}]}
+  - {at: 41.292358217s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true}
+  - {at: 41.328085194s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true, retries: [{after: 6.146s, node: edge-3}]}
+  - {at: 41.352262641s, client: c0, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 41.357335888s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 41.418638433s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 5.913s}]}
+  - {at: 41.450378944s, client: c0, node: edge-1, edit: s0, space: default, core: true, keyed: true, retries: [{after: 4.868s}]}
+  - {at: 41.564477139s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 6.161s, node: edge-1, always: true}]}
+  - {at: 41.599591213s, client: c4, node: edge-1, append: s0, space: default, batch: 2, keyed: true}
+  - {at: 41.634802939s, client: c1, node: edge-1, read: s0, space: store-42, target: 3, keyed: true}
+  - {at: 41.706389428s, client: c1, node: edge-1, append: s1, space: store-42, target: 4, batch: 1, core: true}
+  - {at: 41.709981085s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 41.711189875s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true}
+  - {at: 41.731893975s, client: c4, node: edge-1, edit: s0, space: default, target: 5, core: true}
+  - {at: 41.739970257s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 41.808464623s, client: c2, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 6.241s, always: true}]}
+  - {at: 41.856286322s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 41.886183033s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 41.926867976s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 41.999638146s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 5.697s, always: true}, {after: 6.616s}]}
+  - {at: 42.066666925s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true, retries: [{after: 1.919s}]}
+  - {at: 42.145403904s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, keyed: true, retries: [{after: 312ms}, {after: 1.689s, always: true}]}
+  - {at: 42.182141417s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 42.265741859s, client: c1, node: edge-1, move: s3, space: store-42, target: 1, if_match: true, to: reopened}
+  - {at: 42.270942603s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 42.279849493s, client: c2, node: edge-1, edit: s0, space: default, target: 6, core: true}
+  - {at: 42.447971749s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 2}
+  - {at: 42.545779206s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 42.791166113s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 42.833853677s, client: c0, node: edge-1, move: s0, space: default, target: 5, core: true, keyed: true, to: reopened, retries: [{after: 1.794s, node: edge-1, always: true}]}
+  - {at: 42.854645996s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true}
+  - {at: 42.895595996s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 43.106931498s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 1.924s, node: edge-1}, {after: 8.389s, always: true}]}
+  - {at: 43.110551726s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 3.872s, node: edge-1}, {after: 7.611s}]}
+  - {at: 43.193862546s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 43.229483518s, client: c0, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 43.371355989s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 43.428197535s, client: c2, node: edge-1, read: s0, space: default, target: 2, keyed: true}
+  - {at: 43.484396632s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 43.527625468s, client: c2, node: edge-1, remove: s0, space: default, target: 1, core: true}
+  - {at: 43.630286312s, client: c1, node: edge-1, move: s3, space: store-42, target: 4, core: true, to: paused}
+  - {at: 43.778208502s, client: c2, node: edge-1, read: s0, space: default, target: 3, core: true}
+  - {at: 43.822215231s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 2}
+  - {at: 43.850429477s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 43.93398339s, client: c0, node: edge-1, read: s0, space: default, target: 3}
+  - {at: 43.971681573s, client: c3, node: edge-1, append: s4, space: store-42, target: 1, batch: 1}
+  - {at: 43.979512746s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, core: true}
+  - {at: 43.982001778s, client: c4, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 44.013286372s, client: c3, node: edge-1, move: s0, space: store-42, target: 4, to: reopened}
+  - {at: 44.036077109s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1, keyed: true}
+  - {at: 44.049303807s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 218ms, always: true}]}
+  - {at: 44.144479289s, client: c4, node: edge-1, append: s3, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 6.234s, node: edge-1}, {after: 8.562s}]}
+  - {at: 44.319547736s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 6.078s, node: edge-3}]}
+  - {at: 44.428295404s, client: c3, node: edge-1, append: s2, space: store-42, batch: 1, core: true}
+  - {at: 44.48887145s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 44.581321774s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 44.603637532s, client: c2, node: edge-1, redact: s0, space: default, target: 4, keyed: true, retries: [{after: 7.712s}]}
+  - {at: 44.705900017s, client: c1, node: edge-1, read: s0, space: store-42, target: 4}
+  - {at: 44.725337267s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, if_match: true}
+  - {at: 44.758882393s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true, keyed: true, retries: [{after: 4.347s}]}
+  - {at: 44.848403919s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true, keyed: true, retries: [{after: 3.665s, always: true}, {after: 11.108s, node: edge-1}]}
+  - {at: 44.849791253s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, keyed: true, retries: [{after: 8.682s}]}
+  - {at: 44.859573366s, client: c0, node: edge-1, append: s3, space: default, batch: 2, core: true}
+  - {at: 44.868455399s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 44.882669097s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 44.96225123s, client: c4, node: edge-1, append: s4, space: default, target: 7, batch: 1, core: true}
+  - {at: 45.001020564s, client: c1, node: edge-1, edit: s0, space: store-42, target: 7}
+  - {at: 45.183545198s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 45.22357676s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 45.22795857s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 629ms}]}
+  - {at: 45.240999977s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true, retries: [{after: 8.841s}, {after: 12.159s}]}
+  - {at: 45.24219653s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 6.441s}, {after: 8.727s, node: edge-3}]}
+  - {at: 45.261699435s, client: c1, node: edge-1, read: s0, space: store-42, target: 6, core: true}
+  - {at: 45.302200323s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 7.648s, always: true}]}
+  - {at: 45.39329974s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 45.539086609s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 45.554894586s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 45.787429468s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true, keyed: true, retries: [{after: 5.063s}]}
+  - {at: 45.794119077s, client: c1, node: edge-1, read: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 46.042753855s, client: c2, node: edge-1, edit: s0, space: default, target: 7}
+  - {at: 46.067686661s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 3.139s, always: true}]}
+  - {at: 46.112447673s, client: c3, node: edge-1, edit: s0, space: store-42, target: 3, keyed: true}
+  - {at: 46.137915521s, client: c0, node: edge-1, remove: s0, space: default, target: 2, core: true, keyed: true}
+  - {at: 46.154313785s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 46.188337597s, client: c4, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 46.271009343s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2, core: true}
+  - {at: 46.334083844s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true}
+  - {at: 46.398326677s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 1}
+  - {at: 46.616546909s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 5.813s}]}
+  - {at: 46.687421753s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 46.780156832s, client: c3, node: edge-1, remove: s0, space: store-42, target: 7}
+  - {at: 46.915172509s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 46.971103005s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 47.088924047s, client: c0, node: edge-1, remove: s0, space: default, target: 3, core: true}
+  - {at: 47.096216225s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 47.289083242s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 47.399396333s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 47.50900936s, client: c4, node: edge-1, remove: s0, space: default, target: 7}
+  - {at: 47.516449244s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 47.628940193s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 47.707823964s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 47.72155964s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 47.956783877s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 48.042807409s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 2}
+  - {at: 48.043798086s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true}
+  - {at: 48.16046575s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, core: true}
+  - {at: 48.23376066s, client: c3, node: edge-1, read: s2, space: store-42, target: 6}
+  - {at: 48.475621437s, client: c0, node: edge-1, remove: s0, space: default, keyed: true, retries: [{after: 1.709s, node: edge-3}, {after: 10.765s}]}
+  - {at: 48.577161465s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 48.712218628s, client: c3, node: edge-1, edit: s0, space: store-42, target: 3}
+  - {at: 48.879740208s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 48.893061047s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 48.895922947s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true}
+  - {at: 48.988721848s, client: c3, node: edge-1, append: s3, space: store-42, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 5.935s, always: true}, {after: 10.349s}]}
+  - {at: 49.260200808s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, keyed: true}
+  - {at: 49.346584012s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 49.408167168s, client: c0, node: edge-1, edit: s1, space: default, target: 1, core: true}
+  - {at: 49.485635388s, client: c2, node: edge-1, append: s1, space: default, target: 1, batch: 2}
+  - {at: 49.535209145s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, core: true}
+  - {at: 49.583011477s, client: c0, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 49.648215055s, client: c1, node: edge-1, append: s2, space: store-42, target: 6, batch: 2, core: true}
+  - {at: 49.704502932s, client: c2, node: edge-1, read: s0, space: default, target: 4}
+  - {at: 49.74750911s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 49.958285895s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true, retries: [{after: 8.732s, node: edge-1}]}
+  - {at: 49.966183558s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 49.985087701s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true}
+  - {at: 50.013194564s, client: c1, node: edge-1, append: s3, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 3.578s, always: true}]}
+  - {at: 56.882946181s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 56.945212502s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 2, keyed: true, retries: [{after: 655ms, always: true}, {after: 5.49s}]}
+  - {at: 57.002997567s, client: c4, node: edge-1, edit: s0, space: default, target: 5, core: true}
+  - {at: 57.139714329s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 57.160923105s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, core: true}
+  - {at: 57.17059156s, client: c2, node: edge-1, read: s3, space: default, target: 4, core: true}
+  - {at: 57.206873933s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 57.210338757s, client: c0, node: edge-1, move: s0, space: default, target: 3, core: true, keyed: true, to: paused, retries: [{after: 4.266s}, {after: 7.783s, always: true}]}
+  - {at: 57.24402719s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true}
+  - {at: 57.334083434s, client: c2, node: edge-1, append: s0, space: default, batch: 1, keyed: true, retries: [{after: 1.136s}, {after: 3.684s}]}
+  - {at: 57.334199354s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 57.457495443s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 1}
+  - {at: 57.483939864s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 57.649370438s, client: c2, node: edge-1, edit: s0, space: default, target: 4, core: true, keyed: true, retries: [{after: 3.439s}, {after: 11.595s}]}
+  - {at: 57.681501767s, client: c0, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 2.431s}, {after: 5.371s}]}
+  - {at: 57.797430863s, client: c2, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 57.899261592s, client: c2, node: edge-1, edit: s3, space: default, target: 3}
+  - {at: 58.204459122s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 58.439210645s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 58.526494184s, client: c1, node: edge-1, read: s0, space: store-42, target: 3, core: true, keyed: true}
+  - {at: 58.556480045s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 58.719664105s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 58.774547311s, client: c1, node: edge-1, move: s0, space: store-42, target: 1, core: true, keyed: true, to: active, retries: [{after: 5.124s}, {after: 8.624s}]}
+  - {at: 58.797539167s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 58.813498231s, client: c1, node: edge-1, append: s3, space: store-42, target: 6, batch: 2}
+  - {at: 58.819085206s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, keyed: true, if_match: true, retries: [{after: 5.984s}]}
+  - {at: 58.830403829s, client: c1, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 58.953469108s, client: c1, node: edge-1, append: s0, space: store-42, batch: 2}
+  - {at: 1m0.994681704s, client: c0, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 1m1.000458468s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1}
+  - {at: 1m1.140165568s, client: c0, node: edge-1, edit: s0, space: default, core: true}
+  - {at: 1m1.208449387s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 1}
+  - {at: 1m1.24950308s, client: c2, node: edge-1, read: s1, space: default, target: 5, keyed: true}
+  - {at: 1m1.252578139s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2}
+  - {at: 1m1.408070779s, client: c3, node: edge-1, read: s0, space: store-42, target: 2, core: true}
+  - {at: 1m1.436845689s, client: c4, node: edge-1, append: s0, space: default, batch: 1, if_match: true}
+  - {at: 1m1.564741855s, client: c3, node: edge-1, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 1m1.64956842s, client: c2, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true, if_match: true}
+  - {at: 1m1.65043002s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 4.356s, node: edge-3}]}
+  - {at: 1m1.65062699s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 1m1.857871252s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 1m2.094085163s, client: c0, node: edge-1, append: s1, space: default, batch: 2, core: true}
+  - {at: 1m2.169850844s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 1, if_match: true}
+  - {at: 1m2.34382728s, client: c4, node: edge-1, append: s2, space: default, target: 1, batch: 1}
+  - {at: 1m2.403954696s, client: c4, node: edge-1, read: s0, space: default, core: true}
+  - {at: 1m2.439220616s, client: c4, node: edge-1, read: s0, space: default}
+  - {at: 1m2.622120811s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 1m2.646880301s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, core: true}
+  - {at: 1m2.709902778s, client: c1, node: edge-1, redact: s0, space: store-42, target: 5}
+  - {at: 1m2.717332326s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, core: true}
+  - {at: 1m2.825153046s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, core: true}
+  - {at: 1m2.883524271s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1}
+  - {at: 1m2.945496227s, client: c3, node: edge-1, read: s0, space: store-42, target: 6, keyed: true}
+  - {at: 1m3.007301215s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 1m3.109916058s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 2}
+  - {at: 1m3.149720967s, client: c4, node: edge-1, edit: s0, space: default, target: 3}
+  - {at: 1m10.929442778s, client: c0, node: edge-1, read: s0, space: default, target: 2, core: true}
+  - {at: 1m10.941283712s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2}
+  - {at: 1m10.957315903s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 1m11.027400684s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 1m11.113574617s, client: c0, node: edge-1, edit: s0, space: default, target: 3, core: true, keyed: true, retries: [{after: 7.613s, always: true}]}
+  - {at: 1m11.280472291s, client: c1, node: edge-1, append: s2, space: store-42, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 4.889s, node: edge-3}]}
+  - {at: 1m11.431024992s, client: c2, node: edge-1, edit: s0, space: default, target: 4}
+  - {at: 1m11.466649812s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, keyed: true, retries: [{after: 6.258s, node: edge-3}]}
+  - {at: 1m11.579290741s, client: c0, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 1m11.678116151s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, core: true}
+  - {at: 1m11.710689711s, client: c2, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 1m11.741265462s, client: c0, node: edge-1, remove: s0, space: default, target: 5, core: true}
+  - {at: 1m11.95205052s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 1m11.962351821s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, core: true, keyed: true}
+  - {at: 1m11.989686983s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 8.388s}, {after: 10.228s, node: edge-3}]}
+  - {at: 1m12.25468437s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, keyed: true, retries: [{after: 7.393s}]}
+  - {at: 1m12.350643189s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 1m12.416262838s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1, if_match: true}
+  - {at: 1m12.484912961s, client: c1, node: edge-1, edit: s0, space: store-42, target: 1, core: true}
+  - {at: 1m12.724978275s, client: c0, node: edge-1, remove: s0, space: default, target: 6, core: true}
+  - {at: 1m12.733353111s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2, core: true, keyed: true, retries: [{after: 8.796s, node: edge-1}, {after: 11.11s}]}
+  - {at: 1m12.743004082s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1}
+  - {at: 1m12.840895614s, client: c4, node: edge-1, edit: s0, space: default}
+  - {at: 1m12.908223496s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2, core: true}
+  - {at: 1m12.99778126s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 2, core: true}
+  - {at: 1m13.028616458s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 1}
+  - {at: 1m13.135655353s, client: c0, node: edge-1, append: s0, space: default, target: 6, batch: 1, keyed: true, retries: [{after: 5.594s}, {after: 8.717s}]}
+  - {at: 1m13.254998111s, client: c4, node: edge-1, read: s0, space: default, target: 6, core: true}
+  - {at: 1m13.403627796s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 1m13.420060267s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 1}
+  - {at: 1m13.617618808s, client: c3, node: edge-1, read: s0, space: store-42, core: true}
+  - {at: 1m13.650587948s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 1m13.71225962s, client: c4, node: edge-1, read: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 1m13.749491287s, client: c1, node: edge-1, append: s0, space: store-42, batch: 1, keyed: true, retries: [{after: 2.835s}]}
+  - {at: 1m13.772663323s, client: c0, node: edge-1, read: s0, space: default, target: 2, core: true}
+  - {at: 1m13.826756814s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true}
+  - {at: 1m13.844537993s, client: c4, node: edge-1, edit: s0, space: default, target: 7, keyed: true, retries: [{after: 1.104s, node: edge-1}]}
+  - {at: 1m13.859295266s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 1, core: true}
+  - {at: 1m13.889876152s, client: c3, node: edge-1, read: s0, space: store-42, core: true}
+  - {at: 1m14.026370977s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 1}
+  - {at: 1m14.031997777s, client: c1, node: edge-1, append: s0, space: store-42, target: 6, batch: 1, keyed: true}
+  - {at: 1m14.036499003s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, keyed: true}
+  - {at: 1m14.072964147s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 1m14.376191847s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 1m14.399377246s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 1m14.490376036s, client: c0, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 1m14.495730904s, client: c3, node: edge-1, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 1m23.542862607s, client: c2, node: edge-1, append: s4, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 2.387s, node: edge-3}, {after: 7s}]}
+  - {at: 1m23.609054303s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 1, core: true}
+  - {at: 1m23.637896152s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 1m23.671546788s, client: c3, node: edge-1, append: s3, space: store-42, target: 5, batch: 2}
+  - {at: 1m23.690982634s, client: c4, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 1m23.691495311s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 1m23.786911802s, client: c4, node: edge-1, append: s1, space: default, target: 6, batch: 1}
+  - {at: 1m23.800312652s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 1m23.892563579s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 1m24.091756837s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 1m24.105126616s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 2}
+  - {at: 1m24.289298157s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 4.213s}, {after: 10.11s, node: edge-1, always: true}]}
+  - {at: 1m24.316086771s, client: c2, node: edge-1, append: s0, space: default, target: 6, batch: 1, core: true, keyed: true, retries: [{after: 4.73s, node: edge-1, always: true}, {after: 8.329s, node: edge-3}]}
+  - {at: 1m24.398866412s, client: c0, node: edge-1, append: s0, space: default, batch: 1}
+  - {at: 1m24.425408899s, client: c1, node: edge-1, edit: s0, space: store-42, target: 1, core: true, keyed: true, retries: [{after: 6.006s, always: true}]}
+  - {at: 1m24.451024269s, client: c4, node: edge-1, append: s0, space: default, target: 1, batch: 1}
+  - {at: 1m24.522987248s, client: c3, node: edge-1, append: s0, space: store-42, batch: 2}
+  - {at: 1m24.604544558s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 1m24.632418334s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2}
+  - {at: 1m24.725060844s, client: c4, node: edge-1, changes: s0, space: default, target: 3, core: true, keyed: true}
+  - {at: 1m24.773903041s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true, keyed: true, retries: [{after: 644ms}]}
+  - {at: 1m24.978008421s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true, keyed: true, retries: [{after: 4.61s}]}
+  - {at: 1m25.001823124s, client: c3, node: edge-1, move: s0, space: store-42, target: 6, core: true, to: reopened}
+  - {at: 1m25.110824717s, client: c3, node: edge-1, append: s1, space: store-42, batch: 2, core: true, keyed: true, retries: [{after: 1.817s, node: edge-3}]}
+  - {at: 1m25.172680209s, client: c2, node: edge-1, append: s0, space: default, target: 1, batch: 2, core: true}
+  - {at: 1m25.182428176s, client: c4, node: edge-1, move: s0, space: default, keyed: true, to: active, retries: [{after: 8.746s, node: edge-1}]}
+  - {at: 1m25.193990045s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 1m25.315388942s, client: c4, node: edge-1, read: s0, space: default, core: true}
+  - {at: 1m25.414476349s, client: c1, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 1m25.493414598s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2}
+  - {at: 1m25.529420921s, client: c4, node: edge-1, redact: s0, space: default, target: 7}
+  - {at: 1m25.531919909s, client: c2, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true, retries: [{after: 3.55s}, {after: 3.708s, node: edge-1}]}
+  - {at: 1m25.561114682s, client: c4, node: edge-1, append: s1, space: default, target: 1, batch: 1, keyed: true, retries: [{after: 2.303s}, {after: 9.537s}]}
+  - {at: 1m25.601204472s, client: c1, node: edge-1, read: s0, space: store-42}
+  - {at: 1m25.615555526s, client: c2, node: edge-1, append: s0, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 8.987s, node: edge-3}, {after: 15.187s, node: edge-3}]}
+  - {at: 1m25.8358988s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 1, keyed: true, retries: [{after: 1.764s}]}
+  - {at: 1m25.931373252s, client: c0, node: edge-1, append: s0, space: default, target: 1, batch: 2, keyed: true}
+  - {at: 1m25.957806925s, client: c2, node: edge-1, read: s0, space: default, target: 4, core: true}
+  - {at: 1m26.023588264s, client: c3, node: edge-1, read: s0, space: store-42, target: 4}
+  - {at: 1m26.105958237s, client: c3, node: edge-1, append: s0, space: store-42, target: 7, batch: 2, core: true}
+  - {at: 1m26.170095821s, client: c2, node: edge-1, read: s0, space: default, target: 1}
+  - {at: 1m26.177154459s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true, keyed: true, retries: [{after: 1.936s, node: edge-1}, {after: 4.387s}]}
+  - {at: 1m26.197826755s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 2, keyed: true, retries: [{after: 6.084s, always: true}]}
+  - {at: 1m26.199854207s, client: c2, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 6.117s, node: edge-1}, {after: 10.327s, node: edge-1}]}
+  - {at: 1m26.308214649s, client: c2, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 1m26.36643635s, client: c3, node: edge-1, append: s0, space: store-42, target: 1, batch: 2, keyed: true, retries: [{after: 5.131s}]}
+  - {at: 1m26.367244508s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, keyed: true}
+  - {at: 1m26.448540826s, client: c0, node: edge-1, edit: s0, space: default, target: 4, keyed: true, retries: [{after: 4.047s}, {after: 11.729s}]}
+  - {at: 1m26.48019023s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true, keyed: true, retries: [{after: 8.644s, node: edge-3}, {after: 12.786s, node: edge-3}]}
+  - {at: 1m26.539162937s, client: c3, node: edge-1, read: s0, space: store-42, target: 1, keyed: true}
+  - {at: 1m26.623158404s, client: c0, node: edge-1, read: s0, space: default, target: 7, keyed: true}
+  - {at: 1m26.629192356s, client: c3, node: edge-1, append: s0, space: store-42, batch: 2, core: true, keyed: true}
+  - {at: 1m26.74579088s, client: c3, node: edge-1, append: s0, space: store-42, batch: 1}
+  - {at: 1m26.964304046s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 2, keyed: true, retries: [{after: 6.392s}]}
+  - {at: 1m27.067865168s, client: c3, node: edge-1, append: s0, space: store-42, target: 5, batch: 1, core: true}
+  - {at: 1m27.156265901s, client: c4, node: edge-1, edit: s2, space: default, target: 5, core: true}
+  - {at: 1m27.170982681s, client: c3, node: edge-1, remove: s0, space: store-42}
+  - {at: 1m33.569990872s, client: c3, node: edge-1, edit: s0, space: store-42, target: 3, core: true, keyed: true, retries: [{after: 2.329s, node: edge-1, always: true}, {after: 11.33s}]}
+  - {at: 1m33.5709121s, client: c1, node: edge-3, append: s2, space: store-42, target: 5, batch: 2}
+  - {at: 1m33.579091064s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 1m33.685897642s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 1m33.744239438s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true}
+  - {at: 1m33.759949529s, client: c3, node: edge-1, read: s0, space: store-42, target: 4, core: true}
+  - {at: 1m33.76294502s, client: c4, node: edge-1, append: s1, space: default, target: 1, batch: 1, core: true, keyed: true, retries: [{after: 286ms, node: edge-3, always: true}, {after: 4.444s, always: true}]}
+  - {at: 1m33.767243518s, client: c1, node: edge-3, append: s0, space: store-42, target: 4, batch: 1}
+  - {at: 1m35.200804712s, client: c0, node: edge-1, append: s0, space: default, batch: 1, core: true, keyed: true}
+  - {at: 1m35.262798611s, client: c0, node: edge-1, read: s0, space: default, target: 6}
+  - {at: 1m35.286551699s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, keyed: true}
+  - {at: 1m35.314058372s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 2, core: true}
+  - {at: 1m35.472907587s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2}
+  - {at: 1m35.532479148s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 1m35.557944285s, client: c3, node: edge-1, append: s0, space: store-42, target: 2, batch: 1}
+  - {at: 1m35.570666091s, client: c4, node: edge-1, read: s0, space: default, target: 5, core: true}
+  - {at: 1m35.744310723s, client: c1, node: edge-3, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 1m35.934364438s, client: c2, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true, if_match: true}
+  - {at: 1m35.998421824s, client: c3, node: edge-1, append: s0, space: store-42, target: 6, batch: 2, keyed: true}
+  - {at: 1m36.027885475s, client: c0, node: edge-1, edit: s0, space: default, target: 1, keyed: true}
+  - {at: 1m36.039076692s, client: c1, node: edge-3, append: s0, space: store-42, batch: 1, core: true}
+  - {at: 1m36.115098017s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 1m36.144403426s, client: c3, node: edge-1, move: s0, space: store-42, target: 4, keyed: true, to: paused}
+  - {at: 1m36.18467435s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, core: true}
+  - {at: 1m36.186922202s, client: c2, node: edge-1, append: s0, space: default, target: 3, batch: 1, keyed: true, retries: [{after: 9.041s}]}
+  - {at: 1m36.227648384s, client: c0, node: edge-1, append: s0, space: default, target: 7, batch: 1, core: true, keyed: true}
+  - {at: 1m36.290110529s, client: c0, node: edge-1, append: s1, space: default, target: 7, batch: 2, keyed: true, retries: [{after: 6.367s, node: edge-3}, {after: 8.804s, always: true}]}
+  - {at: 1m36.327092522s, client: c3, node: edge-1, append: s0, space: store-42, target: 3, batch: 2, keyed: true, retries: [{after: 4.28s, always: true}]}
+  - {at: 1m36.342657043s, client: c0, node: edge-1, append: s0, space: default, batch: 2}
+  - {at: 1m51.202812451s, client: c3, node: edge-3, changes: s0, space: store-42, target: 4}
+  - {at: 1m51.231242723s, client: c1, node: edge-1, append: s0, space: store-42, target: 4, batch: 1, core: true}
+  - {at: 1m51.276774318s, client: c3, node: edge-3, move: s4, space: store-42, target: 5, core: true, to: reopened}
+  - {at: 1m51.350736183s, client: c4, node: edge-1, append: s0, space: default, target: 6, batch: 1}
+  - {at: 1m51.390770043s, client: c3, node: edge-3, append: s4, space: store-42, target: 2, batch: 1}
+  - {at: 1m51.39945012s, client: c4, node: edge-1, append: s0, space: default, target: 7, batch: 1}
+  - {at: 1m51.454279348s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 2, core: true}
+  - {at: 1m51.478808569s, client: c2, node: edge-3, append: s2, space: default, target: 7, batch: 1, core: true}
+  - {at: 1m51.541624316s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1, keyed: true, retries: [{after: 1.057s}]}
+  - {at: 1m51.583846319s, client: c4, node: edge-1, append: s0, space: default, target: 3, batch: 2}
+  - {at: 1m51.812271961s, client: c4, node: edge-1, append: s0, space: default, target: 4, batch: 1, core: true}
+  - {at: 1m51.813726997s, client: c0, node: edge-1, remove: s0, space: default, target: 1}
+  - {at: 1m51.817628575s, client: c1, node: edge-1, append: s0, space: store-42, target: 5, batch: 2, core: true}
+  - {at: 1m51.889713744s, client: c2, node: edge-3, append: s0, space: default, target: 7, batch: 1, core: true}
+  - {at: 1m51.901822006s, client: c2, node: edge-3, append: s1, space: default, target: 7, batch: 2, core: true, keyed: true, retries: [{after: 6.367s, always: true}]}
+  - {at: 1m51.949579524s, client: c1, node: edge-1, append: s3, space: store-42, target: 6, batch: 2}
+  - {at: 1m51.968979434s, client: c0, node: edge-1, append: s0, space: default, target: 4, batch: 1}
+  - {at: 1m52.036562445s, client: c0, node: edge-1, append: s0, space: default, batch: 2, core: true}
+  - {at: 1m52.047017773s, client: c1, node: edge-1, read: s0, space: store-42, target: 7, core: true, keyed: true}
+  - {at: 1m52.064629597s, client: c1, node: edge-1, append: s0, space: store-42, target: 1, batch: 2}
+  - {at: 1m52.089165501s, client: c3, node: edge-3, append: s0, space: store-42, target: 5, batch: 2}
+  - {at: 1m52.123837445s, client: c2, node: edge-3, edit: s0, space: default, target: 7, if_match: true}
+  - {at: 1m52.215366072s, client: c4, node: edge-1, append: s0, space: default, target: 5, batch: 2, core: true, keyed: true}
+  - {at: 1m52.226780676s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 1m52.291490202s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 2, core: true}
+  - {at: 1m52.431682629s, client: c1, node: edge-1, append: s0, space: store-42, target: 2, batch: 1, core: true}
+  - {at: 1m52.480147589s, client: c2, node: edge-3, append: s4, space: default, target: 5, batch: 2}
+  - {at: 1m52.62690139s, client: c2, node: edge-3, append: s0, space: default, target: 2, batch: 1}
+  - {at: 1m52.714199036s, client: c2, node: edge-3, append: s0, space: default, target: 4, batch: 2, core: true}
+  - {at: 1m52.846691736s, client: c0, node: edge-1, append: s0, space: default, target: 2, batch: 1, core: true}
+  - {at: 1m52.865866421s, client: c3, node: edge-3, append: s0, space: store-42, target: 7, batch: 2}
+  - {at: 1m52.912309544s, client: c0, node: edge-1, append: s1, space: default, target: 6, batch: 2}
+  - {at: 1m53.231433048s, client: c1, node: edge-1, edit: s0, space: store-42, target: 2, core: true, keyed: true, retries: [{after: 122ms}, {after: 3.96s, node: edge-1}]}
+  - {at: 1m53.282282253s, client: c4, node: edge-1, append: s0, space: default, target: 2, batch: 2, keyed: true, retries: [{after: 340ms}]}
+  - {at: 1m53.297955771s, client: c0, node: edge-1, read: s0, space: default, target: 7}
+faults:
+  - {at: 5.381224679s, trespass: {nodes: [edge-3]}}
+  - {at: 12.47649723s, for: 54.03892515s, partition: {nodes: [core-1, core-3, edge-1, edge-3, edge-4, edge-5], from: [edge-5]}}
+  - {at: 13.741384829s, for: 1.216226153s, restore: {nodes: [edge-3], ago: 2.156414086s}}
+  - {at: 13.741384829s, for: 21.216226153s, slow_disk: {nodes: [edge-3], by: 3.262828022s}}
+  - {at: 19.553004711s, for: 14.310037634s, crash: {nodes: [edge-4]}}
+  - {at: 26.064330737s, for: 2.835061141s, clog: {nodes: [edge-5]}}
+  - {at: 30.359547917s, for: 10.135809428s, partition: {nodes: [edge-1, edge-5]}}
+  - {at: 34.830769378s, for: 3.007516139s, restore: {nodes: [edge-3], ago: 2.982594645s, silent: true, memory: true}}
+  - {at: 54.529023567s, for: 5.385910183s, pause: {nodes: [edge-3]}}
+  - {at: 57.567447933s, for: 57.402035652s, crash: {nodes: [core-2]}}
+  - {at: 59.335564689s, for: 52.155215362s, crash: {nodes: [edge-1]}}
+  - {at: 1m2.409749688s, for: 185.815811ms, crash: {nodes: [core-1]}}
+  - {at: 1m4.789750586s, for: 51.751380865s, crash: {nodes: [edge-2]}}
+  - {at: 1m11.657190007s, for: 1m14.043410502s, partition: {nodes: [edge-1, edge-2, edge-3, edge-4, edge-5], from: [core-1, core-2, core-3]}}
+  - {at: 1m35.495237567s, for: 205.682446ms, restore: {nodes: [edge-3], ago: 2.999095785s, silent: true, memory: true}}
+  - {at: 1m41.488775968s, for: 40.708204922s, partition: {nodes: [core-1, core-2, core-3, edge-1, edge-2, edge-3, edge-4]}}
+expect: {converge: true}
