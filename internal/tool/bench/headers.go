@@ -64,7 +64,9 @@ func shortTag(ctx context.Context, url string) (tag string, err error) {
 		if err != nil {
 			return false, err
 		}
-		tag = header.Get("ETag")
+		if tag = header.Get("ETag"); tag == "" { // the version is still too long for a header
+			return false, nil
+		}
 		v, err := session.ParseVersion(strings.Trim(tag, `"`))
 		return v.Beyond.Len() < session.WideVersion, err
 	}); err != nil {
