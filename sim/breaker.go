@@ -41,9 +41,6 @@ func (h writeHost) AwaitAck(space string, dot vclock.Dot, then func(held bool)) 
 	})
 }
 
-// AwaitFiles has nothing to wait for: simulated clients write no large values.
-func (h writeHost) AwaitFiles(then func(stored bool)) { then(true) }
-
 // beginWait is an oracle: after three waits in vain, no client waits until the core has been heard again. The result is
 // to be called at the end of the wait, in place of then.
 func (n *node) beginWait(then func(ok bool)) func(ok bool) {

@@ -188,7 +188,7 @@ func (n *node) write(cmd session.Command, done func(loop.Answer, error)) {
 // writeAs is write for a class of writes. It tells which session is written to before
 // anybody knows whether the commit will last.
 func (n *node) writeAs(c class, cmd session.Command, told func(id string), done func(loop.Answer, error)) {
-	w := loop.Write{Host: writeHost{n, c, topic{cmd.Space, cmd.Session}, told}, Cmd: cmd}
+	w := loop.Write{Host: writeHost{node: n, class: c, to: topic{cmd.Space, cmd.Session}, told: told}, Cmd: cmd}
 	w.Do(func(out loop.Outcome, err error) { done(out.Answer, err) })
 }
 
@@ -198,9 +198,10 @@ type topic struct{ space, id string }
 // writeHost implements [loop.WriteHost].
 type writeHost struct {
 	*node
-	class class
-	to    topic
-	told  func(id string)
+	class  class
+	to     topic
+	told   func(id string)
+	values []protocol.File // the files that a level has to wait for
 }
 
 func (h writeHost) View(read func(session.Reader) error) error { return h.shown(read) }
@@ -228,6 +229,9 @@ func (h writeHost) Tried(tx session.Reader, _ replica.Now, a *loop.Answer, err e
 		h.checkOwnOrder(tx, a.Grown, a.Session)
 		h.checkDeps(tx, a.Ops)
 		h.disk.noteTried(tx, a.Ops)
+	}
+	if err == nil {
+		h.storeValues(a.Ops)
 	}
 	h.time.wrote()
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
@@ -52,7 +53,7 @@ func (w *world) try(in *intent, lane string) {
 	if n != nil && n.clone != nil && n.clone.up && w.chance.work.IntN(2) == 0 {
 		n = n.clone // two machines answer to one name
 	}
-	if n == nil || !n.up {
+	if n == nil || !n.up || n.retired {
 		w.facts["unreachable"]++
 		return
 	}
@@ -143,11 +144,13 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		}
 		last := a.Ops[len(a.Ops)-1].Dot
 		queued := n.queued(cmd.Space, last)
-		loop.AwaitLevel(writeHost{node: n}, a.Ops, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
+		host := writeHost{node: n, values: valueFiles(a.Ops...)}
+		loop.AwaitLevel(host, a.Ops, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
 			if n.checkFallback(out.Fallback); out.Remote {
 				w.checkRemote(n, id, &a.Ops[len(a.Ops)-1])
+				w.checkValuesRemote(n, host.values)
 			}
-			w.history.Calls[id].Queued = !out.Core && queued()
+			w.history.Calls[id].Queued = !out.Core && (queued() || slices.ContainsFunc(host.values, n.unsentFile))
 			w.answered(in, n, id, a, out.Core)
 		})
 	})
@@ -158,6 +161,7 @@ func (w *world) answered(in *intent, n *node, id int, a loop.Answer, core bool) 
 	if core {
 		w.checkCoreAck(n, in.Call.Space, a.Ops[len(a.Ops)-1].Dot)
 		w.checkCausesAtCore(n, &a.Ops[len(a.Ops)-1])
+		w.checkReadable(n, a.Ops)
 	}
 	c := &w.history.Calls[id]
 	c.Outcome, c.End, c.Core, c.Version, c.Replayed = check.OK, w.now, core, a.Version.String(), a.Replayed
@@ -259,6 +263,9 @@ func (w *world) decide(in *intent, n *node) bool {
 	}
 	if !w.clients.Decide(in.Want, seen) {
 		return false
+	}
+	if in.Call.Large && in.Call.Kind.mayBeLarge() {
+		w.enlarge(in)
 	}
 	in.do = in.action(w.plan)
 	if in.Call.Kind == CallErase {

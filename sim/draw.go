@@ -70,6 +70,7 @@ func (p *Plan) detail(l *Workload, c *Call, rng *rand.Rand) {
 		c.IfMatch = true
 	}
 	c.Remote = c.Core && l.Remote > 0 && rng.Float64() < l.Remote
+	c.Large = c.Kind.mayBeLarge() && l.Large > 0 && rng.Float64() < l.Large
 	if write && c.Keyed && l.Late > 0 && rng.Float64() < l.Late {
 		r := Retry{After: lateRetry + time.Duration(rng.Int64N(int64(lateRetry))), Always: rng.IntN(2) == 0}
 		if sites := p.sites(l, c.Space); rng.IntN(2) == 0 && len(sites) > 0 {

@@ -41,6 +41,9 @@ func drawRegions(seed uint64, shape Shape) *Plan {
 	if lost == "" && d.one(6) {
 		d.moveInCut(names, cores)
 	}
+	if seed > lastPlainRegionSeed {
+		d.shops(seed)
+	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

@@ -52,6 +52,7 @@ func (f *fault) befalls(from, to string) bool {
 type image struct {
 	mem      *memstore.Mem
 	holds    custody
+	values   []storedFile
 	waits    map[string]uint64 // see noteWaits
 	identity string
 	taken    time.Duration
@@ -80,6 +81,7 @@ func (w *world) await(f *Fault) {
 				}
 				images[n] = &image{mem: n.disk.mem.Clone(), holds: n.disk.holds.copied(), identity: n.disk.identity,
 					taken: w.now, shown: n.clock.most, waits: maps.Clone(n.waitsSince)}
+				images[n].values = n.copyValues()
 				if f.Memory {
 					images[n].process = n.process()
 				}
@@ -204,9 +206,9 @@ func (w *world) befall(f *fault, n *node, copied *image) {
 	case ClockDrift:
 		n.clock.drift(w.now, f.PPM)
 	case Leave:
-		n.crash()
-		w.spareLastCopies(n)
-		n.gone = true
+		w.leave(n)
+	case Retire:
+		w.retire(n)
 	case MoveLink:
 		if n.core == nil && len(f.Peers) > 0 {
 			n.link.moveOn(w.byLane[f.Peers[0]])
@@ -285,9 +287,7 @@ func (w *world) end(f *fault) {
 		}
 	}
 	for _, c := range f.clones {
-		c.crash()
-		w.spareLastCopies(c)
-		c.gone = true
+		w.leave(c)
 	}
 }
 
@@ -306,6 +306,7 @@ func (w *world) putBack(f *fault, n *node, copied *image) {
 	} else {
 		n.disk.mem, n.disk.identity = copied.mem.Clone(), copied.identity
 		n.disk.moved = f.noticed()
+		n.putValuesBack(copied.values)
 	}
 	w.fellBack(n)
 }
@@ -323,6 +324,7 @@ func (w *world) clone(f *fault, n *node, copied *image) {
 	c.clock.most = max(c.clock.most, copied.shown)
 	c.disk.mem, c.disk.identity, c.disk.moved = copied.mem.Clone(), copied.identity, f.noticed()
 	c.thawed, c.disk.holds, c.waitsSince = copied.process, copied.holds, maps.Clone(copied.waits)
+	c.putValuesBack(copied.values)
 	c.rotten = n.rotten
 	c.trouble("record_damaged", c.rotten)
 	w.add(c)

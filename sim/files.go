@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -57,7 +58,7 @@ func (w *world) storeFiles() {
 		at, size := time.Duration(rng.Int64N(int64(max(w.plan.Length, 1)))), rng.IntN(mostFile)
 		lane := w.nodes[rng.IntN(len(w.nodes))].lane
 		w.after(at, func() {
-			if n := w.byLane[lane]; n.up && !n.gone && n.core == nil {
+			if n := w.byLane[lane]; n.up && !n.gone && !n.retired && n.core == nil {
 				n.run(func() { n.storeFile(fmt.Sprint("file ", i), size) })
 			}
 		})
@@ -97,7 +98,7 @@ func (n *node) wakeFiles() {
 // startFiles begins what the process does with files. Files that were not whole may have lost their end.
 func (n *node) startFiles() {
 	n.files.bring, n.files.got = nil, nil
-	if n.w.plan.Files == 0 {
+	if n.w.plan.Files == 0 && !n.w.values.used {
 		return
 	}
 	for _, s := range n.files.disk {
@@ -126,8 +127,11 @@ func (n *node) startFiles() {
 // offerAgain has a node offer all that it has to core nodes, who may have lost it.
 func (n *node) offerAgain() {
 	for _, s := range n.files.disk {
-		s.waits, s.cores = s.whole, nil
+		if !n.w.isValue(s.File) {
+			s.waits, s.cores = s.whole, nil
+		}
 	}
+	n.offerValues()
 	n.wakeFiles()
 	n.later(fileReoffers, n.offerAgain)
 }
@@ -170,7 +174,7 @@ func (h *filesHost) Wake(after time.Duration) {
 
 func (h *filesHost) Waiting(core string, behind protocol.File) (protocol.File, int64, bool) {
 	for _, s := range h.n.files.disk {
-		if s.waits && s.ID > behind.ID && !(h.n.core != nil && slices.Contains(s.cores, core)) {
+		if s.waits && s.ID > behind.ID && (writeHost{node: h.n}).Reaches(s.Space) && !(h.n.core != nil && slices.Contains(s.cores, core)) {
 			return s.File, int64(len(s.data)), true
 		}
 	}
@@ -178,6 +182,9 @@ func (h *filesHost) Waiting(core string, behind protocol.File) (protocol.File, i
 }
 
 func (h *filesHost) Read(f protocol.File, at int64, most int) ([]byte, error) {
+	if !h.n.holdsFile(f) { // its space has moved to another region
+		return nil, refusal.ErrNoFile
+	}
 	data := h.n.fileAt(f).data[at:]
 	return data[:min(len(data), most)], nil
 }
@@ -298,15 +305,15 @@ func (n *node) addPart(part protocol.FilePart, waits bool) (held int, whole, ful
 // loseFiles notes what goes with the files of a node.
 func (w *world) loseFiles(n *node) {
 	for _, k := range w.kept {
-		if !slices.ContainsFunc(w.nodes, func(o *node) bool { return o != n && !o.gone && o.hasFile(k) }) {
+		if !slices.ContainsFunc(w.nodes, func(o *node) bool { return o != n && !o.gone && o.holdsFile(k.File) }) {
 			k.lost = true
 		}
 	}
 	n.files.disk = nil
 }
 
-func (n *node) hasFile(k *keptFile) bool {
-	s := n.fileAt(k.File)
+func (n *node) holdsFile(f protocol.File) bool {
+	s := n.fileAt(f)
 	return s != nil && s.whole
 }
 
@@ -318,7 +325,7 @@ func (w *world) carrying() (missing string) {
 			continue
 		}
 		for _, n := range w.healthy() {
-			if n.member.revoked || n.hasFile(k) {
+			if n.member.revoked || n.holdsFile(k.File) {
 				continue
 			}
 			if n.core == nil && w.atCores(k) {
@@ -331,12 +338,12 @@ func (w *world) carrying() (missing string) {
 }
 
 func (w *world) atCores(k *keptFile) bool {
-	return !slices.ContainsFunc(w.cores, func(c *node) bool { return c.up && !c.gone && !c.hasFile(k) })
+	return !slices.ContainsFunc(w.cores, func(c *node) bool { return c.up && !c.gone && !c.holdsFile(k.File) })
 }
 
 // reachable reports whether anybody has a file who brings it to the core.
 func (w *world) reachable(k *keptFile) bool {
-	return slices.ContainsFunc(w.healthy(), func(n *node) bool { return !n.member.revoked && n.hasFile(k) })
+	return slices.ContainsFunc(w.healthy(), func(n *node) bool { return !n.member.revoked && n.holdsFile(k.File) })
 }
 
 // fetchFile has an edge fetch a file for somebody who looks.
@@ -387,7 +394,7 @@ func (w *world) judgeFiles() {
 				w.problem("a file is what was stored", n.lane, "%s has %d other bytes", k.ID[:16], len(s.data))
 			}
 		}
-		if !k.lost && !slices.ContainsFunc(w.nodes, func(n *node) bool { return n.hasFile(k) }) { // else it left with who had it
+		if !k.lost && !slices.ContainsFunc(w.nodes, func(n *node) bool { return n.holdsFile(k.File) }) { // else it left with who had it
 			w.problem("a stored file stays", "", "%s of %d bytes is nowhere", k.ID[:16], len(k.data))
 		}
 	}

@@ -13,7 +13,7 @@ func LeafPath(target int) string {
 // PatchOf gives the merge patch that sets one leaf.
 func PatchOf(path, value string) []byte {
 	if path[1] == 'o' {
-		return fmt.Appendf(nil, `{"o":{%q:%q}}`, path[3:], value)
+		return fmt.Appendf(nil, `{"o":{%q:%s}}`, path[3:], quoted(value))
 	}
-	return fmt.Appendf(nil, `{%q:%q}`, path[1:], value)
+	return fmt.Appendf(nil, `{%q:%s}`, path[1:], quoted(value))
 }

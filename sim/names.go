@@ -43,5 +43,5 @@ func own(node string, o vclock.Origin) bool { return o.Node() == node }
 func (k FaultKind) String() string {
 	return [...]string{"none", "partition", "degrade", "clog", "flap", "crash", "stop", "pause", "wipe", "wipe_streams", "restore",
 		"clone", "bit_flip", "lose_synced", "disk_full", "disk_reserve", "slow_disk", "fsync_error", "clock_step", "clock_drift",
-		"stream_loss", "stream_away", "leave", "move_link", "upgrade", "revoke", "trespass"}[k]
+		"stream_loss", "stream_away", "leave", "move_link", "upgrade", "revoke", "trespass", "retire"}[k]
 }

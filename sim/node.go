@@ -25,17 +25,18 @@ const clusterName = "sim"
 // node is a simulated process with its machine, disk and clocks. What belongs
 // to the process is made anew by start.
 type node struct {
-	w      *world
-	plan   NodePlan
-	name   string // by which the protocol knows it
-	lane   string // unique in the world: a clone has another one than its original
-	host   string // the machine that it runs on, for faults of the network
-	who    trust.Identity
-	area   *area           // of a core node, or the one that an edge uses now
-	heldIn *area           // the same as far as its machine has been told
-	placed *region.Map     // the newest one that it knows
-	asked  map[string]bool // spaces that clients use there although it does not carry them
-	member membership
+	w       *world
+	plan    NodePlan
+	name    string // by which the protocol knows it
+	lane    string // unique in the world: a clone has another one than its original
+	host    string // the machine that it runs on, for faults of the network
+	who     trust.Identity
+	area    *area           // of a core node, or the one that an edge uses now
+	heldIn  *area           // the same as far as its machine has been told
+	placed  *region.Map     // the newest one that it knows
+	asked   map[string]bool // spaces that clients use there although it does not carry them
+	member  membership
+	retired bool // see [Retire]
 
 	clock clock
 	time  timekeeper
@@ -143,6 +144,7 @@ func (n *node) start() {
 	n.sweep = loop.Sweep{Host: sweepHost{n}, Node: n.name, Settings: n.settings()}
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
+		n.eraseArrived()
 	}
 	n.idle = loop.Idle{Limits: n.w.limits}
 	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}

@@ -23,7 +23,7 @@ func (w *world) noteIdle(f *fault, n *node, copied *image) {
 		if !n.up {
 			w.idle(f, n, "it is down")
 		}
-	case Revoke, Trespass:
+	case Revoke, Trespass, Retire:
 		if n.core != nil {
 			w.idle(f, n, "only edges have rights that can be exceeded or taken")
 		}

@@ -232,7 +232,11 @@ func (n *node) checkFirstStamp(a loop.Answer) {
 		return
 	}
 	most := n.clock.most + uint64(clocksync.MaxAhead.Milliseconds()) + uint64(n.boots+1)*uint64(clocksync.BoundStep.Milliseconds())
-	if at := a.Ops[0].Stamp.Wall; at > most {
+	at := a.Ops[0].Stamp.Wall
+	if request, ok := a.Ops[0].Body.(session.LabelErasure); ok {
+		at = request.At.Wall // the op's stamp follows those of all requests, also of those that it does not depend on
+	}
+	if at > most {
 		n.w.problem("clocks are not led astray (I10)", n.lane,
 			"%v has a stamp %d ms ahead of any time that the node's clock ever showed", a.Ops[0].Dot, at-n.clock.most)
 	}

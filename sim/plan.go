@@ -61,6 +61,8 @@ type Plan struct {
 	Retention time.Duration
 	// ToolCalls is how many tool calls are claimed, each by several executors.
 	ToolCalls int
+	// Labels is how many writes go to sessions with labels. Some of them erase all sessions with a label.
+	Labels int
 	// Clears is how often people write to one session, which they clear now and then. It does not
 	// go with faults that destroy what a node holds.
 	Clears   int
@@ -196,6 +198,7 @@ const (
 	Upgrade               // the node writes an op of a kind that no node knows
 	Revoke                // an edge is out of the cluster, by the word of core node Peers[0] or any; invited again after For
 	Trespass              // an edge asks for what it may not have
+	Retire                // an edge takes no more calls, and leaves for good when it says that it has sent everything
 )
 
 // Fault is one thing that goes wrong.
@@ -262,6 +265,7 @@ type Call struct {
 	Target  int    // which message, path, counter, set or text, as far as there are so many
 	Batch   int    // messages of an append; zero means one
 	Bytes   int    // of padding in each message of an append, or in the value of a patch
+	Large   bool   // the first value of an append, an edit or a patch is too large for an op, and goes into a file
 	Core    bool   // level "core"
 	Remote  bool   // level "remote"
 	Keyed   bool   // with an idempotency key
@@ -296,6 +300,7 @@ type Workload struct {
 	Match    float64       // chance of a condition on the version seen last, of any write
 	Core     float64       // chance of level "core"
 	Remote   float64       // chance that such a call asks for "remote"
+	Large    float64       // chance that an append, an edit or a patch writes a large value
 	Batch    int           // largest batch
 	Mix      map[CallKind]int
 	TTL      time.Duration // of the sessions; zero: none

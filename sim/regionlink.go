@@ -60,6 +60,9 @@ func (h *regionHost) tick() {
 			h.servers[s.Region] = cores[n.rng.IntN(len(cores))]
 		}
 	}
+	if h.ticks%importTicks == 0 {
+		h.importAll()
+	}
 	h.node.Tick()
 	now := h.node.Counts()
 	for fact, more := range map[string]uint64{"op_crossed": now.Received - h.counted.Received,
@@ -119,15 +122,6 @@ func (h *regionHost) Decide(ask protocol.ClaimAsk, then func(*protocol.ClaimTold
 	h.n.decide(ask, then)
 }
 
-// Files and Fetch have nothing to do: plans with regions have no files.
-func (h *regionHost) Files(_ string, then func([]protocol.File, error)) { then(nil, nil) }
-
-func (h *regionHost) Fetch(_ string, _ []protocol.File, _ bool, then func(bool)) { then(false) }
-
-func (h *regionHost) Delete(space string, _ []protocol.File, unchanged func(session.Reader) error, then func(error)) {
-	h.n.half.loop.DeleteSpace(space, unchanged, then)
-}
-
 func (h *regionHost) Strand(space string, is bool) { h.stranded[space] = is }
 
 func (n *node) placement() *loop.Placement {
@@ -165,7 +159,7 @@ func (h writeHost) AskRemote(ask loop.RemoteAsk, then func(fallback string)) {
 		then(loop.OneRegion)
 		return
 	}
-	ask.Wait = coreTimeout
+	ask.Wait, ask.Files = coreTimeout, h.values
 	n.firstAnswer(coreTimeout, func(answered func([]byte)) {
 		if !n.link.up || !h.Reaches(ask.Space) {
 			return

@@ -184,5 +184,5 @@ func (d *drawing) rollouts(seed uint64) {
 func (w *world) beside(id string) bool {
 	name, _ := session.NameOf(id)
 	return id == session.CheckpointSession || name == clearedName && w.plan.Clears > 0 || name == rolloutName && w.plan.Rollouts > 0 ||
-		name == toolsName && w.plan.ToolCalls > 0
+		name == toolsName && w.plan.ToolCalls > 0 || w.labelled(id)
 }

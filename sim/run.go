@@ -142,6 +142,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 	}
 	w.clients.key = &w.serial // events and keys are numbered together: recorded seeds depend on it
 	w.calls = p.AllCalls(seed)
+	w.values = largeValues{used: slices.ContainsFunc(w.calls, func(c Call) bool { return c.Large }), contents: map[string][]byte{}}
 	w.entitle()
 	w.noteDuplicates()
 	return w, nil
@@ -160,6 +161,7 @@ func (w *world) beginAll() {
 	w.storeFiles()
 	w.rollouts()
 	w.toolCalls()
+	w.labels()
 	w.administer()
 	w.sample()
 	w.stored()
@@ -376,7 +378,7 @@ const agreeEvery = 500 * time.Millisecond
 
 func (w *world) lookForAgreement() {
 	if w.reason = w.disagreement(); w.reason == nil {
-		w.reason = because(cmp.Or(w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing()))
+		w.reason = because(cmp.Or(w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.retiring(), w.erasing()))
 	}
 	if w.reason != nil {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
@@ -389,7 +391,7 @@ func (w *world) lookForAgreement() {
 		w.after(w.plan.Timing.scale(lookAfter), w.lookForAgreement)
 		return
 	}
-	if w.reason = because(w.carrying()); w.reason != nil {
+	if w.reason = because(cmp.Or(w.carrying(), w.spreading())); w.reason != nil {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
 		return
 	}
@@ -410,6 +412,7 @@ func (w *world) lookForAgreement() {
 	w.checkLate()
 	w.judgeClears()
 	w.judgeFiles()
+	w.judgeLabels()
 	w.judgeRollout()
 	w.phase = agreed
 	w.say(Event{Kind: EvCheck, What: "all nodes agree again"})

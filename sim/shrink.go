@@ -188,6 +188,11 @@ func (s *shrinking) simplify() {
 		p.Net = plain
 		s.try(&p)
 	}
+	if s.best.Plan.Labels > 0 {
+		p := *s.best.Plan
+		p.Labels = 0
+		s.try(&p)
+	}
 	for i := range s.best.Plan.Calls {
 		if c := s.best.Plan.Calls[i]; len(c.Retries) > 0 || c.Batch > 1 || c.Core {
 			p := *s.best.Plan

@@ -93,6 +93,9 @@ func Draw(seed uint64, shape Shape) *Plan {
 		p.Workload.Every = max(p.Workload.Every, each*time.Duration(p.Workload.Clients*max(p.Workload.Batch, 1)/p.Budget))
 		d.thin(each / time.Duration(p.Budget))
 	}
+	if seed > lastPlainSeed {
+		d.shops(seed)
+	}
 	if lags {
 		p.Window = 1
 	}

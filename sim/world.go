@@ -65,6 +65,8 @@ type world struct {
 	clearing   clearing
 	rolling    rollingOut
 	executing  executing
+	labelling  labelling
+	values     largeValues
 	slots      slots
 	kept       []*keptFile            // files that were acknowledged
 	active     []*fault               // of the network, in force

@@ -44,7 +44,8 @@ func TestNoKeyIsDroppedSilently(t *testing.T) {
 	t.Parallel()
 	plan := func() *sim.Plan {
 		return &sim.Plan{Nodes: []sim.NodePlan{{Name: "core-1", Core: true}}, History: time.Minute, Window: 1, Budget: 1, CommitOps: 1,
-			SpreadLeaders: true, AheadOps: 1, WholeSpaces: true, Wide: 1, Files: 1, Clears: 1, Rollouts: 1, ToolCalls: 1}
+			SpreadLeaders: true, AheadOps: 1, WholeSpaces: true, Wide: 1, Files: 1, Clears: 1, Rollouts: 1, ToolCalls: 1,
+			Labels: 1, Workload: &sim.Workload{Large: 1}}
 	}
 	_, err := fit(plan(), Options{})
 	if _, unfit := errors.AsType[*UnfitError](err); !unfit || !strings.Contains(err.Error(), "history") {
@@ -54,7 +55,7 @@ func TestNoKeyIsDroppedSilently(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for key := range strings.FieldsSeq("history window budget commit_ops spread_leaders ahead_ops whole_spaces wide files clears rollouts tool_calls") {
+	for key := range strings.FieldsSeq("history window budget commit_ops spread_leaders ahead_ops whole_spaces wide files clears rollouts tool_calls labels large") {
 		if !strings.Contains(strings.Join(f.notes, "\n"), "not made live: "+key) {
 			t.Errorf("the notes %q do not name %s", f.notes, key)
 		}

@@ -28,6 +28,7 @@ var unmakeable = map[sim.FaultKind]string{
 	sim.StreamAway:  "streams that are deleted",
 	sim.Upgrade:     "ops of a later version",
 	sim.Trespass:    "an edge that asks for what it may not have",
+	sim.Retire:      "an edge that is retired",
 }
 
 // fitting is a plan that can be carried out, and what of it is not as it says.
@@ -80,6 +81,8 @@ func (f *fitting) noteSimulatorKeys(p *sim.Plan) {
 		{"small_limits", p.SmallLimits}, {"bytes", slices.ContainsFunc(p.Calls, func(c sim.Call) bool { return c.Bytes > 0 })},
 		{"ahead_ops", p.AheadOps != 0}, {"whole_spaces", p.WholeSpaces}, {"wide", p.Wide != 0},
 		{"files", p.Files != 0}, {"clears", p.Clears != 0}, {"rollouts", p.Rollouts != 0}, {"tool_calls", p.ToolCalls != 0},
+		{"labels", p.Labels != 0},
+		{"large", p.Workload != nil && p.Workload.Large > 0 || slices.ContainsFunc(p.Calls, func(c sim.Call) bool { return c.Large })},
 	} {
 		if key.set {
 			f.note("not made live: %s; only the simulator applies this key", key.name)

@@ -68,7 +68,7 @@ func permille(d, of time.Duration) int64 {
 func momentary(k sim.FaultKind) bool {
 	switch k {
 	case sim.BitFlip, sim.LoseSynced, sim.ClockStep, sim.ClockDrift, sim.StreamLoss, sim.StreamAway, sim.Leave,
-		sim.MoveLink, sim.Upgrade, sim.Trespass, sim.NoFault:
+		sim.MoveLink, sim.Upgrade, sim.Trespass, sim.Retire, sim.NoFault:
 		return true
 	default:
 		return false
@@ -119,7 +119,7 @@ var faultNames = map[sim.FaultKind]string{
 	sim.LoseSynced: "lying disk", sim.DiskFull: "full disk", sim.DiskReserve: "disk reserve", sim.SlowDisk: "slow disk",
 	sim.FsyncError: "fsync error", sim.ClockStep: "clock step", sim.ClockDrift: "clock drift",
 	sim.StreamLoss: "stream loss", sim.StreamAway: "stream recreated", sim.Leave: "leaves for good",
-	sim.MoveLink: "moved link", sim.Upgrade: "upgrade", sim.Revoke: "revoked", sim.Trespass: "trespass",
+	sim.MoveLink: "moved link", sim.Upgrade: "upgrade", sim.Revoke: "revoked", sim.Trespass: "trespass", sim.Retire: "retired",
 }
 
 func faultName(k sim.FaultKind) string { return cmp.Or(faultNames[k], "fault") }
@@ -142,6 +142,7 @@ func faultVerb(f sim.Fault) string {
 		sim.StreamAway:  "sees all streams deleted and made again, empty", sim.Leave: "leaves; what only it had goes with it",
 		sim.Upgrade: "starts to write op kinds that others do not know",
 		sim.Revoke:  "is revoked, and later invited again", sim.Trespass: "asks for what it may not have",
+		sim.Retire: "is retired: it sends what it has, and leaves",
 	}
 	switch f.Kind {
 	case sim.Partition, sim.Degrade, sim.Clog, sim.Flap:

@@ -342,7 +342,7 @@ func TestPromisesHaveWords(t *testing.T) {
 
 func TestEveryFaultHasWords(t *testing.T) {
 	t.Parallel()
-	for k := sim.Partition; k <= sim.Trespass; k++ {
+	for k := sim.Partition; k <= sim.Retire; k++ {
 		f := sim.Fault{Kind: k, Nodes: []string{"edge-1"}, Peers: []string{"core-1"},
 			Ago: time.Hour, Delay: -time.Hour, Count: 2}
 		if faultName(k) == "fault" {

@@ -19,7 +19,7 @@ var callWords = []string{
 
 var callKeys = []string{
 	"at", "client", "node", "space", "target", "batch", "bytes", "core", "remote", "keyed", "reuse", "if_match", "to", "order", "ttl",
-	"retries",
+	"retries", "large",
 }
 
 // fitting says which keys only some kinds of call have a use for.
@@ -29,6 +29,7 @@ var fitting = map[string][]sim.CallKind{
 	"ttl":      {sim.CallOpen},
 	"batch":    {sim.CallAppend},
 	"bytes":    {sim.CallAppend, sim.CallPatch},
+	"large":    {sim.CallAppend, sim.CallEdit, sim.CallPatch},
 	"core":     writes,
 	"keyed":    writes,
 	"reuse":    {sim.CallAppend, sim.CallPatch},
@@ -73,6 +74,7 @@ func (b *builder) call(v *value) (sim.Call, bool) {
 	if b.count(o.at("bytes"), 0, &c.Bytes); c.Bytes > maxPadding && !b.drawn {
 		b.fail(o.at("bytes"), strconv.Itoa(c.Bytes), "at most "+strconv.Itoa(maxPadding))
 	}
+	b.boolean(o.at("large"), &c.Large)
 	b.boolean(o.at("core"), &c.Core)
 	b.boolean(o.at("remote"), &c.Remote)
 	b.boolean(o.at("keyed"), &c.Keyed)

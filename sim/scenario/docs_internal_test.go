@@ -112,6 +112,8 @@ var facts = [...]struct{ names, noticed string }{
 	{"record_damaged record_repaired record_beyond_repair op_lost op_not_given_up op_orphaned",
 		"damage; changes that nobody has, or whose cause went for good"},
 	{"op_recovered hash_lost", "a change that was given up has turned up; the hash of a damaged change is lost too"},
+	{"value_stored value_at_core", "a node took a large value from a client; the write got level `core`"},
+	{"label_erased node_retired", "an erasure by label was acknowledged; a retired edge had sent everything, and left"},
 	{"version_started version_used version_back", "versions that are rolled out"},
 	{"session_cleared session_forgotten write_came_late name_used_again",
 		"lives of sessions"},

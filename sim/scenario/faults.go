@@ -54,6 +54,7 @@ var rules = []rule{
 	sim.Upgrade:    {word: "upgrade", instant: true},
 	sim.Revoke:     {word: "revoke", peers: "from", only: edgeNodes, alone: true},
 	sim.Trespass:   {word: "trespass", instant: true, only: edgeNodes},
+	sim.Retire:     {word: "retire", instant: true, only: edgeNodes},
 }
 
 // bodyKeys are all keys of all faults: what a drawn plan may use anywhere.

@@ -115,7 +115,7 @@ type builder struct {
 
 var topKeys = []string{
 	"name", "shows", "drawn", "correlation", "nodes", "required", "length", "settle", "timing", "config", "messages", "window",
-	"budget", "commit_ops", "small_limits", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "tool_calls", "place", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
+	"budget", "commit_ops", "small_limits", "spread_leaders", "pack_frames", "whole_spaces", "ahead_ops", "wide", "retention", "history", "clears", "files", "rollouts", "tool_calls", "labels", "place", "identities", "links", "time", "workload", "calls", "faults", "chaos", "expect",
 }
 
 // documents sorts the documents of a file into ours and those of Chaos Mesh.
@@ -176,6 +176,7 @@ func (b *builder) scenario(o object, bare bool) {
 	b.count(o.at("files"), 0, &p.Files)
 	b.count(o.at("rollouts"), 0, &p.Rollouts)
 	b.count(o.at("tool_calls"), 0, &p.ToolCalls)
+	b.count(o.at("labels"), 0, &p.Labels)
 	b.boolean(o.at("identities"), &p.Identities)
 	b.links(o.at("links"))
 	b.times(o.at("time"))

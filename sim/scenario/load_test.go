@@ -97,6 +97,7 @@ faults:
   - {at: 60m, upgrade: all}
   - {at: 62m, for: 1m, revoke: {nodes: shop, from: core-2}}
   - {at: 63m, trespass: kiosk}
+  - {at: 63m, retire: kiosk}
   - {at: 64m, permanent: true, crash: car-1}
 expect:
   converge: true
@@ -194,7 +195,7 @@ func checkFaults(t *testing.T, p *sim.Plan) {
 			t.Errorf("a %v is read from line %d: %s", f.Kind, f.Line, line)
 		}
 	}
-	for k := sim.Partition; k <= sim.Trespass; k++ {
+	for k := sim.Partition; k <= sim.Retire; k++ {
 		if kinds[k] == 0 {
 			t.Errorf("no fault of kind %d", k)
 		}

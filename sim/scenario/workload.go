@@ -22,7 +22,7 @@ func (b *builder) workload(v *value) {
 	w := defaultWorkload()
 	b.plan.Workload = w
 	o := b.object(v, "clients", "sessions", "spaces", "every", "until", "turnover", "roam", "same", "keyed", "reuse", "late",
-		"if_match", "core", "remote", "batch", "mix", "ttl", "at_cores", "nodes")
+		"if_match", "core", "remote", "large", "batch", "mix", "ttl", "at_cores", "nodes")
 	b.count(o.at("clients"), 1, &w.Clients)
 	b.count(o.at("sessions"), 1, &w.Sessions)
 	b.texts(o.at("spaces"), &w.Spaces)
@@ -42,6 +42,7 @@ func (b *builder) workload(v *value) {
 	b.percent(o.at("if_match"), &w.Match)
 	b.percent(o.at("core"), &w.Core)
 	b.percent(o.at("remote"), &w.Remote)
+	b.percent(o.at("large"), &w.Large)
 	b.count(o.at("batch"), 0, &w.Batch)
 	b.mix(o.at("mix"), w)
 	b.duration(o.at("ttl"), &w.TTL)

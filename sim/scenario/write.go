@@ -149,6 +149,9 @@ func (w *writer) plan(p *sim.Plan) {
 	if p.Files > 0 {
 		w.line("files: %d", p.Files)
 	}
+	if p.Labels > 0 {
+		w.line("labels: %d", p.Labels)
+	}
 	if p.ToolCalls > 0 {
 		w.line("tool_calls: %d", p.ToolCalls)
 	}
@@ -368,7 +371,7 @@ func workloadText(wl *sim.Workload) flow {
 		raw("every", show(wl.Every)).raw("batch", strconv.Itoa(wl.Batch)).names("spaces", wl.Spaces).
 		span("until", wl.Until).span("turnover", wl.Turnover).part("roam", wl.Roam).
 		part("same", wl.Same).part("keyed", wl.Keyed).part("reuse", wl.Reuse).part("late", wl.Late).
-		part("if_match", wl.Match).part("core", wl.Core).part("remote", wl.Remote)
+		part("if_match", wl.Match).part("core", wl.Core).part("remote", wl.Remote).part("large", wl.Large)
 	if len(wl.Mix) > 0 {
 		mix := flow{}
 		for _, kind := range slices.Sorted(maps.Keys(wl.Mix)) {
@@ -382,7 +385,7 @@ func workloadText(wl *sim.Workload) flow {
 func callText(c *sim.Call) flow {
 	f := flow{}.raw("at", show(c.At)).raw("client", quote(c.Client)).raw("node", quote(c.Node)).
 		raw(word(callWords, int(c.Kind)), quote(c.Session)).raw("space", quote(c.Space)).count("target", c.Target).
-		count("batch", c.Batch).count("bytes", c.Bytes).flag("core", c.Core).flag("remote", c.Remote).
+		count("batch", c.Batch).count("bytes", c.Bytes).flag("large", c.Large).flag("core", c.Core).flag("remote", c.Remote).
 		flag("keyed", c.Keyed).flag("reuse", c.Reuse).
 		flag("if_match", c.IfMatch).text("to", c.To).text("order", c.Order).span("ttl", c.TTL)
 	if len(c.Retries) == 0 {

@@ -95,7 +95,7 @@ func (d *draw) plan() *sim.Plan {
 		Settle: d.span("settle"), Messages: d.flag("messages"), Window: min(d.count("window"), 64), Budget: d.count("budget"),
 		SmallLimits: d.flag("small limits"),
 		CommitOps:   d.count("commit ops"), SpreadLeaders: d.flag("spread leaders"), PackFrames: d.flag("pack frames"), WholeSpaces: d.flag("whole spaces"), AheadOps: d.count("ahead ops"), Wide: d.count("wide"),
-		Identities: d.flag("identities"), Retention: d.span("retention"), History: d.span("history"), Clears: d.count("clears"), Files: d.count("files"), Rollouts: d.count("rollouts"), ToolCalls: d.count("tool_calls"), Net: d.quality(),
+		Identities: d.flag("identities"), Retention: d.span("retention"), History: d.span("history"), Clears: d.count("clears"), Files: d.count("files"), Rollouts: d.count("rollouts"), ToolCalls: d.count("tool_calls"), Labels: d.count("labels"), Net: d.quality(),
 		Timing: sim.Timing{Heartbeat: d.span("heartbeat"), Fsync: d.span("fsync"), Sweep: d.span("sweep")},
 		Expect: sim.Expect{
 			Converge: d.flag("converge"), Within: d.span("within"), Facts: d.texts("facts"), Without: d.texts("without"), Refused: d.texts("refused"),
@@ -192,7 +192,7 @@ func (d *draw) call() sim.Call {
 	c := sim.Call{
 		At: d.span("at"), Client: d.text("client"), Node: d.node("node"), Space: d.text("space"), Session: d.text("session"),
 		Kind: sim.CallKind(d.times("kind", int(sim.CallText))), Target: d.count("target"), Batch: d.count("batch"), Bytes: d.count("bytes"),
-		Core: d.flag("core"), Remote: d.flag("remote"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
+		Core: d.flag("core"), Remote: d.flag("remote"), Large: d.flag("large"), Keyed: d.flag("keyed"), Reuse: d.flag("reuse"),
 		IfMatch: d.flag("if match"), To: d.text("to"), Order: d.text("order"), TTL: d.span("ttl"),
 	}
 	for range d.times("retries", 2) {
@@ -210,7 +210,7 @@ func (d *draw) workload() *sim.Workload {
 		Clients: 1 + d.count("clients"), Sessions: 1 + d.count("sessions"), Spaces: d.texts("spaces"),
 		Every: 1 + d.span("every"), Until: d.span("until"), Turnover: d.span("turnover"), Roam: d.part("roam"),
 		Same: d.part("same"), Keyed: d.part("keyed"), Reuse: d.part("reuse"),
-		Late: d.part("late"), Match: d.part("match"), Core: d.part("core"), Remote: d.part("remote"),
+		Late: d.part("late"), Match: d.part("match"), Core: d.part("core"), Remote: d.part("remote"), Large: d.part("large"),
 		Batch: d.count("batch"), TTL: d.span("ttl"), AtCores: d.flag("at cores"), Nodes: d.some("nodes"),
 	}
 	if d.flag("mix") {
@@ -221,7 +221,7 @@ func (d *draw) workload() *sim.Workload {
 
 func (d *draw) fault() sim.Fault {
 	return sim.Fault{
-		Kind: sim.FaultKind(1 + d.times("kind", int(sim.Trespass)-1)), At: d.span("at"), For: d.span("for"),
+		Kind: sim.FaultKind(1 + d.times("kind", int(sim.Retire)-1)), At: d.span("at"), For: d.span("for"),
 		Nodes: d.some("nodes"), Peers: d.some("peers"), Direction: d.direction(), Quality: d.quality(),
 		Up: d.span("up"), Down: d.span("down"),
 		Delay: d.shift("by"), Ago: d.span("ago"), PPM: float64(d.shift("ppm")) / 3, Count: d.count("count"),

@@ -1,0 +1,106 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// readableAtCore is the promise that is judged here.
+const readableAtCore = "a write at level core is readable without any edge"
+
+// promisedFile holds a large value of a write that got level core.
+type promisedFile struct {
+	protocol.File
+	written time.Duration
+}
+
+// checkReadable is an oracle for the moment at which a write gets level core. Every edge may be lost right then, so the
+// core nodes must have the write's ops, all ops that those follow, and the write's large values.
+func (w *world) checkReadable(n *node, ops []session.Op) {
+	last := &ops[len(ops)-1]
+	write := w.ledger.writeOf(last)
+	if write == nil {
+		return
+	}
+	for _, f := range valueFiles(ops...) {
+		w.facts["value_at_core"]++
+		w.values.atCore = append(w.values.atCore, promisedFile{f, write.at})
+		if w.fileNeedsEdge(f, write.at) {
+			w.problem(readableAtCore, n.lane, "%v of %s got level core, and no core node has its large value %.16s", last.Dot, last.Space, f.ID)
+		}
+	}
+	for _, op := range w.ledger.withCauses(last) {
+		if w.needsEdge(n, op) {
+			w.problem(readableAtCore, n.lane, "%v of %s got level core, and no core node has %v, which is needed to show it",
+				last.Dot, last.Space, op.Dot)
+			return
+		}
+	}
+}
+
+// withCauses returns an op and all ops that must be applied before it. It leaves out numbers that a fork has given to
+// two ops, because the ledger cannot tell which of the two is meant.
+func (l *ledger) withCauses(op *session.Op) (ops []*loggedOp) {
+	seen := map[opName]bool{}
+	add := func(place opName) {
+		if !seen[place] && len(l.at[place]) == 1 {
+			seen[place], ops = true, append(ops, l.at[place][0])
+		}
+	}
+	add(placeOf(op))
+	for i := 0; i < len(ops); i++ {
+		if _, erases := ops[i].Body.(session.Erase); erases { // an erasure waits for nothing
+			continue
+		}
+		for origin, seq := range ops[i].Deps.All() {
+			add(opName{protocol.Feed{Space: op.Space, Origin: origin}, seq})
+		}
+	}
+	return ops
+}
+
+// needsEdge reports whether an op that n holds has never reached a store or a stream of the core. It is false if a fault
+// may have taken the op from a stream.
+func (w *world) needsEdge(n *node, op *loggedOp) bool {
+	return !op.atCore && w.grew <= op.write.at && !slices.ContainsFunc(w.cores, func(c *node) bool {
+		return max(c.lost, c.fell) > op.write.at || w.holdsOp(n, c, placeOf(&op.Op).Feed, op.Dot.Seq)
+	})
+}
+
+// fileNeedsEdge reports whether no core node has a file, and none has lost its storage since the file was written.
+func (w *world) fileNeedsEdge(f protocol.File, written time.Duration) bool {
+	return !slices.ContainsFunc(w.cores, func(c *node) bool { return c.fell > written || c.holdsFile(f) })
+}
+
+// checkValuesRemote is an oracle: two regions have the large values of a write that gets level remote.
+func (w *world) checkValuesRemote(n *node, files []protocol.File) {
+	for _, f := range files {
+		regions := 0
+		for _, a := range w.areas {
+			if a.copiesOf(f) > 0 || a.harmed() {
+				regions++
+			}
+		}
+		if regions < 2 {
+			w.problem("level remote means that two regions have it", n.lane, "%d regions have the large value %.16s", regions, f.ID)
+		}
+	}
+}
+
+// spreading names a core node that still lacks a large value of a write at level core. The run does not end before each
+// core node of the space has it, whichever edges are left.
+func (w *world) spreading() string {
+	destroyed := w.plan.CoreDestroyed()
+	for _, p := range w.values.atCore {
+		for _, c := range w.cores {
+			if p.written > destroyed && !c.gone && c.serves(p.Space) && !c.holdsFile(p.File) {
+				return fmt.Sprintf("%s lacks the large value %.16s of a write at level core in %s/%s", c.lane, p.ID, p.Space, p.Session)
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,79 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The plans of seeds up to these have nothing of [drawing.shops], because tests and seeded mistakes name those seeds.
+const (
+	lastPlainSeed       = 3000
+	lastPlainRegionSeed = 1 << 20
+)
+
+// largeWrites is about how many large values a drawn plan has at most.
+const largeWrites = 24
+
+// shops draws large values, labels, and edges that are retired or lost.
+func (d *drawing) shops(seed uint64) {
+	d.rng = split(seed, "plan", "shops")
+	p, l := &d.plan, d.plan.Workload
+	if d.one(2) {
+		calls := float64(l.Clients) * float64(p.Length) / float64(l.Every)
+		l.Large = (0.3 + 0.7*d.rng.Float64()) * min(largeWrites/calls, 1)
+	}
+	if len(p.Expect.Without) > 0 { // a calm plan has no faults, and no time to wait for erasures
+		return
+	}
+	if d.one(3) {
+		p.Labels = 10 + d.rng.IntN(40)
+	}
+	switch {
+	case len(d.edges) > 1 && d.one(5):
+		d.deadNeighbour()
+	case d.one(8):
+		p.Faults = append(p.Faults, Fault{Kind: Retire, At: d.upTo(p.Length), Nodes: []string{d.edge()}})
+	case d.one(12):
+		p.Faults = append(p.Faults, Fault{Kind: Leave, At: p.Length - d.upTo(p.Length/4), Nodes: d.edges})
+	}
+}
+
+// deadNeighbour cuts two neighbours off, and one of them dies. The other one has the only copies of the dead edge's
+// writes when its link comes back, and that link is slow. It is retired then, or its clients go on at level core until
+// all edges are lost.
+func (d *drawing) deadNeighbour() {
+	p, order := &d.plan, d.rng.Perm(len(d.edges))
+	pair := []string{d.edges[order[0]], d.edges[order[1]]}
+	node := func(name string) *NodePlan {
+		return &p.Nodes[slices.IndexFunc(p.Nodes, func(n NodePlan) bool { return n.Name == name })]
+	}
+	dead, carrier := node(pair[0]), node(pair[1])
+	dead.Site, carrier.Site = "kiosk", "kiosk"
+	if dead.Region != carrier.Region {
+		dead.Region, dead.Spaces = carrier.Region, carrier.Spaces // its own spaces may be pinned elsewhere
+	}
+	cut, back := d.upTo(p.Length/8), p.Length/2+d.upTo(p.Length/8)
+	slow := Quality{Delay: 100*time.Millisecond + d.upTo(400*time.Millisecond), Bandwidth: 8000 + d.rng.IntN(32000)}
+	p.Faults = append(p.Faults,
+		Fault{Kind: Partition, At: cut, For: back - cut, Nodes: pair},
+		Fault{Kind: Leave, At: back - d.upTo(p.Length/16), Nodes: pair[:1]},
+		Fault{Kind: Degrade, At: back, For: p.Length - back, Nodes: pair[1:], Quality: slow})
+
+	c := Call{At: (cut + back) / 2, Client: "kiosk", Node: dead.Name, Space: "default", Session: "kiosk", Kind: CallOpen}
+	for range 2 + d.rng.IntN(8) {
+		p.Calls = append(p.Calls, c)
+		c.At, c.Kind, c.Bytes = c.At+d.upTo(p.Length/100), CallAppend, d.rng.IntN(8<<10)
+	}
+	if d.one(2) {
+		p.Faults = append(p.Faults, Fault{Kind: Retire, At: back, Nodes: pair[1:]})
+	} else {
+		lost := back + d.upTo(p.Length-back)
+		c.Node, c.Core, c.Bytes = carrier.Name, true, 0
+		for c.At = back; c.At < min(lost, back+20*time.Second); c.At += time.Second {
+			p.Calls = append(p.Calls, c)
+		}
+		p.Faults = append(p.Faults, Fault{Kind: Leave, At: lost, Nodes: d.edges})
+	}
+	slices.SortStableFunc(p.Calls, func(a, b Call) int { return cmp.Compare(a.At, b.At) })
+}

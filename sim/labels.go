@@ -1,0 +1,218 @@
+package sim
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// This file has the work of [Plan.Labels]: people open sessions with the label of a user, write to them, give them to
+// another user, and erase all sessions of a user. The checkers of the history know nothing of these sessions.
+
+// erasedByLabel is the promise that is judged here.
+const erasedByLabel = "an erasure by label spares other sessions"
+
+const (
+	labelledPrefix = "labelled-" // of the names of the sessions
+	labelKey       = "user"
+	labelUsers     = 3
+	// labelPatience is [loop.Backlogs.Patience]. The product waits for hours, which no run lasts.
+	labelPatience = 20 * time.Second
+)
+
+// labelling is what the world knows of the sessions with labels, beside the ledger.
+type labelling struct {
+	rng      *rand.Rand
+	sessions []string
+	answered []session.Op   // the requests to erase that were acknowledged
+	knew     map[string]int // by session: how many requests for its label were applied where it was opened
+}
+
+// labelled reports whether a session belongs to the work of [Plan.Labels].
+func (w *world) labelled(id string) bool {
+	return w.plan.Labels > 0 && (id == session.ErasureSession || strings.HasPrefix(id, labelledPrefix))
+}
+
+// labels plans the writes, each at a drawn node.
+func (w *world) labels() {
+	rng := split(w.seed, "labels")
+	w.labelling = labelling{rng: rng, knew: map[string]int{}}
+	for range w.plan.Labels {
+		n := w.nodes[rng.IntN(len(w.nodes))]
+		w.after(time.Duration(rng.Int64N(int64(max(w.plan.Length, 1)))), func() {
+			if !n.gone && !n.retired && n.serves("default") {
+				n.run(n.writeLabelled)
+			}
+		})
+	}
+}
+
+// writeLabelled draws one write and carries it out. Half of the writes ask for level core.
+func (n *node) writeLabelled() {
+	w, l := n.w, &n.w.labelling
+	user := fmt.Sprint("u", l.rng.IntN(labelUsers))
+	cmd, labels := session.Command{Space: "default"}, map[string]string{labelKey: user}
+	switch kind := l.rng.IntN(8); {
+	case kind < 3 || len(l.sessions) == 0:
+		cmd.Session, cmd.Do = fmt.Sprint(labelledPrefix, len(l.sessions)), session.OpenSession{Labels: labels}
+		l.sessions, l.knew[cmd.Session] = append(l.sessions, cmd.Session), n.requestsApplied(user)
+	case kind < 6:
+		cmd.Session = l.sessions[l.rng.IntN(len(l.sessions))]
+		cmd.Do = session.Append{Messages: []session.Draft{{Role: "user", Content: w.plan.contentOf("said in "+cmd.Session, 0)}}}
+	case kind < 7:
+		cmd.Session, cmd.Do = l.sessions[l.rng.IntN(len(l.sessions))], session.PatchLabels{Set: labels}
+	default:
+		cmd.Session, cmd.Do = session.ErasureSession, session.EraseLabel{Label: labelKey + "=" + user}
+	}
+	host := writeHost{node: n, class: forClient, to: topic{cmd.Space, cmd.Session}, told: func(string) {}}
+	loop.Write{Host: host, Cmd: cmd, Core: l.rng.IntN(2) == 0}.Do(func(out loop.Outcome, err error) {
+		if err != nil { // the session is erased or has not arrived, or the disk is in trouble
+			w.mustBeCoded(n, codeOf(err), err)
+			return
+		}
+		if out.Core {
+			w.checkReadable(n, out.Ops[:1]) // of an erasure by label this is the request
+		}
+		if cmd.Session == session.ErasureSession {
+			w.facts["label_erased"]++
+			l.answered = append(l.answered, out.Ops[0])
+		}
+	})
+}
+
+// erasesUser reports whether an op is a request to erase the sessions of a user.
+func erasesUser(op *session.Op, user string) bool {
+	request, ok := op.Body.(session.LabelErasure)
+	return ok && request.Label == session.LabelHash(labelKey+"="+user)
+}
+
+// requestsApplied counts the requests for a user that the node has applied.
+func (n *node) requestsApplied(user string) int {
+	ids := map[session.ErasureID]bool{}
+	n.look(func(r session.Reader) error {
+		for op, err := range session.LabelErasures(r, "default") {
+			if err != nil {
+				return err
+			}
+			if erasesUser(&op, user) {
+				ids[op.Body.(session.LabelErasure).ID] = true
+			}
+		}
+		return nil
+	})
+	return len(ids)
+}
+
+// labelGiven is a write that gave a session to a user, with all requests to erase the sessions of that user.
+type labelGiven struct {
+	*loggedWrite
+	requests []*loggedWrite
+}
+
+// labelsGiven reads from the ledger which labels a session was ever given.
+func (l *ledger) labelsGiven(id string) (given []labelGiven) {
+	for _, write := range l.writes {
+		op, user := write.ops[0], ""
+		if open, ok := op.Body.(session.Open); ok {
+			user = open.Labels[labelKey]
+		} else if change, ok := op.Body.(session.Relabel); ok {
+			user = change.Set[labelKey]
+		}
+		if op.Session != id || user == "" {
+			continue
+		}
+		others := func(o *loggedWrite) bool { return !erasesUser(&o.ops[0].Op, user) }
+		given = append(given, labelGiven{write, slices.DeleteFunc(slices.Clone(l.writes), others)})
+	}
+	return given
+}
+
+// covered reports whether one of the binding requests was made after the label was given. It is false if the clocks
+// said that the label came a minute later than that request or one behind it: the product may spare the session then.
+func (g labelGiven) covered(binding map[*loggedWrite]bool) (covered bool) {
+	for _, request := range g.requests {
+		if request.at <= g.at {
+			continue
+		}
+		if g.ops[0].Made().Time().Sub(request.ops[0].Body.(session.LabelErasure).At.Time()) > time.Minute {
+			return false
+		}
+		covered = covered || binding[request]
+	}
+	return covered
+}
+
+// erasing names a node that still shows a session although each label that the session ever had was erased afterwards.
+// The run does not end before there is none. A request binds if it was acknowledged and the faults have left a copy.
+func (w *world) erasing() string {
+	if len(w.labelling.answered) == 0 {
+		return ""
+	}
+	left, binding := w.remaining(w.ledger.disputed()), map[*loggedWrite]bool{}
+	for i := range w.labelling.answered {
+		write := w.ledger.writeOf(&w.labelling.answered[i])
+		binding[write] = write.given == nil && write.latest(left) != nil
+	}
+	for _, id := range w.labelling.sessions {
+		if slices.ContainsFunc(w.ledger.labelsGiven(id), func(g labelGiven) bool { return !g.covered(binding) }) {
+			continue
+		}
+		for _, n := range w.healthy() {
+			if doc, err := n.labelledSession(id); err == nil && len(doc.Labels) > 0 {
+				return fmt.Sprintf("%s shows %s, whose label %v was erased", n.lane, id, doc.Labels)
+			}
+		}
+	}
+	return ""
+}
+
+func (n *node) labelledSession(id string) (doc session.Document, err error) {
+	err = n.audit(func(r session.Reader) error {
+		doc, err = session.View(r, "default", id)
+		return err
+	})
+	return doc, err
+}
+
+// judgeLabels is an oracle: a session stays if nobody erased any of its labels, or if it was opened at a node that had
+// applied all those requests. Of an erased session no message is left on any disk.
+func (w *world) judgeLabels() {
+	for _, id := range w.labelling.sessions {
+		requests := 0
+		for _, g := range w.ledger.labelsGiven(id) {
+			requests += len(g.requests)
+		}
+		for _, n := range w.healthy() {
+			if _, err := n.labelledSession(id); !errors.Is(err, session.ErrSessionErased) {
+				continue
+			}
+			if requests == w.labelling.knew[id] {
+				w.problem(erasedByLabel, n.lane, "%s is erased, and no request covers it", id)
+			}
+			said := quoted("said in " + id)
+			n.eachRecord("", func(key, value []byte) {
+				if bytes.Contains(value, said) && !bytes.HasPrefix(key, []byte("e/")) { // the evidence of a fork stays
+					w.problem("nothing is left of erased sessions", n.lane, "a message of %s is in the record at %q", id, key)
+				}
+			})
+		}
+	}
+}
+
+// eraseArrived has the sweep of a core node erase the sessions that reach the core after a request for their label.
+// Edges send no reports here, so the node learns of a backlog only from the ops that arrive.
+func (n *node) eraseArrived() {
+	n.sweep.Whole = func(space string) bool { return n.core.Admits("") && n.serves(space) }
+	n.sweep.Backlogs = loop.Backlogs{
+		Patience: labelPatience,
+		Wall:     func() time.Time { return time.UnixMilli(int64(n.wall())) },
+		Since:    func(string) uint64 { return 0 },
+	}
+}

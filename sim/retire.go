@@ -1,0 +1,82 @@
+package sim
+
+import (
+	"slices"
+	"time"
+
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// nothingLeftBehind is the promise that is judged here.
+const nothingLeftBehind = "a retired edge leaves nothing behind"
+
+// retireEvery is the pause between two looks at whether a retired edge has sent everything, as in package edge.
+const retireEvery = 2 * time.Second
+
+// retire takes the clients away from an edge. The edge leaves for good as soon as it says that it has sent everything.
+func (w *world) retire(n *node) {
+	if n.core != nil || n.gone {
+		return
+	}
+	n.retired = true
+	w.after(w.plan.Timing.scale(retireEvery), func() {
+		if n.gone || !n.allSent() {
+			w.retire(n)
+			return
+		}
+		w.facts["node_retired"]++
+		n.checkNothingLeft()
+		w.leave(n)
+	})
+}
+
+// leave takes a node out of the cluster for good, with its disk.
+func (w *world) leave(n *node) {
+	n.crash()
+	w.spareLastCopies(n)
+	n.gone = true
+}
+
+// allSent reports whether an edge is attached, and has no write under way, no backlog and no file to send.
+func (n *node) allSent() bool {
+	if !n.up || n.paused || n.half.loop.AttachedTo() == "" || len(n.disk.waiting) > 0 {
+		return false
+	}
+	n.offerValues()
+	sent := !slices.ContainsFunc(n.files.disk, func(s *storedFile) bool { return s.waits })
+	err := n.view(func(r session.Reader) error {
+		for _, space := range n.w.spaces() {
+			heads, err := replica.Heads(r, space)
+			if err != nil {
+				return err
+			}
+			for _, h := range heads {
+				sent = sent && (!own(n.name, h.Origin) || n.let[h.Feed] >= h.Seq)
+			}
+		}
+		return nil
+	})
+	return sent && err == nil // a damaged record is being repaired
+}
+
+// checkNothingLeft is an oracle: the core has each write on the disk of an edge whose retirement ends, whoever wrote it.
+func (n *node) checkNothingLeft() {
+	w := n.w
+	for _, op := range slices.Concat(n.disk.holds.wrote, n.disk.holds.received) {
+		if op.write.given == nil && !w.thawed[op.Dot.Origin] && len(op.write.ops) == 1 && w.needsEdge(n, op) {
+			w.problem(nothingLeftBehind, n.lane, "it says that it has sent everything, and no core node has %v of %s", op.Dot, op.Space)
+			return
+		}
+	}
+}
+
+// retiring names an edge whose retirement has not ended.
+func (w *world) retiring() string {
+	for _, n := range w.healthy() {
+		if n.retired {
+			return n.lane + " is retired, and has not sent everything"
+		}
+	}
+	return ""
+}
