@@ -19,6 +19,8 @@ type Copy struct {
 	Messages []CopiedMessage `json:"messages" doc:"each behind what it replies to"`
 	Changes  []CopiedChange  `json:"changes,omitempty" doc:"in the first part, by date"`
 	Next     string          `json:"next,omitempty" doc:"goes back in as after; absent at the end"`
+
+	MissingFiles []string `json:"missing_files,omitempty" doc:"missing=mark: the files of the large values for which the part has placeholders"`
 }
 
 // Said is who said something, and when. Op names the op that said it at first, in

@@ -28,7 +28,8 @@ type exchange struct {
 	head    Message
 	calls   []Call
 	results []answer
-	tools   []Tool // of the calls, if they have no result
+	tools   []Tool     // of the calls, if they have no result
+	missing [][]string // for each of tools: the files of its result that the node lacks
 	q       Query
 }
 
@@ -66,7 +67,7 @@ func (rd *reading) exchange(g group, ledger bool) (x exchange, err error) {
 	if !ledger {
 		return x, nil
 	}
-	x.tools = make([]Tool, len(x.calls))
+	x.tools, x.missing = make([]Tool, len(x.calls)), make([][]string, len(x.calls))
 	for i, c := range x.calls {
 		if x.closed(uint32(i)) {
 			continue
@@ -74,7 +75,7 @@ func (rd *reading) exchange(g group, ledger bool) (x exchange, err error) {
 		if x.tools[i], err = rd.recorded(x.head.ID, uint32(i), c); err != nil {
 			return x, err
 		}
-		if err := rd.expandTool(&x.tools[i]); err != nil {
+		if x.missing[i], err = rd.expandTool(&x.tools[i]); err != nil {
 			return x, err
 		}
 	}
@@ -147,7 +148,7 @@ func (x *exchange) interrupted(i int) Message {
 	switch t := &x.tools[i]; {
 	case x.head.Redacted:
 	case t.Status == ToolDone:
-		m.Synthetic, m.Content = SyntheticRecorded, t.Result
+		m.Synthetic, m.Content, m.MissingFiles = SyntheticRecorded, t.Result, x.missing[i]
 		if len(t.Result) == 0 || t.Result[0] != '"' && !isParts(t.Result) {
 			m.Content = mustEncode(string(t.Result))
 		}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
 )
@@ -13,14 +14,40 @@ import (
 // largeShare is how many bytes of a value in a file count as one byte of a context.
 const largeShare = 16
 
-// expand replaces JSON of the session by what its client wrote, if the reader can read files.
-func (rd *reading) expand(texts ...*json.RawMessage) (err error) {
+// expand replaces JSON of the session by what its client wrote, if the reader can read files. It returns the files of
+// the values for which a [large.Marker] has put placeholders.
+func (rd *reading) expand(texts ...*json.RawMessage) (missing []string, err error) {
 	files, ok := rd.r.(large.Expander)
-	for i := 0; ok && err == nil && i < len(texts); i++ {
-		rd.pieces.volatile = rd.pieces.volatile || large.Marked(*texts[i]) // files come and go without a commit
+	if !ok || !slices.ContainsFunc(texts, func(text *json.RawMessage) bool { return large.Marked(*text) }) {
+		return nil, nil
+	}
+	rd.pieces.volatile = true // files come and go without a commit
+	if marker, ok := files.(large.Marker); ok {
+		return marker.ExpandItem(rd.session, texts...)
+	}
+	for i := 0; err == nil && i < len(texts); i++ {
 		*texts[i], err = files.Expand(rd.session, *texts[i])
 	}
-	return err
+	return nil, err
+}
+
+// Incomplete reports whether a placeholder stands for a large value of the message, because the node lacked the file
+// of that value. A missing attachment is in MissingFiles too, but leaves the message itself complete.
+func (m *Message) Incomplete() bool {
+	return len(m.MissingFiles) > 0 && large.HasPlaceholder(m.Content, m.ToolCalls, m.Metadata, m.More)
+}
+
+// ChangeArrived is the type of the notice that the large values of an incomplete change can now be read. The notice
+// stands for no op: its Dot is that of the incomplete change, and it does not move the follower's version.
+const ChangeArrived = "arrived"
+
+// Incomplete reports whether a placeholder stands for a large value of the change; see [ChangeArrived].
+func (c *Change) Incomplete() bool {
+	if len(c.MissingFiles) == 0 {
+		return false
+	}
+	return large.HasPlaceholder(c.Context) || c.Message != nil && c.Message.Incomplete() ||
+		c.Tool != nil && large.HasPlaceholder(c.Tool.Result)
 }
 
 // expandCalls is [reading.expand] for a put of which only the calls are read. Its content was edited, and the file of
@@ -29,13 +56,14 @@ func (rd *reading) expandCalls(put *Put) (err error) {
 	if put.Content, err = large.Expand(put.Content, func(large.Ref) ([]byte, error) { return nil, nil }); err != nil {
 		return err
 	}
-	return rd.expand((*json.RawMessage)(&put.ToolCalls), (*json.RawMessage)(&put.More))
+	_, err = rd.expand((*json.RawMessage)(&put.ToolCalls), (*json.RawMessage)(&put.More))
+	return err
 }
 
 // expandTool is [reading.expand] for the result of a tool call.
-func (rd *reading) expandTool(t *Tool) error {
+func (rd *reading) expandTool(t *Tool) (missing []string, err error) {
 	if err := rd.take(large.Size(t.Result)); err != nil {
-		return err
+		return nil, err
 	}
 	return rd.expand(&t.Result)
 }

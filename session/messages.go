@@ -211,7 +211,7 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 	}
 	if _, expands := rd.r.(large.Expander); expands && msg.marked() {
 		whole := msg // only this copy goes to the heap
-		err = rd.expand(&whole.Content, &whole.ToolCalls, &whole.Metadata, &whole.More)
+		whole.MissingFiles, err = rd.expand(&whole.Content, &whole.ToolCalls, &whole.Metadata, &whole.More)
 		return whole, err
 	}
 	return msg, nil

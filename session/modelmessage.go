@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 )
 
@@ -19,10 +20,13 @@ type modelMessage struct {
 	by     []string // who claimed the calls
 }
 
-// openCalls lists the calls that have no result.
+// openCalls lists the calls that have no result. It leaves out a call whose arguments have not arrived: nobody may run that yet.
 func (t *modelMessage) openCalls() []OpenCall {
 	var list []OpenCall
 	for i := range t.closed {
+		if large.HasPlaceholder(t.Calls[i].Arguments) {
+			continue
+		}
 		m := &t.closed[i]
 		c := OpenCall{ID: t.IDs[i], Name: t.Calls[i].Name, Arguments: json.RawMessage(t.Calls[i].ArgumentText()),
 			Message: t.head.ID, Status: ToolOpen, By: t.by[i]}
@@ -103,7 +107,7 @@ func (x *exchange) stray(calls int) (list []modelMessage) {
 // storedMessage gives a message for [modelapi.Read].
 func storedMessage(m *Message) modelapi.Stored {
 	return modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
-		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0}
+		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0, Incomplete: len(m.MissingFiles) > 0}
 }
 
 func (rd *reading) formerCalls(t *modelMessage) error {

@@ -12,7 +12,7 @@ func (v *modelView) page(toEnd bool) (p ModelPage, err error) {
 	slices.Reverse(v.kept) // now nearly all are in order
 	units := slices.Insert(v.kept, 0, v.system...)
 	slices.SortStableFunc(units, func(a, b unit) int { return a.place.compare(b.place) })
-	p = ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left}
+	p = ModelPage{Tokens: sum(units).tokens, Next: cmp.Or(v.next, v.gap), Left: v.left, MissingFiles: missingIn(units)}
 	running := map[*readyMessage]bool{}
 	for _, t := range v.lastSaid(units) {
 		if p.Last = cmp.Or(p.Last, t.role); t.calls == nil {
@@ -36,6 +36,22 @@ func (v *modelView) page(toEnd bool) (p ModelPage, err error) {
 	wire := modelapi.Join(modelapi.API(v.q.For), steps)
 	p.Wire, p.System = wire.Messages, wire.System
 	return p, nil
+}
+
+// missingIn returns the files of the large values that the units lack. A unit with large values is never kept for
+// other pages, so it still has its source.
+func missingIn(units []unit) (files []string) {
+	for _, u := range units {
+		for i := range u.source {
+			t := &u.source[i]
+			files = append(files, t.head.MissingFiles...)
+			for j := range t.closed {
+				files = append(files, t.closed[j].MissingFiles...)
+			}
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
 }
 
 // messagesOf returns the page of a view that is for no API. The calls of the running messages are open if they have no result.

@@ -27,6 +27,8 @@ type ModelPage struct {
 	Last   string // role of the last message that is none of the system; empty if there is none
 	Open   []OpenCall
 	Left   int // instructions that did not fit
+	// MissingFiles hold large values of the page that the node lacks. A text that says so stands for each value.
+	MissingFiles []string
 }
 
 // OpenCall is a tool call that has no result and after which the conversation has

@@ -23,7 +23,7 @@ type Document struct {
 	Labels       map[string]string `json:"labels"`          // never nil
 	Texts        []string          `json:"texts,omitempty"` // names, sorted
 	Owner        *Owner            `json:"owner,omitempty"` // nil until a person has spoken
-	// MissingFiles, in the answer to a write, hold large values of the context and could not be fetched. Null stands for those.
+	// MissingFiles hold large values of the context or the conflicts that this node lacks. A placeholder stands for each value.
 	MissingFiles []string `json:"missing_files,omitempty"`
 }
 
@@ -63,7 +63,7 @@ type Message struct {
 	Origin     string          `json:"origin"`
 	Version    string          `json:"version"` // the op's Deps with its Dot
 	Durability string          `json:"durability,omitempty"`
-	// MissingFiles are files of the session in the content that this node does not have yet.
+	// MissingFiles are the attachments, and the files of large values, that this node lacks; see [Message.Incomplete].
 	MissingFiles []string   `json:"missing_files,omitempty"`
 	EditedAt     *time.Time `json:"edited_at,omitempty"`
 	Redacted     bool       `json:"redacted,omitempty"`
@@ -83,7 +83,7 @@ type Message struct {
 
 // Change is one op as clients see it in a list of changes, or a stretch of forgotten ones.
 type Change struct {
-	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry", "expire", "erase", "erased", "repeat", "unknown"; of spaces also "forgotten", "checkpoint", "erasure"; of late writes also "damaged"
+	Type    string          `json:"type"` // "open", "transition", "message", "edit", "redact", "context", "adjust", "text", "claim", "complete", "labels", "expiry", "expire", "erase", "erased", "repeat", "unknown"; of spaces also "forgotten", "checkpoint", "erasure"; of late writes also "damaged"; of streams also "arrived"
 	Session string          `json:"session"`
 	Dot     string          `json:"op"`      // vclock.Dot.String
 	Version string          `json:"version"` // cursor: everything up to and including this change
@@ -108,7 +108,8 @@ type Change struct {
 	Repeats string `json:"repeats,omitempty"`
 	// Early says, in the changes of a space, that the follower has not got all that the author had seen in the session.
 	Early bool `json:"early,omitempty"`
-	// MissingFiles held large values of the change that a later change has replaced. Null stands for those.
+	// MissingFiles hold large values of the change that this node lacks. Null stands for a value that a later change has
+	// replaced, and a placeholder for one that may still arrive; see [Change.Incomplete].
 	MissingFiles []string `json:"missing_files,omitempty"`
 }
 

@@ -13,7 +13,7 @@ import (
 // messageReader is a reader with which package session shows large values, and uses the read cache.
 type messageReader struct {
 	session.Reader
-	large.Expander
+	large.Marker
 	memo.Source
 }
 

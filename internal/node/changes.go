@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -65,8 +66,32 @@ func (n *Node) Page(space, id string, since vclock.Vector) (changes []session.Ch
 		return nil, false, err
 	}
 	b := session.Bounds{Count: live.MaxPageItems, Bytes: live.MaxPageBytes}
-	changes, _, more, err = n.behind(context.Background(), space, id, since, b)
+	changes, _, more, err = n.behind(service.WithMarks(context.Background(), service.ChangesPatience), space, id, since, b)
 	return changes, more, err
+}
+
+// Lacks implements [service.Service].
+func (n *Node) Lacks(space, id string, files []string) (lacks bool, err error) {
+	err = n.look(func(r session.Reader) error {
+		if id, err = session.Locate(r, space, id); err != nil {
+			return err
+		}
+		shown, err := session.ShownVector(r, space, id)
+		if err == nil && shown.IsEmpty() {
+			_, err = session.View(r, space, id) // says why the session is not shown
+		}
+		return err
+	})
+	if err != nil {
+		return false, err
+	}
+	for _, name := range files {
+		if f := (protocol.File{Space: space, Session: id, ID: name}); !n.files.Holds(f) {
+			n.files.Demand(f)
+			lacks = true
+		}
+	}
+	return lacks, nil
 }
 
 // Held implements [service.Service].

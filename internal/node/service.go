@@ -309,7 +309,7 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 		return n.noteDurability(r, space, msgs)
 	})
 	for i := range msgs {
-		msgs[i].MissingFiles = n.files.Missing(space, id, msgs[i].FilesShown())
+		msgs[i].MissingFiles = append(msgs[i].MissingFiles, n.files.Missing(space, id, msgs[i].FilesShown())...)
 	}
 	return msgs, next, err
 }

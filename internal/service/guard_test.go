@@ -30,7 +30,7 @@ func TestEveryMethodHasARule(t *testing.T) {
 		open    []string // need no client; the guard says why
 		absent  []string // only the hub of followers has them, which calls [Check]
 	}{
-		{reflect.TypeFor[Service](), g, []string{"Shorten", "Expand", "Follow", "Behind", "Ready"}, []string{"Page", "Wire"}},
+		{reflect.TypeFor[Service](), g, []string{"Shorten", "Expand", "Follow", "Behind", "Ready"}, []string{"Page", "Lacks", "Wire"}},
 		{reflect.TypeFor[FileStore](), g.Files(nil), []string{"Largest"}, nil},
 		{reflect.TypeFor[Rollouts](), g.Rollouts(nil), nil, nil},
 		{reflect.TypeFor[Host](), g.Host(), []string{"MayLack"}, nil},

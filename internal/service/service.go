@@ -64,6 +64,9 @@ type Service interface {
 	// Follow calls moved after each change of the session or, for id "", of the
 	// space, until stop is called. moved returns at once.
 	Follow(space, id string, moved func()) (stop func())
+	// Lacks reports whether one of the files of a session is not here, and has such files fetched. id may be the
+	// session's name. It fails for a session that is gone.
+	Lacks(space, id string, files []string) (bool, error)
 	// HasMessage reports whether a session has a message here; one that is not
 	// here has none.
 	HasMessage(space, id, message string) (bool, error)

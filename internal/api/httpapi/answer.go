@@ -61,6 +61,8 @@ type (
 		Behind   bool               `json:"behind,omitempty" doc:"the node does not hold yet all that the core has of the space"`
 		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
 		Previews []preview          `json:"previews,omitempty" doc:"with preview=true: the last message of each session that has one"`
+
+		Incomplete []string `json:"incomplete,omitempty" doc:"with words: sessions that did not match, but of which a large value could not be searched"`
 	}
 	messagesPage struct {
 		Messages []session.Message `json:"messages"`
@@ -73,6 +75,8 @@ type (
 
 		Open    []session.OpenCall `json:"open,omitempty" doc:"view=model: tool calls that are to be run now"`
 		LeftOut int                `json:"system_left_out,omitempty" doc:"view=model: instructions that did not fit"`
+
+		MissingFiles []string `json:"missing_files,omitempty" doc:"view=model: the files of the large values that the page lacks"`
 	}
 	changesPage struct {
 		Changes []session.Change `json:"changes"`
@@ -264,7 +268,7 @@ func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error
 		return fmt.Errorf("want a document in the answer to a write of the session, have none")
 	}
 	version, status := writeStatus(w, ans, status)
-	setETag(w, version)
+	setETag(w, documentTag(ans.Document, version))
 	return reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
 }
 

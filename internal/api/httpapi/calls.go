@@ -21,9 +21,9 @@ func (a *api) sessionRoutes() []route {
 		{method: http.MethodPost, path: spacePath + "/batch", name: "write-together", summary: "Write to several sessions in one commit, all or nothing",
 			body: togetherSchema{}, answer: togetherAnswer{}, status: 200, scope: toOpen, write: true, serve: a.writeTogether},
 		{method: http.MethodGet, path: spacePath + "/sessions", name: "list-sessions", summary: "List sessions, newest activity first",
-			query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview"}, answer: sessionsPage{}, status: 200, scope: toRead, serve: a.listSessions},
+			query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "missing"}, answer: sessionsPage{}, status: 200, scope: toRead, serve: a.listSessions},
 		{method: http.MethodGet, path: sessionPath, name: "get-session", summary: "Show a session; the entity tag is its version",
-			answer: session.Document{}, status: 200, scope: toRead, serve: a.getSession},
+			query: missingQuery, answer: session.Document{}, status: 200, scope: toRead, serve: a.getSession},
 		{method: http.MethodDelete, path: sessionPath, name: "erase-session", summary: "Erase a session for good, with the earlier sessions of its name",
 			answer: eraseAnswer{}, status: 200, scope: toErase, write: true, serve: a.eraseSession},
 		{method: http.MethodPost, path: spacePath + "/erasures", name: "erase-by-label",
@@ -34,7 +34,7 @@ func (a *api) sessionRoutes() []route {
 			body:    map[string]any{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readLabels))},
 		{method: http.MethodGet, path: sessionPath + "/copy", name: "copy-session",
 			summary: "Read a session part by part as it goes into a file; see docs/FORMAT.md",
-			query:   []string{"limit", "after"}, answer: session.Copy{}, status: 200, scope: toRead, serve: a.copySession},
+			query:   []string{"limit", "after", "missing"}, answer: session.Copy{}, status: 200, scope: toRead, serve: a.copySession},
 		{method: http.MethodPost, path: sessionPath + "/import", name: "import-session",
 			summary: "Write what a copy says and the session lacks, with the dates and speakers of the copy",
 			body:    importSchema{}, answer: importAnswer{}, status: 200, scope: toWrite, write: true, serve: a.importSession},
@@ -60,10 +60,10 @@ func (a *api) messageRoutes() []route {
 			summary: `Append a message, or all or none of {"messages":[…]}`,
 			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, query: briefQuery, serve: a.appendMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages", name: "list-messages", summary: "List messages in the session's order",
-			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "explain", "for", "files", "branch", "brief"},
+			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "explain", "for", "files", "branch", "brief", "missing"},
 			answer: messagesPage{}, status: 200, scope: toRead, serve: a.listMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages/{id}", name: "get-message", summary: "Show one message",
-			answer: messageAnswer{}, status: 200, scope: toRead, serve: a.getMessage},
+			query: missingQuery, answer: messageAnswer{}, status: 200, scope: toRead, serve: a.getMessage},
 		{method: http.MethodPatch, path: sessionPath + "/messages/{id}", name: "edit-message", summary: "Replace a message's content",
 			body: editSchema{}, answer: messageAnswer{}, status: 200, scope: toWrite, write: true, serve: a.editMessage},
 		{method: http.MethodDelete, path: sessionPath + "/messages/{id}", name: "redact-message",
@@ -78,7 +78,7 @@ func (a *api) messageRoutes() []route {
 			body:    textUndoSchema{}, answer: textAnswer{}, status: 200, scope: toWrite, write: true, serve: a.undoText},
 		{method: http.MethodGet, path: sessionPath + "/tools", name: "list-open-tools",
 			summary: "List the tool calls that are to be run now, or are running",
-			answer:  openTools{}, status: 200, scope: toRead, serve: a.listTools},
+			query:   missingQuery, answer: openTools{}, status: 200, scope: toRead, serve: a.listTools},
 		{method: http.MethodGet, path: sessionPath + "/tools/{call}", name: "get-tool",
 			summary: "Show who carries out a tool call, or its result",
 			answer:  session.Tool{}, status: 200, scope: toRead, serve: a.getTool},
@@ -138,7 +138,7 @@ func (a *api) changeRoutes() []route {
 			answer:  service.SessionStatus{}, status: 200, scope: toRead, serve: a.sessionStatus},
 		{method: http.MethodGet, path: sessionPath + "/late", name: "late-writes",
 			summary: "List what was written to a session and came after that had been forgotten",
-			query:   []string{"limit", "after"}, answer: latePage{}, status: 200, scope: toRead, serve: a.late},
+			query:   []string{"limit", "after", "missing"}, answer: latePage{}, status: 200, scope: toRead, serve: a.late},
 		{method: http.MethodDelete, path: sessionPath + "/late", name: "clear-late-writes",
 			summary: "Take away what came to a forgotten session; what comes after that is kept again",
 			answer:  clearAnswer{}, status: 200, scope: toErase, write: true, serve: a.clearLate},
@@ -228,6 +228,7 @@ func (a *api) nodeRoutes() []route {
 }
 
 var (
-	sinceQuery = []string{"since", "limit", "wait", "brief"} // of calls that list changes
-	briefQuery = []string{"brief"}                           // of writes that show the session, and of appends
+	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing"} // of calls that list changes
+	missingQuery = []string{"missing"}                                    // of reads that take no other parameter
+	briefQuery   = []string{"brief"}                                      // of writes that show the session, and of appends
 )

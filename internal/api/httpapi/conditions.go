@@ -48,7 +48,7 @@ func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
 	}
 	var versions []vclock.Vector
 	for _, tag := range tags {
-		v, err := version(tag.version, headerIfMatch)
+		v, err := version(strings.TrimSuffix(tag.version, incompleteTag), headerIfMatch)
 		if err != nil && tag.quoted {
 			continue
 		}

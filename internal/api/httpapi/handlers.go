@@ -258,6 +258,7 @@ func (a *api) getSession(w http.ResponseWriter, r *http.Request) error {
 	if a.unchanged(w, r, &doc.Version) {
 		return nil
 	}
+	setETag(w, documentTag(&doc, doc.Version))
 	return reply(w, http.StatusOK, &doc)
 }
 

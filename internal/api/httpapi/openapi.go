@@ -38,6 +38,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"explain":    {"boolean", "say of each message why it stands behind the one before it"},
 	"since":      {"string", "version token; absent: from the beginning"},
 	"wait":       {"string", "wait so long for something to list, like 30s; at most 5m"},
+	"missing":    {"string", "if the node lacks a large value: mark gives a placeholder and missing_files, fail gives 503 file_away"},
 	"brief":      {"boolean", "true: a write is answered without a body; in a page the version of each item is empty, in a run of digests that of the space"},
 	"signals":    {"boolean", "false: changes only"},
 	"at":         {"string", "core for any core node, or the name of one: its digest, asked for over the link"},

@@ -70,6 +70,7 @@ func (a *api) mount() {
 
 // serving wraps a route's handler: Accept, errors, counters.
 func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
+	marks := slices.Contains(rt.query, "missing")
 	return func(w http.ResponseWriter, r *http.Request) {
 		begun, status := time.Now(), rt.status
 		if name := r.PathValue("rollout"); name != "" {
@@ -85,6 +86,9 @@ func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
 		}
 		if err == nil {
 			r, err = checkParams(w, r, rt.query)
+		}
+		if err == nil && marks {
+			r, err = marking(r, rt.name)
 		}
 		defer a.openAccount(w, r).close()
 		if err == nil && rt.write {

@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -47,6 +48,8 @@ type foundMessage struct {
 	Session string `json:"session"`
 	Message string `json:"message"`
 	Text    string `json:"text" doc:"what stands around the first of the words"`
+
+	incomplete bool // nothing was found, but a missing value may have the words
 }
 
 func (q *query) search() *search {
@@ -102,6 +105,9 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 			if ok {
 				page.Sessions = append(page.Sessions, docs[i])
 			}
+			if found.incomplete {
+				page.Incomplete = append(page.Incomplete, docs[i].ID)
+			}
 			if found.Message != "" {
 				page.Found = append(page.Found, found)
 			}
@@ -152,8 +158,9 @@ func (a *api) wants(ctx context.Context, s *search, doc *session.Document, said 
 		}
 		for i := len(list) - 1; i >= 0; i-- {
 			*said += (len(list[i].Content) + len(list[i].ToolCalls)) / searchedSayBytes
+			found.incomplete = found.incomplete || list[i].Incomplete()
 			if text := textOf(&list[i]); s.stand(text) {
-				return foundMessage{doc.ID, list[i].ID, s.around(text)}, true, nil
+				return foundMessage{Session: doc.ID, Message: list[i].ID, Text: s.around(text)}, true, nil
 			}
 		}
 		*said += len(list)
@@ -204,7 +211,7 @@ func textOf(m *session.Message) string {
 	var b strings.Builder
 	for _, raw := range []json.RawMessage{m.Content, m.ToolCalls} {
 		var value any
-		if json.Unmarshal(raw, &value) == nil { // else there is none
+		if json.Unmarshal(large.ReplacePlaceholders(raw, "null"), &value) == nil { // else there is none
 			addTexts(&b, value)
 		}
 	}

@@ -22,6 +22,7 @@ type modelPage struct {
 	LastRole string             `json:"last_role,omitempty"`
 	Open     []session.OpenCall `json:"open,omitempty"`
 	Left     int                `json:"system_left_out,omitempty"`
+	Missing  []string           `json:"missing_files,omitempty"`
 }
 
 // listForModel answers a call for view=model.
@@ -31,7 +32,7 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 	if err != nil {
 		return badPage(err)
 	}
-	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left}
+	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left, Missing: p.MissingFiles}
 	if page.Version, err = a.pageVersions(space, id, p.Messages, brief); err != nil {
 		return err
 	}
@@ -43,7 +44,8 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 
 // openTools lists the tool calls that are to be run now.
 type openTools struct {
-	Tools []session.OpenCall `json:"tools"`
+	Tools        []session.OpenCall `json:"tools"`
+	MissingFiles []string           `json:"missing_files,omitempty" doc:"large values of the last turn that the node lacks; a call is listed once its arguments are here"`
 }
 
 func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
@@ -56,7 +58,7 @@ func (a *api) listTools(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &openTools{list(p.Open)})
+	return reply(w, http.StatusOK, &openTools{list(p.Open), p.MissingFiles})
 }
 
 // view reads how messages are to be shown.

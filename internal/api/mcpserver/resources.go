@@ -40,7 +40,7 @@ func (n *node) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*m
 	case len(parts) == 2:
 		at := where{Space: parts[0], Session: parts[1]}
 		var doc, page json.RawMessage
-		err := n.call(ctx, http.MethodGet, at.path(""), nil, "", nil, &doc)
+		err := n.call(ctx, http.MethodGet, at.path(markMissing), nil, "", nil, &doc)
 		if err == nil {
 			err = n.call(ctx, http.MethodGet, at.path("/messages"), url.Values{"tail": {"true"}}, "", nil, &page)
 		}

@@ -53,6 +53,8 @@ type (
 		Messages []any  `json:"messages" jsonschema:"the oldest first, as a model is told them"`
 		Tokens   int    `json:"tokens"`
 		Before   string `json:"before,omitempty" jsonschema:"there are earlier messages"`
+
+		MissingFiles []string `json:"missing_files,omitempty" jsonschema:"some content has not arrived yet, and a text says so in its place; read again later"`
 	}
 	appendIn struct {
 		where
@@ -67,6 +69,8 @@ type (
 	contextOut struct {
 		Context map[string]any `json:"context"`
 		Version string         `json:"version"`
+
+		MissingFiles []string `json:"missing_files,omitempty" jsonschema:"some content has not arrived yet, and a text says so in its place; read again later"`
 	}
 	updateIn struct {
 		where
@@ -102,6 +106,9 @@ type (
 		Version  string `json:"version" jsonschema:"for since"`
 	}
 )
+
+// markMissing is the query with which a session is read although a large value of its context is missing.
+const markMissing = "?missing=mark"
 
 // Bounds of the tools.
 const (
@@ -190,9 +197,11 @@ func (n *node) read(ctx context.Context, _ *mcp.CallToolRequest, in readIn) (*mc
 		Messages []any  `json:"messages"`
 		Tokens   int    `json:"tokens"`
 		Next     string `json:"next"`
+
+		MissingFiles []string `json:"missing_files,omitempty"`
 	}
 	err := n.call(ctx, http.MethodGet, in.path("/messages"), query, "", nil, &page)
-	return nil, readOut{append([]any{}, page.Messages...), page.Tokens, page.Next}, err
+	return nil, readOut{append([]any{}, page.Messages...), page.Tokens, page.Next, page.MissingFiles}, err
 }
 
 func (n *node) append(ctx context.Context, _ *mcp.CallToolRequest, in appendIn) (*mcp.CallToolResult, appendOut, error) {
@@ -242,11 +251,13 @@ func (n *node) open(ctx context.Context, at where) error {
 type document struct {
 	Context map[string]any `json:"context"`
 	Version string         `json:"version"`
+
+	MissingFiles []string `json:"missing_files,omitempty"`
 }
 
 func (n *node) readContext(ctx context.Context, _ *mcp.CallToolRequest, in where) (*mcp.CallToolResult, contextOut, error) {
 	var d document
-	err := n.call(ctx, http.MethodGet, in.path(""), nil, "", nil, &d)
+	err := n.call(ctx, http.MethodGet, in.path(markMissing), nil, "", nil, &d)
 	return nil, contextOut(d), err
 }
 
@@ -289,7 +300,7 @@ func (n *node) wait(ctx context.Context, _ *mcp.CallToolRequest, in waitIn) (*mc
 	out := waitOut{Messages: []any{}, Version: in.Since}
 	if out.Version == "" {
 		var d document
-		if err := n.call(ctx, http.MethodGet, in.path(""), nil, "", nil, &d); err != nil {
+		if err := n.call(ctx, http.MethodGet, in.path(markMissing), nil, "", nil, &d); err != nil {
 			return nil, out, err
 		}
 		out.Version = d.Version

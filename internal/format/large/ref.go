@@ -148,7 +148,7 @@ func Size(texts ...[]byte) (size int) {
 }
 
 // Expand returns JSON as its client wrote it. read gives the bytes of a reference. If it gives nil and no error, null
-// stands for the value.
+// stands for the value. If it gives [ErrMissing], [Placeholder] does.
 func Expand(json []byte, read func(Ref) ([]byte, error)) ([]byte, error) {
 	var failed error
 	whole := rewrite(json, func(token []byte) []byte {
@@ -161,6 +161,8 @@ func Expand(json []byte, read func(Ref) ([]byte, error)) ([]byte, error) {
 		}
 		value, err := read(ref)
 		switch {
+		case errors.Is(err, ErrMissing):
+			return []byte(placeholderJSON)
 		case err != nil:
 			failed = err
 		case value == nil:

@@ -13,6 +13,7 @@ type Stored struct {
 	More                       json.RawMessage // object of the members that the others leave
 	Metadata                   json.RawMessage // see metadata.go
 	Edited                     bool            // Content has replaced what was written first
+	Incomplete                 bool            // placeholders stand for large values that the node lacks
 }
 
 // Message is a stored message, read.
@@ -120,6 +121,9 @@ func Read(s Stored) Message {
 	if m.Role == Tool && len(m.Results) == 0 {
 		m.Results = []Result{{ID: s.ToolCallID, Name: s.Name, Parts: m.Parts}}
 		m.Parts = nil
+	}
+	if s.Incomplete {
+		m.showMissing(&s)
 	}
 	return m
 }

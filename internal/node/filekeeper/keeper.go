@@ -77,6 +77,8 @@ type Keeper struct {
 	disk *files.Store
 	born time.Time
 
+	demands *demands
+
 	storing  atomic.Int64  // requests of clients that are storing a file now
 	scanned  atomic.Bool   // the disk was looked through since the start, so waiting is whole
 	compare  chan struct{} // has a value when the files are to be compared with other nodes
@@ -105,7 +107,7 @@ type Keeper struct {
 
 // New returns the keeper of a node whose store has its final identity for this start. Run its [Keeper.Parts].
 func New(cfg Config, n Node) *Keeper {
-	k := &Keeper{cfg: cfg, node: n, born: time.Now(), enough: 1,
+	k := &Keeper{cfg: cfg, node: n, born: time.Now(), enough: 1, demands: newDemands(),
 		compare: make(chan struct{}, 1), mending: make(chan struct{}, 1), soon: make(chan struct{}, 1),
 		come: make(map[chan struct{}]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
@@ -123,6 +125,7 @@ func (k *Keeper) Parts() []lifecycle.Part {
 	return []lifecycle.Part{
 		{Name: "files", Run: k.keepFiles},
 		{Name: "wanted files", Run: k.fetchWanted},
+		{Name: "files for readers", Run: k.fetchDemanded},
 		{Name: "damaged files", Run: k.mendFiles},
 		{Name: "room for files", Run: k.keepRoom},
 	}

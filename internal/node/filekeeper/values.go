@@ -80,8 +80,7 @@ func (k *Keeper) FetchSoon(ctx context.Context, f protocol.File, until time.Time
 		if err == nil || k.disk.Holds(f) {
 			return nil
 		}
-		cutOff := k.cfg.Cores == 0 && len(k.reachable()) == 0
-		if cutOff || errors.Is(err, refusal.ErrDiskReserve) || time.Now().After(until) {
+		if k.cutOff() || errors.Is(err, refusal.ErrDiskReserve) || time.Now().After(until) {
 			return err
 		}
 		select {

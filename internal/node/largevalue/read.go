@@ -1,12 +1,11 @@
 // Package largevalue stores and reads the values that are too large for an op, such as a long tool result. A [Writer]
 // puts them into files of the session and leaves references in the ops. A [Reader] replaces the references by the
-// values, and fetches the files that are not here. Clients see neither step.
+// values, and fetches the files that are not here. Clients see neither step, unless a file does not come: see [Read].
 //
 // Package large decides which values go into a file, and has the format of a reference.
 package largevalue
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,13 +24,15 @@ import (
 )
 
 // Reader gives one client's read the values that lie in files; see package large. It never waits inside a view of
-// the store: a file that is not here ends the read, is fetched, and the read begins again.
+// the store: a file that is not here is fetched after the read, and then the read begins again.
 type Reader struct {
 	files   *filekeeper.Keeper
 	space   string
 	reserve func(bytes int) error  // is asked before a value is read; may be nil
 	fetched map[protocol.File]bool // true also if the fetch failed
 	pending *Writer                // the commit that reads, whose files may not be on the disk yet; may be nil
+	marks   *service.Marks         // nil: a missing value fails the read
+	missed  []protocol.File        // files that the present attempt has marked, and that were not fetched yet
 
 	taken, reserved int // bytes of the present attempt; the most of any attempt
 }
@@ -53,11 +54,45 @@ func (e fileAway) Is(target error) bool {
 // largeWait is how long a read waits for a file that is on its way from another edge to the core.
 const largeWait = 5 * time.Second
 
-// Read calls read until it has the files that it needs, or one of them cannot be fetched.
+// Read calls read until it has the files that it needs, or these cannot be fetched. Under [service.WithMarks] a
+// placeholder then stands for each missing value. Otherwise the read fails with [refusal.ErrFileAway].
 func Read(ctx context.Context, files *filekeeper.Keeper, space string, read func(*Reader) error) error {
-	x := Reader{files: files, space: space, reserve: service.Reserver(ctx)}
+	x := &Reader{files: files, space: space, reserve: service.Reserver(ctx), marks: service.MarksOf(ctx)}
+	if x.marks != nil {
+		return x.readOrMark(ctx, read)
+	}
+	return x.readOrFail(ctx, read)
+}
+
+// readOrMark fetches all files that an attempt has missed at once, and reads again if one of them comes in time.
+func (x *Reader) readOrMark(ctx context.Context, read func(*Reader) error) error {
+	for ; ; x.taken, x.missed = 0, nil {
+		if err := read(x); err != nil || len(x.missed) == 0 {
+			return err
+		}
+		if x.fetched == nil {
+			x.fetched = map[protocol.File]bool{}
+		}
+		for _, f := range x.missed {
+			x.fetched[f] = true
+			defer x.files.Pin(f)()
+			x.files.Demand(f)
+		}
+		begun := time.Now()
+		wait, cancel := context.WithTimeout(ctx, x.marks.Patience)
+		x.files.AwaitDemanded(wait, x.missed)
+		cancel()
+		x.marks.Patience -= time.Since(begun)
+		if !slices.ContainsFunc(x.missed, x.files.Holds) {
+			return nil
+		}
+	}
+}
+
+// readOrFail fetches the file that has ended an attempt, and reads again.
+func (x *Reader) readOrFail(ctx context.Context, read func(*Reader) error) error {
 	for begun := (time.Time{}); ; x.taken = 0 {
-		err := read(&x)
+		err := read(x)
 		away, ok := errors.AsType[fileAway](err)
 		if !ok || away.fetched {
 			return err
@@ -69,8 +104,8 @@ func Read(ctx context.Context, files *filekeeper.Keeper, space string, read func
 			defer cancel()
 		}
 		x.fetched[away.File] = true
-		defer files.Pin(away.File)()
-		if err := files.FetchSoon(ctx, away.File, begun.Add(largeWait)); errors.Is(err, refusal.ErrDiskReserve) {
+		defer x.files.Pin(away.File)()
+		if err := x.files.FetchSoon(ctx, away.File, begun.Add(largeWait)); errors.Is(err, refusal.ErrDiskReserve) {
 			return err
 		} // after other failures the read decides: the value may have been replaced meanwhile
 	}
@@ -99,34 +134,49 @@ func (x *Reader) value(id string, ref large.Ref) ([]byte, error) {
 	return value, err
 }
 
-// Expand implements [large.Expander].
+// Expand implements [large.Expander]. It never gives a placeholder.
 func (x *Reader) Expand(id string, text []byte) ([]byte, error) {
-	_, err := x.expand(id, nil, (*json.RawMessage)(&text))
-	return text, err
+	if !large.Marked(text) || rollout.Is(id) {
+		return text, nil
+	}
+	return large.Expand(text, func(ref large.Ref) ([]byte, error) { return x.value(id, ref) })
 }
 
-// expand replaces JSON texts of a session by what their clients wrote. spare says whether the answer may do without a
-// file that is not here; it may be nil. Null stands for the values of such files, and missing lists them.
-func (x *Reader) expand(id string, spare func(protocol.File) (bool, error), texts ...*json.RawMessage) (missing []string, err error) {
+// ExpandItem implements [large.Marker].
+func (x *Reader) ExpandItem(id string, texts ...*json.RawMessage) (missing []string, err error) {
+	return x.expand(id, nil, texts...)
+}
+
+// expand replaces JSON texts of a session by what their clients wrote, and returns the files that it had to do without.
+// Null stands for the values of an absent file for which replaced is true. replaced may be nil.
+func (x *Reader) expand(id string, replaced func(protocol.File) (bool, error), texts ...*json.RawMessage) (missing []string, err error) {
+	value := func(ref large.Ref) ([]byte, error) {
+		value, err := x.value(id, ref)
+		away, ok := errors.AsType[fileAway](err)
+		if !ok {
+			return value, err
+		}
+		if !slices.Contains(missing, ref.File) {
+			missing = append(missing, ref.File)
+		}
+		if replaced != nil {
+			if gone, err := replaced(away.File); gone || err != nil {
+				return nil, err
+			}
+		}
+		if x.marks == nil {
+			return nil, away
+		}
+		if !away.fetched && !slices.Contains(x.missed, away.File) {
+			x.missed = append(x.missed, away.File)
+		}
+		return nil, large.ErrMissing
+	}
 	for _, text := range texts {
 		if !large.Marked(*text) || rollout.Is(id) {
 			continue
 		}
-		*text, err = large.Expand(*text, func(ref large.Ref) ([]byte, error) {
-			value, err := x.value(id, ref)
-			away, ok := errors.AsType[fileAway](err)
-			if !ok || spare == nil {
-				return value, err
-			}
-			if ok, err := spare(away.File); !ok || err != nil {
-				return nil, cmp.Or(err, error(away))
-			}
-			if !slices.Contains(missing, ref.File) {
-				missing = append(missing, ref.File)
-			}
-			return nil, nil
-		})
-		if err != nil {
+		if *text, err = large.Expand(*text, value); err != nil {
 			return nil, err
 		}
 	}
@@ -136,29 +186,37 @@ func (x *Reader) expand(id string, spare func(protocol.File) (bool, error), text
 // expanding is a reader of the store with which package session shows the large values of messages.
 type expanding struct {
 	session.Reader
-	large.Expander
+	large.Marker
 }
 
-// Over returns r with the large values of messages in place. The result is a [large.Expander] too.
+// Over returns r with the large values of messages in place. The result is a [large.Marker] too.
 func (x *Reader) Over(r session.Reader) session.Reader { return expanding{r, x} }
 
 // Unreserved stops reserving memory for the values, for a read whose page has an allowance that counts them.
 func (x *Reader) Unreserved() { x.reserve = nil }
 
 // Message expands a message of a session.
-func (x *Reader) Message(id string, m *session.Message) error { return x.all(id, messageTexts(m)) }
-
-// Document expands the context of a session, and its conflicts.
-func (x *Reader) Document(id string, doc *session.Document) error {
-	return x.all(id, documentTexts(doc))
+func (x *Reader) Message(id string, m *session.Message) (err error) {
+	m.MissingFiles, err = x.ExpandItem(id, messageTexts(m)...)
+	return err
 }
 
-// Tool expands the results of a tool call.
-func (x *Reader) Tool(id string, t *session.Tool) error { return x.all(id, toolTexts(t)) }
-
-func (x *Reader) all(id string, texts []*json.RawMessage) error {
-	_, err := x.expand(id, nil, texts...)
+// Document expands the context of a session, and its conflicts.
+func (x *Reader) Document(id string, doc *session.Document) (err error) {
+	doc.MissingFiles, err = x.ExpandItem(id, documentTexts(doc)...)
 	return err
+}
+
+// Tool expands the results of a tool call. It fails if one is missing, because the caller would act on a placeholder.
+func (x *Reader) Tool(id string, t *session.Tool) error {
+	for _, text := range toolTexts(t) {
+		whole, err := x.Expand(id, *text)
+		if err != nil {
+			return err
+		}
+		*text = whole
+	}
+	return nil
 }
 
 func messageTexts(m *session.Message) []*json.RawMessage {
@@ -225,16 +283,20 @@ func (x *Reader) Copy(id string, part *session.Copy) (err error) {
 			}
 		}
 		for path, value := range c.Set {
-			if c.Set[path], err = x.Expand(id, value); err != nil {
+			missing, err := x.ExpandItem(id, &value)
+			if err != nil {
 				return err
 			}
+			c.Set[path], part.MissingFiles = value, append(part.MissingFiles, missing...)
 		}
 	}
-	return x.all(id, texts)
+	missing, err := x.ExpandItem(id, texts...)
+	part.MissingFiles = slices.Compact(slices.Sorted(slices.Values(append(part.MissingFiles, missing...))))
+	return err
 }
 
 // Changes expands the changes of a session, or of the space if id is empty, and returns how many of them make the page.
-// The page ends once its large values have so many bytes, and before a change whose file has to be fetched.
+// The page ends once its large values have so many bytes. Without marks it also ends before a change whose file has to be fetched.
 //
 // Old changes refer to values that were replaced since, and whose files are removed. Null stands for those.
 func (x *Reader) Changes(r session.Reader, id string, list []session.Change, most int) (n int, err error) {
@@ -256,12 +318,19 @@ func (x *Reader) Changes(r session.Reader, id string, list []session.Change, mos
 		for _, text := range texts {
 			size += large.Size(*text)
 		}
-		c.MissingFiles, err = x.expand(of, replaced, texts...)
+		if c.Early { // the session does not show the op yet, so nothing can have replaced its values
+			c.MissingFiles, err = x.ExpandItem(of, texts...)
+		} else {
+			c.MissingFiles, err = x.expand(of, replaced, texts...)
+		}
 		if _, away := errors.AsType[fileAway](err); away && i > 0 {
 			return i, nil
 		}
 		if err != nil {
 			return 0, err
+		}
+		if m := c.Message; m != nil && len(c.MissingFiles) > 0 && large.HasPlaceholder(m.Content, m.ToolCalls, m.Metadata, m.More) {
+			m.MissingFiles = c.MissingFiles // many followers pass on only the message
 		}
 	}
 	return len(list), nil
@@ -273,10 +342,12 @@ func (x *Reader) replaced(r session.Reader) func(protocol.File) (bool, error) {
 	return func(f protocol.File) (bool, error) {
 		if named[f.Session] == nil {
 			files, _, err := session.FilesNamed(r, f.Space, f.Session)
-			if errors.Is(err, session.ErrSessionExpired) || errors.Is(err, session.ErrNoSession) {
+			switch {
+			case errors.Is(err, session.ErrSessionExpired):
 				return x.fetched[f], nil // the session shows nothing, but the core may still have the file
-			}
-			if err != nil {
+			case errors.Is(err, session.ErrNoSession), errors.Is(err, session.ErrHistoryAway) && x.marks != nil:
+				return false, nil // this node cannot tell
+			case err != nil:
 				return false, err
 			}
 			if named == nil {
@@ -297,8 +368,8 @@ func sessionOf(r session.Reader, space, op string) (string, error) {
 	return found.Session, err
 }
 
-// ExpandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer does
-// without a message or a value of the context whose file cannot be fetched. The result of a tool is never left out.
+// ExpandAnswer puts the large values into the answer to a write in a session. The write is stored, so the answer
+// marks a message or a context whose file is missing. The result of a tool is never left out.
 func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id string, a *service.Answer, failed error) error {
 	tool := a.Tool
 	if refused, ok := errors.AsType[*session.ToolError](failed); ok {
@@ -308,25 +379,30 @@ func ExpandAnswer(ctx context.Context, files *filekeeper.Keeper, space, id strin
 		a.Document = nil
 	}
 	each := func(texts []*json.RawMessage, mayLack bool) (missing []string, err error) {
-		for _, text := range texts {
-			if !large.Marked(*text) {
-				continue
+		if !slices.ContainsFunc(texts, func(text *json.RawMessage) bool { return large.Marked(*text) }) {
+			return nil, nil
+		}
+		if mayLack && service.MarksOf(ctx) == nil {
+			ctx = service.WithMarks(ctx, service.PagePatience)
+		}
+		stored := make([]json.RawMessage, len(texts))
+		for i, text := range texts {
+			stored[i] = *text
+		}
+		err = Read(ctx, files, space, func(x *Reader) error {
+			for i, text := range texts {
+				*text = stored[i]
 			}
-			stored := *text
-			err = Read(ctx, files, space, func(x *Reader) error {
-				*text = stored
-				some, err := x.expand(id, func(f protocol.File) (bool, error) { return mayLack && x.fetched[f], nil }, text)
-				missing = append(missing, some...)
-				return err
-			})
-			if err != nil {
-				return nil, fmt.Errorf("the write is stored, but its answer cannot be read: %w", err)
-			}
+			missing, err = x.ExpandItem(id, texts...)
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("the write is stored, but its answer cannot be read: %w", err)
 		}
 		return missing, nil
 	}
 	var err error
-	if tool != nil {
+	if tool != nil { // first, while ctx has no marks
 		_, err = each(toolTexts(tool), false)
 	}
 	if a.Document != nil && err == nil {

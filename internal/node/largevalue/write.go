@@ -125,10 +125,19 @@ func (p *packing) admits(what string, size int) bool {
 	return p.err == nil
 }
 
+// refusePlaceholder stops a client that saves back what it has read from overwriting a value that it has never seen.
+func (p *packing) refusePlaceholder(what string, text []byte) {
+	if p.err == nil && large.HasPlaceholder(text) {
+		p.err = fmt.Errorf("%w: the %s has the placeholder of a missing value; read the value again when it has arrived",
+			session.ErrInvalid, what)
+	}
+}
+
 func (p *packing) fit(what string, room int, parts ...large.Part) {
 	size := 0
 	for _, part := range parts {
 		size += len(*part.JSON)
+		p.refusePlaceholder(what, *part.JSON)
 	}
 	if p.admits(what, size) {
 		p.packer.Fit(room, parts...)
@@ -136,6 +145,7 @@ func (p *packing) fit(what string, room int, parts ...large.Part) {
 }
 
 func (p *packing) patch(what string, patch *[]byte) {
+	p.refusePlaceholder(what, *patch)
 	if len(*patch) > session.MaxOpBytes && p.err == nil { // a file makes values shorter, but not fewer
 		if _, values := large.Leaves(*patch); values > session.MaxLeaves {
 			p.err = &session.LimitError{Err: session.ErrTooBig, What: "values of the " + what, Got: values, Max: session.MaxLeaves}
@@ -146,12 +156,13 @@ func (p *packing) patch(what string, patch *[]byte) {
 	}
 }
 
-// needPacking is false if all messages go into ops as they are: they are small, and have nothing to be quoted.
+// needPacking is false if all messages go into ops as they are: they are small, and have nothing to be quoted or refused.
 func needPacking(drafts []session.Draft) bool {
 	for i := range drafts {
 		d := &drafts[i]
 		size := len(d.Role) + len(d.Name) + len(d.ToolCallID) + len(d.Content) + len(d.ToolCalls) + len(d.Metadata) + len(d.More)
-		if size > smallBytes || anyMarked(d.Content, d.ToolCalls, d.Metadata, d.More) {
+		if size > smallBytes || anyMarked(d.Content, d.ToolCalls, d.Metadata, d.More) ||
+			large.HasPlaceholder(d.Content, d.ToolCalls, d.Metadata, d.More) {
 			return true
 		}
 	}

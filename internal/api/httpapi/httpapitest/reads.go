@@ -199,6 +199,9 @@ func (s *Service) Covers(space, id string, since vclock.Vector) (whole bool, err
 // Behind says that nothing is on its way.
 func (s *Service) Behind(string) bool { return false }
 
+// Lacks is always false, because this service keeps no values in files.
+func (s *Service) Lacks(string, string, []string) (bool, error) { return false, nil }
+
 // HasMessage looks among the messages.
 func (s *Service) HasMessage(space, id, message string) (has bool, err error) {
 	err = s.view(func(r session.Reader) error {

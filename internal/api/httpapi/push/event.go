@@ -24,6 +24,8 @@ type Event struct {
 	message string // id of the message that it puts; empty for other changes
 	got     func() // tells the traces that a reader has it; nil: they do not ask
 
+	incomplete *incomplete // nil unless the change has placeholders
+
 	token atomic.Pointer[string] // the topic's, once it is known
 
 	plain    sync.Once // guards frame
@@ -69,6 +71,9 @@ func newItem(c session.Change, env envelope) (live.Item[*Event], error) {
 	}
 	if c.Type == "message" && c.Message != nil {
 		e.message = c.Message.ID
+	}
+	if c.Incomplete() {
+		e.incomplete = &incomplete{c.Session, c.Dot, c.Origin, c.At, c.MissingFiles}
 	}
 	return live.Item[*Event]{Dot: dot, Bytes: len(e.json), Event: e}, nil
 }

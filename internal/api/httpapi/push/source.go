@@ -19,6 +19,7 @@ type Source interface {
 	Covers(space, id string, since vclock.Vector) (bool, error)
 	Shorten(space, id string, versions []vclock.Vector) []session.Version
 	Follow(space, id string, moved func()) (stop func())
+	Lacks(space, id string, files []string) (bool, error)
 	HasMessage(space, id, message string) (bool, error)
 	Wire() (node string, w service.Wire)
 }

@@ -130,6 +130,8 @@ type Sub struct {
 	reader  *live.Reader // guarded by topic.mu, like patient
 	patient bool         // a session that is not here yet is waited for
 
+	arrivals arrivals
+
 	listening sync.Mutex // guards what follows
 	listens   bool       // takes part in signals
 	closed    bool
@@ -164,6 +166,9 @@ func (b *Batch) Empty() bool { return len(b.Changes) == 0 && !b.Tell }
 // Next gives what comes next. An error is final for the subscription.
 func (s *Sub) Next() (Batch, error) {
 	b, err := s.next()
+	if err == nil {
+		err = s.addArrivals(&b)
+	}
 	if err == nil && !b.Empty() {
 		b.tokens = s.topic.tokens(&b)
 	}

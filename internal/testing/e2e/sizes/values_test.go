@@ -35,7 +35,7 @@ func shows(t *testing.T, url string, values ...any) {
 		if status != 200 && status != 0 && code != "file_away" {
 			t.Fatalf("GET %s: %d %s", url, status, code)
 		}
-		return status == 200
+		return status == 200 && !large.HasPlaceholder(page)
 	})
 	for i, value := range values {
 		if want, _ := json.Marshal(value); !strings.Contains(string(page), string(want)) {
@@ -103,7 +103,7 @@ func TestAFollowerAtAnotherEdgeGetsTheValue(t *testing.T) {
 	e2etest.Say(t, c.Sites[0].URL, "s", "user", long("live"))
 	for lines := bufio.NewReader(res.Body); ; {
 		line, err := lines.ReadString('\n')
-		if strings.Contains(line, "file_away") { // a slow machine: the follower asks again
+		if strings.Contains(line, `"type":"arrived"`) { // a slow machine: the change came with a placeholder
 			shows(t, c.Sites[1].URL+e2etest.Sessions+"/s/changes", long("live"))
 			return
 		}
@@ -209,7 +209,7 @@ func TestLevelCoreCoversTheFileAndACutOffEdgeSaysWhatItLacks(t *testing.T) {
 	away.Cut(false)
 	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
 	s = away.URL + e2etest.Sessions + "/s"
-	for _, url := range []string{s, s + "/messages", s + "/messages/" + m.ID, s + "/messages?view=model", s + "/copy"} {
+	for _, url := range []string{s, s + "/messages?missing=fail", s + "/messages/" + m.ID, s + "/copy"} {
 		if status, code := e2etest.Do(t, "GET", url, nil, nil); status != 503 || code != "file_away" {
 			t.Errorf("GET %s: %d %s, want 503 file_away", url, status, code)
 		}
