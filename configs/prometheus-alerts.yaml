@@ -44,6 +44,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} holds ops of {{ $labels.space }} that cannot be applied"
           description: Others that they depend on are missing. An edge that is away may have them.
+      - alert: CausewayFilesMissing
+        expr: max by (instance) (causeway_files_to_come_seconds) > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has lacked a large value or an attachment for {{ $value | humanizeDuration }}"
+          description: causeway status names the sessions. An edge that is away may have the file. If it is lost, redact the message or replace the value.
       - alert: CausewayClock
         expr: max by (instance) (causeway_clock_alarm) == 1
         for: 5m

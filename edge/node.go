@@ -482,6 +482,7 @@ func (e *Edge) setState(st service.LinkStatus) {
 			st.LastSeen = e.state.LastSeen
 		}
 		e.state = st
+		e.node.Files().LinkChanged()
 	}
 }
 

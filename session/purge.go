@@ -8,6 +8,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -86,6 +87,11 @@ func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, er
 	op, rec, err := outlineAt(tx, space, e.dot)
 	if err != nil {
 		return 0, err
+	}
+	if fileindex.MayName(rec.Bytes) {
+		if err := tx.Delete(fileindex.Entry(space, session, e.dot)); err != nil {
+			return 0, err
+		}
 	}
 	switch _, erase := op.Body.(Erase); {
 	case erase || rec.Fold != nil:

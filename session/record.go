@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -32,13 +33,23 @@ const (
 )
 
 // PutRecord stores rec for the op of dot. To replace a hollow op by a whole one,
-// call [DropRecord] first.
+// call [DropRecord] first. An applied op that names files is also put into the index of such ops.
 func PutRecord(tx Tx, space string, dot vclock.Dot, rec Record) error {
 	if rec.Hollow {
 		return putHollow(tx, space, dot, rec)
 	}
 	if err := putEncoded(tx, OpKey(space, dot.Origin, dot.Seq), rec.append); err != nil {
 		return fmt.Errorf("store op %v: %w", dot, err)
+	}
+	if rec.Slot == 0 || !fileindex.MayName(rec.Bytes) {
+		return nil
+	}
+	op, err := decodeOp(rec.Bytes)
+	if err == nil {
+		err = fileindex.Add(tx, space, op.Session, dot)
+	}
+	if err != nil {
+		return fmt.Errorf("index the files of op %v: %w", dot, err)
 	}
 	return nil
 }

@@ -144,6 +144,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 	if s.Files.Waiting > 0 {
 		row("files", "%d are not at the core yet, %.1f MB, the oldest since %s", s.Files.Waiting, float64(s.Files.Bytes)/1e6, printSince(*s.Files.Since))
 	}
+	printToCome(row, s)
 	if c := s.Core; c != nil {
 		row("core", "an op must be in %d of %d stores, %s", c.StoresRequired, c.Stores, describeStreams(c.Streams))
 		row("attached", "%s", orDash(strings.Join(c.Attached, ", ")))
@@ -168,7 +169,46 @@ func printStatus(out io.Writer, s *service.Status) error {
 			return err
 		}
 	}
-	return printSpaces(out, s.Spaces)
+	if err := printSpaces(out, s.Spaces); err != nil {
+		return err
+	}
+	return printIncomplete(out, &s.Incomplete)
+}
+
+// printToCome prints whether an edge is in sync, and how many files the node lacks.
+func printToCome(row func(name, format string, args ...any), s *service.Status) {
+	if s.InSync != nil && *s.InSync {
+		row("in sync", "yes")
+	} else if s.InSync != nil {
+		row("in sync", "no")
+	}
+	files := &s.FilesToCome
+	if files.Since != nil {
+		row("to come", "%d files, at least %.1f MB, the oldest since %s", files.Count, float64(files.Bytes)/1e6, printSince(*files.Since))
+	}
+	if files.Checking {
+		row("to come", "the node is still looking for missing files")
+	}
+	if files.LeftAtCore > 0 {
+		row("not kept", "%d files are old or have no room here, and are fetched when they are read", files.LeftAtCore)
+	}
+}
+
+func printIncomplete(out io.Writer, all *service.Incomplete) error {
+	if all.Sessions == 0 {
+		return nil
+	}
+	fmt.Fprintln(out)
+	t := newTable(out, "SPACE", "INCOMPLETE SESSION", "MISSING FILES", "WAITING OPS")
+	files, ops := all.MissingFiles, all.WaitingOps
+	for _, s := range all.List {
+		t.row(s.Space, s.Session, fmt.Sprint(s.MissingFiles), fmt.Sprint(s.WaitingOps))
+		files, ops = files-s.MissingFiles, ops-s.WaitingOps
+	}
+	if unnamed := all.Sessions - len(all.List); unnamed > 0 {
+		t.row("-", fmt.Sprintf("(%d not listed)", unnamed), fmt.Sprint(files), fmt.Sprint(ops))
+	}
+	return t.flush()
 }
 
 func printSpaces(out io.Writer, list []service.SpaceStatus) error {

@@ -429,7 +429,8 @@ func (n *Node) Status(ctx context.Context) (service.Status, error) {
 	if report != nil {
 		report(&st)
 	}
-	return st, nil
+	err := n.reportIncomplete(&st)
+	return st, err
 }
 
 // spaceStatus gives the status of a space but for its version, and the vector of that.

@@ -236,12 +236,20 @@ func (g *Guard) Late(ctx context.Context, space, id string, after vclock.Dot, li
 	return g.node.Late(ctx, space, id, after, limit)
 }
 
-// Status is [Service.Status].
+// Status is [Service.Status]. It names only the incomplete sessions that the client may read.
 func (g *Guard) Status(ctx context.Context) (Status, error) {
 	if err := Check(ctx, ReadStatus{}); err != nil {
 		return Status{}, err
 	}
-	return g.node.Status(ctx)
+	st, err := g.node.Status(ctx)
+	readable := []IncompleteSession{}
+	for _, s := range st.Incomplete.List {
+		if len(readable) < MaxIncomplete && Check(ctx, Read{Space: s.Space, Session: s.ID}) == nil {
+			readable = append(readable, s)
+		}
+	}
+	st.Incomplete.List = readable
+	return st, err
 }
 
 // RemoveNode is [Service.RemoveNode].

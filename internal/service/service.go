@@ -299,6 +299,10 @@ type Status struct {
 	Files     FilesStatus      `json:"files" doc:"that too few core nodes are known to have"`
 	Retention *RetentionStatus `json:"retention,omitempty"`
 
+	InSync      *bool       `json:"in_sync,omitempty" doc:"at an edge with a core: it is attached and caught up, no op waits, and no file is still to come"`
+	FilesToCome FilesToCome `json:"files_to_come" doc:"large values and attachments that sessions show and this node lacks"`
+	Incomplete  Incomplete  `json:"incomplete" doc:"sessions that this node cannot show in full"`
+
 	Region  string          `json:"region,omitempty" doc:"of a core node, or the one that an edge uses now; absent if the cluster never had a second one"`
 	Regions []region.Status `json:"regions,omitempty" doc:"at core nodes"`
 	Crossed *CrossedStatus  `json:"crossed,omitempty" doc:"what this core node has pulled from other regions since its start"`

@@ -32,7 +32,11 @@ type Ref struct {
 	File     string
 	At, Size int
 	sum      string
+	tail     string // of the reference, after the sum
 }
+
+// Mentions returns the ids of the other files that the value mentions.
+func (r Ref) Mentions() []string { return fileIDs.FindAllString(r.tail, -1) }
 
 var refPattern = regexp.MustCompile(`^"\\u0010causeway:(sha256-[0-9a-f]{64}):([0-9]{1,10}):([0-9]{1,10}):([0-9a-f]{32})[:"]`)
 
@@ -44,7 +48,7 @@ func parse(token []byte) (ref Ref, ok bool) {
 	}
 	at, errAt := strconv.ParseInt(string(m[2]), 10, 32)
 	size, errSize := strconv.ParseInt(string(m[3]), 10, 32)
-	return Ref{File: string(m[1]), At: int(at), Size: int(size), sum: string(m[4])}, errAt == nil && errSize == nil
+	return Ref{File: string(m[1]), At: int(at), Size: int(size), sum: string(m[4]), tail: string(token[len(m[0]):])}, errAt == nil && errSize == nil
 }
 
 // token writes a reference as a JSON string; named are the files that its value mentions.

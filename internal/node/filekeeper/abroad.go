@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -42,6 +43,7 @@ func (k *Keeper) placedElsewhere(f protocol.FileListed) bool {
 func (k *Keeper) Unspread(f protocol.File) bool { return k.peers() > 0 && k.disk.Waits(f) }
 
 func (k *Keeper) came(f protocol.File) {
+	k.prefetch.fileMoved(f)
 	if a := k.abroad.Load(); a != nil {
 		a.came(f)
 	}
@@ -64,7 +66,7 @@ func (k *Keeper) fetchAbroad(ctx context.Context, ask Asker, f protocol.File) er
 		return k.await(ctx, f)
 	}
 	defer k.leave(f)
-	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, f, abroadWindow); err != nil {
+	if err := k.fetchFrom(ctx, Way{Ask: ask}, protocol.AllCores, loop.Fetch{File: f, Window: abroadWindow}); err != nil {
 		return err
 	}
 	k.Changed(f.Space, f.Session) // the session may have been erased meanwhile

@@ -18,6 +18,7 @@ const askEdgesEvery = time.Minute
 func (k *Keeper) foundDamaged(f protocol.File, why error) {
 	k.cfg.Log.Error("file is damaged, and is fetched again", fileAttrs(f), slog.Any("error", why))
 	k.forget(f)
+	k.prefetch.fileMoved(f)
 	k.noteDamaged(f)
 }
 

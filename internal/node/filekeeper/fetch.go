@@ -51,12 +51,18 @@ func (k *Keeper) getInRegion(ctx context.Context, f protocol.File) error {
 
 // fetchOnce tries each of the core nodes for a file, or waits for whoever does so already.
 func (k *Keeper) fetchOnce(ctx context.Context, f protocol.File, cores []string) error {
-	if !k.enter(f) {
-		return k.await(ctx, f)
+	if len(cores) == 0 { // a fetch that began before the link was cut is not worth waiting for
+		return fmt.Errorf("%s: %w", f.ID, refusal.ErrFileAway)
+	}
+	for !k.enter(f) {
+		// A fetch ahead may stop for lack of room or at the end of its turn. This one goes on then.
+		if err := k.await(ctx, f); err == nil || ctx.Err() != nil || !k.evicts() {
+			return err
+		}
 	}
 	defer k.leave(f)
 	for _, core := range cores {
-		err := k.fetchFrom(ctx, *k.wayToCore(), core, f, 0)
+		err := k.fetchFrom(ctx, *k.wayToCore(), core, loop.Fetch{File: f})
 		if err == nil {
 			k.Changed(f.Space, f.Session) // the session may have been erased meanwhile
 			k.came(f)
@@ -159,12 +165,12 @@ func (k *Keeper) await(ctx context.Context, f protocol.File) error {
 
 var errNotThere = errors.New("the core node does not have it")
 
-func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, f protocol.File, window int) error {
+func (k *Keeper) fetchFrom(ctx context.Context, way Way, core string, fetch loop.Fetch) error {
 	ctx, cancel := context.WithCancel(ctx) // ends the answers that come after the fetch is over
 	defer cancel()
 	done := make(chan error, 1)
 	calls := make(chan func())
-	fetch := loop.Fetch{Host: &fetchHost{k, way, ctx, calls, core}, File: f, Window: window}
+	fetch.Host = &fetchHost{k, way, ctx, calls, core}
 	fetch.Do(func(err error) { done <- err })
 	for {
 		select {

@@ -126,10 +126,14 @@ func (v *fileCheck) file(ctx context.Context, f files.Stored) error {
 	return err
 }
 
-// Save implements [inventory.Holding]. A damaged file is fetched again, or else left out and named.
+// Save implements [inventory.Holding]. A damaged file is fetched again, or else left out and named. A missing file is named too.
 func (k *Keeper) Save(ctx context.Context, to inventory.Backup) error {
-	saved := make(map[protocol.File]bool)
-	known := k.stillDamaged() // these may be replaced while the backup runs
+	missing := k.missingNow(ctx, to)
+	late := append(k.stillDamaged(), missing...) // these may arrive while the backup runs, behind the walk below
+	unsaved := make(map[protocol.File]bool, len(late))
+	for _, f := range late {
+		unsaved[f] = true
+	}
 	for f, err := range k.disk.All("") {
 		if errors.Is(err, files.ErrDamaged) {
 			to.LeftOut(err.Error())
@@ -141,18 +145,45 @@ func (k *Keeper) Save(ctx context.Context, to inventory.Backup) error {
 		if err != nil {
 			return err
 		}
-		if slices.Contains(known, f.File()) {
-			saved[f.File()] = true
-		}
+		delete(unsaved, f.File())
 	}
-	for _, f := range known {
-		if !saved[f] {
-			if err := k.save(ctx, to, f); err != nil {
-				return err
-			}
+	for _, f := range late {
+		if !unsaved[f] {
+			continue
+		}
+		delete(unsaved, f)
+		if !k.disk.Holds(f) && !k.disk.Wanted(f) {
+			to.LeftOut(describeFile(f) + ", which has not reached this node")
+		} else if err := k.save(ctx, to, f); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// checkWait is how long a backup waits for a node that is still finding out which files it lacks.
+const checkWait = 10 * time.Second
+
+// missingNow lists the files that are still to come. If the list may be too short, it notes that in the backup.
+func (k *Keeper) missingNow(ctx context.Context, to inventory.Backup) (missing []protocol.File) {
+	ctx, cancel := context.WithTimeout(ctx, checkWait)
+	defer cancel()
+	report := k.ToCome()
+	for ; report.Checking && ctx.Err() == nil; report = k.ToCome() {
+		select {
+		case <-time.After(newsEvery):
+		case <-ctx.Done():
+		}
+	}
+	if report.Checking {
+		to.LeftOut("perhaps files that have not reached this node, which is still looking through its sessions")
+	}
+	for _, s := range report.Sessions {
+		for _, id := range s.Files {
+			missing = append(missing, protocol.File{Space: s.Space, Session: s.Session, ID: id})
+		}
+	}
+	return missing
 }
 
 // save reads a file twice, since a part that is in the backup cannot be taken back.

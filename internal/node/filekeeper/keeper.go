@@ -1,7 +1,8 @@
 // Package filekeeper keeps the files of a node's sessions. It stores and serves them for clients, brings them to the core,
 // fetches those that are missing or damaged, evicts them when an edge needs room, and removes those that no session needs.
 //
-// Package files has their format on the disk. Package loop decides which part of a file is sent or asked for next.
+// Package files has their format on the disk. Package loop decides which files an edge fetches ahead, and which part of a
+// file is sent or asked for next.
 package filekeeper
 
 import (
@@ -27,11 +28,12 @@ type Config struct {
 	Dir     string        // of the files
 	Keys    *keyring.Ring // nil: files are not encrypted
 	Edge    bool
-	Alone   bool   // the node has no core
-	Cores   int    // how many core nodes there are; at a core node
-	Largest int64  // bytes of the largest file that a client may store
-	Cache   uint64 // bytes of files that an edge keeps, as far as the core has the others; zero: no limit
-	Reserve uint64 // bytes that are to stay free on the disk
+	Alone   bool          // the node has no core
+	Cores   int           // how many core nodes there are; at a core node
+	Largest int64         // bytes of the largest file that a client may store
+	Cache   uint64        // bytes of files that an edge keeps, as far as the core has the others; zero: no limit
+	Reserve uint64        // bytes that are to stay free on the disk
+	History time.Duration // see [loop.Prefetch.History]
 	Volume  Volume
 	Modes   *degraded.Modes
 	Log     *slog.Logger
@@ -51,6 +53,12 @@ type Node interface {
 	// View reads the store. Show reads what clients see, which includes sessions that are here ahead of their space.
 	View(read func(session.Reader) error) error
 	Show(ctx context.Context, read func(session.Reader) error) error
+	// Update commits the node's own work.
+	Update(ctx context.Context, do func(session.Tx) error) error
+	// Carried returns an error for a space that clients cannot read here.
+	Carried(space string) error
+	// Behind reports whether ops of a space are still on their way from the core.
+	Behind(space string) bool
 	// Readable returns an error for a session that clients cannot read, and Writable for a space that they cannot write to.
 	Readable(ctx context.Context, space, id string) error
 	Writable(space string) error
@@ -85,6 +93,7 @@ type Keeper struct {
 	mending  chan struct{} // has a value when a file was found damaged
 	soon     chan struct{} // has a value when the touched sessions are to be looked at without a pause
 	room     roomMaker
+	prefetch *prefetcher
 	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
 	abroad   atomic.Pointer[abroad]                                  // nil unless this is a core node of a cluster with regions
 
@@ -113,6 +122,7 @@ func New(cfg Config, n Node) *Keeper {
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
 	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged}
+	k.prefetch = newPrefetcher(k)
 	if k.peers() > 0 && !k.disk.WasComplete(n.Incarnation()) {
 		k.lacks = notCompared
 	}
@@ -126,6 +136,7 @@ func (k *Keeper) Parts() []lifecycle.Part {
 		{Name: "files", Run: k.keepFiles},
 		{Name: "wanted files", Run: k.fetchWanted},
 		{Name: "files for readers", Run: k.fetchDemanded},
+		{Name: "missing files", Run: k.prefetch.run},
 		{Name: "damaged files", Run: k.mendFiles},
 		{Name: "room for files", Run: k.keepRoom},
 	}

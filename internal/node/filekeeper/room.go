@@ -74,13 +74,27 @@ func (k *Keeper) makeRoom(ctx context.Context, more int64) {
 	var err error
 	if excess > 0 {
 		err = k.evict(ctx, excess, time.Time{})
-	} else if excess = short(2*reserve + reserve/4); excess > 0 && time.Since(k.room.idleLook) > idleRetry { // see disk_low
+	} else if excess = short(k.ampleRoom()); excess > 0 && time.Since(k.room.idleLook) > idleRetry {
 		k.room.idleLook = time.Now()
 		err = k.evict(ctx, excess, time.Now().Add(-idleFile))
 	}
 	if err != nil {
 		k.cfg.Log.Warn("files not removed for room", slog.Any("error", err))
 	}
+}
+
+// ampleRoom is the free space below which idle files are evicted, because imports are about to be refused; see disk_low.
+func (k *Keeper) ampleRoom() int64 { return int64(2*k.cfg.Reserve + k.cfg.Reserve/4) }
+
+// displace is [loop.PrefetchHost.MakeRoom].
+func (k *Keeper) displace(ctx context.Context, bytes int64, before time.Time) (evictable int64, err error) {
+	k.room.mu.Lock()
+	defer k.room.mu.Unlock()
+	candidates, total, err := k.evictable(before)
+	if err != nil || total < bytes {
+		return total, err
+	}
+	return total, k.evictFrom(ctx, candidates, total, bytes)
 }
 
 // evict removes files of so many bytes that enough core nodes have, the least recently used first. Unless before is
@@ -93,6 +107,11 @@ func (k *Keeper) evict(ctx context.Context, bytes int64, before time.Time) error
 	if err != nil {
 		return err
 	}
+	return k.evictFrom(ctx, candidates, total, bytes)
+}
+
+// evictFrom is [Keeper.evict] for the result of [Keeper.evictable].
+func (k *Keeper) evictFrom(ctx context.Context, candidates []files.Stored, total, bytes int64) (err error) {
 	bytes = max(bytes, total/50) // a search for each small file would cost too much
 	count, freed, cores := 0, int64(0), k.reachable()
 	for _, f := range candidates {
@@ -146,6 +165,7 @@ func (k *Keeper) evictOne(f protocol.File) (bool, error) {
 	if _, waits := slices.BinarySearchFunc(k.waiting, f, compareFiles); waits || k.pinned[f] > 0 {
 		return false, nil
 	}
+	defer k.prefetch.fileMoved(f)
 	return k.disk.Evict(f)
 }
 

@@ -31,6 +31,7 @@ func (k *Keeper) keepFiles(ctx context.Context) error {
 		case !k.scanned.Load():
 			err = errors.Join(k.disk.Count(), k.eachSession(ctx, k.recall))
 			k.scanned.Store(err == nil)
+			nudge(k.prefetch.news)
 		case time.Now().After(all):
 			all = time.Now().Add(filesGrace)
 			err = k.eachSession(ctx, func(space, id string) error { k.Tidy(space, id); return nil })
@@ -91,8 +92,9 @@ func (k *Keeper) recall(space, id string) error {
 	return errors.Join(err, other)
 }
 
-// Changed notes sessions whose files may have to go.
+// Changed notes sessions whose files may have to come or go.
 func (k *Keeper) Changed(space string, sessions ...string) {
+	k.prefetch.sessionsChanged(space, sessions)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, id := range sessions {

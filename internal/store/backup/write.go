@@ -38,7 +38,7 @@ type Counts struct {
 // End is the last record of a backup.
 type End struct {
 	Counts
-	LeftOut []string `json:"left_out,omitempty"` // what was damaged at the node, and could not be fetched again
+	LeftOut []string `json:"left_out,omitempty"` // what was damaged or missing at the node
 }
 
 // maxLeftOut bounds how many things an [End] names.

@@ -61,6 +61,13 @@ func (s *Store) Wanted(f protocol.File) bool {
 	return exists(s.path(f)+evictedSuffix) || exists(s.path(f)+damagedSuffix)
 }
 
+// Evicted reports whether a file was removed by [Store.Evict], and has not come back.
+func (s *Store) Evicted(f protocol.File) bool {
+	s.naming.Lock() // as in Wanted
+	defer s.naming.Unlock()
+	return exists(s.path(f) + evictedSuffix)
+}
+
 // setAside takes a damaged file out of use, so that a good copy can take its place, and reports whether it did. opened
 // is the damaged copy: a good one that has come meanwhile stays.
 func (s *Store) setAside(path string, opened fs.FileInfo) (bool, error) {

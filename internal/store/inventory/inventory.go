@@ -50,7 +50,7 @@ type Backup interface {
 	Entry(key, value []byte) error
 	// File takes a file of a session.
 	File(f protocol.File, content io.Reader) error
-	// LeftOut notes something that is damaged, and so is not in the backup.
+	// LeftOut notes something that is damaged or missing, and so is not in the backup.
 	LeftOut(what string)
 }
 

@@ -12,7 +12,7 @@ import (
 
 func TestErasuresOfEarlierReleasesAreIndexed(t *testing.T) {
 	t.Parallel()
-	const count = erasuresBatch + 1
+	const count = indexBatch + 1
 	mem := memstore.New()
 	err := mem.Update(func(tx session.Tx) error {
 		for seq := range vclock.Seq(count + 1) {

@@ -23,6 +23,7 @@ var all = list{
 	{number: 4, name: "audit the data of the first release", inBackground: audit, marked: audited},
 	{number: 5, name: "note the bytes of earlier erasures", atStart: noteRemains},
 	{number: erasuresNumber, name: "index erasures", inBackground: indexErasures},
+	{number: filesNumber, name: "index the ops that name files", inBackground: indexFiles},
 }
 
 type list []migration

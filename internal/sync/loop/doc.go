@@ -13,7 +13,8 @@
 //     stream in order, [Stream] takes them into the store, and [Packer] puts frames of many edges on a stream together.
 //   - [Repairs] mends damaged records, and [Seeker] asks for ops that their authors have given up.
 //   - [Sweep] expires, purges and forgets sessions.
-//   - [Files] brings files to a core node; [Fetch] gets one from there.
+//   - [Files] brings files to a core node; [Fetch] gets one from there. [Prefetch] knows which files a node lacks, and
+//     has an edge fetch them ahead.
 //   - [Start] begins a run over what the store holds; [Write] carries out a client's command.
 //   - [Breaker] decides whether a write waits for the core; [Arbiter], at core nodes, decides who runs a tool call.
 //

@@ -2,6 +2,7 @@ package loop
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -24,8 +25,13 @@ type Fetch struct {
 	File protocol.File
 	// Window is how many bytes may always be on their way. Zero suits a link that may be thin.
 	Window int
+	// Largest ends the fetch of a file of more bytes with [FileTooLarge], before any of it is stored; zero: no limit.
+	Largest int64
+	// Turn ends the fetch with [ErrTurnOver] once it has taken so long; zero: no limit.
+	Turn time.Duration
 
 	then   func(error)
+	began  protocol.Instant
 	pace   pace
 	size   int64 // -1: not known yet
 	held   int64 // is here
@@ -39,11 +45,19 @@ type Fetch struct {
 // ErrFileGap says that parts of a file were lost again and again.
 var ErrFileGap = errors.New("parts of the file did not come")
 
+// ErrTurnOver says that a fetch has used up its [Fetch.Turn]. The next one goes on from there.
+var ErrTurnOver = errors.New("other files have their turn")
+
+// FileTooLarge is the size of a file that exceeds [Fetch.Largest].
+type FileTooLarge int64
+
+func (e FileTooLarge) Error() string { return fmt.Sprintf("no room for a file of %d bytes", int64(e)) }
+
 const maxGaps = 8
 
 // Do fetches the file, and calls then once.
 func (f *Fetch) Do(then func(error)) {
-	f.then, f.size = then, -1
+	f.then, f.size, f.began = then, -1, f.Host.Now()
 	f.pace = pace{window: float64(f.Window), floor: float64(f.Window)}
 	var err error
 	if f.held, err = f.Host.Held(f.File); err != nil {
@@ -87,6 +101,10 @@ func (f *Fetch) ask() {
 }
 
 func (f *Fetch) came(part protocol.FilePart) {
+	if f.Largest > 0 && int64(part.Size) > f.Largest {
+		f.end(FileTooLarge(part.Size))
+		return
+	}
 	if f.size = int64(part.Size); f.held > f.size { // checksums were counted: the file is being finished, or that was cut short
 		f.held = 0
 	}
@@ -114,5 +132,9 @@ func (f *Fetch) came(part protocol.FilePart) {
 		}
 		f.next, f.early = f.held, nil
 	}
-	f.ask()
+	if f.Turn == 0 || f.Host.Now() < f.began.Later(f.Turn) {
+		f.ask()
+	} else if f.flying == 0 {
+		f.end(ErrTurnOver)
+	}
 }

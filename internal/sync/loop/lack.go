@@ -117,6 +117,9 @@ func (u *Uplink) Behind(space string) bool {
 	return u.fetcher != nil && (u.lack.starts(u.host.Now()) || u.lack.of(space) || !u.lack.heard && u.lack.part != 0)
 }
 
+// BehindAnywhere reports whether [Uplink.Behind] is true for any space, also for one of which no op has arrived yet.
+func (u *Uplink) BehindAnywhere() bool { return u.Behind("") || len(u.lack.spaces) > 0 }
+
 // MayHide reports whether a session of a space may be away; see [ahead.Set.Away].
 func (u *Uplink) MayHide(space string) bool { return u.fetcher != nil && u.fetcher.hides(space) }
 
@@ -131,7 +134,7 @@ func (u *Uplink) Complete() bool {
 			return false
 		}
 	}
-	return u.started && !u.Behind("") && len(u.lack.spaces) == 0 && u.fetcher.set == nil && len(u.fetcher.asking) == 0
+	return u.started && !u.BehindAnywhere() && u.fetcher.set == nil && len(u.fetcher.asking) == 0
 }
 
 // Wrote is called after a write to a space of which sessions are shown ahead, or were during the write. Then the

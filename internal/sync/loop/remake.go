@@ -48,6 +48,8 @@ var remakes = []struct {
 	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"m/", 3, emptyAgain}, // that a stand-in was applied
 	{"t/", 3, emptyAgain}, // that an op is an erasure
+	{"j/", 4, emptyAgain}, // that an op names files
+	{"r/", 2, emptyAgain}, // that a session has new ops of that kind
 	{"c/", 3, dropIt},     // second copies of hashes: the ops' records have them too
 	{"i/", 2, newestAgain},
 	{"z/fence/", 1, emptyAgain},

@@ -1,4 +1,5 @@
 // How the cluster is: which edge is attached to which core node, what waits where, clocks, and what is to be done.
+import { incompleteSection } from "./incomplete.js";
 import { regionsAway, regionsSection } from "./regions.js";
 import { h, moment, plural, prose, since, span } from "./ui.js";
 
@@ -28,7 +29,7 @@ export class Sites {
       ask("cluster", { past: !this.#now }),
       ask("clock"),
     ]);
-    this.#now = { ...summary(status, cluster, clock), region: status.region, regions: status.regions ?? [] };
+    this.#now = { ...summary(status, cluster, clock), status, region: status.region, regions: status.regions ?? [] };
     for (const { node, lag, backlog = 0, past } of this.#now.edges) {
       this.#note(`${node} lag`, lag, past?.lag_s);
       this.#note(`${node} backlog`, backlog, past?.backlog);
@@ -61,6 +62,7 @@ export class Sites {
           { ariaLabel: "What is not as it should be" },
           modes.map((mode) => modeCard(mode, this.#texts)),
         ),
+      incompleteSection(this.#now.status),
       regionsSection(regions),
       h(
         "section",

@@ -26,6 +26,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out := sink(ch)
 	out.node(&s.Status)
 	out.spaces(s.Status.Spaces)
+	out.incomplete(&s.Status)
 	out.cluster(&s.Status)
 	out.edges(s.Status.Edges)
 	out.regions(&s.Status)
@@ -109,6 +110,25 @@ func (out sink) spaces(spaces []service.SpaceStatus) {
 		sessions(float64(s.Sessions), s.Space)
 		backlog(float64(s.Backlog), s.Space)
 		waiting(float64(s.Waiting), s.Space)
+	}
+}
+
+// incomplete sends what the node has yet to get.
+func (out sink) incomplete(s *service.Status) {
+	if s.InSync != nil {
+		out.gauge("causeway_in_sync", "Whether the edge is attached and has all ops and files that it knows of and means to keep.")(oneIf(*s.InSync))
+	}
+	files := &s.FilesToCome
+	out.gauge("causeway_files_to_come", "Large values and attachments that sessions show and that have not arrived.")(float64(files.Count))
+	out.gauge("causeway_files_to_come_bytes", "Size of the files that have not arrived, as far as it is known.")(float64(files.Bytes))
+	out.gauge("causeway_files_to_come_seconds", "How long the node has waited for the oldest file that has not arrived.")(age(files.Since))
+	out.gauge("causeway_files_left_at_core", "Files that an edge does not fetch ahead, because they are old or have no room.")(float64(files.LeftAtCore))
+	out.gauge("causeway_incomplete_sessions", "Sessions with missing files or waiting ops.")(float64(s.Incomplete.Sessions))
+	missing := out.gauge("causeway_session_missing_files", "Missing files of an incomplete session; at most 100 sessions that the token may read.", "space", "session")
+	waiting := out.gauge("causeway_session_waiting_ops", "Waiting ops of an incomplete session; at most 100 sessions that the token may read.", "space", "session")
+	for _, one := range s.Incomplete.List {
+		missing(float64(one.MissingFiles), one.Space, one.Session)
+		waiting(float64(one.WaitingOps), one.Space, one.Session)
 	}
 }
 

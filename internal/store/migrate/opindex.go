@@ -1,0 +1,71 @@
+package migrate
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+const indexBatch = 1024 // op records in one read
+
+// opIndex is an index of some ops, which a migration builds for the ops that earlier releases stored.
+type opIndex struct {
+	lists func(*session.Op) bool
+	note  func(session.Tx, *session.Op) error
+}
+
+// build reads all ops, and notes those that belong into the index.
+func (x opIndex) build(h Host) error {
+	var spaces []string
+	err := h.View(func(r session.Reader) (err error) {
+		spaces, err = replica.Spaces(r)
+		return err
+	})
+	for from := []byte(nil); len(spaces) > 0 && err == nil; {
+		if from, err = x.buildFrom(h, spaces[0], from); from == nil {
+			spaces = spaces[1:]
+		}
+	}
+	return err
+}
+
+// buildFrom looks at some op records, and returns the key of the next one.
+func (x opIndex) buildFrom(h Host, space string, from []byte) (next []byte, err error) {
+	var found []session.Op
+	err = h.View(func(r session.Reader) (err error) {
+		found, next, err = x.find(r, space, from)
+		return err
+	})
+	if err != nil || len(found) == 0 {
+		return next, err
+	}
+	return next, h.Update(func(tx session.Tx) error {
+		for i := range found {
+			if err := x.note(tx, &found[i]); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// find skips damaged records: their repair puts them into the index.
+func (x opIndex) find(r session.Reader, space string, from []byte) (found []session.Op, next []byte, _ error) {
+	count := 0
+	for e, err := range r.Scan(session.OpsPrefix(space), from, false) {
+		if bad, ok := errors.AsType[*session.CorruptError](err); ok && len(bad.Key) > 0 {
+			return found, append(slices.Clone(bad.Key), 0), nil
+		}
+		if count++; err != nil || count > indexBatch {
+			return found, slices.Clone(e.Key), err
+		}
+		if rec, err := session.ParseRecord(e.Key, e.Value); err == nil {
+			if op, err := session.DecodeOp(rec.Known()); err == nil && x.lists(&op) {
+				found = append(found, op)
+			}
+		}
+	}
+	return found, nil, nil
+}
