@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
@@ -35,6 +36,9 @@ type Files struct {
 	pace   pace
 	flying int64 // bytes on their way
 	fails  int   // in a row
+	// soon is the pause before the next look at what waits; zero: filesEvery. It is short after a file was sent, and
+	// then doubles: the core node is passing the file on to the others, and a write at level core waits to hear that.
+	soon time.Duration
 
 	file  protocol.File // that is brought, or was
 	size  int64
@@ -82,7 +86,8 @@ func (s *Files) Wake() {
 		f, size, ok := s.Host.Waiting(s.core, s.file)
 		if !ok {
 			s.file = protocol.File{} // from the first one on
-			s.Host.Wake(filesEvery)
+			s.Host.Wake(cmp.Or(s.soon, filesEvery))
+			s.soon = min(2*s.soon, filesEvery)
 			return
 		}
 		s.file, s.size, s.state = f, size, filesAsked
@@ -136,6 +141,9 @@ func (s *Files) heard(through int64, held protocol.FileHeld) {
 	switch {
 	case held.Cores > 0: // it has all, and checked it
 		s.fails = 0
+		if s.state != filesAsked {
+			s.soon = filesBusy
+		}
 		s.Host.Held(s.core, held)
 		s.leave(s.file)
 	case s.state == filesAsked:
