@@ -157,7 +157,7 @@ func (f *fetcher) answered(q *query, answer []byte, err error) {
 		return
 	}
 	if level := f.known(q) == nil && len(told.Ops) == 0; level || f.u.writing {
-		if f.end(q, aheadEvery); level {
+		if f.end(q, aheadEvery); level && told.Whole { // else the session is erased, and the erasure is still to come
 			f.level[q.topic] = true
 		}
 		return

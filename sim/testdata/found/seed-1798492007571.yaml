@@ -1,4 +1,4 @@
-# A new edge that is being filled answers session_not_found for a session that the core has forgotten.
+# A new edge that was being filled answered session_not_found for a session that the core had forgotten.
 drawn: true
 name: ""
 shows: ""
