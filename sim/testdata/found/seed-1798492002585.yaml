@@ -1,4 +1,4 @@
-# The judge is too strict here: a value that was given up seems to have lost against an earlier one.
+# The checker concluded that a value which was given up had lost against an earlier one.
 drawn: true
 name: ""
 shows: ""

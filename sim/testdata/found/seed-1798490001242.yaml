@@ -1,4 +1,4 @@
-# The judge is too strict here: it demands an edit that was given up.
+# The checker demanded an edit that was given up.
 drawn: true
 name: ""
 shows: ""

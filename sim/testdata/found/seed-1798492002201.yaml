@@ -1,4 +1,4 @@
-# The judge is too strict here: an edit is replaced by a write that had read it, and that was retried at an edge that had not.
+# One try of an edit replaces a value, and a later edit replaces the other try. The checker took the value for lost.
 drawn: true
 name: ""
 shows: ""
