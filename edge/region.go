@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -92,6 +93,9 @@ func (r *regions) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback stri
 
 // Forgettable picks none: an edge that has a core leaves forgetting to it.
 func (r *regions) Forgettable(context.Context, []session.Over) []session.Over { return nil }
+
+// FetchOp asks nobody. An edge asks its core nodes, and they repair their own copies from other regions.
+func (r *regions) FetchOp(context.Context, protocol.OpAsk) []byte { return nil }
 
 // changed has the map and the rights looked at again. It does not wait.
 func (r *regions) changed() {

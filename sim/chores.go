@@ -29,6 +29,10 @@ func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 }
 
 func (h repairHost) Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
+	if subject == loop.OtherRegions {
+		h.n.fetchFromRegions(ask, then)
+		return
+	}
 	h.n.firstAnswer(loop.FetchTimeout, func(answered func([]byte)) { h.n.w.bus.askOp(h.n, subject, ask, answered) }, then)
 }
 
@@ -208,7 +212,7 @@ func (h writeHost) View(read func(session.Reader) error) error { return h.shown(
 
 func (h writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set
-	h.update(h.class, func(tx session.Tx) error {
+	h.author(h.class, func(tx session.Tx) error {
 		now := h.now()
 		set = h.half.ahead
 		return set.Write(tx, h.rep, now, h.to.space, h.to.id, func(tx session.Tx) error { return do(tx, h.rep, now) })

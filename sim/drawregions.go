@@ -44,6 +44,7 @@ func drawRegions(seed uint64, shape Shape) *Plan {
 	if seed > lastPlainRegionSeed {
 		d.shops(seed)
 	}
+	d.hardwareClocks()
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(p.Place, func(a, b Placement) int { return cmp.Compare(a.At, b.At) })
 	return p

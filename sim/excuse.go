@@ -31,7 +31,6 @@ var (
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
 	followsLost    = Excuse{"follows_lost", "The write is stored but hidden, because it follows a write of which no copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
-	followsFork    = Excuse{"follows_fork", "A neighbour passed the write on, and after a memory snapshot the core refused a write before it."}
 	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
 	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
@@ -44,7 +43,7 @@ var (
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
-	return []Excuse{diskLost, nodeGone, followsLost, forkLost, followsFork, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
+	return []Excuse{diskLost, nodeGone, followsLost, forkLost, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
 		retryOfGivenUp, retryBehind, slotLapsed}
 }
 
@@ -187,12 +186,6 @@ func (w *world) hidden(left, disputed map[*loggedOp]bool) map[*loggedOp]*Excuse 
 		hidden[op] = why
 		w.between[op.Space] = append(w.between[op.Space], op.Dot)
 	}
-	for _, op := range ops {
-		if w.followsOwnFork(op, disputed) {
-			hide(op, &followsFork)
-		}
-	}
-	forked := len(hidden)
 	for before := -1; before != len(hidden); {
 		before = len(hidden)
 		for _, op := range ops {
@@ -201,10 +194,8 @@ func (w *world) hidden(left, disputed map[*loggedOp]bool) map[*loggedOp]*Excuse 
 			}
 		}
 	}
-	for fact, count := range map[string]int{"op_in_between": forked, "op_orphaned": len(hidden) - forked} {
-		if count > 0 {
-			w.facts[fact] = count
-		}
+	if len(hidden) > 0 {
+		w.facts["op_orphaned"] = len(hidden)
 	}
 	return hidden
 }
@@ -214,26 +205,6 @@ func (op *loggedOp) beyond(ends map[protocol.Feed]vclock.Seq) bool {
 	for origin, seq := range op.Deps.All() {
 		if seq > ends[protocol.Feed{Space: op.Space, Origin: origin}] {
 			return true
-		}
-	}
-	return false
-}
-
-// followsOwnFork reports whether an edge wrote the op under a newer origin, on top of a disputed op of its own, and
-// the op has reached the core. Such an op cannot be stored again, and names a number that has another content there.
-// Only a neighbour can bring such an op to the core: the edge itself holds it back.
-func (w *world) followsOwnFork(op *loggedOp, disputed map[*loggedOp]bool) bool {
-	if len(disputed) == 0 || !op.atCore || op.by.node == nil || !op.by.node.hasSite() {
-		return false
-	}
-	for origin, seq := range op.Deps.All() {
-		if origin == op.Dot.Origin {
-			continue
-		}
-		for _, cause := range w.ledger.at[opName{protocol.Feed{Space: op.Space, Origin: origin}, seq}] {
-			if disputed[cause] && own(op.by.node.name, origin) && cause.Session == op.Session && op.before.has(cause) {
-				return true
-			}
 		}
 	}
 	return false

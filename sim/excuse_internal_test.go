@@ -116,7 +116,7 @@ func TestForkWithoutSnapshotIsAProblem(t *testing.T) {
 	t.Parallel()
 	w := busy(t)
 	w.strike(cutOff("edge-1"))
-	w.await(&Fault{Kind: Restore, Memory: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: 2 * time.Second, For: time.Second})
+	w.await(&Fault{Kind: Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: 2 * time.Second, For: time.Second})
 	w.writes(t, "edge-1")
 	w.pass(4 * time.Second)
 	w.noProblems(t)

@@ -55,7 +55,7 @@ func Facts() []string {
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",
 		"op_in_between", "op_lost", "op_recovered", "hash_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",
 		"origin_not_renewed", "origin_not_resumed", "origin_not_suspended", "origin_renewed", "origin_resumed",
-		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired",
+		"read_in_fork", "read_of_remains", "record_beyond_repair", "record_damaged", "record_repaired", "resume_hidden", "resume_noticed",
 		"session_ahead", "session_cleared", "session_dropped", "session_forgotten", "stamp_ahead", "stamp_behind", "stamps_put_back", "storage_moved", "storage_unusable",
 		"stream_replaced",
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",

@@ -57,8 +57,8 @@ type image struct {
 	identity string
 	taken    time.Duration
 	shown    uint64 // the latest time that the node's clock had shown: stamps go on from there
-	// process is the origin of the process that the copy includes. It is empty for a copy of the disk alone.
-	process vclock.Origin
+	// process is nil for a copy of the disk alone.
+	process *savedProcess
 }
 
 // Faults that put an old copy back take it so long before, unless they say.
@@ -83,7 +83,7 @@ func (w *world) await(f *Fault) {
 					taken: w.now, shown: n.clock.most, waits: maps.Clone(n.waitsSince)}
 				images[n].values = n.copyValues()
 				if f.Memory {
-					images[n].process = n.process()
+					images[n].process = n.process(f)
 				}
 			}
 		})

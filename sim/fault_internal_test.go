@@ -92,7 +92,7 @@ func TestDamagedHeadExcusesNoMore(t *testing.T) {
 // Of a store that falls back only what the copy lacks is excused.
 func TestPutBackExcusesWhatTheCopyLacks(t *testing.T) {
 	t.Parallel()
-	for _, f := range []Fault{{Kind: Restore}, {Kind: Restore, Silent: true}, {Kind: Restore, Memory: true}, {Kind: LoseSynced}} {
+	for _, f := range []Fault{{Kind: Restore}, {Kind: Restore, Silent: true}, {Kind: Restore, Memory: true, NoRTC: true}, {Kind: LoseSynced}} {
 		what := fmt.Sprint(f.Kind, " silent ", f.Silent, " memory ", f.Memory)
 		w := busy(t)
 		n := w.byLane["edge-1"]
@@ -129,7 +129,7 @@ func TestClone(t *testing.T) {
 		n := w.byLane["edge-1"]
 		w.strike(cutOff("edge-1"))
 		w.await(&Fault{Kind: Clone, Nodes: []string{"edge-1"}, At: time.Second, Ago: time.Millisecond,
-			Silent: true, Memory: memory, For: 10 * time.Second})
+			Silent: true, Memory: memory, NoRTC: memory, For: 10 * time.Second})
 		w.pass(2 * time.Second)
 		c := n.clone
 		if c == nil || !c.up || c.name != n.name || c.lane == n.lane || c.host != n.host || memory != (c.origin == n.origin) {

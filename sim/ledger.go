@@ -36,7 +36,6 @@ type loggedOp struct {
 	hash   protocol.Hash
 	write  *loggedWrite
 	by     process // zero for an op that was stored again
-	before custody // of its author's disk when the op was written
 	atCore bool    // a core node has confirmed it at some time
 }
 
@@ -122,7 +121,6 @@ func (d *disk) noteWritten() {
 		if known := w.ledger.byHash[op.hash]; known != nil { // two copies of a process wrote the same bytes
 			op = known
 		} else {
-			op.before = d.holds.copied()
 			w.ledger.add(op, &loggedWrite{author: d.n, at: w.now})
 		}
 		op.atCore = op.atCore || d.n.core != nil

@@ -38,6 +38,9 @@ type node struct {
 	member  membership
 	retired bool // see [Retire]
 
+	machine machineClocks
+	resumes loop.ResumeWatch
+
 	clock clock
 	time  timekeeper
 	files fileNode
@@ -56,7 +59,7 @@ type node struct {
 	rng    *rand.Rand // of this run of the process
 
 	origin  vclock.Origin
-	thawed  vclock.Origin // of the process in a memory snapshot that was put back and does not run yet
+	thawed  *savedProcess // of a memory snapshot that was put back and does not run yet
 	near    bool          // it syncs with neighbours in this run
 	rep     *replica.Replica
 	half    uplink
@@ -82,6 +85,7 @@ type node struct {
 	remade   time.Duration // when it made ops again after a fork last; zero: never
 	stamped  stamped       // by this storage
 
+	deleted    map[protocol.Feed]bool  // see handedOver
 	wroteAhead map[topic]vclock.Vector // see checkOwnShown
 	waitsSince map[string]uint64       // see noteWaits
 }
@@ -94,7 +98,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
 	n.consumed, n.wroteAhead = map[loop.StreamID]uint64{}, map[topic]vclock.Vector{}
-	n.waitsSince = map[string]uint64{}
+	n.waitsSince, n.deleted = map[string]uint64{}, map[protocol.Feed]bool{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
 	}
@@ -240,10 +244,10 @@ func (n *node) open() error {
 		return err
 	}
 	n.rep, n.origin, n.near = run.Replica, run.Replica.Origin(), run.Near
-	if n.w.origins[n.origin] && n.thawed == "" {
+	if n.w.origins[n.origin] && n.thawed == nil {
 		n.w.problem("each start takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
 	}
-	n.checkThawed()
+	n.thaw()
 	n.checkClock()
 	n.w.origins[n.origin] = true
 	if problem, _ := found.Doubt(); problem != (loop.Problem{}) {
@@ -329,7 +333,7 @@ func (n *node) stop() {
 // another matter: see WipeStreams.
 func (n *node) wipe() {
 	n.disk.mem, n.disk.identity, n.disk.moved = memstore.New(), "", false
-	n.thawed, n.disk.holds = "", custody{}
+	n.thawed, n.disk.holds = nil, custody{}
 	n.w.loseFiles(n)
 	n.w.fellBack(n)
 }

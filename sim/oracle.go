@@ -37,7 +37,7 @@ func (w *world) checkRelease(n *node, r protocol.FeedSeq) {
 	for _, c := range n.heldIn.cores {
 		got, ok := w.chain(c, r.Feed, r.Seq)
 		unheard := c.fell > 0 && n.heard[c] != c.fell // its receipts count until one learns that it fell back
-		if ok && !got.Differs(want) || c.rotten && w.damaged(c, r.Feed, r.Seq) || unheard {
+		if ok && !got.Differs(want) || c.rotten && w.damaged(c, r.Feed, r.Seq) || unheard || !ok && c.handedOver(r) {
 			held++
 		}
 	}

@@ -110,7 +110,7 @@ type TimePlan struct {
 type TimeServer struct {
 	Name          string
 	Delay, Jitter time.Duration // one way; uniform, Delay ± Jitter, each way for itself
-	Loss          float64       // of an exchange
+	Loss          float64       // of an exchange, until the healing
 	Conduct       Conduct       // while it is bad; honest before and after
 	Lie           time.Duration // how wrong a liar is
 	From, For     time.Duration // when it is bad; For zero: until the healing
@@ -217,7 +217,8 @@ type Fault struct {
 	Class     string        // BitFlip: "op", "run", "unsent", "hashes", "session", "feed", "stream", "any"
 	Suspend   bool          // Pause: the monotonic clock stops too
 	Silent    bool          // Restore, Clone: the storage cannot tell that it is a copy, as with a snapshot of the disk
-	Memory    bool          // Restore, Clone: the copy includes the running process, which goes on under its origin; implies Silent
+	Memory    bool          // Restore, Clone: the copy includes the running process, which goes on without a start; implies Silent
+	NoRTC     bool          // with Memory: the machine has no hardware clock, so the process cannot notice the resume
 	Cut       bool          // StreamLoss: the copy is cut off instead of having holes
 	Permanent bool          // not healed at the end: these nodes are not in the chosen set
 	Line      int           // in the scenario file; zero: drawn

@@ -77,6 +77,12 @@ func (r *reader) from(pos loop.Position) {
 
 func (r *reader) caughtUp() bool { return r.begun && r.pos.Seq >= r.goal.Seq }
 
+// awaitsCutStream reports whether the stream ends before the reader's position, and the reader may still be giving it
+// [loop.RewindPatience] to catch up. The node reads no new write meanwhile.
+func (r *reader) awaitsCutStream() bool {
+	return r.pos.Seq > r.s.committed && r.s.w.now < r.s.w.history.Healed+2*loop.RewindPatience
+}
+
 func (r *reader) alive() bool { return r.n.boots == r.boot && r.n.runs() }
 
 // kick has the reader look for messages soon. Every change of the stream or of the network kicks.

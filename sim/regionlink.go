@@ -149,6 +149,23 @@ func (h sweepHost) Forgettable(due []session.Over, then func([]session.Over)) {
 	})
 }
 
+// fetchFromRegions asks the other regions for an op.
+func (n *node) fetchFromRegions(ask protocol.OpAsk, then func(answer []byte, err error)) {
+	if n.core == nil || n.core.regions == nil {
+		then(nil, errDown)
+		return
+	}
+	n.later(0, func() { // the link between regions may itself have met the damage, in the middle of a step
+		n.core.regions.node.FetchOp(ask, func(answer []byte) {
+			if answer == nil {
+				then(nil, errDown)
+				return
+			}
+			then(n.w.forged(answer), nil)
+		})
+	})
+}
+
 func (h writeHost) Reaches(space string) bool {
 	return h.core != nil || h.placed.Admits(h.area.name, h.who.Region, space)
 }

@@ -69,6 +69,14 @@ func (a *area) furthest(f protocol.Feed) (most vclock.Seq) {
 	return most
 }
 
+// handedOver reports whether a core node has deleted ops of a space that has moved, and all regions that serve the space
+// have them. A receipt that the node sent before the deletion may still be on its way.
+func (n *node) handedOver(r protocol.FeedSeq) bool {
+	return n.deleted[r.Feed] && !slices.ContainsFunc(n.placed.Rule(r.Space).Regions, func(name string) bool {
+		return n.w.areaOf(name).furthest(r.Feed) < r.Seq
+	})
+}
+
 // harmed reports whether the plan has destroyed or damaged a store of the region.
 func (a *area) harmed() bool {
 	return slices.ContainsFunc(a.cores, func(c *node) bool { return c.fell > 0 || c.rotten })

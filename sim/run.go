@@ -342,6 +342,11 @@ func (w *world) notReady() string {
 			return fmt.Sprintf("stream %d has no leader", s.partition)
 		}
 	}
+	for _, n := range w.healthy() {
+		if n.core != nil && slices.ContainsFunc(n.core.readers, (*reader).awaitsCutStream) {
+			return n.lane + " waits for a stream that was cut short"
+		}
+	}
 	return ""
 }
 

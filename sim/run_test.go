@@ -96,7 +96,7 @@ func TestShrink(t *testing.T) {
 	p.Expect.Without = []string{"origin_renewed"}
 	p.Faults = []sim.Fault{
 		{Kind: sim.Crash, At: 10 * time.Second, For: time.Second, Nodes: []string{"edge-1"}},
-		{Kind: sim.Restore, At: 30 * time.Second, For: time.Second, Ago: 15 * time.Second, Memory: true,
+		{Kind: sim.Restore, At: 30 * time.Second, For: time.Second, Ago: 15 * time.Second, Memory: true, NoRTC: true,
 			Nodes: []string{"edge-2"}},
 		{Kind: sim.Crash, At: 40 * time.Second, For: time.Second, Nodes: []string{"core-3"}},
 	}

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A memory snapshot brings back the origin of its process, even if the edge has taken another origin since. The
+// Without a hardware clock, a memory snapshot brings back the origin of its process, even if the edge has taken another origin since. The
 // feed forks, and the writes of both branches survive.
 func TestMemorySnapshotKeepsItsOrigin(t *testing.T) {
 	t.Parallel()
 	w := busy(t)
 	n := w.byLane["edge-1"]
 	origin := n.origin
-	w.await(&Fault{Kind: Restore, Memory: true, Nodes: []string{"edge-1"}, At: 20 * time.Second, Ago: 19 * time.Second, For: time.Second})
+	w.await(&Fault{Kind: Restore, Memory: true, NoRTC: true, Nodes: []string{"edge-1"}, At: 20 * time.Second, Ago: 19 * time.Second, For: time.Second})
 	w.pass(2 * time.Second)
 	before := w.writes(t, "edge-1")
 	w.pass(5 * time.Second)
@@ -50,7 +50,7 @@ func TestSnapshotOfAStoppedEdge(t *testing.T) {
 	w.strike(Fault{Kind: Stop, Nodes: []string{"edge-1"}})
 	w.await(&Fault{Kind: Restore, Memory: true, Nodes: []string{"edge-1"}, At: 2 * time.Second, Ago: time.Second})
 	w.pass(3 * time.Second)
-	if n.fell == 0 || n.thawed != "" {
-		t.Errorf("the edge was put back at %v, with the process of %q", n.fell, n.thawed)
+	if n.fell == 0 || n.thawed != nil {
+		t.Errorf("the edge was put back at %v, with the process %v", n.fell, n.thawed)
 	}
 }

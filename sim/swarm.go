@@ -99,6 +99,7 @@ func Draw(seed uint64, shape Shape) *Plan {
 	if lags {
 		p.Window = 1
 	}
+	d.hardwareClocks()
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	return p
 }

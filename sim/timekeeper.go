@@ -68,6 +68,7 @@ func (k *timekeeper) keep() {
 }
 
 func (k *timekeeper) tick() {
+	k.n.resumes.Poll(k.n.machine)
 	k.step(clocksync.Tick{})
 	if k.doubtful && !k.putting && k.moment().Trust == clocksync.Synced {
 		k.reanchor()
@@ -177,7 +178,7 @@ func (k *timekeeper) askServer(i int) {
 	k.judge.asked(i)
 	rng := n.w.chance.time
 	there, back := s.way(rng), s.way(rng)
-	lost := rng.Float64() < s.Loss
+	lost := rng.Float64() < s.Loss && n.w.phase == safety // the healing ends this loss, like that of links
 	conduct := s.conduct(n.w)
 	if lost || conduct == Mute || n.w.net.cutOff(n.host, s.Name) {
 		n.later(askTimeout, func() { k.step(clocksync.Lost{Source: i, Why: "no answer"}) })

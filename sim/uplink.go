@@ -235,7 +235,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	var done loop.Reissued
 	var old []session.Op
 	leaves := r.Kind == loop.KindRenew || r.Kind == loop.KindReissue // the origin, or what was written under it
-	n.update(bulk, func(tx session.Tx) (err error) {
+	n.author(bulk, func(tx session.Tx) (err error) {
 		if r.Kind == loop.KindReissue {
 			old = n.ownOps(filledIn{tx, n}, r.At.Space)
 			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: lengthOf(tx, r.At.Feed)}
@@ -288,6 +288,7 @@ func (h *uplink) changed(kind loop.RewriteKind, done loop.Reissued) {
 		// What was cut off is shown no more, but again under other names.
 		n.w.history.Resets = append(n.w.history.Resets, check.Reset{Node: n.lane, At: n.w.now})
 		h.moved.Reset(cut.Feed, cut.Head)
+		n.deleted[cut.Feed] = kind == loop.KindDelete
 		if n.core != nil {
 			n.core.moved.Reset(cut.Feed, cut.Head)
 		}

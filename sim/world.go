@@ -49,7 +49,7 @@ type world struct {
 
 	limits       *limits.Set
 	ledger       ledger
-	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back
+	thawed       map[vclock.Origin]bool // that a memory snapshot has brought back, perhaps unnoticed
 	excused      map[string]int         // see [Result.Excused]
 	excusedInRun map[string]int         // the part of it that is counted during the run
 

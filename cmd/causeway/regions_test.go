@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"net/url"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
@@ -36,6 +37,7 @@ func TestTwoRegions(t *testing.T) {
 		{"InterruptedMove", regionsInterruptedMove},
 		{"LatePin", regionsLatePin},
 		{"ReportErasures", regionsReportErasures},
+		{"RepairEachOther", regionsRepairEachOther},
 	} {
 		slots <- struct{}{}
 		running.Go(func() {
@@ -84,6 +86,22 @@ func regionsShareContent(t *testing.T) {
 		n.shows(s+"/messages", "session_erased").is(410)
 		within(t, "the files of the erased session are gone", func() bool { return n.files() == 0 })
 	}
+}
+
+// regionsRepairEachOther: the only node of a region gets a damaged op from the other region.
+func regionsRepairEachOther(t *testing.T) {
+	eu, us := twoRegions(t)
+	eu.place("*", "eu,us")
+	text := strings.Repeat("some words ", 200)
+	s := eu.open("default", "s", text)
+	eu.ask("POST", s+"/messages", userSays("and on")).is(201)
+	us.shows(s+"/messages", "and on")
+	us.stop()
+	e2etest.Damage(t, filepath.Join(us.cfg.Data, "store"), text)
+	us.start()
+	us.shows(eu.open("default", "later", "The link is up")+"/messages", "The link is up")
+	us.shows(s+"/messages", text)
+	within(t, "the repair is logged", func() bool { return strings.Contains(us.read(us.log), "record repaired") })
 }
 
 // regionsServeTravellers: what a client got in one region works in the other one, until it is revoked.

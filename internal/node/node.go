@@ -78,6 +78,8 @@ type Config struct {
 	CompactStreams func(context.Context) error
 	// Cores is how many core nodes there are; at a core node.
 	Cores int
+	// HardwareClock is the file with the seconds of the hardware clock; empty: the one that Linux provides.
+	HardwareClock string
 }
 
 // Node holds the store and the replica. Open it, run it, then close it.
@@ -113,7 +115,9 @@ type Node struct {
 	reading sync.Mutex    // guards what follows
 	texts   session.Texts // that were read; those that are edited are the replica's
 
-	clock *clock.Clock
+	clock    *clock.Clock
+	resumes  resumes
+	identity loop.Identity
 
 	mu         sync.Mutex // guards what follows
 	origin     vclock.Origin
@@ -184,6 +188,9 @@ func Open(cfg Config) (*Node, error) {
 	n.admission = admission.New(cfg.Limits, s, cfg.Store.ReserveBytes, n.modes)
 	n.breakerHost.Node, n.breaker.Host = n, &n.breakerHost
 	n.live.Store(configured(&cfg))
+	n.resumes.clocks = machineClocks{path: cmp.Or(cfg.HardwareClock, linuxHardwareClock), log: cfg.Log}
+	n.resumes.poll()
+	n.identity = n.newIdentity()
 	if err := n.settle(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -203,7 +210,7 @@ func (n *Node) settle() error {
 	found := n.found()
 	doubt, why := found.Doubt()
 	run, err := loop.Start{
-		Identity: n.identity(), Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
+		Identity: n.identity, Found: found, Settings: n.cfg.Sync, Update: n.store.Prepare, Mended: n.mended,
 		Migrate: func() error { return migrate.AtStart(n.store.Prepare, found.Foreign) },
 	}.Do()
 	if err != nil {
@@ -241,6 +248,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "store", Run: n.store.Run},
 		lifecycle.Part{Name: "disk", Run: n.watchStore},
 		lifecycle.Part{Name: "clock", Run: func(ctx context.Context) error { return n.clock.Run(ctx, n.reanchor) }},
+		lifecycle.Part{Name: "resumes", Run: n.resumes.run},
 		lifecycle.Part{Name: "sweep", Run: n.sweep},
 		lifecycle.Part{Name: "compaction", Run: n.compactor.Run},
 		lifecycle.Part{Name: "rollouts", Run: n.rollouts.Run},
@@ -301,8 +309,8 @@ func (n *Node) Origin() vclock.Origin {
 
 // Rewrite makes a change of feeds, and tells who watches them.
 func (n *Node) Rewrite(ctx context.Context, r loop.Rewrite) (done loop.Reissued, err error) {
-	err = n.store.Update(ctx, store.Bulk, func(tx session.Tx) (err error) {
-		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity())
+	err = n.author(ctx, store.Bulk, func(tx session.Tx) (err error) {
+		done, err = r.Do(tx, n.replica, n.clock.Now(), n.identity)
 		return err
 	})
 	if err != nil {

@@ -3,9 +3,11 @@ package node
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base32"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"strings"
 	"time"
 
@@ -20,18 +22,23 @@ var ErrWrongNode = loop.ErrWrongNode
 // OtherNodeError says which node a data directory belongs to.
 type OtherNodeError = loop.OtherNodeError
 
-// identity is who the node is, for new origins.
-func (n *Node) identity() loop.Identity {
-	return loop.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: newEpoch}
+// newIdentity returns who the node is, for new origins.
+func (n *Node) newIdentity() loop.Identity {
+	epoch := func() (string, error) { return newEpoch(rand.Reader, &n.resumes.clocks) }
+	return loop.Identity{Node: n.cfg.Name, Cluster: n.cfg.Cluster, Epoch: epoch}
 }
 
-// newEpoch gives the random part of a new origin.
-func newEpoch() (string, error) {
-	var b [5]byte
-	if _, err := rand.Read(b[:]); err != nil {
+// newEpoch returns the random part of a new origin.
+func newEpoch(random io.Reader, clocks loop.MachineClocks) (string, error) {
+	seed := make([]byte, 16)
+	if _, err := io.ReadFull(random, seed); err != nil {
 		return "", err
 	}
-	return strings.ToLower(base32.StdEncoding.EncodeToString(b[:])), nil
+	// Two resumes of one snapshot can read the same random bytes, even in a process that starts after the resume. The
+	// hardware clock tells them apart. Within one second, or without that clock, the nanoseconds of the uptime do.
+	seconds, _ := clocks.Hardware()
+	sum := sha256.Sum256(fmt.Appendf(seed, "%d %d", seconds, clocks.Uptime()))
+	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:5])), nil
 }
 
 // NewInstance names this start of the process, so that clones are told apart.
@@ -49,7 +56,7 @@ func NewInstance() (string, error) {
 func (n *Node) reanchor(ctx context.Context) error {
 	var done loop.Reanchored
 	err := n.store.Update(ctx, store.Sync, func(tx session.Tx) (err error) {
-		done, err = loop.Reanchor(tx, n.replica, n.clock.Now(), n.identity())
+		done, err = loop.Reanchor(tx, n.replica, n.clock.Now(), n.identity)
 		return err
 	})
 	if err != nil {

@@ -19,6 +19,8 @@ type Regions interface {
 	Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string)
 	// Forgettable is [loop.SweepHost.Forgettable].
 	Forgettable(ctx context.Context, due []session.Over) []session.Over
+	// FetchOp asks the other regions for an op, and returns nil if none gives it.
+	FetchOp(ctx context.Context, ask protocol.OpAsk) []byte
 }
 
 // oneRegion implements [Regions] for a cluster without certificates.
@@ -31,6 +33,8 @@ func (oneRegion) Reaches(string) bool { return true }
 func (oneRegion) Remote(context.Context, loop.RemoteAsk) string { return loop.OneRegion }
 
 func (oneRegion) Forgettable(_ context.Context, due []session.Over) []session.Over { return due }
+
+func (oneRegion) FetchOp(context.Context, protocol.OpAsk) []byte { return nil }
 
 // UseRegions is called before Run, in a cluster with certificates.
 func (n *Node) UseRegions(r Regions) { n.regions = r }

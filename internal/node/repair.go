@@ -84,7 +84,7 @@ func (h repairHost) Update(do func(session.Tx) error, then func(error)) {
 func (h repairHost) Remake(key []byte, then func(space string, err error)) {
 	var space string
 	err := h.Node.Update(h.ctx, func(tx session.Tx) (err error) {
-		space, err = loop.Remake(tx, h.replica, h.identity(), key, h.feeds.Told)
+		space, err = loop.Remake(tx, h.replica, h.identity, key, h.feeds.Told)
 		return err
 	})
 	then(space, err)
@@ -146,6 +146,12 @@ func (n *Node) mended(key []byte) {
 
 // fetchOp asks other nodes for an op.
 func (n *Node) fetchOp(ctx context.Context, subject string, ask protocol.OpAsk) ([]byte, error) {
+	if subject == loop.OtherRegions {
+		if answer := n.regions.FetchOp(ctx, ask); answer != nil {
+			return answer, nil
+		}
+		return nil, errors.New("no other region gave the op")
+	}
 	request := n.requester()
 	if request == nil {
 		return nil, errors.New("no core is configured")

@@ -143,7 +143,7 @@ func (h *writeHost) View(read func(session.Reader) error) error {
 func (h *writeHost) Update(do func(session.Tx, *replica.Replica, replica.Now) error, then func(error)) {
 	var set *ahead.Set
 	err := h.large.Commit(h.ctx, h.id, func(ready func() error) error {
-		return h.store.Update(h.ctx, h.class, func(tx session.Tx) error {
+		return h.author(h.ctx, h.class, func(tx session.Tx) error {
 			now := h.clock.Now()
 			set = h.ahead.Load()
 			return set.Write(tx, h.replica, now, h.space, h.id, func(tx session.Tx) error {

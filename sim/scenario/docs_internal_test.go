@@ -87,8 +87,10 @@ var facts = [...]struct{ names, noticed string }{
 		"one number with two contents, and what follows; storage fell back; two nodes of one name"},
 	{"origin_renewed origin_not_renewed ops_reissued ops_not_reissued gave_way not_given_way",
 		"what was done about it"},
-	{"origin_resumed origin_not_resumed origin_not_suspended",
-		"never noticed, because each start takes a new origin; accepted so that older scenario files load"},
+	{"resume_noticed resume_hidden",
+		"after a memory snapshot the hardware clock made an edge take a new origin; or the plan breaks the assumption that it can"},
+	{"origin_resumed origin_not_resumed origin_not_suspended op_in_between",
+		"never noticed, because each start and each resume takes a new origin; accepted so that older scenario files load"},
 	{"breaker_opened", "a node stopped waiting for a core that does not answer"},
 	{"claim_granted claim_refused claim_local claim_without_core",
 		"the core gave a tool call to an executor; another one had it; the node decided alone; it was not allowed to"},
@@ -135,7 +137,7 @@ var facts = [...]struct{ names, noticed string }{
 		"an edge left a region that failed; it returned, or followed a space; the administrator removed a region"},
 	{"space_elsewhere space_deleted space_not_deleted",
 		"a client asked in the wrong region; a core node deleted a space that has moved, or will try again"},
-	{"read_in_fork read_of_remains op_in_between excuse_unreadable books_unreadable",
+	{"read_in_fork read_of_remains excuse_unreadable books_unreadable",
 		"what checkers are not shown"},
 }
 

@@ -35,8 +35,8 @@ var rules = []rule{
 	sim.Pause:       {word: "pause", keys: []string{"suspend"}, down: true},
 	sim.Wipe:        {word: "wipe", down: true},
 	sim.WipeStreams: {word: "wipe_streams", only: coreNodes, down: true},
-	sim.Restore:     {word: "restore", keys: []string{"ago", "silent", "memory"}, down: true},
-	sim.Clone:       {word: "clone", keys: []string{"ago", "silent", "memory"}, only: edgeNodes, alone: true},
+	sim.Restore:     {word: "restore", keys: []string{"ago", "silent", "memory", "no_rtc"}, down: true},
+	sim.Clone:       {word: "clone", keys: []string{"ago", "silent", "memory", "no_rtc"}, only: edgeNodes, alone: true},
 	sim.BitFlip:     {word: "bit_flip", keys: []string{"class"}, instant: true},
 	sim.LoseSynced:  {word: "lose_synced", keys: []string{"ago"}, down: true},
 	sim.DiskFull:    {word: "disk_full", alone: true},
@@ -59,7 +59,7 @@ var rules = []rule{
 
 // bodyKeys are all keys of all faults: what a drawn plan may use anywhere.
 var bodyKeys = append([]string{
-	"nodes", "from", "to", "direction", "up", "down", "by", "ago", "ppm", "count", "class", "suspend", "silent", "memory", "cut",
+	"nodes", "from", "to", "direction", "up", "down", "by", "ago", "ppm", "count", "class", "suspend", "silent", "memory", "no_rtc", "cut",
 }, qualityKeys...)
 
 var classes = []string{"op", "run", "unsent", "hashes", "session", "feed", "stream", "any"}
@@ -213,6 +213,7 @@ func (b *builder) particulars(o object, f *sim.Fault) {
 	b.boolean(o.at("suspend"), &f.Suspend)
 	b.boolean(o.at("silent"), &f.Silent)
 	b.boolean(o.at("memory"), &f.Memory)
+	b.boolean(o.at("no_rtc"), &f.NoRTC)
 	b.boolean(o.at("cut"), &f.Cut)
 }
 
@@ -220,6 +221,9 @@ func (b *builder) particulars(o object, f *sim.Fault) {
 func (b *builder) fits(v *value, o object, r rule, f *sim.Fault) {
 	if b.drawn {
 		return
+	}
+	if f.NoRTC && !f.Memory {
+		b.fail(o.near("no_rtc"), "no_rtc for a copy of the disk alone", "it only with memory: true")
 	}
 	for _, name := range f.Nodes {
 		n, _ := b.node(name)

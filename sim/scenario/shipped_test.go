@@ -136,7 +136,7 @@ func foundPlansWithMemory(t *testing.T) []foundPlan {
 		changed := false
 		for i := range found.plan.Faults {
 			if f := &found.plan.Faults[i]; f.Silent && !f.Memory && (f.Kind == sim.Restore || f.Kind == sim.Clone) {
-				f.Memory, changed = true, true
+				f.Memory, f.NoRTC, changed = true, true, true
 			}
 		}
 		if changed {
@@ -160,14 +160,14 @@ func (f foundPlan) mustHold(t *testing.T) {
 	}
 }
 
-// TestOpenFaultsAreSeen runs the plans that show known gaps of the product. The judge must not excuse them.
-func TestOpenFaultsAreSeen(t *testing.T) {
+// TestHiddenResumesAreNotExcused takes the hardware clock out of plans that need it. The checkers must see the harm.
+func TestHiddenResumesAreNotExcused(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
 		"twice-after-a-memory-snapshot.yaml":       "want at most 1",
 		"reply-first-after-a-memory-snapshot.yaml": `before it wrote message "v3" (call 4)`,
 	} {
-		data, err := os.ReadFile(filepath.Join("..", "testdata", "open", file))
+		data, err := os.ReadFile(filepath.Join("..", "testdata", "found", "seed-1-"+file))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,12 +175,15 @@ func TestOpenFaultsAreSeen(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		for i := range p.Faults {
+			p.Faults[i].NoRTC = p.Faults[i].Memory
+		}
 		r, err := sim.Run(p, 1, sim.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if !slices.ContainsFunc(r.Problems, func(v check.Violation) bool { return strings.HasSuffix(v.Text, want) }) {
-			t.Errorf("%s: the problems are %v, want %q; if the gap is closed, move the plan to testdata/found", file, r.Problems, want)
+			t.Errorf("%s: the problems are %v, want %q", file, r.Problems, want)
 		}
 	}
 }

@@ -408,7 +408,7 @@ func faultText(f *sim.Fault) flow {
 	body = qualityText(body, f.Quality, sim.Quality{})
 	body = body.span("up", f.Up).span("down", f.Down).span("by", f.Delay).span("ago", f.Ago).ppm("ppm", f.PPM).
 		count("count", f.Count).text("class", f.Class).flag("suspend", f.Suspend).flag("silent", f.Silent).
-		flag("memory", f.Memory).flag("cut", f.Cut)
+		flag("memory", f.Memory).flag("no_rtc", f.NoRTC).flag("cut", f.Cut)
 	return head.raw(cmp.Or(r.word, "nothing"), body.String())
 }
 

@@ -226,7 +226,7 @@ func (d *draw) fault() sim.Fault {
 		Up: d.span("up"), Down: d.span("down"),
 		Delay: d.shift("by"), Ago: d.span("ago"), PPM: float64(d.shift("ppm")) / 3, Count: d.count("count"),
 		Class: d.text("class"), Suspend: d.flag("suspend"), Silent: d.flag("silent"), Cut: d.flag("cut"),
-		Memory:    d.flag("memory"),
+		Memory: d.flag("memory"), NoRTC: d.flag("no_rtc"),
 		Permanent: d.flag("permanent"),
 	}
 }

@@ -257,3 +257,11 @@ func (s *Service) Forgettable(ctx context.Context, due []session.Over) []session
 	}
 	return await(ctx, s, nil, func(then func([]session.Over)) { s.node.Forgettable(due, then) })
 }
+
+// FetchOp is [regionlink.Node.FetchOp].
+func (s *Service) FetchOp(ctx context.Context, ask protocol.OpAsk) []byte {
+	if s.cfg.Own.Map() == nil {
+		return nil
+	}
+	return await(ctx, s, nil, func(then func([]byte)) { s.node.FetchOp(ask, then) })
+}

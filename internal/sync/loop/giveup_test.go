@@ -511,6 +511,11 @@ func TestSeekerAsksRarely(t *testing.T) {
 		for range 10 * maxSeekPause {
 			seeker.Tick()
 		}
+		all := len(edge.asked)
+		edge.asked = slices.DeleteFunc(edge.asked, func(subject string) bool { return seeker.Core && subject == OtherRegions })
+		if seeker.Core && all != 2*len(edge.asked) {
+			t.Errorf("%s asks its region in %d of %d questions, want other regions in every second one", seeker.Node, len(edge.asked), all)
+		}
 		if n := len(edge.asked); n < 10 || n > 15 || edge.asked[0] != want {
 			t.Errorf("%s asks at %q, want 10 to 15 times at %s", seeker.Node, edge.asked, want)
 		}

@@ -24,7 +24,7 @@ type RepairHost interface {
 	Update(do func(session.Tx) error, then func(error))
 	// Remake is [Remake].
 	Remake(key []byte, then func(space string, err error))
-	// Fetch asks those who listen at a subject for an op.
+	// Fetch asks those who listen at a subject for an op, or the [OtherRegions].
 	Fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error))
 	// FetchContents asks the core node that the edge is attached to; see [Uplink.AttachedTo].
 	FetchContents(ask protocol.ContentsAsk, then func(answer []byte, err error))
@@ -39,6 +39,10 @@ type RepairHost interface {
 	// Repaired tells what came of a try, and a record that is damaged still; nil: none is.
 	Repaired(key []byte, err error, left *session.CorruptError)
 }
+
+// OtherRegions stands in place of a subject for the other regions that hold the space of an op. Only core nodes can ask
+// them: at an edge, and in a cluster of one region, [RepairHost.Fetch] fails at once.
+const OtherRegions = "other regions"
 
 // Repairs repairs damaged records, one at a time. It tries again those that it could
 // not repair: perhaps nothing else reads them and finds the damage. It also fetches the
@@ -258,8 +262,8 @@ func (r *Repairs) remake(key []byte, then func(error)) {
 	})
 }
 
-// repairOp puts an op back. It asks the core nodes first, since every holder answers and all answers cross
-// our link.
+// repairOp puts an op back. It asks the core nodes of this region, then the other regions, and the edges last,
+// because every edge that holds the op answers.
 func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 	var outdated bool
 	touched := protocol.FeedHead{Feed: ask.Feed}
@@ -280,10 +284,21 @@ func (r *Repairs) repairOp(ask protocol.OpAsk, then func(error)) {
 		return
 	}
 	if r.OnlyCore {
-		r.askEverybody(ask, then)
+		r.askRegions(ask, then)
 		return
 	}
 	r.fetch(protocol.CoreOpAskSubject, ask, func(err error) {
+		if err != nil {
+			r.askRegions(ask, then)
+			return
+		}
+		then(nil)
+	})
+}
+
+// askRegions puts an op back from the copy of another region, or else asks everybody in this region.
+func (r *Repairs) askRegions(ask protocol.OpAsk, then func(error)) {
+	r.fetch(OtherRegions, ask, func(err error) {
 		if err != nil {
 			r.askEverybody(ask, then)
 			return

@@ -155,7 +155,7 @@ func (f *fleet) Fetch(subject string, _ protocol.OpAsk, then func([]byte, error)
 	if f.edge != nil && subject == protocol.OpAskSubject {
 		all = slices.Repeat([][]byte{f.edge}, f.edges)
 	}
-	if f.core != nil && (!f.released || subject == protocol.OpAskSubject) {
+	if f.core != nil && (!f.released && subject == protocol.CoreOpAskSubject || subject == protocol.OpAskSubject) {
 		all = append(all, f.core)
 	}
 	if f.answers += len(all); len(all) == 0 {

@@ -31,7 +31,7 @@ type SeekHost interface {
 //
 // The node that has the op may be away for long, so the search ends only when the session is erased. To keep that
 // cheap, a node asks for one op at a time, in turns, and pauses longer after each question without an answer. The core
-// nodes and the op's author ask everybody. Other edges ask only the core nodes.
+// nodes and the op's author ask everybody. Other edges ask only the core nodes. Core nodes ask other regions too.
 type Seeker struct {
 	Host SeekHost
 	Node string // our name
@@ -114,7 +114,7 @@ func (s *Seeker) ask(then func(more bool)) {
 		s.backOff()
 		then(false)
 	}
-	s.Host.Fetch(subject, ask, func(answer []byte, err error) {
+	s.fetch(subject, ask, func(answer []byte, err error) {
 		var frame *protocol.Frame
 		if err == nil {
 			frame, err = CheckAnswer(ask, answer)
@@ -142,5 +142,16 @@ func (s *Seeker) ask(then func(more bool)) {
 			s.pause = 0
 			then(true)
 		})
+	})
+}
+
+// fetch asks at a subject. A core node that gets no answer there asks the other regions.
+func (s *Seeker) fetch(subject string, ask protocol.OpAsk, then func(answer []byte, err error)) {
+	s.Host.Fetch(subject, ask, func(answer []byte, err error) {
+		if err != nil && s.Core {
+			s.Host.Fetch(OtherRegions, ask, then)
+			return
+		}
+		then(answer, err)
 	})
 }

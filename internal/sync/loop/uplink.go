@@ -55,6 +55,8 @@ type Uplink struct {
 	stall   stall
 	paused  bool // see notePaused
 
+	nextOrigin vclock.Origin // that noteOrigin has queued; no head may overtake it
+
 	withheld map[protocol.Feed]vclock.Seq // see acked
 
 	deliveries []protocol.Ingest // not committed yet
@@ -180,6 +182,9 @@ func (u *Uplink) run() {
 // What the node writes may follow ops of an earlier origin that come back to it. The machine
 // hears of those first, or it would send up what follows them ahead of them.
 func (u *Uplink) noteMoved() {
+	if u.nextOrigin != "" {
+		return
+	}
 	moved := u.host.Moved()
 	if len(moved) == 0 {
 		return
@@ -203,6 +208,33 @@ func (u *Uplink) noteMoved() {
 		u.inputs = append(first, u.inputs...)
 		return damage, err
 	})
+	u.noteOrigin()
+}
+
+// noteOrigin tells the machine of an origin that the node took outside this loop: after a resume, or when the hybrid
+// clock was put back. The machine must know the origin before it hears of that origin's feeds, or it would take the
+// new ops for ones that the core gave back. For the same reason it hears of the former origin's feeds first.
+func (u *Uplink) noteOrigin() {
+	next := protocol.NewOrigin{Origin: u.host.Origin()}
+	if next.Origin == u.origin || u.writing || slices.Contains(u.inputs, protocol.EdgeInput(next)) {
+		return
+	}
+	var before, after []protocol.EdgeInput
+	for _, in := range u.inputs {
+		first := false
+		switch in := in.(type) {
+		case protocol.Persisted:
+			first = in.Origin != next.Origin
+		case protocol.NewOrigin, protocol.Replaced:
+			first = true
+		}
+		if first {
+			before = append(before, in)
+		} else {
+			after = append(after, in)
+		}
+	}
+	u.inputs, u.nextOrigin = slices.Concat(before, []protocol.EdgeInput{next}, after), next.Origin
 }
 
 // writes is 1 for a feed that the node writes now, else 0.
@@ -258,7 +290,9 @@ func (u *Uplink) step(in protocol.EdgeInput) {
 	}
 	switch in := in.(type) {
 	case protocol.NewOrigin:
-		u.origin = in.Origin
+		if u.origin = in.Origin; u.origin == u.nextOrigin {
+			u.nextOrigin = ""
+		}
 	case protocol.Persisted:
 		u.stirred = true
 	}
@@ -384,9 +418,7 @@ func (u *Uplink) Tick() {
 	u.askStores()
 	u.host.Touch(u.unread)
 	u.unread = nil
-	if o := u.host.Origin(); o != u.origin && !u.writing { // taken when the hybrid clock was put back
-		u.inputs = append(u.inputs, protocol.NewOrigin{Origin: o})
-	}
+	u.noteOrigin()
 	u.run()
 	if u.Busy() {
 		return // what is held up stays so until the next time

@@ -29,6 +29,7 @@ type question struct {
 	Keeps *loop.RemoteAsk    `json:"keeps,omitempty"` // like Shows, but the ops may still wait for their causes
 	Claim *protocol.ClaimAsk `json:"claim,omitempty"`
 	Idle  *idle              `json:"idle,omitempty"`
+	Op    []byte             `json:"op,omitempty"` // an encoded [protocol.OpAsk]
 }
 
 // idle asks whether a session has the same ops as at the asking node.
@@ -41,6 +42,7 @@ type answer struct {
 	ID    uint64              `json:"id"`
 	Yes   bool                `json:"yes,omitempty"`
 	Claim *protocol.ClaimTold `json:"claim,omitempty"`
+	Op    []byte              `json:"op,omitempty"` // see [loop.AnswerOp]
 }
 
 type asking struct {
@@ -95,6 +97,8 @@ func (n *Node) answer(p *peer, number int, q *question, then func(answer)) {
 		n.awaitWithFiles(p, q.Space, q.Shows, true, say)
 	case shared && q.Claim != nil && q.Claim.Space == q.Space && n.placed.IsHome(n.cfg.Region, q.Space):
 		n.Claim(*q.Claim, func(told *protocol.ClaimTold) { then(answer{Claim: told}) })
+	case shared && q.Op != nil:
+		then(answer{Op: n.answerOp(q)})
 	case shared && q.Idle != nil:
 		var version vclock.Vector
 		say(n.view("read the version of a session", func(v session.Reader) (err error) {

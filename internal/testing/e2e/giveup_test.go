@@ -48,7 +48,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 		_, refused, err := n.Ingest(t.Context(), frames, nil)
 		return errors.Join(err, errors.Join(refused...))
 	})
-	damage(t, author.Dir, lost)
+	e2etest.Damage(t, author.Dir, lost)
 	withStore(t, author, func(n *node.Node) error {
 		feed := frames[0].Feed
 		err := n.Update(t.Context(), func(tx session.Tx) error { // the opening is too small for the value log

@@ -1,10 +1,7 @@
 package e2e
 
 import (
-	"bytes"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -76,33 +73,13 @@ func repairs(t *testing.T, core, dir string, start func(dir string) (url string,
 	e2etest.Say(t, core, "s", "user", "and on")
 	e2etest.Converge(t, "default", core, node)
 	end()
-	damage(t, dir, text)
+	e2etest.Damage(t, dir, text)
 
 	node, _ = start(dir)
 	e2etest.Call(t, http.MethodPost, core+e2etest.Sessions, map[string]any{"id": "later"}, http.StatusCreated, nil)
 	awaitOK(t, node+e2etest.Sessions+"/later", e2etest.Timeout) // the link is up
 	awaitOK(t, node+e2etest.Sessions+"/s/messages", loop.FetchTimeout-time.Second)
 	e2etest.Converge(t, "default", core, node)
-}
-
-// damage changes a bit where a text first stands in the value log of a stopped edge.
-func damage(t *testing.T, dir, text string) {
-	t.Helper()
-	files, _ := filepath.Glob(filepath.Join(dir, "db", "*.vlog")) // the pattern is sound
-	for _, file := range files {
-		data, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if at := bytes.Index(data, []byte(text)); at >= 0 {
-			data[at] ^= 1
-			if err := os.WriteFile(file, data, 0o600); err != nil {
-				t.Fatal(err)
-			}
-			return
-		}
-	}
-	t.Fatalf("no value log of %s has the text", dir)
 }
 
 // awaitOK reads until the answer is 200.

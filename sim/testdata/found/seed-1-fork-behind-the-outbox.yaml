@@ -10,5 +10,5 @@ calls:
 faults:
   - {at: 5s, for: 7s, partition: till}
   - {at: 28s, for: 10s, partition: till}
-  - {at: 30s, for: 1s, restore: {nodes: till, ago: 20s, memory: true}}
+  - {at: 30s, for: 1s, restore: {nodes: till, ago: 20s, memory: true, no_rtc: true}}
 expect: {facts: [ops_reissued]}

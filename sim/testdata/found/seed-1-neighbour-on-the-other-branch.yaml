@@ -12,5 +12,5 @@ calls:
 faults:
   - {at: 18s, for: 32s, partition: {nodes: edges, from: cores}}
   - {at: 18s, for: 10s, partition: till-1}
-  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true}}
+  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true, no_rtc: true}}
   - {at: 25s, for: 1s, crash: till-1}

@@ -10,5 +10,5 @@ calls:
   - {at: 45s, node: till-1, append: order}
 faults:
   - {at: 18s, for: 32s, partition: {nodes: edges, from: cores}}
-  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true}}
+  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true, no_rtc: true}}
 expect: {without: [forked, ops_reissued]}

@@ -16,6 +16,6 @@ place:
 workload: {clients: 2, nodes: [car], every: 3s, core: 30%, same: 50%, mix: {append: 70, patch: 10, read: 20}}
 faults:
   - {at: 10s, for: 90s, partition: {nodes: eu-*, from: us-*}}
-  - {at: 30s, for: 1s, restore: {nodes: car, ago: 15s, silent: true, memory: true}}
+  - {at: 30s, for: 1s, restore: {nodes: car, ago: 15s, silent: true, memory: true, no_rtc: true}}
   - {at: 30s, for: 70s, partition: {nodes: car, from: eu-*}}
 expect: {acked: 50, facts: [fork_overruled]}

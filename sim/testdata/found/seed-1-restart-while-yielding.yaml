@@ -16,6 +16,6 @@ faults:
   - {at: 4s, for: 46s, partition: {nodes: till-1, from: cores}}
   - {at: 4s, for: 64s, partition: {nodes: till-2, from: cores}}
   - {at: 20s, for: 5s, partition: till-1}
-  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true}}
+  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true, no_rtc: true}}
   - {at: 56s, for: 1s, crash: till-1}
 expect: {facts: [ops_reissued], without: [gave_way, op_orphaned]}

@@ -13,5 +13,5 @@ calls:
 faults:
   - {at: 8s, for: 12s, partition: till-2}
   - {at: 18s, for: 24s, partition: {nodes: edges, from: cores}}
-  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true}}
+  - {at: 20s, for: 1s, restore: {nodes: till-1, ago: 10s, memory: true, no_rtc: true}}
 expect: {facts: [gave_way], acked: 5}

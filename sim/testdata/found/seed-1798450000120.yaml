@@ -26,5 +26,5 @@ calls:
   - {at: 1m35.671349286s, client: c3, node: edge-3, add: s0, space: store-42, target: 1, keyed: true}
 faults:
   - {at: 1m0.625992778s, for: 32.432128538s, partition: {nodes: [edge-2, edge-3, edge-5], from: [core-3]}}
-  - {at: 1m18.211419452s, for: 38.02977069s, clone: {nodes: [edge-5], ago: 2.208789659s, silent: true, memory: true}}
+  - {at: 1m18.211419452s, for: 38.02977069s, clone: {nodes: [edge-5], ago: 2.208789659s, silent: true, memory: true, no_rtc: true}}
 expect: {converge: true}

@@ -27,7 +27,7 @@ faults:
   - {at: 2.300661539s, for: 4.455150146s, partition: {nodes: [edge-4, edge-5], from: [core-2]}}
   - {at: 7.087823609s, for: 6.648010015s, crash: {nodes: [edge-4]}}
   - {at: 10s, for: 20s, partition: {nodes: [edge-4]}}
-  - {at: 10s, for: 500ms, restore: {nodes: [edge-4], ago: 4s, memory: true}}
+  - {at: 10s, for: 500ms, restore: {nodes: [edge-4], ago: 4s, memory: true, no_rtc: true}}
   - {at: 12.922602241s, for: 10.635681444s, crash: {nodes: [edge-4]}}
   - {at: 13.759175066s, for: 2.738400433s, crash: {nodes: [edge-5]}}
 expect: {converge: true}

@@ -31,5 +31,5 @@ calls:
 faults:
   - {at: 8.937468633s, for: 1m37.237049482s, partition: {nodes: [edge-1, edge-4], from: [core-3]}}
   - {at: 25.765930479s, for: 16.348711602s, partition: {nodes: [edge-1, edge-5], from: [core-3]}}
-  - {at: 42.36410287s, for: 32.839183862s, clone: {nodes: [edge-5], ago: 4.693809498s, silent: true, memory: true}}
+  - {at: 42.36410287s, for: 32.839183862s, clone: {nodes: [edge-5], ago: 4.693809498s, silent: true, memory: true, no_rtc: true}}
 expect: {converge: true}

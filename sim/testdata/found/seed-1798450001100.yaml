@@ -352,6 +352,6 @@ faults:
   - {at: 47.649561344s, for: 1.15452886s, stream_loss: {nodes: [core-3], count: 90, cut: true}}
   - {at: 49.121094401s, for: 12.913780097s, pause: {nodes: [edge-5]}}
   - {at: 53.924284603s, for: 2.906328834s, partition: {nodes: [edge-5]}}
-  - {at: 55.039171142s, for: 36.391355344s, clone: {nodes: [edge-5], ago: 4.296428784s, silent: true, memory: true}}
+  - {at: 55.039171142s, for: 36.391355344s, clone: {nodes: [edge-5], ago: 4.296428784s, silent: true, memory: true, no_rtc: true}}
   - {at: 55.422814965s, for: 2.170087291s, crash: {nodes: [core-2]}}
 expect: {converge: true}

@@ -25,5 +25,5 @@ calls:
   - {at: 11.107259517s, client: c1, node: edge-2, add: s0, space: default, target: 4}
 faults:
   - {at: 5.819737368s, for: 47.435357705s, partition: {nodes: [edge-1, edge-2], from: [core-3]}}
-  - {at: 7.197494821s, for: 18.199822186s, clone: {nodes: [edge-2], ago: 4.677283302s, silent: true, memory: true}}
+  - {at: 7.197494821s, for: 18.199822186s, clone: {nodes: [edge-2], ago: 4.677283302s, silent: true, memory: true, no_rtc: true}}
 expect: {converge: true}

@@ -47,6 +47,6 @@ faults:
   - {at: 6.719204361s, for: 855.570666ms, crash: {nodes: [edge-3]}}
   - {at: 8.279188897s, for: 8.403423718s, partition: {nodes: [edge-2]}}
   - {at: 9.05130966s, for: 7.759543739s, crash: {nodes: [core-1, core-2, core-3]}}
-  - {at: 11.322997408s, for: 512.595928ms, restore: {nodes: [edge-2], ago: 14.4471516s, silent: true, memory: true}}
+  - {at: 11.322997408s, for: 512.595928ms, restore: {nodes: [edge-2], ago: 14.4471516s, silent: true, memory: true, no_rtc: true}}
   - {at: 13.742518052s, for: 9.145905288s, crash: {nodes: [edge-2]}}
 expect: {converge: true}

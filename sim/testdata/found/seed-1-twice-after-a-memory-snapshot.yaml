@@ -1,7 +1,5 @@
-# A message is stored twice after a memory snapshot of an edge that has neighbours.
-#
-# The edge forks its feed, starts again, and writes on top of the fork under its new origin. A neighbour that has missed the other
-# branch takes that write. When the edge heals the fork it stores the write again, and the neighbour's copy reaches the core too.
+# A resumed edge kept its origin, forked its feed, started again, and wrote on top of the fork. A neighbour took that write.
+# The edge stored the write again when it healed the fork, so the message reached the core twice.
 length: 60s
 nodes:
   cores: 3

@@ -1,4 +1,4 @@
-# The only time server loses a quarter of its answers, and a core node's clock is still unsynced after four minutes.
+# The only time server went on losing answers after the healing, and the checker demanded a synced clock all the same.
 drawn: true
 name: ""
 shows: ""

@@ -1,4 +1,4 @@
-# Between a fork and its healing, an edge that was cloned with its memory does not show an edit that it has acknowledged.
+# A clone with memory kept its origin, and for a while did not show an edit that it had acknowledged.
 drawn: true
 name: ""
 shows: ""

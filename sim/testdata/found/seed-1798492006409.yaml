@@ -1,4 +1,4 @@
-# After a clone with memory at a site with neighbours, an op that is ready waits for the next sweep.
+# A clone with memory kept its origin at a site with neighbours. An op that was ready waited for the next sweep.
 drawn: true
 name: ""
 shows: ""

@@ -1,5 +1,5 @@
-# An edge is resumed from a snapshot of its memory, fails over, and gives two regions that are apart different writes under one number.
-# The forgotten branch loses, with its writes at level core. This is the stated exception for regions. Any seed shows it.
+# An edge is resumed from a snapshot of its memory, and fails over while two regions are apart. It kept its origin, so
+# the regions got different writes under one number, and writes at level core were lost.
 length: 2m
 identities: true
 nodes:
@@ -19,4 +19,4 @@ faults:
   - {at: 10s, for: 90s, partition: {nodes: eu-*, from: us-*}}
   - {at: 30s, for: 1s, restore: {nodes: car, ago: 15s, silent: true, memory: true}}
   - {at: 30s, for: 70s, partition: {nodes: car, from: eu-*}}
-expect: {acked: 50, facts: [fork_overruled]}
+expect: {acked: 50, facts: [resume_noticed, failed_over], without: [fork_overruled]}

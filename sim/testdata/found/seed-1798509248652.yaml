@@ -1,4 +1,4 @@
-# A write falls back to level local after a stream is cut.
+# The checker demanded level core while the core node still waited for a stream that was cut short.
 drawn: true
 name: ""
 shows: ""

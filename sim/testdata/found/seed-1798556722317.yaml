@@ -1,4 +1,4 @@
-# After two memory snapshots of an edge, messages stand before a message that their author had seen.
+# An edge kept its origin after two memory snapshots. Messages stood before a message that their author had seen.
 drawn: true
 name: ""
 shows: ""

@@ -1,4 +1,4 @@
-# After a clone with memory at a site with neighbours, an edge shows a message without a write that came before it.
+# A clone with memory kept its origin at a site with neighbours. An edge showed a message without a write that came before it.
 drawn: true
 name: ""
 shows: ""

@@ -1,4 +1,4 @@
-# An op stays damaged at the only node of a region: a repair does not ask other regions.
+# An op stayed damaged at the only node of a region, because a repair did not ask other regions.
 drawn: true
 name: ""
 shows: ""

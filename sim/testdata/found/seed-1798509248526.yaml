@@ -1,4 +1,4 @@
-# The release of a moved space counts a store that has deleted the space.
+# A store sends a receipt, and then deletes the space because another region has it. The checker did not count that receipt.
 drawn: true
 name: ""
 shows: ""

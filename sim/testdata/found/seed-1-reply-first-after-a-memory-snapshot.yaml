@@ -1,7 +1,5 @@
-# A reply is shown without its question after a memory snapshot of an edge that has neighbours.
-#
-# A neighbour that has missed the core's branch takes the edge's branch, replies, and reaches the core first. The reply names
-# its question by a number under which the core has another op. The question follows when the edge has healed the fork.
+# A resumed edge kept its origin. A neighbour took the edge's branch, replied, and reached the core first. The reply was
+# shown without its question, because the core had another op under the question's number.
 length: 70s
 nodes:
   cores: 1
