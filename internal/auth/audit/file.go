@@ -14,13 +14,14 @@ import (
 
 // Suffixes of the files beside the audit file.
 const (
-	olderSuffix  = ".1"
-	actsSuffix   = ".acts"
-	tokensSuffix = ".tokens"
+	olderSuffix   = ".1"
+	actsSuffix    = ".acts"
+	tokensSuffix  = ".tokens"
+	carriedSuffix = ".carried"
 )
 
 // file is the audit file with its rotation. A full FILE becomes FILE.1. Before that, the acts in the former FILE.1 move
-// to FILE.acts and its tokens to FILE.tokens. Each of those two has one older file too.
+// to FILE.acts, its tokens to FILE.tokens, and its lines about carried ops to FILE.carried. Each of those has one older file too.
 type file struct {
 	name  string
 	limit int64
@@ -76,7 +77,8 @@ func (f *file) saveActs(name string) (err error) {
 		return err
 	}
 	acts, tokens := &archive{name: name + actsSuffix, limit: f.limit}, &archive{name: name + tokensSuffix, limit: f.limit}
-	defer func() { err = errors.Join(err, acts.close(), tokens.close(), older.Close()) }()
+	carried := &archive{name: name + carriedSuffix, limit: f.limit}
+	defer func() { err = errors.Join(err, acts.close(), tokens.close(), carried.close(), older.Close()) }()
 	for lines := bufio.NewReader(older); ; {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) { // a line without its end was cut by a crash
@@ -89,6 +91,8 @@ func (f *file) saveActs(name string) (err error) {
 		case KindRemoval, KindRead, KindRefusal, KindOmitted:
 		case KindToken:
 			err = tokens.add(line)
+		case KindCarried:
+			err = carried.add(line)
 		default: // also the lines of versions that wrote no kind
 			err = acts.add(line)
 		}

@@ -17,6 +17,11 @@ const (
 	MaxRefusals       = 500
 	MaxClientRefusals = 100
 
+	// CarriedWindow is the time in which at most MaxCarriedFeeds feeds that one edge sends for other nodes get lines, two
+	// each at most. One more line counts the frames of further feeds.
+	CarriedWindow   = 10 * time.Minute
+	MaxCarriedFeeds = 50
+
 	// ReadAgain is the time after which the same reader of a session gets another line.
 	ReadAgain = 10 * time.Minute
 

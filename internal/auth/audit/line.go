@@ -23,6 +23,7 @@ const (
 	KindRemoval Kind = "removal" // a redaction or an expiry that did not need the right to erase
 	KindRead    Kind = "read"    // a client read a session or a space
 	KindRefusal Kind = "refusal" // a client lacked a right
+	KindCarried Kind = "carried" // an edge sent ops of another node
 	KindOmitted Kind = "omitted" // counts refusals that got no line
 )
 
@@ -57,7 +58,8 @@ type Line struct {
 	Answer  string    `json:"answer"`            // ok, or the code of the refusal
 	Token   *Token    `json:"token,omitempty"`
 	Target  *Target   `json:"target,omitempty"`
-	Count   uint64    `json:"count,omitempty"` // with KindOmitted
+	Ops     *Ops      `json:"ops,omitempty"`   // with KindCarried
+	Count   uint64    `json:"count,omitempty"` // refusals or frames that got no line
 }
 
 // Token describes a token that was made, or the tokens that were revoked. It never holds the token itself.
@@ -123,6 +125,11 @@ func (l Line) encode() ([]byte, error) {
 		clipAll(&t.Name, &t.Role, &t.Key)
 		t.Spaces = clip(t.Spaces, MaxScopeBytes)
 		l.Target = &t
+	}
+	if l.Ops != nil {
+		ops := *l.Ops
+		clipAll(&ops.Origin)
+		l.Ops = &ops
 	}
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)

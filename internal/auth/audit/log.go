@@ -34,6 +34,8 @@ type Log struct {
 	readers map[reader]time.Time // when each last got a line
 	refused map[string]uint64    // by code, since the start
 	window  *window              // nil: no refusal within RefusalWindow
+
+	carriers map[string]*carrier // by the name of the edge
 }
 
 // reader is a client that reads a session, or a whole space.
@@ -55,7 +57,8 @@ func New(o Options) *Log {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	return &Log{o: o, file: file{name: o.File, limit: MaxFileBytes}, readers: map[reader]time.Time{}, refused: map[string]uint64{}}
+	return &Log{o: o, file: file{name: o.File, limit: MaxFileBytes}, readers: map[reader]time.Time{}, refused: map[string]uint64{},
+		carriers: map[string]*carrier{}}
 }
 
 // Enabled reports whether lines are written.
@@ -110,7 +113,7 @@ func (l *Log) countRefusal(from, code string) bool {
 		return false
 	}
 	if l.window == nil {
-		l.window = &window{end: time.AfterFunc(RefusalWindow, l.Flush), clients: map[string]int{}}
+		l.window = &window{end: time.AfterFunc(RefusalWindow, l.flushRefusals), clients: map[string]int{}}
 	}
 	w := l.window
 	if w.lines >= MaxRefusals || w.clients[from] >= MaxClientRefusals {
@@ -122,11 +125,17 @@ func (l *Log) countRefusal(from, code string) bool {
 	return true
 }
 
-// Flush writes the count of the refusals that got no line, if there are any. A node calls it when it stops.
+// Flush writes the lines that wait for the end of a window. A node calls it when it stops.
 func (l *Log) Flush() {
 	if l == nil {
 		return
 	}
+	l.flushRefusals()
+	l.flushCarriers()
+}
+
+// flushRefusals writes the count of the refusals that got no line, if there are any.
+func (l *Log) flushRefusals() {
 	l.mu.Lock()
 	w := l.window
 	l.window = nil

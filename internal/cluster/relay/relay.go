@@ -113,6 +113,7 @@ func (r *Relay) pass(m *nats.Msg) error {
 	if err != nil {
 		return errors.Join(err, r.refuse(who, asked, err))
 	}
+	auditCarried(r.Audit, name, out, r.Bus.Partitions())
 	return r.Bus.Conn().PublishMsg(&nats.Msg{Subject: out.Subject, Reply: out.Reply, Header: out.Header, Data: out.Data})
 }
 
