@@ -59,7 +59,9 @@ func newNear(cfg Config, n *node.Node, access *front.Access, log *slog.Logger) *
 	return &near{
 		site: cfg.Site, node: n, access: access, log: log, addrs: make(map[string]string), met: make(map[string]directly),
 		client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 2, IdleConnTimeout: time.Minute,
-			TLSClientConfig: certificates}},
+			TLSClientConfig: certificates},
+			// A redirect could lead to plain HTTP, where no certificate limits the answer.
+			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }},
 		secure: certificates != nil,
 	}
 }
@@ -100,7 +102,7 @@ func (n *near) Pulled(name string, ops int, err error) {
 		n.mu.Lock()
 		n.met[name] = directly{at: time.Now(), ops: n.met[name].ops + uint64(ops)}
 		n.mu.Unlock()
-	case errors.Is(err, protocol.ErrMalformed):
+	case errors.Is(err, protocol.ErrMalformed), errors.Is(err, trust.ErrSpace):
 		n.node.MessageDropped()
 		n.log.Warn("what a neighbour said is refused", slog.String("neighbour", name), slog.Any("error", err))
 	default:

@@ -150,7 +150,7 @@ func (a *Access) FromNeighbour(r *http.Request) (*trust.Identity, error) {
 	return &who, err
 }
 
-// ByNeighbour refuses an answer of another edge with spaces outside its certificate.
+// ByNeighbour refuses an answer of another edge with ops of a space that the edge may not write.
 func (a *Access) ByNeighbour(state *tls.ConnectionState, answer []byte) error {
 	if state == nil { // it is on this machine, or there are no certificates
 		return nil

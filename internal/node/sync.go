@@ -86,6 +86,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
+		lc.ReadOnly = func(space string) bool { return n.cfg.Rights != nil && !n.cfg.Rights().Writes(space) }
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s

@@ -288,7 +288,8 @@ func (i Identity) passAttach(m Message, a protocol.Attach) (Message, error) {
 }
 
 // PassNear judges what a node says to a neighbour, without a core node between them: the
-// question, of which it gives what may be answered, or the answer.
+// question, of which it gives what may be answered, or the answer. An answer needs the right
+// to write: the asker cannot tell who made the ops, and sends them to the core with its own rights.
 func (i Identity) PassNear(data []byte) ([]byte, error) {
 	body, err := protocol.DecodeMessage(data)
 	if err != nil {
@@ -300,7 +301,7 @@ func (i Identity) PassNear(data []byte) ([]byte, error) {
 		return out.Data, err
 	case protocol.Deliver:
 		for n := range body.Frames {
-			if err := i.reads(body.Frames[n].Space); err != nil {
+			if err := i.writes(body.Frames[n].Space); err != nil {
 				return nil, err
 			}
 		}

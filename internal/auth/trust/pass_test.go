@@ -207,7 +207,8 @@ func TestPassNear(t *testing.T) {
 		"question as another node":       {attach("till-8", false), trust.ErrForbidden},
 		"question for another space":     {attach("till-7", false, protocol.SpaceHeads{Space: "store-43"}), trust.ErrSpace},
 		"question for everything":        {attach("till-7", true), trust.ErrSpace},
-		"answer":                         {told("customers-eu"), nil},
+		"answer":                         {told("store-42"), nil},
+		"answer in a read-only space":    {told("customers-eu"), trust.ErrSpace},
 		"answer with ops of other space": {told("store-43"), trust.ErrSpace},
 		"something else":                 {protocol.Credit{Attachment: 1, N: 1}, trust.ErrForbidden},
 	} {

@@ -25,6 +25,7 @@ type Near struct {
 	Everything              bool
 	Spaces                  []string // that are carried, sorted
 
+	readOnly    func(space string) bool // see [Config.ReadOnly]
 	left        map[protocol.Feed]bool
 	contests    contests
 	held        replica.HeadCache
@@ -205,7 +206,7 @@ func (n *Near) Lacks(r session.Reader, ask protocol.Attach, wrote []string) (
 	}
 	for i := range spaces { // each time another one first, so that none waits for a busy one
 		s, ok := asksFor(&ask, spaces[(i+int(ask.Request%uint64(len(spaces))))%len(spaces)])
-		if !ok {
+		if !ok || n.readOnly != nil && n.readOnly(s.Space) {
 			continue
 		}
 		got, bad, err := n.lacks(r, s, ask.Origin, wrote != nil)

@@ -283,3 +283,16 @@ func TestEmptiedWhenTheCoreKnows(t *testing.T) {
 		})
 	}
 }
+
+func TestReadOnlyNeighbourOffersNothing(t *testing.T) {
+	t.Parallel()
+	a, display, c := newTill(t, "till-1"), newTill(t, "display"), newTill(t, "till-3")
+	display.near.readOnly = func(space string) bool { return space == a.feed().Space }
+	a.talk("s", 3)
+	if told, err := display.pull(a, false); err != nil || len(told) != 1 {
+		t.Errorf("the read-only edge took %v, %v; want one feed", told, err)
+	}
+	if told, err := c.pull(display, false); err != nil || len(told) != 0 {
+		t.Errorf("the read-only edge gave %v, %v; want nothing", told, err)
+	}
+}

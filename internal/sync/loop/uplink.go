@@ -22,6 +22,9 @@ type Config struct {
 	// whom to ask.
 	Near       NearHost
 	Neighbours *peers.Neighbours
+	// ReadOnly reports whether the edge may only read a space; it may be nil. Neighbours refuse ops of such a space from
+	// this edge, so none are offered.
+	ReadOnly func(space string) bool
 	// Ahead fetches the sessions that clients of an edge ask for while their spaces are on their way; nil: none are.
 	Ahead AheadHost
 	// AheadOps is how many ops of a space the edge must lack for that; zero: [AheadOps].
@@ -89,6 +92,7 @@ func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	}
 	if cfg.Near != nil {
 		u.near = newNear(cfg.Near, &cfg.Machine, cfg.Neighbours, rng)
+		u.near.words.readOnly = cfg.ReadOnly
 	}
 	if cfg.Ahead != nil {
 		u.fetcher = newFetcher(u, cfg.Ahead)
