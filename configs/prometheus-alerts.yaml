@@ -70,6 +70,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} repaired {{ $value }} damaged records"
           description: Check its disk.
+      - alert: CausewayManyErasures
+        # More than 100 sessions in an hour, and at least twice as many as the node erased in the day before.
+        # A series begins with the node's first erasures, which increase() would miss, so a new series counts in full.
+        expr: |
+          max by (node) (
+            (causeway_erasures_total unless last_over_time(causeway_erasures_total[1d] offset 1h))
+            or increase(causeway_erasures_total[1h])
+          ) > 100
+          unless max by (node) (increase(causeway_erasures_total[1h]))
+            < 2 * max by (node) (increase(causeway_erasures_total[1d] offset 1h))
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has erased unusually many sessions within an hour"
+          description: If nobody meant to, revoke the token or the node, and keep your backups. The core's audit log shows whether another edge sent the ops.
       - alert: CausewayRegionAway
         expr: max by (peer) (causeway_region_away) == 1
         for: 2m

@@ -22,6 +22,7 @@ type ingest struct {
 	node      *node.Node
 	bus       *bus.Bus
 	delivery  *delivery
+	erasers   *erasers
 	partition int
 	hasPeers  bool
 	log       *slog.Logger
@@ -199,7 +200,12 @@ func (g *ingest) View(read func(session.Reader) error) error { return g.node.Vie
 func (g *ingest) Update(do func(session.Tx) error, then func(error)) { then(g.node.Update(g.ctx, do)) }
 
 func (g *ingest) Ingest(frames []*protocol.Frame, beside func(session.Tx) error, then func(refused []error, err error)) {
-	_, refused, err := g.node.Ingest(g.ctx, frames, beside)
+	done, refused, err := g.node.Ingest(g.ctx, frames, beside)
+	for i, d := range done {
+		if d.Erasures > 0 && g.caughtUp() { // a node that catches up reads the erasures of days at once
+			g.erasers.add(frames[i].Origin.Node(), d.Erasures)
+		}
+	}
 	then(refused, err)
 }
 

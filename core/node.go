@@ -67,7 +67,8 @@ type Core struct {
 	regions  *regions.Service
 	through  func(addr string) string // see [Core.Through]
 	claims   *claims.Judge
-	quotas   *relay.Quotas    // of edges
+	quotas   *relay.Quotas // of edges
+	erasers  erasers
 	reports  *reports.Reports // likewise
 	erasures *erasures.Service
 	secrets  *secret.Reader
@@ -221,7 +222,7 @@ func (c *Core) openDelivery() error {
 	}
 	c.delivery.onFact, c.delivery.onAttach = c.onFact, c.noteHeads
 	for p := range c.cfg.Partitions {
-		c.ingests = append(c.ingests, &ingest{node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
+		c.ingests = append(c.ingests, &ingest{erasers: &c.erasers, node: c.node, bus: c.bus, delivery: c.delivery, partition: p, hasPeers: c.hasPeers(),
 			log: c.log, made: time.Now()})
 	}
 	return nil

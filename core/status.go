@@ -118,6 +118,7 @@ func (c *Core) report(st *service.Status) {
 		cs.Streams = append(cs.Streams, info)
 	}
 	cs.Ready = c.node.Serving() == nil
+	cs.Erasures = c.erasers.counts()
 	st.Core = cs
 	c.shared.Report(st, time.Now())
 	if c.ring != nil {

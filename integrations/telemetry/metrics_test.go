@@ -94,9 +94,12 @@ func cluster(t *testing.T) []string {
 	c.StartSite(s)
 	sessions := c.Sites[0].URL + "/v1/spaces/default/sessions"
 	e2etest.Call(t, "POST", sessions, map[string]string{"id": "hello"}, 201, nil)
+	e2etest.Call(t, "POST", sessions, map[string]string{"id": "gone"}, 201, nil)
+	e2etest.Call(t, "DELETE", sessions+"/gone", nil, 200, nil)
 	for until := time.Now().Add(e2etest.Timeout); ; <-time.After(50 * time.Millisecond) {
 		text := e2etest.Page(t, c.CoreURL+"/metrics")
 		if strings.Contains(text, `causeway_edge_degraded{mode="store_moved",node="edge-2"} 1`) &&
+			strings.Contains(text, `causeway_erasures_total{node="edge-1"} 1`) &&
 			strings.Contains(text, `causeway_edge_clock_offset_seconds{node="edge-1"}`) {
 			return c.URLs()
 		}

@@ -451,6 +451,8 @@ type CoreStatus struct {
 	Ready          bool         `json:"ready" doc:"there is a quorum, the disk is not full, and the node is complete: it has the ops and files of the other core nodes"`
 	Attached       []string     `json:"attached"` // names of attached nodes
 	Streams        []StreamInfo `json:"streams"`
+	// Erasures counts, for the metrics, the sessions that each other node has erased since this node started.
+	Erasures map[string]uint64 `json:"-"`
 }
 
 // StreamInfo is one partition stream as this node sees it.

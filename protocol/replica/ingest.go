@@ -19,6 +19,7 @@ type Ingested struct {
 	Sessions []string      // sessions to which something was applied, in order of application, without repetition
 
 	Conflicts int // values that were written at several places at once; see [session.Applied]
+	Erasures  int // sessions that the added ops erase at the request of a client
 
 	// Overtaken is the origin that this replica writes under, if an op follows more ops of it than are stored. Another
 	// copy of the process has written those.
@@ -168,6 +169,9 @@ func (a *appender) fold(f *protocol.Frame) (Ingested, error) {
 // take stores one op and applies it, and whatever waited for it, if it can. If the op has to wait, came is noted;
 // see [WaitsSince].
 func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Ingested) error {
+	if x, erases := op.Body.(session.Erase); erases && !x.More && erasureindex.Lists(&op) {
+		done.Erasures++
+	}
 	if err := erasureindex.Note(a.tx, &op); err != nil {
 		return err
 	}

@@ -83,3 +83,27 @@ tests:
             exp_annotations:
               summary: till-7 has failed over to another region
               description: Its own region is down or out of its reach. Spaces that are placed only there stay at the edge until it returns.
+  - name: two edges erase unusually many sessions after 25 hours, and the others erase as usual
+    interval: 5m
+    input_series:
+      - {series: 'causeway_erasures_total{node="till-1",instance="core-1"}', values: 3x299 500x30} # a burst
+      - {series: 'causeway_erasures_total{node="till-2",instance="core-1"}', values: _x300 500x30} # a burst, and no erasure before
+      - {series: 'causeway_erasures_total{node="till-3",instance="core-1"}', values: 0+20x330} # always busy
+      - {series: 'causeway_erasures_total{node="till-4",instance="core-1"}', values: 1x11 500x287 1100x30} # a daily job
+      - {series: 'causeway_erasures_total{node="till-5",instance="core-1"}', values: 1x299 70x30} # few
+      - {series: 'causeway_erasures_total{node="till-5",instance="core-2"}', values: 1x299 70x30} # the same few
+      - {series: 'causeway_erasures_total{node="till-6",instance="core-1"}', values: 900x299 2x30} # the core node restarts
+    alert_rule_test:
+      - {eval_time: 24h50m, alertname: CausewayManyErasures, exp_alerts: []}
+      - eval_time: 25h10m
+        alertname: CausewayManyErasures
+        exp_alerts:
+          - exp_labels: {severity: critical, node: till-1}
+            exp_annotations:
+              summary: till-1 has erased unusually many sessions within an hour
+              description: If nobody meant to, revoke the token or the node, and keep your backups. The core's audit log shows whether another edge sent the ops.
+          - exp_labels: {severity: critical, node: till-2}
+            exp_annotations:
+              summary: till-2 has erased unusually many sessions within an hour
+              description: If nobody meant to, revoke the token or the node, and keep your backups. The core's audit log shows whether another edge sent the ops.
+      - {eval_time: 26h10m, alertname: CausewayManyErasures, exp_alerts: []}

@@ -68,7 +68,7 @@ type busy struct{ service.Service }
 func (b busy) Status(ctx context.Context) (service.Status, error) {
 	st, err := b.Service.Status(ctx)
 	moment := time.Now()
-	st.Core, st.Retention, st.Guard = &service.CoreStatus{}, &service.RetentionStatus{}, &service.GuardStatus{}
+	st.Core, st.Retention, st.Guard = &service.CoreStatus{Erasures: map[string]uint64{"till-7": 1}}, &service.RetentionStatus{}, &service.GuardStatus{}
 	st.Store.ReadCache = &service.ReadCacheStatus{}
 	st.Store.Compaction = &service.CompactionStatus{}
 	st.Trust = &service.TrustStatus{WebCertificate: &service.WebValidity{Until: moment}}

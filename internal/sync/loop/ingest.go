@@ -66,6 +66,7 @@ func ingestHalves(commit Commit, f *protocol.Frame, beside func(session.Tx) erro
 		}
 		whole := done[1]
 		whole.Added += done[0].Added
+		whole.Erasures += done[0].Erasures
 		whole.Overtaken = cmp.Or(whole.Overtaken, done[0].Overtaken)
 		whole.Sessions = append(done[0].Sessions, done[1].Sessions...)
 		then([]replica.Ingested{whole}, []error{cmp.Or(refused[0], refused[1])}, nil)

@@ -139,6 +139,7 @@ func (out sink) cluster(s *service.Status) {
 	}
 	if s.Core != nil {
 		out.gauge("causeway_core_attached", "Nodes attached to this core node.")(float64(len(s.Core.Attached)))
+		out.counter("causeway_erasures_total", "Sessions that another node has erased on request, by name or by label.", "node").each(s.Core.Erasures)
 	}
 	if s.Trust != nil {
 		out.counter("causeway_impostors_total", "Connections whose other end could not prove which node it is.")(float64(s.Trust.Impostors))
