@@ -249,7 +249,7 @@ func (h writeHost) Written(a *loop.Answer) {
 	h.w.noteTimes(a.Ops)
 	h.committed("write", []protocol.FeedHead{a.Grown})
 	h.moved(a.Grown)
-	h.idle.Changed(h.instant(), a.Grown.Space, a.Session)
+	h.sessionsChanged(a.Grown.Space, a.Session)
 }
 
 func (h writeHost) Stored()    {}

@@ -97,6 +97,9 @@ func (w *world) serve(in *intent, n *node, id int) {
 	n.visit(&in.Call, func(stale bool, err error) {
 		switch {
 		case err != nil:
+			if in.Call.Kind.reads() {
+				n.checkOfflineRead(&in.Call, err)
+			}
 			w.refused(in, n, id, err)
 		case in.Call.Kind.reads():
 			loop.Mended(func(then func(error)) {
@@ -210,6 +213,7 @@ func (w *world) serveRead(in *intent, n *node, id int, stale bool) (*check.Seen,
 		c.Seen.Ops, err = n.ops(in.Call.Space)
 	}
 	c.End = w.now
+	n.checkOfflineRead(&in.Call, err)
 	if n.judgeAbsence(id, gaps, err); err != nil {
 		c.Outcome, c.Code, c.Seen = check.Refused, codeOf(err), nil
 		w.mustBeCoded(n, c.Code, err)

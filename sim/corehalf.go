@@ -212,7 +212,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 			}
 			if refused[i] == nil && d.Added > 0 {
 				grown = append(grown, protocol.FeedHead{Feed: frames[i].Feed, Head: d.Head})
-				n.idle.Changed(n.instant(), frames[i].Space, d.Sessions...)
+				n.sessionsChanged(frames[i].Space, d.Sessions...)
 				if isLater(frames[i].Origin) {
 					n.w.facts["unknown_op_kept"]++
 				}

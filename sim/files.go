@@ -27,6 +27,9 @@ type fileNode struct {
 	disk  []*storedFile // by name; survives crashes
 	bring []*loop.Files // at an edge one, at a core node one for each of the others
 	got   map[protocol.File]bool
+
+	prefetch *loop.Prefetch // nil at a core node, and in plans without large values
+	inSync   syncPoint      // at which the edge last reported that it is in sync
 }
 
 func (n *node) fileAt(f protocol.File) *storedFile {
@@ -114,6 +117,7 @@ func (n *node) startFiles() {
 			return ""
 		})
 		n.offerAgain()
+		n.startPrefetch()
 		return
 	}
 	for _, c := range n.area.cores {
@@ -182,10 +186,14 @@ func (h *filesHost) Waiting(core string, behind protocol.File) (protocol.File, i
 }
 
 func (h *filesHost) Read(f protocol.File, at int64, most int) ([]byte, error) {
-	if !h.n.holdsFile(f) { // its space has moved to another region
+	return h.n.readFile(f, at, most)
+}
+
+func (n *node) readFile(f protocol.File, at int64, most int) ([]byte, error) {
+	if !n.holdsFile(f) {
 		return nil, refusal.ErrNoFile
 	}
-	data := h.n.fileAt(f).data[at:]
+	data := n.fileAt(f).data[at:]
 	return data[:min(len(data), most)], nil
 }
 
@@ -355,12 +363,15 @@ func (n *node) fetchFile(k *keptFile) {
 		return
 	}
 	n.files.got[k.File] = true
-	f := &loop.Fetch{Host: fetchHost{n}, File: k.File}
+	f := &loop.Fetch{Host: fetchHost{n, func() string { return n.link.server.name }}, File: k.File}
 	f.Do(func(error) { delete(n.files.got, k.File) }) // it is tried again if it is not there
 }
 
 // fetchHost implements [loop.FetchHost].
-type fetchHost struct{ n *node }
+type fetchHost struct {
+	n    *node
+	core func() string // names the core node to ask
+}
 
 func (h fetchHost) Now() protocol.Instant { return h.n.instant() }
 
@@ -372,7 +383,7 @@ func (h fetchHost) Held(f protocol.File) (int64, error) {
 }
 
 func (h fetchHost) Ask(ask protocol.FileAsk, then func(*protocol.FilePart, error)) {
-	h.n.askFile(h.n.link.server.name, ask, func(m protocol.Message) {
+	h.n.askFile(h.core(), ask, func(m protocol.Message) {
 		if part, ok := m.(protocol.FilePart); ok {
 			then(&part, nil)
 			return

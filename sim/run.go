@@ -396,7 +396,7 @@ func (w *world) lookForAgreement() {
 		w.after(w.plan.Timing.scale(lookAfter), w.lookForAgreement)
 		return
 	}
-	if w.reason = because(cmp.Or(w.carrying(), w.spreading())); w.reason != nil {
+	if w.reason = because(cmp.Or(w.carrying(), w.spreading(), w.prefetching())); w.reason != nil {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
 		return
 	}

@@ -30,6 +30,7 @@ const valuePoll = 50 * time.Millisecond
 type largeValues struct {
 	used     bool              // some call of the plan writes one
 	contents map[string][]byte // of the files, by id
+	files    []protocol.File   // that any node has stored
 	atCore   []promisedFile
 }
 
@@ -75,6 +76,10 @@ func (n *node) storeValues(ops []session.Op) {
 		n.keepFile(&storedFile{File: f, data: n.w.values.contents[f.ID], whole: true, waits: n.core == nil || len(n.area.cores) > 1})
 		n.w.facts["value_stored"]++
 		n.later(0, n.wakeFiles)
+		n.w.values.files = append(n.w.values.files, f)
+		if n.files.prefetch != nil {
+			n.files.prefetch.FileMoved(f)
+		}
 	}
 }
 

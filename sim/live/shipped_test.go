@@ -13,7 +13,7 @@ import (
 // suffer, or that need more of them than one machine carries.
 var notLive = []string{
 	"clock-an-hour-ahead", "clock-back-at-restart", "clone-of-an-edge", "offline-after-a-memory-snapshot",
-	"disk-full-at-an-edge", "disk-full-at-two-core-nodes", "fsync-error",
+	"disk-full-at-an-edge", "disk-full-at-two-core-nodes", "fsync-error", "neighbour-of-a-dead-till",
 	"rolling-upgrade", "slow-disk", "stream-made-again", "stream-with-holes",
 	"thousand-edges-reconnect", "thousand-edges-thirty-days",
 }

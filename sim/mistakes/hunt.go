@@ -3,7 +3,6 @@ package mistakes
 import (
 	"context"
 	"fmt"
-	"strings"
 )
 
 // Hunt says how to look for the seeds that catch a mistake.
@@ -54,10 +53,7 @@ func (h *Hunt) Again(ctx context.Context, r *Runner, c Catch) (Catch, error) {
 // a mistake fails count for nothing.
 func (h *Hunt) For(ctx context.Context, r *Runner, mistake string) (Catch, error) {
 	c := Catch{Mistake: mistake}
-	first, last := h.First, h.Last
-	if strings.HasPrefix(mistake, "region-") {
-		first, last = first+regionSeeds, last+regionSeeds
-	}
+	first, last := h.First+seedsBefore(mistake), h.Last+seedsBefore(mistake)
 	for next := first; next <= last && len(c.Seeds) <= h.More; {
 		list, err := r.Run(ctx, mistake, next, last)
 		if err != nil {

@@ -1,9 +1,27 @@
 package mistakes
 
-import "github.com/causeway-sync/causeway/sim"
+import (
+	"strings"
+
+	"github.com/causeway-sync/causeway/sim"
+)
 
 // regionSeeds is added to the seeds that are tried for a mistake whose name begins with "region-". Their plans have regions.
 const regionSeeds = 1_000_000
+
+// shopSeeds is added for a mistake whose name begins with "shop-". Those plans have large values, labels and retirement.
+const shopSeeds = 10_000
+
+// seedsBefore returns what is added to the seeds that are tried for a mistake.
+func seedsBefore(mistake string) uint64 {
+	switch {
+	case strings.HasPrefix(mistake, "region-"):
+		return regionSeeds
+	case strings.HasPrefix(mistake, "shop-"):
+		return shopSeeds
+	}
+	return 0
+}
 
 // PlanOf is the plan of a seed: three core nodes and five edges, as causeway sim explore draws it. Only every seventh
 // may have sessions come ahead of their spaces: that changes when nearly everything happens, and so which seeds catch what.

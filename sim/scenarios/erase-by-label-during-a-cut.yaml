@@ -1,0 +1,12 @@
+# People erase all sessions of a user while a shop is cut off: the sessions that the shop brings later are erased too, and no others.
+length: 2m
+nodes:
+  cores: 3
+  edges:
+    - {name: till, count: 2, site: shop}
+    - office
+labels: 80
+faults:
+  - {at: 10s, for: 90s, partition: {nodes: till-*}}
+expect:
+  facts: [label_erased, neighbour_gave]
