@@ -3,7 +3,9 @@ package sizes
 import (
 	"context"
 	"crypto/rand"
+	"fmt"
 	"iter"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -82,6 +84,15 @@ func TestAMissingValueStopsNoReadOfManyThings(t *testing.T) {
 	e2etest.Call(t, "PATCH", ann+"/context", object{"n": 1}, 200, nil, "If-Match", tag)
 }
 
+// cutOffWithoutFiles cuts an edge's link, and takes away the files that the edge has fetched.
+func cutOffWithoutFiles(t *testing.T, site *e2etest.Site) {
+	t.Helper()
+	e2etest.Await(t, "the edge to be in sync", func() bool { return strings.Contains(e2etest.Page(t, site.URL+"/v1/status"), `"in_sync":true`) })
+	site.Cut(false)
+	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, site.URL).InMode("link_down") })
+	e2etest.HideFiles(t, site.Dir)
+}
+
 // noise returns a text that hardly compresses.
 func noise(size int) string {
 	var text strings.Builder
@@ -120,6 +131,7 @@ func TestNoClientTakesAMissingValueForTheValue(t *testing.T) {
 	e2etest.Call(t, "POST", list, object{"id": "s", "labels": object{"kind": "store"}, "context": object{"a": long("a")}}, 201, nil)
 	e2etest.Call(t, "POST", list+"/s/messages", object{"id": "m", "role": "user", "content": long("m")}, 201, nil)
 	redis(t, at[0], words("SET", "key", long("key")), words("RPUSH", "list", "short", long("list")))
+	e2etest.Call(t, "PATCH", list+"/key/context", object{"n": 1}, 200, nil) // else the Redis endpoint has the value in memory
 	e2etest.HideFiles(t, till.Dir)
 
 	for _, read := range []string{
@@ -182,4 +194,32 @@ func TestTheModelViewHasMissingValuesAsText(t *testing.T) {
 			t.Errorf("for %s: open calls %v, messages %s", api, page.Open, text)
 		}
 	}
+}
+
+func TestGoServesAroundMissingValues(t *testing.T) {
+	t.Parallel()
+	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {
+		c, err := client.New(node)
+		if err != nil {
+			return err
+		}
+		return c.Serve(ctx, "default", client.ServeOptions{}, func(_ context.Context, turn *client.Turn) error {
+			_, err := fmt.Fprintf(turn, "about %.9s", turn.Question.Content[1:])
+			return err
+		})
+	})
+}
+
+func TestJavaScriptServesAroundMissingValues(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skipf("Node is not installed: %v", err)
+	}
+	const program = `import { Client } from "./causeway.js"; import { serve } from "./serve.js";
+		await serve(new Client({ nodes: [process.argv[1]] }), (turn) => "about " + turn.question.content.slice(0, 9));`
+	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {
+		agent := exec.CommandContext(ctx, "node", "--input-type=module", "-e", program, node)
+		agent.Dir, agent.Stderr = "../../../../client/js", t.Output()
+		return agent.Run()
+	})
 }

@@ -147,8 +147,7 @@ func TestRedisSaysWhenAFileIsAway(t *testing.T) {
 	redis(t, at[0], words("SET", "a", long("a")), words("SET", "b", long("b")), words("HSET", "hash", "large", long("h"), "n", "1"))
 	e2etest.Call(t, "POST", c.Sites[0].URL+e2etest.Sessions, object{"id": "chat", "context": object{"manual": long("manual")}}, 201, nil)
 	e2etest.Await(t, "the ops to arrive", func() bool { return e2etest.VersionOf(t, c.Sites[0].URL) == e2etest.VersionOf(t, away.URL) })
-	away.Cut(false)
-	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
+	cutOffWithoutFiles(t, away)
 	for _, read := range [][]string{{"GET", "a"}, {"MGET", "a", "b"}, {"APPEND", "a", "x"}, {"HGET", "hash", "large"}, {"HGETALL", "hash"}} {
 		if got := redis(t, at[1], read); !strings.HasPrefix(got, "ERR file_away") {
 			t.Errorf("%s gives %.100q, want file_away", read[0], got)

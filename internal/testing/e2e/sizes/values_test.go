@@ -204,10 +204,8 @@ func TestLevelCoreCoversTheFileAndACutOffEdgeSaysWhatItLacks(t *testing.T) {
 		t.Errorf("level %s, and the core has the files %v", m.Durability, files)
 	}
 	e2etest.Call(t, "PATCH", s+"/context", object{"note": long("note")}, 200, nil)
-	// Not Converge: it reads the changes, which fetches their files.
 	e2etest.Await(t, "the ops to arrive", func() bool { return e2etest.VersionOf(t, away.URL) == e2etest.VersionOf(t, here) })
-	away.Cut(false)
-	e2etest.Await(t, "the link to be down", func() bool { return e2etest.StatusOf(t, away.URL).InMode("link_down") })
+	cutOffWithoutFiles(t, away)
 	s = away.URL + e2etest.Sessions + "/s"
 	for _, url := range []string{s, s + "/messages?missing=fail", s + "/messages/" + m.ID, s + "/copy"} {
 		if status, code := e2etest.Do(t, "GET", url, nil, nil); status != 503 || code != "file_away" {
