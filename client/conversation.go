@@ -104,7 +104,7 @@ func (c *conversation) mine(t session.Tool) bool { return holderOf(t).by == c.ag
 func (c *conversation) look(ctx context.Context) (d session.Document, open []session.Message, err error) {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
-	if d, err = c.session.Document(ctx); err == nil && c.served(d) {
+	if d, err = c.session.MarkedDocument(ctx); err == nil && c.served(d) {
 		open, err = c.session.History(ctx, questionWindow)
 	}
 	open = openQuestions(open)
@@ -123,6 +123,9 @@ func (c *conversation) step(ctx context.Context) (time.Duration, error) {
 	d, open, err := c.look(ctx)
 	if err != nil {
 		return 0, err
+	}
+	if open = slices.DeleteFunc(open, func(m session.Message) bool { return m.Incomplete() }); len(open) == 0 {
+		return retryPause, nil // a question is answered when its content has arrived
 	}
 	if c.question != open[0].ID {
 		c.progress = progress{question: open[0].ID, since: time.Now()}
@@ -216,9 +219,9 @@ func (c *conversation) answer(ctx context.Context, turn *Turn, t session.Tool) (
 
 func (c *conversation) wanted(ctx context.Context) (bool, error) {
 	var question session.Message
-	d, err := c.session.Document(ctx)
+	d, err := c.session.MarkedDocument(ctx)
 	if err == nil {
-		err = c.session.get(ctx, "/messages/"+c.question, &question)
+		err = c.session.get(ctx, "/messages/"+c.question+"?missing=mark", &question)
 	}
 	if gone(err) {
 		return false, nil

@@ -39,6 +39,8 @@ const (
 // Version. A node that has not heard yet of all that you have neither repeats nor
 // loses anything. A session that does not exist yet is waited for. A write that was
 // retried at a second node comes once; its other op has the type [session.ChangeRepeat].
+// A change whose large value the node lacks is [session.Change.Incomplete]; a notice of the type
+// [session.ChangeArrived] follows if the value arrives while the stream of events lasts.
 //
 // It ends with an error: that of ctx, or why there will be no more changes, such
 // as session_erased. A refusal by something on the way to the node is waited out for a

@@ -15,7 +15,7 @@ import (
 const mostChanges = 500
 
 // History reads the last n messages in the session's order, or all if n is 0. The messages are the caller's to change.
-// They have no Durability and no MissingFiles; [Session.Messages] gives those.
+// They have no Durability, and MissingFiles only if they are [session.Message.Incomplete].
 //
 // The client keeps what it has read, within [Client.HistoryBytes], and the next call asks a node only for the changes
 // since. docs/HISTORY.md has the rules.
@@ -51,7 +51,7 @@ type historyPage struct {
 }
 
 func (s *Session) historyPage(ctx context.Context, rest string, saw *seen, tries int) (historyPage, error) {
-	got, err := s.client.do(ctx, Call{Method: http.MethodGet, Path: s.path(rest), seen: saw}, tries)
+	got, err := s.client.do(ctx, Call{Method: http.MethodGet, Path: s.path(rest + "&missing=mark"), seen: saw}, tries)
 	if err != nil {
 		return historyPage{}, err
 	}

@@ -16,7 +16,7 @@ const (
 // history is the end of a conversation at a node. It is not changed once it is kept, so readers need no lock.
 type history struct {
 	path     string // of the session
-	node     string // empty: the pages came from nodes that may differ, and the history is not kept
+	node     string // empty if the history is not kept: its pages came from nodes that may differ, or a value is missing
 	version  string // the messages show all changes that it covers
 	whole    bool   // no message comes before the first
 	messages []session.Message
@@ -27,7 +27,11 @@ type history struct {
 func (h history) with(more []session.Message) *history {
 	for i := range more {
 		m := &more[i]
-		m.Durability, m.MissingFiles = "", nil
+		if m.Durability = ""; m.Incomplete() {
+			h.node = "" // the value arrives without a change, so the next read starts anew
+		} else {
+			m.MissingFiles = nil
+		}
 		h.bytes += messageOverhead + len(m.Content) + len(m.ToolCalls) + len(m.Metadata) + len(m.More) + len(m.Version)
 	}
 	h.messages = append(slices.Clip(h.messages), more...)

@@ -16,6 +16,9 @@ type ModelPage struct {
 	LastRole string             `json:"last_role"` // "assistant": there is nothing to answer
 	Open     []session.OpenCall `json:"open"`      // tool calls to run before the model is asked
 	Tokens   int                `json:"tokens"`    // a guess, rather high
+
+	// MissingFiles hold large values that the node lacks. A text that says so stands for each value.
+	MissingFiles []string `json:"missing_files,omitempty"`
 }
 
 // ForModel reads the conversation for a model whose API is "openai" (chat

@@ -91,7 +91,7 @@ func (s *Session) Open(ctx context.Context, o Opening) (session.Document, error)
 	}
 	var d session.Document
 	if err = s.client.Do(ctx, call, &d); IsCode(err, "session_exists") {
-		return s.Document(ctx)
+		return s.MarkedDocument(ctx)
 	}
 	return d, err
 }
@@ -109,6 +109,13 @@ func (s *Session) opening(o Opening) (Call, error) {
 func (s *Session) Document(ctx context.Context) (session.Document, error) {
 	var d session.Document
 	return d, s.get(ctx, "", &d)
+}
+
+// MarkedDocument is [Session.Document], but does not fail if the node lacks a large value of the context. The document
+// then has a placeholder for that value, and MissingFiles.
+func (s *Session) MarkedDocument(ctx context.Context) (session.Document, error) {
+	var d session.Document
+	return d, s.get(ctx, "?missing=mark", &d)
 }
 
 // Prefetch has the node fetch the session's space for somebody who is about to come
@@ -221,6 +228,7 @@ func (s *Session) page(ctx context.Context, q url.Values) ([]session.Message, st
 		Messages []session.Message `json:"messages"`
 		Next     string            `json:"next"`
 	}
+	q.Set("missing", "mark")
 	err := s.get(ctx, "/messages?"+q.Encode(), &page)
 	return page.Messages, page.Next, err
 }
@@ -253,7 +261,7 @@ type SessionFilter struct {
 // Sessions yields all sessions, newest activity first. One that is written to
 // meanwhile may come twice. It stops after the first error.
 func (c *Client) Sessions(ctx context.Context, space string, f SessionFilter) iter.Seq2[session.Document, error] {
-	q := url.Values{}
+	q := url.Values{"missing": {"mark"}}
 	for name, v := range map[string]string{"state": f.State, "label": f.Label} {
 		if v != "" {
 			q.Set(name, v)

@@ -74,7 +74,7 @@ func (s *Session) TakeOver(ctx context.Context) (session.Document, error) {
 
 // HandBack ends all takeovers that the node knows, so that agents answer again.
 func (s *Session) HandBack(ctx context.Context) (session.Document, error) {
-	d, err := s.Document(ctx)
+	d, err := s.MarkedDocument(ctx)
 	if open := openTakeovers(d); err == nil && len(open) > 0 {
 		return s.record(ctx, open, "back_by", "until")
 	}

@@ -3,6 +3,7 @@
 // A stream has only the text, so that every client can show it. When the message is stored, a resumed page gets the
 // message's parts in place of that text, and so ends with the same message as the page that asked.
 
+import { incomplete } from "./causeway.js";
 import { isReply } from "./questions.js";
 
 /** Streams the text of the SDK's Server-Sent Events, under the id of their message. saveChat stores that message. */
@@ -33,7 +34,7 @@ export async function resume(session, since, { first, again }, uiMessageOf) {
       for await (const { change, signal } of session.follow({ since, signal: stop.signal })) {
         if (change?.type === "message" && (id ? change.message.id === id : isReply(change.message))) {
           if (id) yield { type: "reset-step" };
-          return yield* chunksOf(uiMessageOf(change.message));
+          return yield* chunksOf(uiMessageOf(incomplete(change) ? await session.message(change.message.id) : change.message));
         }
         if (!signal?.stream || (id ? signal.stream !== id : signal.ended)) continue;
         clearTimeout(timer);

@@ -121,7 +121,7 @@ const textOf = ({ parts, metadata = undefined }) => JSON.stringify([parts, metad
 /** @returns {Promise<any[]>} messages whose content and metadata have the SDK's form, or that of another client */
 async function read(client, session) {
   try {
-    return await readHistory(client, session, { tree: true });
+    return await readHistory(client, session, { tree: true, missing: "fail" });
   } catch (error) {
     if (GONE.includes(codeOf(error))) return [];
     throw error;

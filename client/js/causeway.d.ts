@@ -79,8 +79,13 @@ export interface Message<Level = "local" | "core"> extends NewMessage {
   redacted?: boolean;
   /** Its author did not know that the person had moved on to another node. */
   overtaken?: boolean;
+  /** Files that the node lacks; see incomplete(). */
+  missing_files?: string[];
   [more: string]: unknown;
 }
+
+/** Whether a message, a document or a change has a placeholder for a large value that its node lacked. */
+export function incomplete(item: { missing_files?: string[] }): boolean;
 
 export interface Variant {
   value?: Json;
@@ -119,6 +124,8 @@ export interface SessionDocument {
   expires_at: string | null;
   labels: Record<string, string>;
   texts?: string[];
+  /** Files that the node lacks; see incomplete(). */
+  missing_files?: string[];
   /** Where the person is: the node of the latest message of role user. */
   owner?: { node: string; epoch: number; at: string };
 }
@@ -151,7 +158,7 @@ export interface OpenCall {
 export interface Change {
   type: string;
   session: string;
-  /** Names the op; each comes once. */
+  /** Names the op; each comes once. The type "arrived" repeats the op of an incomplete change whose values can now be read. */
   op: string;
   version: Version;
   at: string;
@@ -162,6 +169,8 @@ export interface Change {
   repeats?: string;
   /** In the changes of a space: something that the author had seen in the session has not been told yet. */
   early?: boolean;
+  /** Files that the node lacks; see incomplete(). */
+  missing_files?: string[];
   /** The change's place in a trace (W3C Trace Context), where nodes make traces. */
   traceparent?: string;
   [more: string]: unknown;
@@ -288,7 +297,8 @@ export class Session {
   constructor(client: Client, space: string, id: string, open?: Opening);
   readonly space: string;
   readonly id: string;
-  document(): Promise<SessionDocument>;
+  /** Fails with file_away if the node lacks a large value of the context, unless missing is "mark". */
+  document(options?: { missing?: "mark" | "fail" }): Promise<SessionDocument>;
   messages(query?: Record<string, string | number | boolean>):
     Promise<{ messages: Message[]; next?: string; tokens?: number }>;
 
@@ -302,6 +312,7 @@ export class Session {
   /** The end of the conversation as the API of a model takes it; open lists the tool calls that are to be run first. */
   forModel(api: "openai" | "responses" | "anthropic" | "gemini", query?: Record<string, string | number | boolean>): Promise<{
     messages: any[]; system?: any; last_role?: "user" | "assistant" | "tool"; open?: OpenCall[]; tokens?: number; next?: string;
+    missing_files?: string[];
   }>;
 
   /** Opens the session, or reads it if there is one. */

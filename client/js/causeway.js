@@ -225,7 +225,7 @@ export class Client extends EventTarget {
       return await this.#ask(node, call);
     } catch (error) {
       if (error.code === "session_exists" && call.type === "open") {
-        return this.#ask(node, { method: "GET", path: `${call.path}/${encodeURIComponent(call.session)}` });
+        return this.#ask(node, { method: "GET", path: `${call.path}/${encodeURIComponent(call.session)}?missing=mark` });
       }
       if (error.code !== "session_not_found" || !call.open) throw error;
     }
@@ -406,6 +406,11 @@ export class Client extends EventTarget {
   }
 }
 
+const hasPlaceholder = (value) =>
+  value === "[causeway: this content has not arrived yet]" || typeof value === "object" && Object.values(value ?? {}).some(hasPlaceholder);
+
+export const incomplete = (item) => Boolean(item.missing_files?.length) && hasPlaceholder(item);
+
 /** One session; nothing is asked until it is used. */
 export class Session {
   space;
@@ -426,8 +431,8 @@ export class Session {
     return this.#client.write({ type, method, path, body, space, session, open: this.#opening, ...options });
   }
 
-  document() { return this.#client.call("GET", this.#path()); }
-  messages(query = {}) { return this.#client.call("GET", `${this.#path("messages")}?${new URLSearchParams(query)}`); }
+  document({ missing = undefined } = {}) { return this.#client.call("GET", this.#path() + (missing ? `?missing=${missing}` : "")); }
+  messages(query = {}) { return this.#client.call("GET", `${this.#path("messages")}?${new URLSearchParams({ missing: "mark", ...query })}`); }
 
   forModel(api, query = {}) { return this.messages({ view: "model", for: api, ...query }); }
 
@@ -497,7 +502,7 @@ export class Session {
   }
 
   async handBack(by = this.#client.actor) {
-    const document = await this.document();
+    const document = await this.document({ missing: "mark" });
     const open = takeovers(document).filter(({ until }) => !until);
     if (!open.length) return document;
     const set = (fields) => this.patch({ takeovers: Object.fromEntries(open.map(({ id }) => [id, fields])) });

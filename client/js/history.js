@@ -1,5 +1,6 @@
 // Reads a history once, and then only its changes. docs/HISTORY.md has the rules; the types are in history.d.ts.
 
+import { incomplete } from "./causeway.js";
 import { Histories } from "./history-kept.js";
 
 /**
@@ -13,18 +14,18 @@ const PAGE = 1_000; // messages
 const MOST_CHANGES = 500; // from which a history is read anew
 const OVERHEAD = 128; // bytes of a kept message beside its text
 const BESIDE_MESSAGES = ["context", "adjust", "text", "labels", "claim", "complete", "transition", "expiry"];
-const UNKEPT = { durability: undefined, missing_files: undefined, depth: undefined, children: undefined }; // these change without a change of their message
+const UNKEPT = { durability: undefined, depth: undefined, children: undefined }; // these change without a change of their message
 
 /** @type {WeakMap<Client, Histories>} */
 const keptBy = new WeakMap();
 
 /** @type {typeof import("./history.js").readHistory} */
-export async function readHistory(client, { space, id }, { last = Infinity, tree = false, signal = undefined } = {}) {
+export async function readHistory(client, { space, id }, { last = Infinity, tree = false, missing = "mark", signal = undefined } = {}) {
   if (!(last >= 1) || Math.floor(last) !== last) throw new RangeError(`last is ${last}, want a whole number of 1 or more`);
   const path = `/v1/spaces/${encodeURIComponent(space)}/sessions/${encodeURIComponent(id)}`, key = `${path} ${tree}`;
   /** @type {Ask} */
   const ask = async (what, query, seen) => {
-    const from = {}, view = tree && what === "messages" ? "&view=tree" : "";
+    const from = {}, view = what === "messages" ? `${tree ? "&view=tree" : ""}&missing=${missing}` : "&missing=mark";
     const options = { signal, seen, onAnswer: (/** @type {object} */ source) => Object.assign(from, source) };
     return Object.assign(from, await client.call("GET", `${path}/${what}?${new URLSearchParams(query)}${view}`, options));
   };
@@ -57,6 +58,7 @@ async function readAnew(ask, last) {
     const newest = page.messages.at(-1), { messages, bytes } = packed(page.messages);
     if (!before && newest) [history.node, history.version] = [page.node, newest.version];
     else if (page.node !== history.node || page.behind) history.node = "";
+    if (page.messages.some(incomplete)) history.node = ""; // the value arrives without a change, so this history is not kept
     before = page.next ?? "";
     history.whole = !before;
     history.messages.unshift(...messages);
@@ -88,6 +90,7 @@ async function updated(ask, old, tree) {
     if (!end.every((one, i) => one.id === listed[i]?.id && one.version === listed[i].version)) return undefined;
     added = listed.slice(1);
   }
+  if (added.some(incomplete)) return undefined;
   const { messages, bytes } = packed(added);
   return { ...old, version, messages: old.messages.concat(messages), bytes: old.bytes + bytes };
 }
@@ -122,6 +125,9 @@ function surelyLast(end, tree) {
 
 /** @type {(listed: Message[]) => Pick<History, "messages" | "bytes">} */
 function packed(listed) {
-  const messages = listed.map((message) => ({ id: message.id, json: JSON.stringify({ ...message, ...UNKEPT }) }));
+  const messages = listed.map((message) => {
+    const mark = incomplete(message) ? message.missing_files : undefined; // attachments arrive without a change too
+    return { id: message.id, json: JSON.stringify({ ...message, ...UNKEPT, missing_files: mark }) };
+  });
   return { messages, bytes: messages.reduce((sum, { json }) => sum + OVERHEAD + 2 * json.length, 0) };
 }

@@ -167,7 +167,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async *#ids() {
     const { client, prefix } = this.#setup;
     for (let after = ""; after !== undefined;) {
-      const query = new URLSearchParams({ label: "kind=langgraph", sort: "name", limit: "1000" });
+      const query = new URLSearchParams({ label: "kind=langgraph", sort: "name", limit: "1000", missing: "mark" });
       if (after) query.set("after", after);
       const page = await client.call("GET", `/v1/spaces/${encodeURIComponent(client.space)}/sessions?${query}`);
       for (const { id, context } of page.sessions) {

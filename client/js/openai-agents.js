@@ -133,7 +133,7 @@ export class CausewaySession {
     if (!(limit >= 1)) return [];
     const session = await this.#session();
     for (let last = Math.max(Math.ceil(limit), LEAST_READ); ; last *= 4) { // some messages have no item
-      const messages = await orNothing(readHistory(this.#client, session, { last, tree: true })) ?? [];
+      const messages = await orNothing(readHistory(this.#client, session, { last, tree: true, missing: "fail" })) ?? [];
       const found = [], replaced = new Set();
       for (const message of messages.reverse()) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);

@@ -2,7 +2,7 @@
 // package offers. See docs/SERVING.md.
 
 import { GONE, codeOf } from "./adapter.js";
-import { takenOver } from "./causeway.js";
+import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { answerId, openQuestions, parentFor } from "./questions.js";
 
@@ -76,7 +76,7 @@ export class Conversation {
   }
 
   #report(what, cause) { this.#settings.onError(new Error(`session ${this.#session.id}: ${what}`, { cause })); }
-  #get(rest = "") { return this.#agent.call("GET", this.#path + rest); }
+  #get(rest = "") { return this.#agent.call("GET", `${this.#path}${rest}?missing=mark`); }
   #post(rest, body, key = undefined, brief = false) { return this.#agent.call("POST", this.#path + rest, { body, key, brief }); }
   #tail() { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last: WINDOW, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
@@ -92,8 +92,8 @@ export class Conversation {
     if (!this.#served(document)) return undefined;
     const questions = openQuestions(await this.#tail()).filter(({ at }) => Date.parse(at) > Date.now() - maxAge);
     this.#settled = this.#settled.filter((id) => questions.some((one) => one.id === id));
-    const question = questions.find(({ id }) => !this.#settled.includes(id));
-    if (!question) return undefined;
+    const unsettled = questions.filter(({ id }) => !this.#settled.includes(id)), question = unsettled.find((one) => !incomplete(one));
+    if (!question) return unsettled.length ? RETRY_PAUSE : undefined; // a question is answered when its content has arrived
     if (this.#progress.question !== question.id) this.#progress = progressOf(question.id);
     const left = this.#progress.since + grace - performance.now();
     if (left > 0 && !await this.#agent.askedHere(questions.at(-1))) return left; // the person is at another site

@@ -182,7 +182,7 @@ export class Sessions {
   async *#pages(path, query) {
     let after = "";
     do {
-      const page = await this.#call("GET", `${path}?${new URLSearchParams({ ...query, limit: PAGE, ...(after && { after }) })}`);
+      const page = await this.#call("GET", `${path}?${new URLSearchParams({ ...query, limit: PAGE, missing: "fail", ...(after && { after }) })}`);
       yield page;
       after = page.next;
     } while (after);

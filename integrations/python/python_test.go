@@ -2,7 +2,9 @@
 package python
 
 import (
+	"context"
 	"os"
+	"os/exec"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -20,4 +22,18 @@ func TestPrograms(t *testing.T) {
 	reads := []string{".", "../../client/python", "../../client/python/src/causeway_sync",
 		"../../client/python/src/causeway_sync/_threads"}
 	e2etest.Program(t, reads, ".venv/bin/python", "-m", "pytest", "-q", "-x", "--durations=5")
+}
+
+func TestServesAroundMissingValues(t *testing.T) {
+	t.Parallel()
+	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
+		t.Skip("needs the packages of make integrations")
+	}
+	const program = `import sys, causeway_sync
+causeway_sync.Client(sys.argv[1]).serve(lambda turn: "about " + turn.question["content"][:9])`
+	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {
+		agent := exec.CommandContext(ctx, ".venv/bin/python", "-c", program, node)
+		agent.Env, agent.Stderr = append(os.Environ(), "PYTHONPATH=../../client/python/src"), t.Output()
+		return agent.Run()
+	})
 }

@@ -22,7 +22,7 @@ import { Values } from "./values.js";
  * @property {boolean} plain
  */
 
-const PAGE = "limit=1000&brief=true";
+const PAGE = "limit=1000&brief=true&missing=fail"; // a state is whole, or an error
 const BATCH = { writes: 64, bytes: 1 << 20 };
 const MOVED = ["version_moved", ...GONE];
 const REFUSED = ["tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed"];

@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 from fake import Handler, Request, serve
 
-from causeway_sync import Client, Problem
+from causeway_sync import Client, Problem, incomplete
+from causeway_sync._missing import PLACEHOLDER
 
 
 def message(n: int) -> dict[str, Any]:
@@ -55,3 +56,21 @@ def test_a_token_that_may_not_read_gets_nothing() -> None:
 def test_a_forgotten_session_is_not_shown() -> None:
     with pytest.raises(Problem, match="session_not_found"):
         second_read({"changes": [], "next": "v1"}, "404 session_not_found", "404 session_not_found")
+
+
+def test_a_history_with_a_missing_value_has_the_mark_and_is_read_again() -> None:
+    marked = {**message(2), "content": [{"text": PLACEHOLDER}], "missing_files": ["sha256-1"]}
+    script = [
+        {"messages": [message(1)]},
+        {"changes": [{"type": "message", "version": "v2", "message": marked}], "next": "v2", "caught_up": True},
+        {"messages": [message(1), marked]},
+        {"messages": [message(1), {**message(2), "content": "here"}]},
+    ]
+
+    def take(handler: Handler, request: Request) -> None:
+        handler.reply(200, json.dumps(script.pop(0)).encode())
+
+    with serve(take) as url, Client(url, timeout=0) as client:
+        last = [client.session("s").history()[-1] for _ in range(3)]
+    assert list(map(incomplete, last)) == [False, True, False]
+    assert last[2]["content"] == "here"

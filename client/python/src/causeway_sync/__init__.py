@@ -12,6 +12,7 @@ from ._answer import Answer, AsyncAnswer
 from ._async_client import AsyncClient, AsyncSession
 from ._client import Client, Session
 from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable
+from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox, Sent
 from ._session import apply_edits
 from ._takeover import missed_takeover, taken_over
@@ -61,6 +62,7 @@ __all__ = [
     "Turn",
     "Unreachable",
     "apply_edits",
+    "incomplete",
     "missed_takeover",
     "taken_over",
 ]

@@ -247,7 +247,7 @@ class Session:
                 return
 
     def history(self, last: int | None = None) -> list[Message]:
-        """All messages in the session's order, or the last ones, without ``durability`` and ``missing_files``.
+        """All messages in the session's order, or the last ones, without ``durability``.
 
         The client keeps what it has read, and the next call asks only for the changes since.
         """

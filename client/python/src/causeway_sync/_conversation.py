@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from ._answer import log, say
 from ._errors import CausewayError, Problem
+from ._missing import MARK, incomplete
 from ._questions import answer_id, open_questions, parent_for
 from ._session import keyed
 from ._takeover import moment, taken_over
@@ -70,6 +71,9 @@ class Conversation:
             async with asyncio.timeout(seconds):
                 await self.changed.wait()
 
+    async def document(self) -> Document:
+        return await self.session._run(self.session._calls.marked_document())
+
     def served(self, document: Document) -> bool:
         key, _, value = (self.settings.label or "").partition("=")
         labelled = not key or document["labels"].get(key) == value
@@ -77,15 +81,16 @@ class Conversation:
 
     async def step(self) -> float | None:
         """Works on the next question. It returns the seconds until the next step, or None if nothing is open."""
-        document = await self.session.document()
+        document = await self.document()
         if not self.served(document):
             return None
         oldest = time.time() - self.settings.max_age
         questions = [q for q in open_questions(await self.session.history(WINDOW)) if moment(q["at"]) > oldest]
         self.settled &= {q["id"] for q in questions}
-        question = next((q for q in questions if q["id"] not in self.settled), None)
+        unsettled = [q for q in questions if q["id"] not in self.settled]
+        question = next((q for q in unsettled if not incomplete(q)), None)
         if not question:
-            return None
+            return RETRY_PAUSE if unsettled else None  # a question is answered when its content has arrived
         if self.progress.question != question["id"]:
             self.progress = Progress(question["id"])
         grace = self.progress.since + self.settings.grace - time.monotonic()
@@ -163,8 +168,9 @@ class Conversation:
 
     async def wanted(self) -> bool:
         try:
-            question = await self.session.message(self.progress.question)
-            return not question.get("redacted") and self.served(await self.session.document())
+            calls, id = self.session._calls, self.progress.question
+            question: Message = await self.session._run(calls.ask("GET", "messages", id, query=MARK))
+            return not question.get("redacted") and self.served(await self.document())
         except Problem as problem:
             if gone(problem):
                 return False

@@ -11,13 +11,14 @@ from typing import Any, Generic, cast
 from ._core import Seen, Steps, T
 from ._errors import CausewayError
 from ._kept import History, Place
+from ._missing import incomplete
 from ._session import PAGE, Query, SessionCalls
 from ._types import Change, Message
 
 MOST_CHANGES = 500  # from which a history is read anew
 OVERHEAD = 64  # bytes that Python needs beside those of a value or an id
 BESIDE_MESSAGES = {"context", "adjust", "text", "labels", "claim", "complete", "transition", "expiry"}
-UNKEPT = ("durability", "missing_files", "depth", "children")  # these change without a change of their message
+UNKEPT = ("durability", "depth", "children")  # these change without a change of their message
 
 
 @dataclass(frozen=True)
@@ -26,13 +27,15 @@ class View(Generic[T]):
 
     tree: bool
     values_of: Callable[[Message], Sequence[T]]
+    missing: str = "fail"
+    """What the node does about a large value that it lacks. Only values that keep the mark can use "mark"."""
 
     def query(self, limit: int, before: str | None = None) -> Query:
         end = {"before": before} if before else {"tail": "true"}
-        return {"view": "tree" if self.tree else None, "limit": limit, **end}
+        return {"view": "tree" if self.tree else None, "limit": limit, **end, "missing": self.missing}
 
 
-MESSAGES: View[Message] = View(False, lambda message: [message])
+MESSAGES: View[Message] = View(False, lambda message: [message], "mark")
 
 
 class Doubt(CausewayError):
@@ -83,6 +86,8 @@ def _read_anew(calls: SessionCalls, view: View[T], last: int | None) -> Steps[Hi
             history = History(reply.node, messages[-1]["version"], last=_place(messages[-1]))
         elif reply.node != history.node or reply.headers.get("causeway-behind"):
             history = replace(history, node="")
+        if any(map(incomplete, messages)):  # the value arrives without a change, so this history is not kept
+            history = replace(history, node="")
         before, limit = reply.value.get("next"), min(2 * limit, PAGE)
         ids, values, size = _packed(view, messages)
         history = replace(
@@ -103,7 +108,7 @@ def _updated(calls: SessionCalls, view: View[T], old: History) -> Steps[History]
     changes: list[Change] = []
     version, more = old.version, True
     while more:
-        page = yield from ask("changes", {"since": version, "limit": MOST_CHANGES})
+        page = yield from ask("changes", {"since": version, "limit": MOST_CHANGES, "missing": "mark"})
         changes += page["changes"]
         if len(changes) >= MOST_CHANGES:
             raise Doubt
@@ -116,6 +121,8 @@ def _updated(calls: SessionCalls, view: View[T], old: History) -> Steps[History]
         if list(map(_place, listed)) != end:
             raise Doubt
         added = listed[1:]
+    if any(map(incomplete, added)):
+        raise Doubt
     ids, values, size = _packed(view, added)
     return History(old.node, version, old.whole, end[-1], old.ids + ids, old.values + values, old.size + size)
 
@@ -155,6 +162,8 @@ def _packed(view: View[Any], messages: list[Message]) -> tuple[tuple[str, ...], 
     for members in cast("list[dict[str, Any]]", messages):
         for name in UNKEPT:
             members.pop(name, None)
+        if not incomplete(members):  # attachments arrive without a change too
+            members.pop("missing_files", None)
     ids = tuple(message["id"] for message in messages)
     values = tuple(marshal.dumps(value) for message in messages for value in view.values_of(message))
     return ids, values, sum(map(len, ids)) + sum(map(len, values)) + OVERHEAD * (len(ids) + len(values))

@@ -11,6 +11,7 @@ from urllib.parse import quote, urlencode
 
 from ._core import DOUBTED, Call, Core, Reply, Seen, Steps, T
 from ._errors import Problem
+from ._missing import MARK
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
 Query: TypeAlias = Mapping[str, str | int | None]  # None is left out
@@ -72,10 +73,14 @@ class SessionCalls:
         except Problem as problem:
             if problem.code != "session_exists":
                 raise
-        return (yield from self.document())
+        return (yield from self.marked_document())
 
     def document(self) -> Steps[Document]:
         return (yield from self.ask("GET"))
+
+    def marked_document(self) -> Steps[Document]:
+        """The document, with placeholders for the large values that the node lacks."""
+        return (yield from self.ask("GET", query=MARK))
 
     def append(self, message: NewMessage) -> Steps[Message]:
         return (yield from self.ask("POST", "messages", body=message, key=keyed(message)))
@@ -96,7 +101,7 @@ class SessionCalls:
 
     def messages(self, query: Query) -> Steps[tuple[list[Message], str | None]]:
         """A page of messages, and where the next one begins."""
-        page: dict[str, Any] = yield from self.ask("GET", "messages", query={"limit": PAGE, **query})
+        page: dict[str, Any] = yield from self.ask("GET", "messages", query={"limit": PAGE, **MARK, **query})
         return page["messages"], page.get("next")
 
     def changes(self, since: str) -> Steps[dict[str, Any]]:
@@ -150,10 +155,12 @@ class SessionCalls:
         return (yield from self.ask("POST", "tools", tool["key"], "complete", body=body))
 
 
-def sessions_call(space: str, after: str | None, state: str | None, label: str | None, by_name: bool) -> Call:
+def sessions_call(
+    space: str, after: str | None, state: str | None, label: str | None, by_name: bool, missing: str = "mark"
+) -> Call:
     """A page of the sessions of a space."""
     parts = {"state": state, "label": label, "after": after, "sort": "name" if by_name else None, "limit": PAGE}
-    return Call("GET", with_query(path_of(space, "", "sessions"), parts))
+    return Call("GET", with_query(path_of(space, "", "sessions"), {**parts, "missing": missing}))
 
 
 def apply_edits(text: str, edits: Sequence[TextEdit]) -> str:

@@ -41,7 +41,8 @@ class Sessions:
         for label in (f"kind={EARLIER_KIND}", "=".join(labels_of(prefix).popitem())):
             after = None
             while True:
-                reply = yield from self._core.call(sessions_call(self._space, after, None, label, by_name=True))
+                call = sessions_call(self._space, after, None, label, by_name=True, missing="fail")
+                reply = yield from self._core.call(call)
                 for one in reply.value["sessions"]:
                     id = json.loads(one["context"][ID]) if ID in one["context"] else one["id"].removeprefix(PREFIX)
                     if one["id"].startswith(PREFIX) and namespace_of(id)[: len(prefix)] == prefix:
@@ -58,7 +59,7 @@ class Sessions:
         after, size, current = None, len(json.dumps(document)), True
         while document["message_count"]:
             try:
-                query: Query = {"limit": PAGE, "after": after, "brief": "true"}
+                query: Query = {"limit": PAGE, "after": after, "brief": "true", "missing": "fail"}
                 reply = yield from self._core.call(calls.call("GET", "messages", query=query))
             except Problem as problem:
                 if problem.code not in MISSING:

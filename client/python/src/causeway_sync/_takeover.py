@@ -58,7 +58,7 @@ def take_over(calls: SessionCalls, by: str | None) -> Steps[Document]:
 
 
 def hand_back(calls: SessionCalls, by: str | None) -> Steps[Document]:
-    document = yield from calls.document()
+    document = yield from calls.marked_document()
     ids = [one["id"] for one in takeovers(document) if "until" not in one]
     return (yield from _record(calls, ids, "back_by", by, "until")) if ids else document
 

@@ -31,6 +31,7 @@ class Message(TypedDict):
     edited_at: NotRequired[str]
     redacted: NotRequired[bool]
     overtaken: NotRequired[bool]
+    missing_files: NotRequired[list[str]]
 
 
 class Document(TypedDict):
@@ -50,6 +51,7 @@ class Document(TypedDict):
     labels: dict[str, str]
     texts: NotRequired[list[str]]
     owner: NotRequired[dict[str, Any]]
+    missing_files: NotRequired[list[str]]
 
 
 class Change(TypedDict):
@@ -69,6 +71,7 @@ class Change(TypedDict):
     repeats: NotRequired[str]  # for the type "repeat": the op as which this write was told before
     early: NotRequired[bool]  # in the changes of a space: a cause of this change has not been told yet
     traceparent: NotRequired[str]
+    missing_files: NotRequired[list[str]]
 
 
 Signal = TypedDict(
@@ -151,5 +154,6 @@ class ModelPage(TypedDict):
     system: NotRequired[Any]
     open: NotRequired[list[dict[str, Any]]]
     last_role: NotRequired[str]
+    missing_files: NotRequired[list[str]]
     tokens: NotRequired[int]
     next: NotRequired[str]

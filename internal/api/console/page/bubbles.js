@@ -1,5 +1,5 @@
 // What a conversation is made of: messages, branches, calls of tools, files, and what sites contradict each other in.
-import { missedTakeover } from "./causeway.js";
+import { incomplete, missedTakeover } from "./causeway.js";
 import { h, moment, nodeOf, plain } from "./ui.js";
 
 const reasons = {
@@ -70,6 +70,7 @@ export function drawMessage(message, results, talk) {
       ),
     message.redacted ? h("p", { className: "soft" }, "removed") : parts(content, message, talk),
     Array.isArray(calls) && calls.map((call) => drawCall(call ?? {}, id, results.get(call?.id), talk)),
+    incomplete(message) && h("p", { className: "warn note" }, "A part of this message has not come to this node yet."),
     missed && h("p", { className: "warn note" }, "The agent wrote this without knowing that a person had taken over."),
     message.overtaken && h("p", { className: "warn note" }, "its author did not know that the person had moved on"),
   );

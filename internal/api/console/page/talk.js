@@ -102,7 +102,8 @@ export class Talk {
   async look() {
     // No event says that the core has a message. The status may be newer than the messages, so both are asked.
     const waits = this.unsent?.backlog || this.#messages.some(({ durability }) => durability === "local");
-    if (this.#erased || (!this.#moved && !waits)) return;
+    const lacks = [this.about, ...this.#messages].some((item) => item?.missing_files); // files arrive without a change
+    if (this.#erased || (!this.#moved && !waits && !lacks)) return;
     this.#moved = false;
     try {
       await this.#load();
@@ -117,7 +118,7 @@ export class Talk {
     const session = this.#session,
       look = ++this.#begun;
     const [about, messages, unsent, { tools }] = await Promise.all([
-      session.document(),
+      session.document({ missing: "mark" }),
       this.#read(),
       this.#app.ask(`${this.#path}/status`),
       this.#app.ask(`${this.#path}/tools`),

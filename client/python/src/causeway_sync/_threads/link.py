@@ -20,7 +20,7 @@ from .messages import Stored
 from .thread import Draft, Thread, Write, lots
 from .writer import Task
 
-PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true"}
+PAGE: dict[str, str | int] = {"limit": 1000, "brief": "true", "missing": "fail"}  # a state is whole, or an error
 BATCH = 64, 1 << 20  # writes and characters
 MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
