@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // Change is one change as a sink gets it.
@@ -17,7 +19,8 @@ type Change struct {
 	JSON    []byte // the change as the API has it, with the fields id and space added
 
 	op, kind string
-	version  string // the position after this change
+	version  string   // the position after this change
+	awaited  *awaited // nil unless the change has placeholders
 }
 
 // readChange prepares a change from the API for the sinks.
@@ -28,6 +31,7 @@ func readChange(space string, raw []byte) (Change, error) {
 		Op      string    `json:"op"`
 		Version string    `json:"version"`
 		At      time.Time `json:"at"`
+		Missing []string  `json:"missing_files"`
 	}
 	if err := json.Unmarshal(raw, &c); err != nil {
 		return Change{}, fmt.Errorf("read a change: %w", err)
@@ -38,13 +42,22 @@ func readChange(space string, raw []byte) (Change, error) {
 	// Ops are counted per space, so the id needs the space. The name of an op has a random part, which tells
 	// clusters apart. The time also tells apart clusters that were cloned from one disk image.
 	id := digest(space, c.Op, c.At.UTC().Format(time.RFC3339Nano))
+	if c.Type == session.ChangeArrived { // it has the op of the incomplete change, and must not count as a repeat of that
+		id = digest(id, c.Type)
+	}
 	added, err := json.Marshal(map[string]string{"id": id, "space": space})
 	if err != nil {
 		return Change{}, fmt.Errorf("read a change: %w", err)
 	}
 	// The two objects are joined as text, so that the API's fields stay byte for byte as they are.
 	joined := slices.Concat(added[:len(added)-1], []byte(","), bytes.TrimSpace(raw)[1:])
-	return Change{ID: id, Session: c.Session, JSON: joined, op: c.Op, kind: c.Type, version: c.Version}, nil
+	change := Change{ID: id, Session: c.Session, JSON: joined, op: c.Op, kind: c.Type, version: c.Version}
+	if len(c.Missing) > 0 {
+		if change.awaited, err = awaitedOf(raw); err != nil {
+			return Change{}, fmt.Errorf("read a change: %w", err)
+		}
+	}
+	return change, nil
 }
 
 // digest returns 32 hex digits that identify a list of strings. Receivers store these ids, so the result must never change.

@@ -41,6 +41,7 @@ type Feed struct {
 	Log   *slog.Logger
 
 	feeds   map[string]bool // for sessions that are named like a feed's position: whether they hold one
+	awaited []*awaited      // the oldest first
 	batches batches
 	pause   time.Duration // replaces every pause in tests
 }
@@ -64,6 +65,9 @@ func (f *Feed) Run(ctx context.Context) error {
 		if list, since, err = f.page(ctx, since); err == nil {
 			err = f.deliver(ctx, list, since)
 		}
+		if err == nil {
+			err = f.sendArrivals(ctx, since)
+		}
 	}
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
@@ -84,7 +88,7 @@ func (f *Feed) deliver(ctx context.Context, list []Change, end string) error {
 		if n < len(list) {
 			position = list[n-1].version
 		}
-		if err := f.note(ctx, position); err != nil {
+		if err := f.note(ctx, position, f.await(list[:n])); err != nil {
 			return err
 		}
 		list = list[n:]
@@ -161,9 +165,9 @@ func (f *Feed) sleep(ctx context.Context, d time.Duration) error {
 
 // place is the session in which a feed notes how far it came.
 type place struct {
-	Labels  map[string]string `json:"labels"`
 	Context struct {
-		Since string `json:"since"`
+		Since   string     `json:"since"`
+		Awaited []*awaited `json:"awaited"`
 	} `json:"context"`
 }
 
@@ -188,11 +192,17 @@ func (f *Feed) begin(ctx context.Context) (since string, err error) {
 	if err := f.call(ctx, call, nil); err != nil {
 		return "", fmt.Errorf("keep the feed's place: %w", err)
 	}
+	f.awaited = at.Context.Awaited
 	return at.Context.Since, nil
 }
 
-func (f *Feed) note(ctx context.Context, since string) error {
-	body, err := json.Marshal(map[string]string{"since": since})
+// note stores the position, and the awaited changes if these have changed.
+func (f *Feed) note(ctx context.Context, since string, awaitedChanged bool) error {
+	patch := map[string]any{"since": since}
+	if awaitedChanged {
+		patch["awaited"] = f.awaited
+	}
+	body, err := json.Marshal(patch)
 	if err == nil {
 		call := client.Call{Method: http.MethodPatch, Path: client.Path(f.Space, f.session(), "/context"), Body: body}
 		err = f.call(ctx, call, nil)
@@ -209,7 +219,7 @@ func (f *Feed) page(ctx context.Context, since string) (list []Change, next stri
 		Changes []json.RawMessage `json:"changes"`
 		Next    string            `json:"next"`
 	}
-	query := url.Values{"wait": {waitFor}, "limit": {fmt.Sprint(pageSize)}}
+	query := url.Values{"wait": {f.pollWait()}, "limit": {fmt.Sprint(pageSize)}}
 	body, err := json.Marshal(map[string]string{"since": since})
 	if err != nil {
 		return nil, "", fmt.Errorf("ask for changes: %w", err)
@@ -242,8 +252,8 @@ func (f *Feed) isFeed(ctx context.Context, session string) (bool, error) {
 	if of, known := f.feeds[session]; known {
 		return of, nil
 	}
-	var at place
-	err := f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, session, "")}, &at)
+	var at struct{ Labels map[string]string }
+	err := f.call(ctx, client.Call{Method: http.MethodGet, Path: client.Path(f.Space, session, "?missing=mark")}, &at)
 	if _, refused := errors.AsType[*client.Problem](err); err != nil && !refused {
 		return false, fmt.Errorf("look at session %s: %w", session, err)
 	}
