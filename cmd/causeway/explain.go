@@ -29,7 +29,7 @@ func sessionExplain(ctx context.Context, args []string, std streams) error {
 	var page struct {
 		Messages []session.Message `json:"messages"`
 	}
-	path := client.Path(node.space, rest[0], fmt.Sprintf("/messages?tail=true&explain=true&limit=%d", *last))
+	path := client.Path(node.space, rest[0], fmt.Sprintf("/messages?tail=true&explain=true&missing=mark&limit=%d", *last))
 	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: path}, &page); err != nil {
 		return err
 	}

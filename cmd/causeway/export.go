@@ -16,6 +16,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -42,13 +43,11 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if err != nil {
 		return err
 	}
-	ex := &exporter{client: client, space: node.space}
-	if *partial {
-		if ex.once, err = node.client(); err != nil {
-			return err
-		}
-		ex.once.Tries = 1
+	ex := &exporter{client: client, space: node.space, partial: *partial}
+	if ex.once, err = node.client(); err != nil {
+		return err
 	}
+	ex.once.Tries = 1
 	if *out != "" {
 		ex.files = filesBeside(*out)
 	}
@@ -71,10 +70,14 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	for _, id := range ex.away {
 		fmt.Fprintf(std.err, "session %s is not in the output: the node could not fetch its older messages from the core\n", id)
 	}
+	for _, f := range ex.missing {
+		fmt.Fprintf(std.err, "session %s is in the output without file %s: the node could not get the file\n", f.Session, f.ID)
+	}
 	if ex.left > 0 {
 		fmt.Fprintf(std.err, "%d files are not in the output: --out has them written beside it\n", ex.left)
 	}
 	s := importSummary{Conversations: ex.conversations, Turns: ex.turns, Seconds: time.Since(begun).Seconds()}
+	s.MissingFiles = int64(len(ex.missing))
 	s.TurnsPerS = float64(s.Turns) / max(s.Seconds, 1e-9)
 	if *asJSON {
 		return printJSON(summary, s)
@@ -125,8 +128,10 @@ func ignoreGone(err error) error {
 // exporter writes the sessions of a space, sorted by id.
 type exporter struct {
 	client               *client.Client
-	once                 *client.Client // tries a call once; only if sessions whose history is away are left out
-	away                 []string       // sessions that were
+	once                 *client.Client  // tries a call once
+	partial              bool            // sessions whose history is away are left out
+	away                 []string        // sessions that were
+	missing              []protocol.File // attachments and large values that the node could not get
 	space                string
 	files                string // directory for files; empty: they are left out
 	left                 int    // files that were
@@ -183,16 +188,10 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 		if c.gone || c.away {
 			continue
 		}
-		if err := printJSON(buffered, c.Conversation); err != nil {
+		if err := ex.addFiles(ctx, &c.Conversation); err != nil {
 			return err
 		}
-		ids, err := filesIn(c.Conversation)
-		if err == nil && ex.files != "" {
-			err = saveFiles(ctx, ex.client.Session(ex.space, c.ID), ex.files, ids)
-		} else {
-			ex.left += len(ids)
-		}
-		if err != nil {
+		if err := printJSON(buffered, c.Conversation); err != nil {
 			return err
 		}
 		ex.conversations++
@@ -237,12 +236,12 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 // fetch reads a session part by part.
 func (ex *exporter) fetch(ctx context.Context, id string) fetched {
 	var whole session.Copy
-	for after := "?"; after != ""; {
+	for after := "?missing=mark"; after != ""; {
 		part, err := ex.part(ctx, id, after)
 		switch away := isAway(err); {
 		case isGone(err):
 			return fetched{gone: true}
-		case away && ex.once != nil:
+		case away && ex.partial:
 			return fetched{Conversation: chatfile.Conversation{ID: id}, away: true}
 		case away:
 			return fetched{err: fmt.Errorf("session %s: %w; --partial leaves such sessions out", id, err)}
@@ -253,9 +252,10 @@ func (ex *exporter) fetch(ctx context.Context, id string) fetched {
 			whole = part
 		} else {
 			whole.Messages = append(whole.Messages, part.Messages...)
+			whole.MissingFiles = append(whole.MissingFiles, part.MissingFiles...)
 		}
 		if after = ""; part.Next != "" {
-			after = "?after=" + url.QueryEscape(part.Next)
+			after = "?missing=mark&after=" + url.QueryEscape(part.Next)
 		}
 	}
 	c, err := chatfile.FromCopy(&whole)
@@ -275,13 +275,27 @@ func (ex *exporter) fetch(ctx context.Context, id string) fetched {
 // seconds.
 func (ex *exporter) part(ctx context.Context, id, query string) (part session.Copy, err error) {
 	call := client.Call{Method: http.MethodGet, Path: client.Path(ex.space, id, "/copy"+query)}
-	if ex.once != nil {
+	if ex.partial {
 		if err = ex.once.Do(ctx, call, &part); err == nil || isAway(err) {
 			return part, err
 		}
 	}
-	err = ex.client.Do(ctx, call, &part)
-	return part, err
+	begun := time.Now()
+	if err = ex.client.Do(ctx, call, &part); err != nil || len(part.MissingFiles) == 0 || !ex.worthWaiting(begun) {
+		return part, err
+	}
+	var whole session.Copy
+	call.Path = client.Path(ex.space, id, "/copy"+strings.Replace(query, "missing=mark", "missing=fail", 1))
+	if err = ex.client.Do(ctx, call, &whole); client.IsCode(err, "file_away") {
+		return part, nil
+	}
+	return whole, err
+}
+
+// worthWaiting reports whether to ask again for a file that a request has not brought. A node answers soon if no other
+// node gives it the file. A long request means that the file is coming over a thin link.
+func (ex *exporter) worthWaiting(asked time.Time) bool {
+	return !ex.partial && time.Since(asked) > 3*time.Second
 }
 
 func isAway(err error) bool { return client.IsCode(err, "history_away") }

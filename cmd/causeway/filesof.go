@@ -9,9 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/protocol"
 )
 
 // filesBeside is the directory with the files that conversations in a file name, each under its id.
@@ -25,39 +29,59 @@ func filesIn(v any) ([]string, error) {
 	return modelapi.FilesIn(text), nil
 }
 
-// saveFiles writes the files of a conversation into a directory, those that are not there yet. Only
-// the owner may read them.
-func saveFiles(ctx context.Context, s *client.Session, dir string, ids []string) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+// addFiles saves the attachments of a conversation, and notes in the conversation which files are missing.
+func (ex *exporter) addFiles(ctx context.Context, c *chatfile.Conversation) error {
+	ids, err := filesIn(c)
+	if err != nil {
 		return err
 	}
-	if err := os.Chmod(dir, 0o700); err != nil { // an earlier version may have made it
-		return err
+	if ex.files == "" {
+		ex.left, ids = ex.left+len(ids), nil
 	}
 	for _, id := range ids {
-		path := filepath.Join(dir, id)
-		if _, err := os.Stat(path); err == nil {
-			if err := os.Chmod(path, 0o600); err != nil {
-				return err
-			}
-			continue
-		}
-		content, err := s.OpenFile(ctx, id)
-		if err != nil {
-			return fmt.Errorf("session %s: file %s: %w", s.ID, id, err)
-		}
-		err = writeFileFor(path, 0o600, func(w io.Writer) error {
-			_, err := io.Copy(w, content)
-			return err
-		})
-		if err = errors.Join(err, content.Close()); err != nil {
-			return fmt.Errorf("session %s: file %s: %w", s.ID, id, err)
+		if err := ex.saveFile(ctx, c.ID, id); isMissingFile(err) {
+			c.Lacks = append(c.Lacks, id)
+		} else if err != nil {
+			return fmt.Errorf("session %s: file %s: %w", c.ID, id, err)
 		}
 	}
+	slices.Sort(c.Lacks)
+	c.Lacks = slices.Compact(c.Lacks)
+	for _, id := range c.Lacks {
+		ex.missing = append(ex.missing, protocol.File{Session: c.ID, ID: id})
+	}
 	return nil
+}
+
+func isMissingFile(err error) bool {
+	return client.IsCode(err, "file_away") || client.IsCode(err, "file_not_found") || client.IsCode(err, "file_damaged")
+}
+
+// saveFile writes a file of a session beside the output, unless it is there already. Only the owner may read it.
+func (ex *exporter) saveFile(ctx context.Context, session, id string) error {
+	if err := os.MkdirAll(ex.files, 0o700); err != nil {
+		return err
+	}
+	if err := os.Chmod(ex.files, 0o700); err != nil { // an earlier version may have made it
+		return err
+	}
+	path := filepath.Join(ex.files, id)
+	if _, err := os.Stat(path); err == nil {
+		return os.Chmod(path, 0o600)
+	}
+	begun := time.Now()
+	content, err := ex.once.Session(ex.space, session).OpenFile(ctx, id)
+	if err != nil && (!isMissingFile(err) || ex.worthWaiting(begun)) {
+		content, err = ex.client.Session(ex.space, session).OpenFile(ctx, id)
+	}
+	if err != nil {
+		return err
+	}
+	err = writeFileFor(path, 0o600, func(w io.Writer) error {
+		_, err := io.Copy(w, content)
+		return err
+	})
+	return errors.Join(err, content.Close())
 }
 
 // putFiles stores the files of a conversation. One that is not in the directory was not exported.

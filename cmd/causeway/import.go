@@ -20,6 +20,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -50,7 +51,7 @@ type importSummary struct {
 	TurnsPerS     float64 `json:"turns_per_s"`
 	New           *news   `json:"new,omitempty"` // of an import: what was not there before
 	Faults        int     `json:"faults,omitempty"`
-	MissingFiles  int64   `json:"missing_files,omitempty"` // attachments of which an export has only the name
+	MissingFiles  int64   `json:"missing_files,omitempty"` // attachments and large values of which an export has only the name
 }
 
 type news struct {
@@ -294,7 +295,7 @@ func (im *importer) document(ctx context.Context, j *job) error {
 		grown, err = im.conversation(ctx, &c)
 	}
 	if err == nil {
-		im.missingFiles.Add(int64(c.MissingFiles))
+		im.missingFiles.Add(int64(c.MissingFiles + len(c.Lacks)))
 		err = putAttachments(ctx, im.client.Session(im.space, c.ID), c.Embedded, beside)
 	}
 	if err == nil {
@@ -315,6 +316,9 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	return err
 }
 
+// notExported is imported in place of a value that an export lacks. A placeholder would promise that the value arrives.
+const notExported = `"[causeway: this content was missing from the export]"`
+
 // conversation writes what the session lacks, and reports whether it added messages to a session that was there.
 func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
 	opened := false
@@ -322,7 +326,7 @@ func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) 
 		if err != nil {
 			return false, err
 		}
-		done, err := im.write(ctx, c.ID, part)
+		done, err := im.write(ctx, c.ID, large.ReplacePlaceholders(part, notExported))
 		if err != nil {
 			return false, err
 		}

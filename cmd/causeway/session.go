@@ -322,7 +322,7 @@ func sessionGet(ctx context.Context, args []string, std streams) error {
 		return err
 	}
 	shown := shownSession{Messages: []session.Message{}}
-	if shown.Session, err = s.Document(ctx); err != nil {
+	if shown.Session, err = s.MarkedDocument(ctx); err != nil {
 		return err
 	}
 	for m, err := range s.Messages(ctx) {

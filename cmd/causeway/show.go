@@ -156,7 +156,7 @@ type tail struct {
 // last shows the last n messages. The version it gives is older than the
 // page, so that nothing falls between them.
 func (t *tail) last(ctx context.Context, n int) (since string, err error) {
-	doc, err := t.Document(ctx)
+	doc, err := t.MarkedDocument(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -31,6 +31,8 @@ type Conversation struct {
 	Changes   []Change          `json:"changes,omitempty"`
 	UpdatedAt time.Time         `json:"updated_at,omitzero"`
 	Record    *session.Said     `json:"record,omitempty"` // of the opening; there only if causeway wrote the line
+	// Lacks lists the attachments, and the files of large values, that the exporting node could not get.
+	Lacks []string `json:"missing_files,omitempty"`
 
 	// What follows is found while an export of another program is read, and is never written.
 
@@ -73,7 +75,7 @@ const contextSet = "context_set"
 // lineMembers are the members of a line.
 var lineMembers = []string{
 	"id", "created_at", "actor", "source", "licence", "meta", "labels", "order", "ttl", "state", "context", "turns",
-	"texts", "changes", "updated_at", "record",
+	"texts", "changes", "updated_at", "record", "missing_files",
 }
 
 // parseLine reads a conversation in causeway's own form, strictly: what would be lost on

@@ -25,7 +25,7 @@ func FromCopy(whole *session.Copy) (Conversation, error) {
 	said.At, said.Actor = time.Time{}, ""
 	c := Conversation{
 		ID: s.ID, CreatedAt: s.At, Actor: s.Actor, TTL: s.TTL, State: s.State, Context: s.Context,
-		Turns: make([]Turn, 0, len(whole.Messages)), UpdatedAt: s.UpdatedAt, Record: &said,
+		Turns: make([]Turn, 0, len(whole.Messages)), UpdatedAt: s.UpdatedAt, Record: &said, Lacks: whole.MissingFiles,
 	}
 	if s.Order != session.Turns.String() {
 		c.Order = s.Order

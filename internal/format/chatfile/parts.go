@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -210,7 +211,8 @@ func (t *Turn) message(edited map[string]bool) (message, error) {
 		}
 		list = slices.Insert(list, 0, member{m.name, b})
 	}
-	m := message{Message: objectFrom(list), Edited: edited[t.ID]}
+	// A node may have the value that the export lacks, so other content under the id is no fault then.
+	m := message{Message: objectFrom(list), Edited: edited[t.ID] || large.HasPlaceholder(said)}
 	if t.Record != nil {
 		m.Record = *t.Record
 	}

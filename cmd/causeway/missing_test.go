@@ -1,0 +1,86 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+)
+
+func TestAnExportNamesMissingFilesAndCanBeImported(t *testing.T) {
+	t.Parallel()
+	from, arrive := e2etest.LackingNode(t)
+	to, file := aloneEdge(t), filepath.Join(t.TempDir(), "all.jsonl")
+	succeeds := func(args ...string) {
+		t.Helper()
+		var out, said strings.Builder
+		var summary importSummary
+		code := run(t.Context(), args, strings.NewReader(""), &out, &said)
+		if code != 0 || json.Unmarshal([]byte(out.String()), &summary) != nil || summary.MissingFiles != 3 || summary.Conversations != 2 {
+			t.Fatalf("%v: exit code %d: %s%s", args, code, &out, &said)
+		}
+	}
+	succeeds("export", "--json", "--node", from, "--out", file, "--partial")
+	succeeds("export", "--json", "--node", from, "--out", file)
+	if text, err := os.ReadFile(file); err != nil || !strings.Contains(string(text), "my parcel") || !large.HasPlaceholder(text) {
+		t.Fatalf("the export has %s, %v", text, err)
+	}
+	for _, node := range []string{to, to, from} {
+		succeeds("import", "--json", "--node", node, file)
+	}
+	arrive()
+	for node, want := range map[string]string{to: notExported, from: e2etest.LargePage()} {
+		for _, read := range []string{"/ann", "/ann/messages"} {
+			if got := e2etest.Page(t, node+e2etest.Sessions+read); !strings.Contains(got, want) {
+				t.Errorf("%s has %.300s, want %.60s", read, got, want)
+			}
+		}
+	}
+}
+
+func TestAFeedGoesPastMissingValuesAndSendsTheirArrival(t *testing.T) {
+	t.Parallel()
+	node, arrive := e2etest.LackingNode(t)
+	var mu sync.Mutex
+	var bodies strings.Builder
+	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		if _, err := io.Copy(&bodies, r.Body); err != nil {
+			t.Error(err)
+		}
+	}))
+	defer hook.Close()
+	got := func(text string) int {
+		mu.Lock()
+		defer mu.Unlock()
+		return strings.Count(bodies.String(), text)
+	}
+	feedUntil := func(what string, done func() bool) {
+		ctx, stop := context.WithCancel(t.Context())
+		var feed sync.WaitGroup
+		feed.Go(func() {
+			run(ctx, []string{"feed", "--node", node, hook.URL}, strings.NewReader(""), io.Discard, io.Discard)
+		})
+		defer feed.Wait()
+		defer stop()
+		e2etest.Await(t, what, done)
+	}
+	feedUntil("the feed to pass the missing values", func() bool {
+		return got("my parcel") > 0 && strings.Contains(e2etest.Page(t, node+e2etest.Sessions+"?label=kind%3Dfeed"), "awaited")
+	})
+	if got(large.Placeholder) != 2 || got(`"type":"arrived"`) != 0 {
+		t.Fatalf("the receiver has %s", &bodies)
+	}
+	arrive()
+	feedUntil("the restarted feed to send the arrivals", func() bool { return got(`"type":"arrived"`) == 2 && got(e2etest.LargePage()) == 1 })
+}
