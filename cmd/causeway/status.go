@@ -132,6 +132,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 	if l := s.Link; l != nil {
 		row("link", "%s", describeLink(l))
 	}
+	printToCome(row, s)
 	row("backlog", "%s", describeBacklog(s))
 	if len(s.Inventory) > 0 {
 		row("holds", "%s", describeInventory(s))
@@ -144,7 +145,6 @@ func printStatus(out io.Writer, s *service.Status) error {
 	if s.Files.Waiting > 0 {
 		row("files", "%d are not at the core yet, %.1f MB, the oldest since %s", s.Files.Waiting, float64(s.Files.Bytes)/1e6, printSince(*s.Files.Since))
 	}
-	printToCome(row, s)
 	if c := s.Core; c != nil {
 		row("core", "an op must be in %d of %d stores, %s", c.StoresRequired, c.Stores, describeStreams(c.Streams))
 		row("attached", "%s", orDash(strings.Join(c.Attached, ", ")))
@@ -184,13 +184,13 @@ func printToCome(row func(name, format string, args ...any), s *service.Status) 
 	}
 	files := &s.FilesToCome
 	if files.Since != nil {
-		row("to come", "%d files, at least %.1f MB, the oldest since %s", files.Count, float64(files.Bytes)/1e6, printSince(*files.Since))
+		row("to come", "%s, at least %.1f MB, the oldest since %s", plural(files.Count, "file"), float64(files.Bytes)/1e6, printSince(*files.Since))
 	}
 	if files.Checking {
 		row("to come", "the node is still looking for missing files")
 	}
 	if files.LeftAtCore > 0 {
-		row("not kept", "%d files are old or have no room here, and are fetched when they are read", files.LeftAtCore)
+		row("not kept", "%s left at the core, for age or for lack of room", plural(files.LeftAtCore, "file"))
 	}
 }
 

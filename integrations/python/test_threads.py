@@ -328,3 +328,21 @@ def test_resuming_the_earlier_branch_keeps_the_later(name: str) -> None:
         say(two, name, "more")
     one.invoke(Command(resume="yes"), saved)
     assert sorted(state(name)) == sorted([*said, "yes", "re yes", "more", "re more"])
+
+
+def test_thread_with_a_photo_goes_on_offline(name: str) -> None:
+    """The site that is cut off has never read the thread."""
+    photo = [{"type": "image_url", "image_url": {"url": "data:image/jpeg;base64," + os.urandom(200_000).hex()}}]
+    seen = {"messages": [AIMessage("I see.")]}
+    agent(1, lambda state: seen).invoke({"messages": [{"role": "user", "content": photo}]}, thread(name))
+
+    def has_everything() -> bool:
+        here, there = (HTTP.get(f"{edge}/v1/spaces/default/sessions/{name}/status").json() for edge in EDGES[:2])
+        if here.get("version") != there["version"]:
+            return False
+        incomplete = HTTP.get(f"{EDGES[0]}/v1/status").json()["incomplete"]["list"]
+        return not any(name in one["session"] for one in incomplete)
+
+    until(has_everything)
+    with cut("links/edge-1"):
+        assert say(agent(), name, "Can I swap it?") == [photo, "I see.", "Can I swap it?", "re Can I swap it?"]

@@ -21,6 +21,20 @@ tests:
               description: It keeps what is written there. See to its link and its power; retire it if it is gone for good.
       - {eval_time: 30m, alertname: CausewayEdgeLags, exp_alerts: []}
       - {eval_time: 30m, alertname: CausewayCoreMissing, exp_alerts: []}
+  - name: a file that stays away gives an alert, a steady flow of files does not
+    interval: 1m
+    input_series:
+      - {series: 'causeway_files_to_come_seconds{instance="core-1"}', values: 0+60x70}
+      - {series: 'causeway_files_to_come_seconds{instance="core-2"}', values: 20x70}
+    alert_rule_test:
+      - {eval_time: 60m, alertname: CausewayFilesMissing, exp_alerts: []}
+      - eval_time: 61m
+        alertname: CausewayFilesMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: core-1}
+            exp_annotations:
+              summary: core-1 has lacked a large value or an attachment for 1h 1m 0s
+              description: causeway status names the sessions. An edge that is away may have the file. If it is lost, redact the message or replace the value.
   - name: a cut link is no reason for an alert, a full disk is
     interval: 1m
     input_series:

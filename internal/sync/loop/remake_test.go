@@ -10,10 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // everyKind is a node whose store has a record of every kind, with a waiting op,
@@ -86,6 +88,9 @@ func everyKind(t *testing.T) *peer {
 				return err
 			}
 		}
+		if err := fileindex.Add(tx, space, "photo", vclock.Dot{Origin: "edge-1~a", Seq: 1}); err != nil {
+			return err
+		}
 		if err := tx.Put([]byte("n/restored/mall"), nil); err != nil {
 			return err
 		}
@@ -105,7 +110,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("abcdefghilmnopqstuvwxyz") {
+		for _, first := range []byte("abcdefghijlmnopqrstuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
 )
@@ -205,8 +206,9 @@ func TestFileGoesToAnotherEdge(t *testing.T) {
 // A message says which of its files are not here yet. They can be fetched before somebody looks.
 func TestFilesFetchedBeforehand(t *testing.T) {
 	t.Parallel()
-	f := e2etest.NewFleet(t, 1, 2)
-	here, there := f.Edges[0].URL()+e2etest.Sessions, f.Edges[1].URL()+e2etest.Sessions
+	c := e2etest.NewCluster(t, 1)
+	small := c.AddSiteWith("edge-2", func(cfg *edge.Config) { cfg.Sync.FileCache = 1 }) // it fetches nothing unasked
+	here, there := c.Sites[0].URL+e2etest.Sessions, small.URL+e2etest.Sessions
 	e2etest.Call(t, "POST", here, map[string]any{"id": "s"}, 201, nil)
 	var file struct {
 		ID string `json:"id"`
@@ -215,7 +217,7 @@ func TestFilesFetchedBeforehand(t *testing.T) {
 	e2etest.Call(t, "POST", here+"/s/messages", map[string]any{"role": "user", "content": []any{
 		map[string]any{"type": "file", "file": map[string]any{"file_id": file.ID}},
 	}}, 201, nil)
-	f.Converge()
+	c.Converge("default", c.URLs()...)
 	missing := func(sessions string) []string {
 		var page struct {
 			Messages []struct {
@@ -228,7 +230,7 @@ func TestFilesFetchedBeforehand(t *testing.T) {
 	if has, lacks := missing(here), missing(there); len(has) != 0 || len(lacks) != 1 || lacks[0] != file.ID {
 		t.Fatalf("missing %v where it was stored and %v elsewhere, want %s elsewhere", has, lacks, file.ID)
 	}
-	f.Within("the file at the other edge", func() bool {
+	e2etest.Await(t, "the file at the other edge", func() bool {
 		e2etest.Call(t, "POST", there+"/s/prefetch", nil, 200, nil)
 		return len(missing(there)) == 0
 	})
