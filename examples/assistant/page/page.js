@@ -19,7 +19,7 @@ let messages = [], about, cut = false, erased = false, reads = 0;
 /** Reads the conversation again. After a cut, new messages may belong between the old ones. */
 async function read() {
   const mine = ++reads;
-  const [page, doc] = await Promise.all([session.messages({ tail: true, limit: 200 }), session.document()]);
+  const [page, doc] = await Promise.all([session.messages({ tail: true, limit: 200 }), session.document({ missing: "mark" })]);
   if (mine !== reads) return;
   [messages, about] = [page.messages, doc];
   draw();
