@@ -43,7 +43,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} holds ops of {{ $labels.space }} that cannot be applied"
-          description: Others that they depend on are missing. An edge that is away may have them.
+          description: Others that they depend on are missing. An edge that is away may have them. causeway status names the sessions, and causeway session release ends the wait.
       - alert: CausewayFilesMissing
         expr: max by (instance) (causeway_files_to_come_seconds) > 3600
         labels: {severity: warning}

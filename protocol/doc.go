@@ -46,6 +46,9 @@
 //  7. Core stores may differ too. Then what as many hold as release an outbox stands. A node that holds other content
 //     of another node's feed keeps it as evidence and takes the core's; the author makes it again. While stores that
 //     are away could decide, nothing is changed.
+//  8. An edge counts the ops of other nodes as at the core when a core store has shown them, and those of a core node
+//     when a majority of the stores has. It asks for heads while any are unconfirmed, at once if a client waits
+//     ([Awaited]). An attach that shows less takes the confirmation back.
 //
 // # The way down
 //

@@ -281,13 +281,20 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	d.packs, e.packs = m.Packs, e.packs || m.Packs && e.cfg.Packs
 	e.doubles.note(m.Attachment)
 	e.required, e.all = m.StoresRequired, m.Stores
+	behind := e.behind(m)
 	out.fact(AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
-		Partitions: m.Partitions, Behind: e.behind(m), Unshown: e.unshown(m),
+		Partitions: m.Partitions, Behind: behind, Unshown: e.unshown(m),
 		Unlisted: m.Unlisted})
 	known := e.present(m.Store, m.Incarnation, out)
+	e.confirmAnew(out)
 	for _, s := range m.Spaces {
 		e.forgotten(s, out)
 		e.compareSpace(at, s, m, known, out)
+	}
+	for _, b := range behind { // clients may see these ops ahead of their spaces
+		if b.Origin.Node() != e.cfg.Node {
+			e.storeShows(m.Store, b.Feed, b.Seq, out)
+		}
 	}
 	e.untold(at, m, out)
 	e.region.fresh = false
@@ -304,6 +311,9 @@ func (e *Edge) untold(at Instant, m Attached, out *EdgeOutput) {
 			return strings.Compare(s.Space, name)
 		})
 		if !told && (f.own || e.carries(f.Space) || crowded && e.unconfirmed(f)) {
+			if e.region.fresh && e.compares(f.Space) {
+				e.storeLacks(at, f, 0, out)
+			}
 			e.lacking(at, f, 0, out)
 		}
 	}
@@ -373,8 +383,9 @@ func (e *Edge) compareSpace(at Instant, s SpaceState, m Attached, known bool, ou
 			theirs = s.Feeds[j]
 		}
 		f.shown = max(f.shown, theirs.Seq)
-		if !e.carries(s.Space) { // the attach did not show the feeds of others, so there is no chain to compare
-			e.atCore(f.Feed, min(theirs.Seq, f.head.Seq), out)
+		e.storeLacks(at, f, theirs.Seq, out)
+		if !e.carries(s.Space) && !f.own { // the attach did not show the feeds of others, so there is no chain to compare
+			e.storeShows(m.Store, f.Feed, min(theirs.Seq, f.head.Seq), out)
 		}
 		if theirs.Common.Seq <= f.head.Seq && known {
 			e.claim(at, f, claim{Head: theirs.Common, kind: held, store: m.Store, incarnation: m.Incarnation,
@@ -456,7 +467,9 @@ func (e *Edge) handOver(out *EdgeOutput) {
 	if d := &e.down; len(d.held) > 0 && !slices.ContainsFunc(e.busy, (*upFeed).differs) {
 		for _, in := range d.held {
 			for i := range in.Frames {
-				e.atCore(in.Frames[i].Feed, in.Frames[i].To(), out)
+				if f := &in.Frames[i]; f.Origin.Node() != e.cfg.Node {
+					e.storeShows(d.peer, f.Feed, f.To(), out)
+				}
 			}
 		}
 		out.Ingest, d.held = append(out.Ingest, d.held...), nil

@@ -28,6 +28,9 @@ type EdgeConfig struct {
 	// Near says that ops of others may come from neighbours: that the node has them
 	// does not mean that the core does, so Acked tells of their feeds too.
 	Near bool
+	// Confirms has Acked and Unacked tell of the feeds of other nodes, also without Near. Not for core nodes, which have
+	// those ops from the stream.
+	Confirms bool
 	// Packs says that the driver can send a frame to a core node that packs it: see Publish.Packer.
 	// Not for core nodes, whose ops may reach other stores without the stream.
 	Packs bool
@@ -107,7 +110,7 @@ func (c EdgeConfig) Validate() error {
 // EdgeInput is the closed set of what can happen to an [Edge]: [LinkUp],
 // [LinkDown], [NewOrigin], [Carry], [Persisted], [Brought], [Replaced], [NotRemade],
 // [Received], [Incoming], [Published], [PublishFailed], [Early], [SubjectHead],
-// [ChainAt], [ForkSeen], [Ingested], [Room], [Elected], [InRegion] and [Wake].
+// [ChainAt], [ForkSeen], [Ingested], [Room], [Elected], [InRegion], [Awaited] and [Wake].
 type EdgeInput interface{ isEdgeInput() }
 
 type (
@@ -128,7 +131,8 @@ type (
 	}
 	// Persisted says that the local store holds a feed up to a head, durably:
 	// for every feed at the start, then after each commit. Released is the
-	// outbox cursor that was kept; zero if unknown. Began, when a feed is told of for
+	// outbox cursor that was kept, or how far the core had confirmed another node's feed;
+	// zero if unknown. Began, when a feed is told of for
 	// the first time, orders the feeds of a space by when the node wrote or got their
 	// first ops; zero if unknown.
 	Persisted struct {
@@ -225,6 +229,7 @@ func (k FailureKind) String() string {
 
 // EdgeOutput is what the driver has to do, in the order of the fields.
 type EdgeOutput struct {
+	Unacked  []FeedSeq     // the core has shown less than was Acked: only ops up to Seq still count
 	Released []FeedSeq     // persist the outbox cursor: enough stores hold the feed up to Seq
 	Acked    []FeedSeq     // the op stream's quorum has the feed up to Seq: durability "core"
 	Ingest   []Ingest      // commit, then Persisted for each feed that grew, then Ingested
@@ -289,7 +294,6 @@ type Edge struct {
 	order    []*upFeed           // all of them, by feed
 	formers  []*upFeed           // of our own, of earlier origins and not settled
 	ahead    map[Feed]vclock.Seq // of our own that cores hold and we do not
-	coreHas  map[Feed]vclock.Seq // of other nodes, at an edge with neighbours: how far the core is known to hold them
 	renewals int                 // new origins since the start
 	busy     []*upFeed           // those with something to send or to be released, by feed
 	turn     int                 // which of them begins
@@ -307,6 +311,7 @@ type Edge struct {
 	down    downlink
 	doubles doubles
 	region  regional
+	confirm confirmations
 }
 
 // NewEdge gives an edge half with nothing persisted and the link down. Each
@@ -321,7 +326,7 @@ func NewEdge(cfg EdgeConfig, rng *rand.Rand) (*Edge, error) {
 		rng:      rng,
 		feeds:    map[Feed]*upFeed{},
 		ahead:    map[Feed]vclock.Seq{},
-		coreHas:  map[Feed]vclock.Seq{},
+		confirm:  newConfirmations(),
 		required: cfg.StoresRequired,
 		frame:    FirstFrameBytes,
 		stores:   map[string]*storeSeen{},
@@ -342,6 +347,7 @@ func (e *Edge) Step(at Instant, in EdgeInput) (EdgeOutput, error) {
 		e.pumpFeeds(at, &out)
 		e.pumpDown(at, &out)
 		e.handOver(&out)
+		e.askConfirmations(at, &out)
 		e.settleBusy()
 		e.wake = e.nextWake(at)
 	}
@@ -377,6 +383,8 @@ func (e *Edge) apply(at Instant, in EdgeInput, out *EdgeOutput) error {
 		return e.persisted(at, in)
 	case Brought:
 		e.brought(at, in)
+	case Awaited:
+		e.await(at, in)
 	case Replaced:
 		return e.replaced(at, in, out)
 	case NotRemade:
@@ -443,6 +451,9 @@ func (e *Edge) nextWake(at Instant) Instant {
 			if e.down.state == joined && f.search.open() && e.admitted(f.Space) {
 				w.add(f.search.next)
 			}
+		}
+		if e.down.state == joined {
+			e.confirm.deadlines(&w)
 		}
 		if e.needsReceipts() {
 			w.add(e.nextAsk)

@@ -56,44 +56,26 @@ const carriedPatience = 4
 
 // arrived takes into account how far a core store holds a feed that we carry, or released ops that a store lacked.
 func (e *Edge) arrived(at Instant, f *upFeed, seq vclock.Seq, out *EdgeOutput) {
-	e.paid(f.Feed, seq)
 	switch {
 	case seq >= f.carry:
 		f.carry, f.stall = 0, 0
-		if !e.carries(f.Space) { // no delivery will tell
-			e.atCore(f.Feed, min(seq, f.head.Seq), out)
-		}
 	case f.waiting() && at >= f.moved.Later(carriedPatience*e.stallAfter(f)):
 		f.moved, f.stall = at, f.stall+1
 		e.resend(at, f, seq+1, "stalled", out)
 	}
 }
 
-// atCore tells that the core holds a feed of another node up to a number, where
-// that cannot be taken for granted.
-func (e *Edge) atCore(f Feed, seq vclock.Seq, out *EdgeOutput) {
-	if e.cfg.Near && seq > 0 && f.Origin.Node() != e.cfg.Node {
-		out.Acked = append(out.Acked, FeedSeq{f, seq})
-		e.coreHas[f] = max(e.coreHas[f], seq)
-	}
-}
-
-// unconfirmed reports whether an edge with neighbours holds more of another node's feed than [Edge.atCore] has told.
-func (e *Edge) unconfirmed(f *upFeed) bool {
-	return e.cfg.Near && !f.own && e.coreHas[f.Feed] < f.head.Seq
-}
-
-// withUnconfirmed adds spaces to an attach, as far as there is room, that an edge with neighbours has released
+// withUnconfirmed adds spaces to an attach, as far as there is room, that an edge has released
 // without writing in them, and of which the core has not shown everything in this run. The edge purges erased
 // sessions only when it knows that the core has them. written are the released spaces that it wrote in, sorted.
 func (e *Edge) withUnconfirmed(spaces []SpaceHeads, written []string) []SpaceHeads {
 	last := ""
 	for _, f := range e.order {
-		if !e.cfg.Near || len(spaces) == MaxSpacesPerNode {
+		if len(spaces) == MaxSpacesPerNode {
 			break
 		}
 		_, wrote := slices.BinarySearch(written, f.Space)
-		if !wrote && f.Space != last && e.admitted(f.Space) && !e.carries(f.Space) && (f.shown < f.head.Seq || e.unconfirmed(f)) {
+		if !wrote && f.Space != last && e.admitted(f.Space) && !e.carries(f.Space) && (e.cfg.Near && f.shown < f.head.Seq || e.unconfirmed(f)) {
 			spaces, last = append(spaces, SpaceHeads{Space: f.Space, Left: true}), f.Space
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // What a neighbour brought goes up after a pause, as far as the stream lacks it, and
-// the machine tells when the core has it.
+// the machine tells when a core store has it.
 func TestBrought(t *testing.T) {
 	t.Parallel()
 	cfg := testEdge(t).cfg
@@ -37,11 +37,11 @@ func TestBrought(t *testing.T) {
 	for _, l := range out.Lookup {
 		out = stepE(t, e, Instant(2600*time.Millisecond), ChainAt{l.Feed, Head{2, two}, true})
 	}
-	if len(out.Publish) != 1 || out.Publish[0].From != 3 || !slices.Equal(out.Acked, []FeedSeq{{foreign, 2}}) {
+	if len(out.Publish) != 1 || out.Publish[0].From != 3 || len(out.Acked) > 0 {
 		t.Fatalf("the stream has two of three: %+v", out)
 	}
 	out = stepE(t, e, Instant(2700*time.Millisecond), Published{foreign, out.Publish[0].Attempt, f.Head(), 8})
-	if !slices.Equal(out.Acked, []FeedSeq{{foreign, 3}}) {
+	if len(out.Acked) > 0 {
 		t.Errorf("after it went up: %+v", out)
 	}
 	// The stream loses it, and the author is gone for good: no core store gets it.
@@ -51,7 +51,7 @@ func TestBrought(t *testing.T) {
 	}
 	receipt := Receipt{foreign, Head{2, two}, "core-1", "i"}
 	out = stepE(t, e, Instant(70*time.Second), Received{Message: Receipts{[]Receipt{receipt}}})
-	if !slices.Contains(out.Facts, Fact(Resending{foreign, 3, "stalled"})) {
+	if !slices.Contains(out.Facts, Fact(Resending{foreign, 3, "stalled"})) || !slices.Equal(out.Acked, []FeedSeq{{foreign, 2}}) {
 		t.Fatalf("after the core lacked it for long: %+v", out)
 	}
 	out = stepE(t, e, Instant(73*time.Second), Wake{})
@@ -61,7 +61,10 @@ func TestBrought(t *testing.T) {
 	}
 	stepE(t, e, Instant(74*time.Second), Published{foreign, out.Publish[0].Attempt, f.Head(), 9})
 	receipt.Head = f.Head()
-	stepE(t, e, Instant(75*time.Second), Received{Message: Receipts{[]Receipt{receipt}}})
+	out = stepE(t, e, Instant(75*time.Second), Received{Message: Receipts{[]Receipt{receipt}}})
+	if !slices.Equal(out.Acked, []FeedSeq{{foreign, 3}}) {
+		t.Errorf("after a store has shown all: %+v", out)
+	}
 	if len(e.busy) != 0 {
 		t.Errorf("a core store holds it, and the feed is busy: %+v", e.busy[0])
 	}

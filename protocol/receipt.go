@@ -57,6 +57,10 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 		if f != nil && r.Store != e.cfg.Node { // our own store is the one that may be damaged
 			f.shown = max(f.shown, r.Seq)
 		}
+		open := e.confirm.open[r.Feed] != 0
+		if open && r.Seq > e.held(r.Feed) && e.present(r.Store, r.Incarnation, out) {
+			e.showsMore(r, out)
+		}
 		if f != nil && f.own && f.carry != 0 && r.Store != e.cfg.Node && e.present(r.Store, r.Incarnation, out) {
 			e.touched = f
 			e.arrived(at, f, r.Seq, out)
@@ -65,14 +69,14 @@ func (e *Edge) receipts(at Instant, m Receipts, out *EdgeOutput) {
 			*f.countOf(r.Store) = storeCount{r.Store, r.Seq, true}
 			e.touched = f
 			e.spare(f)
-			if f.carry == 0 {
+			if f.carry == 0 && !open {
 				continue
 			}
 		}
 		switch {
 		case f == nil && r.Origin == e.cfg.Origin && r.Seq > 0: // as in forgotten
 			out.fact(Regressed{Feed: r.Feed, Theirs: r.Seq})
-		case f == nil || !f.own && f.carry == 0:
+		case f == nil || !f.own && f.carry == 0 && !open:
 			out.fact(Ignored{"receipt", "not our feed"})
 		case !e.present(r.Store, r.Incarnation, out):
 			out.fact(Ignored{"receipt", "former store"})
@@ -195,7 +199,7 @@ func (e *Edge) settle(at Instant, f *upFeed, c claim, ours Chain, out *EdgeOutpu
 		if !f.own && f.carry != 0 {
 			e.arrived(at, f, c.Seq, out)
 		}
-		e.atCore(f.Feed, c.Seq, out)
+		e.storeShows(c.store, f.Feed, c.Seq, out)
 		if c.hidden {
 			e.unseen(at, f, c.Seq, out)
 		}

@@ -2,8 +2,6 @@ package protocol
 
 import (
 	"slices"
-
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // InRegion says which region an edge uses from now on, or that the placement of spaces has changed. In a cluster that has
@@ -36,13 +34,11 @@ func (e *Edge) compares(space string) bool {
 type regional struct {
 	InRegion
 	fresh bool // the region has not answered an attach since the edge came there
-	// owed is, by space, how far the edge had the feeds of which the region lacked a part at that attach.
-	owed map[string]map[vclock.Origin]vclock.Seq
 }
 
 func (e *Edge) inRegion(at Instant, in InRegion, out *EdgeOutput) {
 	if in.Name != e.region.Name { // one store of each region is no majority
-		e.region = regional{fresh: true, owed: map[string]map[vclock.Origin]vclock.Seq{}}
+		e.region = regional{fresh: true}
 		clear(e.stores)
 		for _, f := range e.order {
 			f.counts, f.claims = nil, nil
@@ -54,27 +50,6 @@ func (e *Edge) inRegion(at Instant, in InRegion, out *EdgeOutput) {
 }
 
 func (e *Edge) admitted(space string) bool { return e.region.Admits == nil || e.region.Admits(space) }
-
-// owe notes a feed that goes up because the region lacks it. Not the feed that is written now: its receipts come in order.
-func (e *Edge) owe(f *upFeed) {
-	if !e.region.fresh || f.carry == 0 || f.Origin == e.cfg.Origin {
-		return
-	}
-	if e.region.owed[f.Space] == nil {
-		e.region.owed[f.Space] = map[vclock.Origin]vclock.Seq{}
-	}
-	e.region.owed[f.Space][f.Origin] = f.carry
-}
-
-// paid notes that a store of the region has a feed up to a number.
-func (e *Edge) paid(f Feed, seq vclock.Seq) {
-	if owed := e.region.owed[f.Space]; seq >= owed[f.Origin] {
-		delete(owed, f.Origin)
-	}
-}
-
-// Owes reports whether the region may still lack ops of a space that the edge has brought from another region.
-func (e *Edge) Owes(space string) bool { return e.region.fresh || len(e.region.owed[space]) > 0 }
 
 // Working reports whether the edge is attached to a core node that reaches a majority.
 func (e *Edge) Working() bool { return e.down.state == joined && !e.down.cutOff }

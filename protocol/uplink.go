@@ -69,6 +69,10 @@ func (e *Edge) persisted(at Instant, in Persisted) error {
 		f.next = in.Seq + 1
 	}
 	f.head = in.Head
+	if !f.own && e.confirms() {
+		e.confirm.through[f.Feed] = max(e.confirm.through[f.Feed], in.Released)
+		e.needConfirmed(at, f.Feed, in.Seq)
+	}
 	e.watchFormer(at, f)
 	e.list(f)
 	return nil
@@ -89,7 +93,7 @@ func (e *Edge) replaced(at Instant, in Replaced, out *EdgeOutput) error {
 	f.released, f.next = min(f.released, in.Seq), min(f.next, in.Seq+1)
 	f.goal, f.forced, f.renewed, f.agreed, f.stored, f.shown, f.carry = min(f.goal, in.Seq), 0, 0, 0, 0, 0, 0
 	f.back = 0
-	e.paid(f.Feed, MaxSeq)
+	e.storeLacks(at, f, in.Seq, out)
 	f.marks, f.claims, f.counts = nil, nil, nil
 	f.halted, f.search, f.moved, f.passed = false, nil, at, false
 	e.watchFormer(at, f)
@@ -292,9 +296,6 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	if !f.own { // receipts can come from now on
 		f.moved = at
 	}
-	if !f.halted {
-		e.atCore(f.Feed, in.Head.Seq, out)
-	}
 	e.list(f)
 	return nil
 }
@@ -404,7 +405,6 @@ func (e *Edge) confirmed(f *upFeed, c claim, out *EdgeOutput) {
 	if f.own {
 		e.acked(f, c.Head, out)
 	}
-	e.atCore(f.Feed, c.Seq, out)
 	if f.phase != asking || f.attempt != c.attempt {
 		return
 	}
@@ -468,7 +468,6 @@ func (e *Edge) lacking(at Instant, f *upFeed, theirs vclock.Seq, out *EdgeOutput
 	if f.halted || theirs >= f.head.Seq || !e.compares(f.Space) {
 		return
 	}
-	defer e.owe(f)
 	if f.own && theirs < f.released { // the outbox does not wait for these receipts again
 		f.carry, f.moved = f.released, at
 	}

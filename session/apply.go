@@ -26,10 +26,11 @@ type Applied struct {
 // [Ready] allows. Then nothing of the op is kept.
 func (a *Applied) Forgotten() bool { return a.Duplicate && a.Gone }
 
-// Ready reports whether all ops that op depends on are applied. For an erasure it
-// is enough that they are held: some of them may depend on ops that were
+// Ready reports whether all ops that op depends on are applied. An erasure on
+// request is always ready, and so is every op after it. For any other erasure it
+// is enough that the ops are held: some of them may depend on ops that were
 // forgotten elsewhere, and would wait for ever. Nor does any op wait for one of
-// another session, see elsewhere.
+// another session, see elsewhere. An op that belongs in one of the [Holes] is not ready.
 func Ready(r Reader, op Op) (bool, error) {
 	m, err := metaAt(r, op.Space, op.Session)
 	if err != nil {
@@ -42,10 +43,17 @@ func Ready(r Reader, op Op) (bool, error) {
 }
 
 func (m *meta) ready(r Reader, op *Op) (bool, error) {
+	x, erase := op.Body.(Erase)
+	if erase && !x.Forget || m.erasedOnRequest() {
+		return true, nil
+	}
+	if fills, err := m.fillsHole(r, op); fills || err != nil {
+		return false, err
+	}
 	if m.vector.Includes(op.Deps) {
 		return true, nil
 	}
-	if _, erase := op.Body.(Erase); !erase {
+	if !erase {
 		return m.elsewhere(r, op)
 	}
 	for o, seq := range op.Deps.All() {
@@ -98,7 +106,10 @@ func (m *meta) elsewhere(r Reader, op *Op) (bool, error) {
 // ErrNotReady and nothing is changed), and afterwards, in the same
 // transaction, stores the op record with the returned Slot by [PutRecord]. An
 // op that was applied before changes nothing.
-func Apply(tx Tx, op Op) (Applied, error) {
+func Apply(tx Tx, op Op) (Applied, error) { return apply(tx, op, false) }
+
+// apply is [Apply]. With force it takes an op that is not ready, and notes the holes.
+func apply(tx Tx, op Op, force bool) (Applied, error) {
 	m, err := metaAt(tx, op.Space, op.Session)
 	if err != nil {
 		return Applied{}, err
@@ -107,16 +118,15 @@ func Apply(tx Tx, op Op) (Applied, error) {
 	if m == nil {
 		m, done.Created = &meta{unnamed: true, systems: true}, true
 	}
-	if m.vector.Covers(op.Dot) {
-		return Applied{Duplicate: true, Gone: m.erased}, nil
+	if known, err := m.applied(tx, &op); known || err != nil {
+		return Applied{Duplicate: known, Gone: m.erased}, err
 	}
-	if !m.vector.Includes(op.Deps) {
-		if ready, err := m.ready(tx, &op); err != nil || !ready {
-			return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, cmp.Or(err, ErrNotReady))
-		}
-		if _, erase := op.Body.(Erase); erase {
-			m.coverAll(op.Deps) // what it erases counts as applied
-		}
+	ready, err := m.ready(tx, &op)
+	if err != nil || !ready && !force {
+		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, cmp.Or(err, ErrNotReady))
+	}
+	if _, erase := op.Body.(Erase); erase && !m.vector.Includes(op.Deps) {
+		m.coverAll(op.Deps) // what it erases counts as applied
 	}
 	if err := m.findTop(tx, op.Space, op.Session); err != nil {
 		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
@@ -125,13 +135,29 @@ func Apply(tx Tx, op Op) (Applied, error) {
 	a := applier{tx: tx, m: m, op: &op, before: m.vector}
 	a.slot = m.advance(&op)
 	a.at = entry{dot: op.Dot, shown: op.Dot}
-	if err := a.apply(); err != nil {
+	if !ready {
+		err = a.noteHoles()
+	}
+	if err == nil {
+		err = a.apply()
+	}
+	if err != nil {
 		return Applied{}, fmt.Errorf("apply %v to session %s: %w", op.Dot, op.Session, err)
 	}
 	_, unknown := op.Body.(Unknown)
 	done.Slot, done.Unknown = a.slot, unknown
 	done.Opened, done.Gone, done.Conflicts = !wasOpened && m.opened(), m.erased, a.conflicts
 	return done, nil
+}
+
+// applied reports whether an op needs no place in the session's log. An erasure on request may cover ops that have not
+// come yet. These do get a place, so that [Purge] empties them when the core has the erasure, like all other ops.
+func (m *meta) applied(r Reader, op *Op) (bool, error) {
+	if covered := m.vector.Covers(op.Dot); !covered || !m.erasedOnRequest() {
+		return covered, nil
+	}
+	rec, _, err := RecordAt(r, op.Space, op.Dot)
+	return rec.Slot != 0 || rec.Fold != nil, err
 }
 
 // applier carries one op into a session.

@@ -18,7 +18,7 @@ import (
 // all checks come before the first Emit.
 //
 // The checks in their order: form and size (ErrInvalid, ErrTooBig); erased
-// (ErrSessionErased); an idempotency key that is known (the first answer
+// (ErrSessionErased, except for the retry of the erasure); an idempotency key that is known (the first answer
 // again, or ErrKeyReused); existence (ErrNoSession, ErrSessionExists,
 // ErrSessionExpired); IfMatch (ErrVersionMoved); lifecycle (ErrSessionEnded,
 // ErrIllegalMove); then what the action itself needs.
@@ -45,6 +45,9 @@ func Author(tx Tx, env Env, cmd Command) (Written, error) {
 	}
 	if do, due := cmd.Do.(EraseDue); due {
 		return eraseDue(tx, env, cmd.Space, do)
+	}
+	if written, known, err := replayErasure(tx, &cmd); known || err != nil {
+		return written, err
 	}
 	if m != nil && cmd.erasesEarlier() {
 		return eraseName(tx, env, new(cmd), m)

@@ -61,6 +61,7 @@ func ChangesWithin(r Reader, space, session string, since vclock.Vector, b Bound
 			return nil, since, false, err
 		}
 		bytes += len(rec.Bytes)
+		c.Early = m.holes && !m.vector.Includes(op.Deps)
 		next = next.With(op.Dot)
 		if c.Version, err = versions.token(next, op.Dot); err != nil {
 			return nil, since, false, err

@@ -39,7 +39,7 @@ func withBase(r Reader, op Op) (Op, error) {
 		return op, err
 	}
 	m, err := metaAt(r, op.Space, op.Session)
-	if err != nil {
+	if err != nil || m.holes { // the full list tells other nodes which causes the author did without
 		return op, err
 	}
 	seen := op.Deps
@@ -113,4 +113,10 @@ func seenBy(r Reader, op *Op) (vclock.Vector, error) {
 // versionOf gives the token of the session's version that an op without a Base made at its author.
 func versionOf(op *Op) string {
 	return Version{Checkpoint: op.Checkpoint, Beyond: op.Deps.With(op.Dot)}.String()
+}
+
+// Causes returns the ops of its session that the author of a stored op had seen.
+func Causes(r Reader, space string, dot vclock.Dot) (vclock.Vector, error) {
+	op, err := wideAt(r, space, dot)
+	return op.Deps, err
 }

@@ -106,6 +106,9 @@ func (m *meta) document(r Reader, space, session string, context []byte, conflic
 			return Document{}, err
 		}
 	}
+	if doc.MissingOps, err = m.missingOps(r, space, session); err != nil {
+		return Document{}, err
+	}
 	if doc.Conflicts == nil {
 		doc.Conflicts = []Conflict{}
 	}

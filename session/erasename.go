@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 )
 
@@ -80,4 +81,64 @@ func earlierSessions(r Reader, space, session string) (ids []string, err error) 
 		}
 	}
 	return append(ids, SessionOf(name, 0)), nil
+}
+
+// maxRetriedGenerations bounds how many sessions of a name are searched for the first try of an erasure.
+const maxRetriedGenerations = 64
+
+// replayErasure answers the retry of an erasure. An erased session keeps no idempotency keys, but the op that erased it has
+// its key. The name may have a new session by now, which the retry must not erase.
+func replayErasure(r Reader, cmd *Command) (w Written, known bool, _ error) {
+	do, erases := cmd.Do.(EraseSession)
+	if !erases || cmd.Key == "" {
+		return w, false, nil
+	}
+	id := cmd.Session
+	for range maxRetriedGenerations {
+		op, err := erasureUnderKey(r, cmd, id)
+		if err != nil {
+			return w, false, err
+		}
+		if op != nil {
+			return Written{Ops: []Op{*op}, Replayed: true, Version: op.Deps.With(op.Dot)}, true, nil
+		}
+		name, generation := NameOf(id)
+		if generation == 0 || !do.Earlier {
+			break
+		}
+		id = SessionOf(name, generation-1)
+	}
+	return w, false, nil
+}
+
+// erasureUnderKey returns the op that erased a session under the command's key, or nil. An origin writes nothing but
+// erasures to a session that it has erased, so these are its last ops there.
+func erasureUnderKey(r Reader, cmd *Command, session string) (*Op, error) {
+	m, err := metaAt(r, cmd.Space, session)
+	if err != nil || m == nil || !m.erasedOnRequest() {
+		return nil, err
+	}
+	for _, dot := range dotsOf(m.vector) {
+		for dot.Seq > 0 {
+			rec, held, err := RecordAt(r, cmd.Space, dot)
+			if err != nil {
+				return nil, err
+			}
+			if !held || rec.Fold != nil {
+				break
+			}
+			op, err := decodeOp(rec.Known())
+			if err != nil {
+				return nil, err
+			}
+			if _, erases := op.Body.(Erase); !erases || op.Session != session {
+				break
+			}
+			if op.Request == cmd.Request && slices.Contains(cmd.keys(), op.Key) {
+				return &op, nil
+			}
+			dot.Seq = op.Deps.At(dot.Origin)
+		}
+	}
+	return nil, nil
 }

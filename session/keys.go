@@ -25,6 +25,7 @@ const (
 	recUnknown     = 'u'
 	recAlone       = 'a' // never in a store: see PutAlone
 	recSettled     = 'O' // origins that have not written lately, see settled.go
+	recHoles       = 'H' // missing causes of applied ops, see holes.go
 	recOutlined    = 'z' // how far contents were left out
 	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it

@@ -27,6 +27,7 @@ type meta struct {
 	repeats   bool // several ops of one request have written items, see repeatmerge.go
 	texts     bool
 	tools     bool
+	holes     bool // ops were applied without their causes; see [Holes]
 	unnamed   bool // no message has a record of its own by its id; false where an earlier version wrote the head
 	systems   bool // messages of the system are listed, see systemKey; false where an earlier version wrote the head
 	vector    vclock.Vector
@@ -90,6 +91,9 @@ func (m *meta) expired() bool { return m.expiry != nil && m.expiry.seen.Includes
 // gone reports whether somebody has erased the session, also when the erasure itself is
 // still on its way.
 func (m *meta) gone() bool { return m.erased || m.emptied }
+
+// erasedOnRequest reports whether the session is erased, and keeps nothing of ops that come late.
+func (m *meta) erasedOnRequest() bool { return m.erased && !m.forgotten }
 
 // visible reports whether the session is shown and listed.
 func (m *meta) visible() bool { return m.opened() && !m.gone() && !m.expired() }
@@ -163,6 +167,7 @@ const (
 	metaErasing   = 1 << 21
 	metaRelabels  = 1 << 22
 	metaEarlier   = 1 << 23
+	metaHoles     = 1 << 24
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -247,6 +252,7 @@ func (m *meta) flags() uint64 {
 	set(metaCleared, m.cleared)
 	set(metaErasing, m.erasing)
 	set(metaRelabels, m.relabelled())
+	set(metaHoles, m.holes)
 	set(metaEarlier, m.earlier)
 	set(metaWide, m.wide.is())
 	set(metaDeadline, len(m.deadlines) > 0 && !m.erased)
@@ -282,7 +288,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
 		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0, erasing: flags&metaErasing != 0,
-		earlier: flags&metaEarlier != 0,
+		earlier: flags&metaEarlier != 0, holes: flags&metaHoles != 0,
 	}
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)

@@ -45,7 +45,7 @@ func (w *author) planListing(env Env, first Body) error {
 	l := &w.listing
 	*l = listing{next: env.Next(), seen: w.m.vector, last: w.m.latest, top: w.m.top}
 	width := l.seen.With(l.next).Len()
-	if width <= manyOrigins {
+	if width <= manyOrigins || w.m.holes && width <= vclock.MaxWidth { // see withBase
 		return nil
 	}
 	l.narrow = width > vclock.MaxWidth

@@ -161,23 +161,40 @@ func Rebuild(tx Tx, space, session string) error {
 // dependencies are missing are left alone. If the session turns out to be
 // erased, Purge is due again.
 func RebuildFrom(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) error {
-	waiting, err := rebuild(tx, space, session, feed)
-	if err != nil {
-		return err
-	}
-	return shelve(tx, space, waiting)
+	_, err := rebuild(tx, space, session, feed)
+	return err
 }
 
-// rebuild gives the ops whose dependencies are missing.
+// rebuild gives the ops whose dependencies are missing. A session that has holes takes all ops, so that nothing which it
+// showed is hidden again.
 func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
+	var force bool
+	ops, err := opsOf(tx, space, session, feed)
+	if err == nil {
+		force, err = hadHoles(tx, space, session)
+	}
+	if err == nil {
+		err = forget(tx, space, session)
+	}
+	if err == nil {
+		ops, err = applyAll(tx, space, ops, force)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("rebuild session %s: %w", session, err)
+	}
+	return ops, nil
+}
+
+// opsOf reads those of some ops that belong to a session.
+func opsOf(r Reader, space, session string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
 	var ops []rebuilt
 	for dot, err := range feed {
 		if err != nil {
-			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
+			return nil, err
 		}
-		op, rec, err := outlineAt(tx, space, dot)
+		op, rec, err := outlineAt(r, space, dot)
 		if err != nil {
-			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
+			return nil, err
 		}
 		if op.Session == session {
 			ops = append(ops, rebuilt{op, rec})
@@ -185,19 +202,26 @@ func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([
 	}
 	// In their former order the ops get their former slots, so few records change. Slot 0, of an op that waits, sorts last.
 	slices.SortStableFunc(ops, func(a, b rebuilt) int { return cmp.Compare(a.rec.Slot-1, b.rec.Slot-1) })
-	if err := forget(tx, space, session); err != nil {
-		return nil, fmt.Errorf("rebuild session %s: %w", session, err)
-	}
+	return ops, nil
+}
+
+// applyAll applies ops of one session, and returns those whose dependencies are missing. With force it applies those too.
+func applyAll(tx Tx, space string, ops []rebuilt, force bool) ([]rebuilt, error) {
 	for erase := false; len(ops) > 0; {
 		waiting, err := reapply(tx, space, ops, erase)
-		if err != nil {
-			return nil, fmt.Errorf("rebuild session %s: %w", session, err)
-		}
-		if len(waiting) == len(ops) && erase {
+		switch stuck := len(waiting) == len(ops); {
+		case err != nil:
+			return nil, err
+		case stuck && erase && force:
+			return nil, applyOverHoles(tx, space, waiting)
+		case stuck && erase:
 			return waiting, nil
+		case stuck: // erasures may need less than other ops, see [Ready]
+			if err := shelve(tx, space, waiting); err != nil {
+				return nil, err
+			}
 		}
-		erase = len(waiting) == len(ops) // which may need less than others, see [Ready]
-		ops = waiting
+		erase, ops = len(waiting) == len(ops), waiting
 	}
 	return nil, nil
 }
@@ -216,27 +240,28 @@ func reapply(tx Tx, space string, ops []rebuilt, erase bool) ([]rebuilt, error) 
 			waiting = append(waiting, o)
 			continue
 		}
-		done, err := Apply(tx, o.op)
-		switch {
-		case errors.Is(err, ErrNotReady):
+		if err := o.apply(tx, space, false); errors.Is(err, ErrNotReady) {
 			waiting = append(waiting, o)
-			continue
-		case err != nil:
-			return nil, err
-		case done.Forgotten():
-			if err := FoldOp(tx, space, o.op.Dot, o.rec); err != nil {
-				return nil, err
-			}
-			continue
-		case done.Duplicate:
-			continue
-		}
-		o.rec.Slot = done.Slot
-		if err := PutRecord(tx, space, o.op.Dot, o.rec); err != nil {
+		} else if err != nil {
 			return nil, err
 		}
 	}
 	return waiting, nil
+}
+
+// apply applies the op, and stores its record with its new slot.
+func (o rebuilt) apply(tx Tx, space string, force bool) error {
+	done, err := apply(tx, o.op, force)
+	switch {
+	case err != nil:
+		return err
+	case done.Forgotten():
+		return FoldOp(tx, space, o.op.Dot, o.rec)
+	case done.Duplicate:
+		return nil
+	}
+	o.rec.Slot = done.Slot
+	return PutRecord(tx, space, o.op.Dot, o.rec)
 }
 
 // shelve takes the slots from ops that still wait.

@@ -23,6 +23,8 @@ type Document struct {
 	Labels       map[string]string `json:"labels"`          // never nil
 	Texts        []string          `json:"texts,omitempty"` // names, sorted
 	Owner        *Owner            `json:"owner,omitempty"` // nil until a person has spoken
+	// MissingOps is set if the session shows writes without earlier writes that never arrived. It has the last missing op of each origin.
+	MissingOps []string `json:"missing_ops,omitempty"`
 	// MissingFiles hold large values of the context or the conflicts that this node lacks. A placeholder stands for each value.
 	MissingFiles []string `json:"missing_files,omitempty"`
 }

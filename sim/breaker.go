@@ -24,14 +24,21 @@ type waiting struct {
 // waiter is a write at level core whose answer waits for the quorum.
 type waiter struct {
 	space string
-	dot   vclock.Dot
+	needs vclock.Vector
 	done  func(held bool)
 }
 
 func (h writeHost) Breaker() *loop.Breaker { return &h.waiting.breaker }
 
-func (h writeHost) AwaitAck(space string, dot vclock.Dot, then func(held bool)) {
-	w := &waiter{space, dot, h.beginWait(then)}
+func (h writeHost) AwaitAck(space string, needs vclock.Vector, then func(held bool)) {
+	unsent := func() bool { return h.acks.Lacking(h.name, space, needs).At(h.origin) > 0 }
+	began := unsent()
+	w := &waiter{space, needs, h.beginWait(func(held bool) {
+		if began && !unsent() { // the core took the write, if not its causes
+			h.waiting.inVain = 0
+		}
+		then(held)
+	})}
 	h.waiting.writes = append(h.waiting.writes, w)
 	h.later(coreTimeout, func() {
 		if i := slices.Index(h.waiting.writes, w); i >= 0 {
@@ -67,10 +74,12 @@ func (n *node) acked(a protocol.FeedSeq) {
 	if !n.acks.Note(a.Feed, a.Seq) {
 		return
 	}
-	n.heardCore()
+	if own(n.name, a.Origin) {
+		n.heardCore()
+	}
 	var met []*waiter
 	n.waiting.writes = slices.DeleteFunc(n.waiting.writes, func(w *waiter) bool {
-		if !n.acks.Holds(n.name, w.space, w.dot) {
+		if !n.acks.HoldsAll(n.name, w.space, w.needs) {
 			return false
 		}
 		met = append(met, w)
@@ -104,9 +113,11 @@ func (h breakerHost) View(read func(session.Reader) error) error { return h.n.vi
 
 func (h breakerHost) Origin() vclock.Origin { return h.n.origin }
 
-func (h breakerHost) Holds(space string, d vclock.Dot) bool {
-	return h.n.acks.Holds(h.n.name, space, d)
+func (h breakerHost) Lacking(space string, version vclock.Vector) vclock.Vector {
+	return h.n.acks.Lacking(h.n.name, space, version)
 }
+
+func (h breakerHost) Awaited(in protocol.Awaited) { h.n.later(0, func() { h.n.stepEdge(in) }) }
 
 func (h breakerHost) Ping(then func(answered bool)) {
 	n := h.n

@@ -166,13 +166,22 @@ func (h sweepHost) grace() time.Duration {
 func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.n.now().Wall, h.grace()) }
 
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
-	if own(h.n.name, d.Origin) {
-		return h.n.let[protocol.Feed{Space: space, Origin: d.Origin}] >= d.Seq
-	}
-	return h.n.acks.Holds(h.n.name, space, d)
+	return h.n.outOfBacklog(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
 }
 
+// outOfBacklog is [loop.Acks.Stored].
+func (n *node) outOfBacklog(f protocol.Feed) vclock.Seq { return n.acks.Stored(n.name, f, n.let[f]) }
+
 func (h sweepHost) Level() bool { return h.n.core.level() }
+
+func (h sweepHost) Current(space string) bool {
+	if h.n.core != nil {
+		return h.Level()
+	}
+	return h.n.half.loop != nil && h.n.half.loop.CatchUp(space).Level
+}
+
+func (h sweepHost) Waited(string, string) {}
 
 func (h sweepHost) Ran() time.Duration { return h.n.clock.mono(h.n.w.now) - h.n.booted }
 

@@ -148,7 +148,7 @@ func (w *world) serveWrite(in *intent, n *node, id int, stale bool) {
 		last := a.Ops[len(a.Ops)-1].Dot
 		queued := n.queued(cmd.Space, last)
 		host := writeHost{node: n, values: valueFiles(a.Ops...)}
-		loop.AwaitLevel(host, a.Ops, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
+		loop.AwaitLevel(host, []loop.Answer{a}, in.Call.Remote, loop.Outcome{}, func(out loop.Outcome, _ error) {
 			if n.checkFallback(out.Fallback); out.Remote {
 				w.checkRemote(n, id, &a.Ops[len(a.Ops)-1])
 				w.checkValuesRemote(n, host.values)

@@ -188,7 +188,7 @@ func (n *node) ingestOnce(frames []*protocol.Frame, extra func(session.Tx) error
 		now := n.now()
 		done, refused, err = loop.IngestIn(tx, n.rep, now, frames)
 		for i := range frames {
-			n.noteWaits(tx, frames[i].Space, now)
+			n.noteWaits(tx, frames[i].Space)
 			if err == nil && refused[i] == nil {
 				n.checkTaken(tx, frames[i])
 			}

@@ -17,7 +17,7 @@ import (
 // happens twice.
 //
 // The ground for an excuse is always a fault or a call of the plan, held against the ledger. What a store holds is
-// never a ground. A look into the stores can only refuse an excuse: an op that may wait must be there and wait.
+// never a ground. A look into the stores can only refuse an excuse.
 
 // Excuse is a reason for which something is not judged.
 type Excuse struct {
@@ -29,10 +29,9 @@ type Excuse struct {
 var (
 	diskLost       = Excuse{"disk_lost", "The disk that took the write was wiped or put back, and no other copy was left."}
 	nodeGone       = Excuse{"node_gone", "The node that took the write left the cluster for good, and no other copy was left."}
-	followsLost    = Excuse{"follows_lost", "The write is stored but hidden, because it follows a write of which no copy was left."}
 	forkLost       = Excuse{"fork_lost", "After a memory snapshot the core took another write in its place, and its author's disk was lost."}
 	givenUp        = Excuse{"given_up", "A bit of the write flipped before the core had it, and its author gave it up."}
-	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up."}
+	followsGivenUp = Excuse{"follows_given_up", "The write answers or changes a message that was given up, or changes a message or text of which a write was lost."}
 	coreDestroyed  = Excuse{"core_destroyed", "A write at level core has one of the reasons above, and a majority of the core lost data after it."}
 	readInFork     = Excuse{"read_in_fork", "The read came from an edge that had forked after a memory snapshot and did not know it yet."}
 	readOfRemains  = Excuse{"read_of_remains", "The read came from a node that had emptied changes of an erased session, but not yet the erasure."}
@@ -43,7 +42,7 @@ var (
 
 // Excuses returns all reasons for which something is not judged.
 func Excuses() []Excuse {
-	return []Excuse{diskLost, nodeGone, followsLost, forkLost, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
+	return []Excuse{diskLost, nodeGone, forkLost, givenUp, followsGivenUp, coreDestroyed, readInFork, readOfRemains,
 		retryOfGivenUp, retryBehind, slotLapsed}
 }
 
@@ -103,9 +102,9 @@ func (w *world) excuse() {
 	h.CoreDestroyed, w.excused = w.plan.CoreDestroyed(), maps.Clone(w.excusedInRun)
 	disputed := w.ledger.disputed()
 	left := w.remaining(disputed)
-	hidden := w.hidden(left, disputed)
+	lost := slices.DeleteFunc(slices.Clone(w.ledger.writes), func(l *loggedWrite) bool { return l.latest(left) != nil })
 	for _, write := range w.ledger.writes {
-		why := cmp.Or(write.given, write.destroyed(left, disputed), hidden[write.latest(left)])
+		why := cmp.Or(write.given, write.destroyed(left, disputed), w.buildsOn(write, lost))
 		acknowledged, atCore := write.answers(h)
 		if why == nil || atCore && (h.CoreDestroyed == 0 || write.at > h.CoreDestroyed) {
 			continue
@@ -159,79 +158,34 @@ func (l *loggedWrite) destroyed(left, disputed map[*loggedOp]bool) *Excuse {
 	return &diskLost
 }
 
+// buildsOn returns the excuse of a write that changes what a lost write had made, and so has nothing to change. A reply to
+// a lost message has no excuse: it must be shown, at the root.
+func (w *world) buildsOn(write *loggedWrite, lost []*loggedWrite) *Excuse {
+	op := &write.ops[0].Op
+	for _, l := range lost {
+		cause := &l.ops[0].Op
+		if cause.Space != op.Space || cause.Session != op.Session {
+			continue
+		}
+		edit, edits := op.Body.(session.TextEdit)
+		if before, ok := cause.Body.(session.TextEdit); edits && ok && before.Name == edit.Name && op.Deps.Covers(cause.Dot) {
+			return &followsGivenUp
+		}
+		if id := session.MessageID(cause); id == "" || aboutMessage(op) != id || !op.Deps.Covers(cause.Dot) {
+			continue
+		}
+		if _, replies := op.Body.(session.Put); !replies {
+			return &followsGivenUp
+		}
+		w.history.Uprooted = append(w.history.Uprooted, valuesOf(op)...)
+	}
+	return nil
+}
+
 // anyDestroyed reports whether faults have left no copy of some write.
 func (w *world) anyDestroyed() bool {
 	left := w.remaining(w.ledger.disputed())
 	return slices.ContainsFunc(w.ledger.writes, func(l *loggedWrite) bool { return l.latest(left) == nil })
-}
-
-// hidden returns the excuses of the ops that are left but follow an op that is not. It notes them in w.between.
-func (w *world) hidden(left, disputed map[*loggedOp]bool) map[*loggedOp]*Excuse {
-	var ops []*loggedOp
-	ends := map[protocol.Feed]vclock.Seq{} // how far each feed can still be supplied
-	for _, write := range w.ledger.writes {
-		for _, op := range write.ops {
-			if !left[op] {
-				continue
-			}
-			ops = append(ops, op)
-			if f := placeOf(&op.Op).Feed; !disputed[op] && (op.atCore || op == write.latest(left)) {
-				ends[f] = max(ends[f], op.Dot.Seq)
-			}
-		}
-	}
-	hidden := map[*loggedOp]*Excuse{}
-	clear(w.between)
-	hide := func(op *loggedOp, why *Excuse) {
-		hidden[op] = why
-		w.between[op.Space] = append(w.between[op.Space], op.Dot)
-	}
-	for before := -1; before != len(hidden); {
-		before = len(hidden)
-		for _, op := range ops {
-			if hidden[op] == nil && (op.beyond(ends) || slices.ContainsFunc(w.between[op.Space], op.Deps.Covers)) && w.waits(op) {
-				hide(op, &followsLost)
-			}
-		}
-	}
-	if len(hidden) > 0 {
-		w.facts["op_orphaned"] = len(hidden)
-	}
-	return hidden
-}
-
-// beyond reports whether the op follows an op behind the end of a feed.
-func (op *loggedOp) beyond(ends map[protocol.Feed]vclock.Seq) bool {
-	for origin, seq := range op.Deps.All() {
-		if seq > ends[protocol.Feed{Space: op.Space, Origin: origin}] {
-			return true
-		}
-	}
-	return false
-}
-
-// waits reports whether some healthy node stores the op without having applied it.
-func (w *world) waits(op *loggedOp) bool {
-	return slices.ContainsFunc(w.healthy(), func(n *node) bool { return n.waitsAt(op.Space, op.Dot) })
-}
-
-func (n *node) waitsAt(space string, dot vclock.Dot) (waits bool) {
-	n.look(func(r session.Reader) error {
-		rec, ok, err := session.RecordAt(r, space, dot)
-		waits = err == nil && ok && rec.Slot == 0 && rec.Fold == nil
-		return err
-	})
-	return waits
-}
-
-// waiting is how many of all the ops that wait at a node in a space have no excuse for it.
-func (w *world) waiting(n *node, space string, all int) int {
-	for _, dot := range slices.Compact(slices.SortedFunc(slices.Values(w.between[space]), vclock.Dot.Compare)) {
-		if n.waitsAt(space, dot) {
-			all--
-		}
-	}
-	return all
 }
 
 // excuseLost is called when a node gives up the op under a key. If the plan has damaged that op, it is excused. So

@@ -53,7 +53,7 @@ type image struct {
 	mem      *memstore.Mem
 	holds    custody
 	values   []storedFile
-	waits    map[string]uint64 // see noteWaits
+	waits    map[string]time.Duration // see noteWaits
 	identity string
 	taken    time.Duration
 	shown    uint64 // the latest time that the node's clock had shown: stamps go on from there

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -80,27 +79,26 @@ func (n *node) followSession(space, id string) {
 }
 
 // noteWaits is called in a transaction that has changed the feeds of a space. It keeps since when ops have
-// waited there without a break, by the node's clock.
-func (n *node) noteWaits(r session.Reader, space string, now replica.Now) {
+// waited there without a break.
+func (n *node) noteWaits(r session.Reader, space string) {
 	totals, err := replica.Count(r, space)
 	if _, noted := n.waitsSince[space]; err == nil && totals.Waiting == 0 {
 		delete(n.waitsSince, space)
 	} else if !noted {
-		n.waitsSince[space] = now.Wall
+		n.waitsSince[space] = n.w.now
 	}
 }
 
-// wall reads the node's clock for a follower, which the clock's oracles are not to notice.
+// wall reads the node's clock in a way that the clock's oracles do not notice.
 func (n *node) wall() uint64 { return n.time.estimate.At(n.time.reading()).Millis() }
 
 // read takes all changes that the node gives now. Damage ends it, and the next read goes on there.
 func (f *follower) read(n *node) {
-	now := replica.Now{Wall: n.wall()}
 	err := n.inspect(func(r session.Reader) error {
 		for more := true; more; {
-			p, err := f.page(r, n, now)
+			p, err := f.page(r, n)
 			for i := 0; i < len(p.Changes) && err == nil; i++ {
-				err = f.judge(r, n, &p.Changes[i], now)
+				err = f.judge(r, n, &p.Changes[i])
 			}
 			if more = p.More; err != nil {
 				return err
@@ -114,17 +112,17 @@ func (f *follower) read(n *node) {
 	}
 }
 
-func (f *follower) page(r session.Reader, n *node, now replica.Now) (p loop.Page, err error) {
+func (f *follower) page(r session.Reader, n *node) (p loop.Page, err error) {
 	bounds := session.Bounds{Count: 64, Bytes: 1 << 20}
 	if f.session == "" {
-		return loop.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), now)
+		return loop.SpacePage(r, f.space, f.cursor, bounds, n.half.ahead.Changes(r, n.name), true)
 	}
 	p.Changes, _, p.More, err = loop.Changes(r, f.space, f.session, f.cursor, bounds)
 	return p, err
 }
 
 // judge takes one change.
-func (f *follower) judge(r session.Reader, n *node, c *session.Change, now replica.Now) error {
+func (f *follower) judge(r session.Reader, n *node, c *session.Change) error {
 	dot, err := vclock.ParseDot(c.Dot)
 	if err != nil {
 		return err
@@ -145,7 +143,7 @@ func (f *follower) judge(r session.Reader, n *node, c *session.Change, now repli
 		if err != nil {
 			return err
 		}
-		f.judgeOrder(n, c, l.op, lacking, rec.Slot != 0, now)
+		f.judgeOrder(n, c, l.op, lacking, rec.Slot != 0)
 	}
 	f.cursor = f.cursor.With(dot)
 	return nil
@@ -204,17 +202,19 @@ func (f *follower) lacking(r session.Reader, n *node, op *session.Op) (vclock.Ve
 }
 
 // judgeOrder looks for a change that comes before one of its causes. Such a change must be marked, and have a reason.
-func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lacking vclock.Vector, applied bool, now replica.Now) {
+func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lacking vclock.Vector, applied bool) {
 	if lacking.IsEmpty() || c.Type == "erase" || c.Type == session.ChangeRepeat {
 		return
 	}
 	var reason string
 	came, noted := n.waitsSince[f.space]
-	switch waited := time.Duration(int64(now.Wall)-int64(came)) * time.Millisecond; {
+	switch {
 	case !c.Early:
 	case own(n.name, op.Dot.Origin):
 		reason = "early_written_ahead"
-	case noted && (waited >= loop.CauseWait || waited < -loop.CauseWait):
+	case noted && n.w.now-came >= loop.CauseWait*9/10: // the node's clock may run fast
+		reason = "early_cause_overdue"
+	case applied && n.w.anyDestroyed():
 		reason = "early_cause_overdue"
 	case n.rotten || n.fell > 0 || n.remade > 0 || len(n.w.history.Resets) > 0 && applied:
 		reason = "early_after_repair"

@@ -26,7 +26,6 @@ func (n *node) startNear(cfg *loop.Config) {
 	if !n.near {
 		return
 	}
-	n.acks.Near = true
 	who := peers.NewNeighbours(n.name, split(n.w.seed, "near", n.lane, fmt.Sprint(n.boots)))
 	who.Wait = n.w.plan.Timing.scale(who.Wait)
 	cfg.Near, cfg.Neighbours = nearHalf{n}, who

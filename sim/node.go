@@ -85,9 +85,9 @@ type node struct {
 	remade   time.Duration // when it made ops again after a fork last; zero: never
 	stamped  stamped       // by this storage
 
-	deleted    map[protocol.Feed]bool  // see handedOver
-	wroteAhead map[topic]vclock.Vector // see checkOwnShown
-	waitsSince map[string]uint64       // see noteWaits
+	deleted    map[protocol.Feed]bool   // see handedOver
+	wroteAhead map[topic]vclock.Vector  // see checkOwnShown
+	waitsSince map[string]time.Duration // see noteWaits
 }
 
 func newNode(w *world, p NodePlan, lane string) *node {
@@ -98,7 +98,7 @@ func newNode(w *world, p NodePlan, lane string) *node {
 	n.disk = disk{n: n, mem: memstore.New()}
 	n.link = link{n: n, calls: map[uint64]*pending{}}
 	n.consumed, n.wroteAhead = map[loop.StreamID]uint64{}, map[topic]vclock.Vector{}
-	n.waitsSince, n.deleted = map[string]uint64{}, map[protocol.Feed]bool{}
+	n.waitsSince, n.deleted = map[string]time.Duration{}, map[protocol.Feed]bool{}
 	if p.Core {
 		n.core = &coreHalf{n: n}
 	}

@@ -374,7 +374,7 @@ var written = regexp.MustCompile(`"v[0-9]+"`)
 
 // checkErased looks through all records of a node for what erased sessions said:
 // in the end nothing of it is on the disk. Frames kept as evidence are not looked
-// at, nor ops that wait for what nobody has: they are not emptied, a known gap.
+// at.
 func (n *node) checkErased(f *check.Final) {
 	gone := map[string]string{} // sessions by value
 	for _, c := range n.w.history.Calls {
@@ -389,16 +389,10 @@ func (n *node) checkErased(f *check.Final) {
 	if len(gone) == 0 {
 		return
 	}
-	waits := map[string]bool{}
-	for space, dots := range n.w.between {
-		for _, d := range dots {
-			waits[string(session.OpKey(space, d.Origin, d.Seq))] = true
-		}
-	}
 	for _, prefix := range []string{"a/", "b/", "f/", "g/", "i/", "n/", "o/", "p/", "s/", "u/", "w/", "x/", "y/"} {
 		n.eachRecord(prefix, func(key, value []byte) {
 			for _, v := range written.FindAll(worded(key, value), -1) {
-				if name, ok := gone[string(v)]; ok && !waits[string(key)] {
+				if name, ok := gone[string(v)]; ok {
 					n.w.problem("nothing is left of erased sessions", n.lane, "%s of %s is in the record at %q", v, name, key)
 				}
 			}

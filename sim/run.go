@@ -115,7 +115,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		rotted:     map[rottedOp]protocol.Chain{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
-		between: map[string][]vclock.Dot{}, origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}
+		origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}
 	w.chance = chances{net: split(seed, "net"), disk: split(seed, "disk"), stream: split(seed, "stream"),
 		fault: split(seed, "fault"), work: split(seed, "work"), lie: split(seed, "lie"),
 		time: split(seed, "time")}
@@ -383,7 +383,7 @@ const agreeEvery = 500 * time.Millisecond
 
 func (w *world) lookForAgreement() {
 	if w.reason = w.disagreement(); w.reason == nil {
-		w.reason = because(cmp.Or(w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.retiring(), w.erasing()))
+		w.reason = because(cmp.Or(w.releasing(), w.notReady(), w.unsettled(), w.clockNotReady(), w.unanswered(), w.bringing(), w.retiring(), w.erasing()))
 	}
 	if w.reason != nil {
 		w.after(w.plan.Timing.scale(agreeEvery), w.lookForAgreement)
@@ -480,8 +480,8 @@ func (n *node) holds(space string) (v vclock.Vector, todo string, err error) {
 		held := make([]vclock.Dot, len(heads))
 		for i, h := range heads {
 			held[i] = vclock.Dot{Origin: h.Origin, Seq: h.Seq}
-			if own(n.name, h.Origin) && n.let[h.Feed] < h.Seq {
-				todo = fmt.Sprintf("%s of %s is released up to %d of %d", h.Origin, space, n.let[h.Feed], h.Seq)
+			if stored := n.outOfBacklog(h.Feed); stored < h.Seq {
+				todo = fmt.Sprintf("%s of %s is released up to %d of %d", h.Origin, space, stored, h.Seq)
 			}
 		}
 		if err != nil {

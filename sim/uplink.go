@@ -57,6 +57,7 @@ func (n *node) startHalves() error {
 	}
 	lc := loop.Config{Machine: cfg, Settings: settings}
 	n.startNear(&lc)
+	n.acks.Near = n.core == nil
 	if n.core == nil {
 		if !n.w.plan.WholeSpaces {
 			lc.Ahead, lc.AheadOps = h, n.w.plan.AheadOps
@@ -243,7 +244,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 		now := n.now()
 		done, err = r.Do(tx, n.rep, now, n.identity())
 		if err == nil && r.Kind == loop.KindGiveWay {
-			n.noteWaits(tx, r.At.Space, now)
+			n.noteWaits(tx, r.At.Space)
 		}
 		if err == nil && leaves {
 			n.checkLeft(tx)
@@ -335,6 +336,8 @@ func (h *uplink) Released(r protocol.FeedSeq) {
 }
 
 func (h *uplink) Acked(a protocol.FeedSeq) { h.n.acked(a) }
+
+func (h *uplink) Unacked(a protocol.FeedSeq) { h.n.acks.Lower(a.Feed, a.Seq) }
 
 // meetPeers says who the other core nodes are, once the streams were read.
 func (n *node) meetPeers() {

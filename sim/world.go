@@ -81,7 +81,6 @@ type world struct {
 
 	lists      map[string]listed        // ops as they are shown, by their bytes
 	wroteAt    map[string]time.Duration // true times of writes, by stampedName
-	between    map[string][]vclock.Dot  // by space: ops that may wait for ever; see excuse.go
 	packs      int                      // that core nodes have made
 	issued     []issued                 // see checkVersions
 	published  map[protocol.Hash][]byte // ops, where edges leave history out

@@ -19,6 +19,7 @@ func runSession(ctx context.Context, args []string, std streams) error {
 		{"append", "append a message", sessionAppend},
 		{"get", "show a session and its messages", sessionGet},
 		{"status", "say what of a session is not at the core yet", sessionStatus},
+		{"release", "show the writes that wait for a lost write", sessionRelease},
 		{"prefetch", "have a node fetch a session for somebody who is about to come", sessionPrefetch},
 		{"explain", "say why each message stands where it does", sessionExplain},
 		{"tail", "show the last messages and follow", sessionTail},

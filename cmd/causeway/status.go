@@ -232,14 +232,16 @@ func printSpaces(out io.Writer, list []service.SpaceStatus) error {
 	return spaces.flush()
 }
 
-// describeBacklog sums up what the core lacks of this node's ops.
+// describeBacklog sums up what the core lacks of the ops that this node holds.
 func describeBacklog(s *service.Status) string {
-	ops := uint64(0)
+	var ops, carried uint64
 	for _, sp := range s.Spaces {
-		ops += sp.Backlog
+		ops, carried = ops+sp.Backlog, carried+sp.Carried
 	}
 	text := "none, everything written here is at the core"
-	if ops > 0 {
+	if carried > 0 {
+		text = fmt.Sprintf("%d ops are not at the core yet, %d of them written at other nodes", ops, carried)
+	} else if ops > 0 {
 		text = fmt.Sprintf("%d ops written here are not at the core yet", ops)
 	}
 	if s.Receipt != nil {
@@ -320,7 +322,7 @@ func printSessionStatus(out io.Writer, s *service.SessionStatus) error {
 		_, err := fmt.Fprintf(out, "%s: everything written here is at the core\n", plain(s.Session))
 		return err
 	}
-	fmt.Fprintf(out, "%s: of the ops written here %d are not at the core, and %d lack its receipt",
+	fmt.Fprintf(out, "%s: of the ops held here %d are not at the core, and %d lack its receipt",
 		plain(s.Session), s.Pending, s.Backlog)
 	if s.Since != nil {
 		fmt.Fprintf(out, "; the oldest is from %s", printSince(*s.Since))

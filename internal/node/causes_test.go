@@ -1,7 +1,6 @@
 package node_test
 
 import (
-	"encoding/binary"
 	"testing"
 	"time"
 
@@ -16,8 +15,7 @@ import (
 )
 
 // answerWithoutQuestion returns a node that asked, and one that got the answer of a third node but not the question.
-// The second node has waited for the question for so long.
-func answerWithoutQuestion(t *testing.T, waited time.Duration) (asker, reader *node.Node) {
+func answerWithoutQuestion(t *testing.T) (asker, reader *node.Node) {
 	t.Helper()
 	asker, agent, reader := open(t, "asker"), open(t, "agent"), open(t, "reader")
 	write(t, asker, "s", session.OpenSession{})
@@ -37,13 +35,7 @@ func answerWithoutQuestion(t *testing.T, waited time.Duration) (asker, reader *n
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer := session.Op{Space: "default", Session: "s", Dot: vclock.Dot{Origin: frames[0].Origin, Seq: 1}}
-	_, _, err = reader.Ingest(t.Context(), frames, func(tx session.Tx) error {
-		if waited == 0 {
-			return nil
-		}
-		return tx.Put(session.WaitKey(&answer), binary.AppendUvarint(nil, uint64(time.Now().Add(-waited).UnixMilli())))
-	})
+	_, _, err = reader.Ingest(t.Context(), frames, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +100,7 @@ func (s *subscriber) take(least int) {
 
 func TestStreamOfASpaceWaitsForTheQuestion(t *testing.T) {
 	t.Parallel()
-	asker, reader := answerWithoutQuestion(t, 0)
+	asker, reader := answerWithoutQuestion(t)
 	s := subscribe(t, reader)
 	if s.take(1); len(s.nodes) != 1 {
 		t.Fatalf("without the question the changes are those of %v", s.nodes)
@@ -119,11 +111,13 @@ func TestStreamOfASpaceWaitsForTheQuestion(t *testing.T) {
 	}
 }
 
-// No commit tells the followers that the time for a cause is over.
+// No new op tells the followers that the time for a cause is over.
 func TestFollowersAreWokenWhenACauseIsOverdue(t *testing.T) {
 	t.Parallel()
-	_, reader := answerWithoutQuestion(t, loop.CauseWait-time.Second)
+	_, reader := answerWithoutQuestion(t)
 	s := subscribe(t, reader)
+	s.take(1)
+	reader.SweepAt(t.Context(), 0, loop.CauseWait)
 	s.take(2)
 	changes, _, err := reader.Changes(t.Context(), "default", "", vclock.Vector{}, 10, 0)
 	if err != nil || len(changes) != 2 || changes[0].Early || !changes[1].Early {

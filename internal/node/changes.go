@@ -152,7 +152,7 @@ func (n *Node) MessageByID(ctx context.Context, space, id, message string) (msg 
 		if err := x.Message(id, m); err != nil {
 			return err
 		}
-		return n.noteDurability(r, space, found)
+		return n.noteDurability(r, space, id, found)
 	})
 	return found[0], err
 }
@@ -193,11 +193,8 @@ func (n *Node) behind(ctx context.Context, space, id string, since vclock.Vector
 	list := func(r session.Reader, x *largevalue.Reader) error {
 		if id == "" { // in the order in which ops came to the store
 			var p loop.Page
-			p, err = loop.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), n.clock.Now())
+			p, err = loop.SpacePage(r, space, since, b, set.Changes(r, n.cfg.Name), true)
 			changes, next, more = p.Changes, p.Next, p.More
-			if p.Again > 0 {
-				n.hub.NotifyAfter(space, p.Again)
-			}
 		} else {
 			changes, next, more, err = loop.Changes(set.Over(r), space, id, since, b)
 		}

@@ -91,15 +91,21 @@ func (h sweepHost) Changed(since time.Duration) []loop.Changed {
 
 func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
 
-// Holds reports whether enough core stores are known to hold an op.
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
-	if h.own(d.Origin) {
-		return h.releasedOf(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
-	}
-	return h.atCore(space, d)
+	return h.storedOf(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq
 }
 
 func (h sweepHost) Level() bool { return h.cfg.Alone || h.caughtUp(h.ctx) }
+
+func (h sweepHost) Current(space string) (yes bool) {
+	if s := h.uplink; s != nil && !h.cfg.Alone {
+		s.call(func(u *loop.Uplink) { yes = u.CatchUp(space).Level })
+		return yes
+	}
+	return (h.cfg.Alone || h.caughtUp != nil) && h.holdsWhole(space) && h.Level()
+}
+
+func (h sweepHost) Waited(space, id string) { h.changed(space, id) }
 
 func (h sweepHost) Ran() time.Duration { return time.Duration(h.running()) }
 

@@ -65,7 +65,15 @@ type breakerHost struct {
 
 func (h *breakerHost) HasCore() bool { return h.requester() != nil }
 
-func (h *breakerHost) Holds(space string, d vclock.Dot) bool { return h.atCore(space, d) }
+func (h *breakerHost) Lacking(space string, version vclock.Vector) vclock.Vector {
+	return h.lacking(space, version)
+}
+
+func (h *breakerHost) Awaited(in protocol.Awaited) {
+	if s := h.uplink; s != nil {
+		s.call(func(u *loop.Uplink) { u.Input(in) })
+	}
+}
 
 func (h *breakerHost) Ping(then func(answered bool)) {
 	ctx, cancel := context.WithTimeout(h.ctx, loop.ProbeTimeout)

@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"path/filepath"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/files"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -44,3 +46,19 @@ func (n *Node) KeepsRecent(space string) bool { return n.store.FrontOf(space) !=
 
 // FillRecent reads the front of a space's list into memory.
 func (n *Node) FillRecent(ctx context.Context, space string) { n.store.Fill(ctx, space) }
+
+// SweepAt sweeps as if the node had been running for each of the times.
+func (n *Node) SweepAt(ctx context.Context, times ...time.Duration) {
+	h := &timedSweep{sweepHost: sweepHost{n, ctx}}
+	s := loop.Sweep{Host: h, Node: n.cfg.Name}
+	for _, h.ran = range times {
+		s.Do()
+	}
+}
+
+type timedSweep struct {
+	sweepHost
+	ran time.Duration
+}
+
+func (h *timedSweep) Ran() time.Duration { return h.ran }

@@ -20,12 +20,12 @@ type ackHost struct {
 	held func() bool
 }
 
-func (h ackHost) AwaitAck(_ string, _ vclock.Dot, then func(bool)) { then(h.held()) }
+func (h ackHost) AwaitAck(_ string, _ vclock.Vector, then func(bool)) { then(h.held()) }
 
 // awaitWith has a write at level core wait for an op that the core is not known to hold, and returns the fallback.
 func awaitWith(ctx context.Context, n *Node, held func() bool) (fallback string) {
 	host := ackHost{n.writing(ctx, store.Erase, "default", ""), held}
-	loop.AwaitCore(host, "default", vclock.Dot{Origin: n.Origin(), Seq: 100}, func(why string) { fallback = why })
+	loop.AwaitCore(host, "default", vclock.Of(vclock.Dot{Origin: n.Origin(), Seq: 100}), func(why string) { fallback = why })
 	return fallback
 }
 

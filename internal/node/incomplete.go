@@ -31,6 +31,18 @@ func (n *Node) reportIncomplete(st *service.Status) error {
 		st.InSync = new(loop.InSync(st.Link.State == "attached", behind, waiting, files))
 	}
 	var found []service.IncompleteSession
+	err := n.View(func(r session.Reader) error {
+		list, err := loop.CountWaiting(r)
+		for _, s := range list {
+			if n.Carries(s.Space) {
+				found = append(found, service.IncompleteSession{Space: s.Space, ID: s.Session, WaitingOps: s.Ops})
+			}
+		}
+		return n.unlessDamage(err)
+	})
+	if err != nil {
+		return err
+	}
 	for _, s := range files.Sessions {
 		found = append(found, service.IncompleteSession{Space: s.Space, ID: s.Session, MissingFiles: len(s.Files)})
 	}

@@ -491,48 +491,6 @@ func (n *Node) ingest(ctx context.Context, frames []*protocol.Frame, extra func(
 	return done, refused, nil
 }
 
-// Acked notes that the core's quorum holds the feed through seq.
-func (n *Node) Acked(f protocol.Feed, seq vclock.Seq) {
-	n.mu.Lock()
-	more := n.acked.Note(f, seq)
-	if more {
-		close(n.ackers)
-		n.ackers = make(chan struct{})
-	}
-	n.mu.Unlock()
-	if more {
-		n.CoreAnswers()
-	}
-}
-
-// awaitCore waits until the core's quorum holds d of the space.
-func (n *Node) awaitCore(ctx context.Context, space string, d vclock.Dot) bool {
-	timer := time.NewTimer(n.cfg.CoreTimeout)
-	defer timer.Stop()
-	for {
-		n.mu.Lock()
-		done, moved := n.acked.Through(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq, n.ackers
-		n.mu.Unlock()
-		if done {
-			return true
-		}
-		select {
-		case <-moved:
-		case <-timer.C:
-			return false
-		case <-ctx.Done():
-			return false
-		}
-	}
-}
-
-// atCore reports whether the core is known to hold d; see [loop.Acks.Holds].
-func (n *Node) atCore(space string, d vclock.Dot) bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.acked.Holds(n.cfg.Name, space, d)
-}
-
 // renewed notes that the store has a new origin.
 func (n *Node) renewed(origin vclock.Origin, why string) {
 	n.mu.Lock()

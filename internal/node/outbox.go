@@ -3,10 +3,11 @@ package node
 import (
 	"context"
 	"errors"
-	"time"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -15,49 +16,58 @@ import (
 // own reports whether this node wrote what is in a feed.
 func (n *Node) own(o vclock.Origin) bool { return o.Node() == n.cfg.Name }
 
-// releasedOf is how far enough core stores are known to hold a feed.
-func (n *Node) releasedOf(f protocol.Feed) vclock.Seq {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.releasedTo[f]
-}
-
-// backlog counts the node's own ops that too few core stores are known to hold,
-// and tells when the oldest was written, if its record can be read.
-func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead) (ops uint64, since *time.Time, err error) {
+// backlog counts the ops of a space that the core still needs from this node, or whose large values it needs.
+func (n *Node) backlog(r session.Reader, heads []protocol.FeedHead, s *service.SpaceStatus) error {
+	var oldest []vclock.Dot
 	for _, h := range heads {
-		if !n.own(h.Origin) {
-			continue
-		}
-		held := n.releasedOf(h.Feed)
-		if held >= h.Seq {
-			continue
-		}
-		ops += uint64(h.Seq - held)
-		first := vclock.Dot{Origin: h.Origin, Seq: held + 1}
-		if fold, ok, err := session.FoldAt(r, h.Space, first); ok || err != nil {
-			if err != nil || fold.Last >= h.Seq {
-				_ = n.seen(err) // damage has been passed on to be repaired
-				continue
+		if held := n.storedOf(h.Feed); held < h.Seq {
+			oldest = append(oldest, vclock.Dot{Origin: h.Origin, Seq: held + 1})
+			if s.Backlog += uint64(h.Seq - held); !n.own(h.Origin) {
+				s.Carried += uint64(h.Seq - held)
 			}
-			first.Seq = fold.Last + 1
-		}
-		op, err := largevalue.OpAt(r, h.Space, first)
-		if errors.Is(err, session.ErrCorrupt) {
-			_ = n.seen(err) // it has been passed on to be repaired
-			continue
-		}
-		if err != nil {
-			return 0, nil, err
-		}
-		if op.Imported {
-			continue // its date is that of a file, and no age of the backlog
-		}
-		if at := op.Made().Time(); since == nil || at.Before(*since) {
-			since = &at
 		}
 	}
-	return ops, since, nil
+	for _, id := range n.files.SessionsWaiting(s.Space) {
+		ops, err := largevalue.OpsWith(r, s.Space, id, n.files.Owed)
+		if err := n.unlessDamage(err); err != nil {
+			return err
+		}
+		for _, d := range ops {
+			if d.Seq <= n.storedOf(protocol.Feed{Space: s.Space, Origin: d.Origin}) {
+				s.Backlog, oldest = s.Backlog+1, append(oldest, d)
+			}
+		}
+	}
+	for _, d := range oldest {
+		if err := n.unlessDamage(dateBacklog(r, s, d)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// unlessDamage has a damaged record repaired, and returns any other error.
+func (n *Node) unlessDamage(err error) error {
+	if errors.Is(n.seen(err), session.ErrCorrupt) {
+		return nil
+	}
+	return err
+}
+
+// dateBacklog moves the beginning of a backlog back to when an op was written, or the next op that was not forgotten.
+func dateBacklog(r session.Reader, s *service.SpaceStatus, d vclock.Dot) error {
+	rec, held, err := session.RecordAt(r, s.Space, d)
+	if err != nil || !held {
+		return err
+	}
+	if rec.Fold != nil {
+		return dateBacklog(r, s, vclock.Dot{Origin: d.Origin, Seq: rec.Fold.Last + 1})
+	}
+	op, err := largevalue.OpAt(r, s.Space, d)
+	if at := op.Made().Time(); err == nil && !op.Imported && (s.BacklogSince == nil || at.Before(*s.BacklogSince)) {
+		s.BacklogSince = &at // the date of an imported op is that of a file, and no age of the backlog
+	}
+	return err
 }
 
 // SessionStatus implements [service.Service].
@@ -66,50 +76,61 @@ func (n *Node) SessionStatus(_ context.Context, space, id string) (s service.Ses
 		return s, err
 	}
 	err = n.View(func(r session.Reader) error {
-		s = service.SessionStatus{Space: space, Session: id, Ops: []service.UnsentOp{}}
-		at, err := session.Vector(r, space, id)
+		s = service.SessionStatus{Space: space, Ops: []service.UnsentOp{}}
+		applied, err := loop.HeldVersion(r, space, id)
 		if err != nil {
 			return err
 		}
 		if s.Session, err = session.ShownName(r, space, id); err != nil {
 			return err
 		}
-		s.Version = at.String()
-		for d, err := range session.Uncovered(r, space, id, n.releasedPart(space, at)) {
-			if errors.Is(err, session.ErrSessionErased) {
-				n.countErasure(&s, at)
-				break
-			}
-			if err == nil {
-				err = n.unsent(r, &s, d)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		s.AtCore = s.Pending == 0
-		return nil
+		s.Version = applied.String()
+		return n.sessionBacklog(r, &s, id, applied)
 	})
+	s.AtCore = s.Pending == 0
 	return s, err
 }
 
-// releasedPart is a version of a session without the backlog.
-func (n *Node) releasedPart(space string, at vclock.Vector) vclock.Vector {
-	var held []vclock.Dot
-	for o, seq := range at.All() {
-		if n.own(o) {
-			seq = min(seq, n.releasedOf(protocol.Feed{Space: space, Origin: o}))
-		}
-		held = append(held, vclock.Dot{Origin: o, Seq: seq})
+// sessionBacklog adds the ops of a session to its status that the core cannot show, or that too few core stores hold.
+func (n *Node) sessionBacklog(r session.Reader, s *service.SessionStatus, id string, applied vclock.Vector) error {
+	var dots []vclock.Dot
+	for o, seq := range applied.All() {
+		dots = append(dots, vclock.Dot{Origin: o, Seq: min(seq, n.storedOf(protocol.Feed{Space: s.Space, Origin: o}))})
 	}
-	return vclock.Of(held...)
+	stored, core := vclock.Of(dots...), n.atCore(r, s.Space, applied)
+	withFiles, err := largevalue.OpsWith(r, s.Space, id, n.files.NotAtCore(s.Space, id))
+	if err != nil {
+		return err
+	}
+	since, err := core.Within(stored, withFiles)
+	if err != nil {
+		return err
+	}
+	for d, err := range session.Uncovered(r, s.Space, id, since) {
+		if errors.Is(err, session.ErrSessionErased) { // its log is gone or going: what is left is the erasure
+			s.Pending, s.Backlog = min(n.lacking(s.Space, applied).Len(), 1), min(applied.Beyond(stored).Len(), 1)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		shown, err := core.Has(d)
+		if shown = shown && !slices.Contains(withFiles, d); err == nil && (!shown || !stored.Covers(d)) {
+			err = unsent(r, s, d, shown)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // unsent adds an op to the backlog of its session.
-func (n *Node) unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot) error {
+func unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot, atCore bool) error {
 	s.Backlog++
-	level := service.Durability(n.durability(s.Space, d))
-	if level != service.Core {
+	level := service.Core
+	if !atCore {
+		level = service.Local
 		s.Pending++
 	}
 	if len(s.Ops) == service.MaxUnsentOps {
@@ -128,17 +149,4 @@ func (n *Node) unsent(r session.Reader, s *service.SessionStatus, d vclock.Dot) 
 		s.Since = &c.At
 	}
 	return nil
-}
-
-// countErasure is for an erased session, whose log is gone or going: what is left
-// of it is the erasure.
-func (n *Node) countErasure(s *service.SessionStatus, at vclock.Vector) {
-	for o, seq := range at.All() {
-		if !n.atCore(s.Space, vclock.Dot{Origin: o, Seq: seq}) {
-			s.Pending = 1
-		}
-		if n.own(o) && n.releasedOf(protocol.Feed{Space: s.Space, Origin: o}) < seq {
-			s.Backlog = 1
-		}
-	}
 }

@@ -3,10 +3,15 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 // errRetired is for clients.
@@ -50,12 +55,31 @@ func (n *Node) Retire() bool {
 func (n *Node) Retired() bool { return n.retired.Load() }
 
 // AllSent reports whether enough core nodes hold everything that was stored at a node that was
-// retired.
+// retired, whoever wrote it.
 func (n *Node) AllSent(ctx context.Context) (bool, error) {
 	st, err := n.Status(ctx) // first: who was let in before the node was retired may still write
 	if err != nil || st.Intake.Inside+st.Intake.Waiting > 0 {
 		return false, err
 	}
 	st, err = n.Status(ctx)
-	return err == nil && inventory.AllSent(st.Inventory), err
+	if err != nil {
+		return false, err
+	}
+	// In a busy space the latest ops of other nodes are nearly always unconfirmed, so the node waits for those that it has now.
+	ops := &st.Inventory[slices.IndexFunc(st.Inventory, func(s service.Stock) bool { return s.Kind == inventory.Ops })]
+	for _, s := range st.Spaces {
+		if s.Carried == 0 {
+			continue
+		}
+		var held vclock.Vector
+		err := n.View(func(r session.Reader) (err error) {
+			held, err = replica.Vector(r, s.Space)
+			return err
+		})
+		if err != nil || !n.awaitCore(ctx, s.Space, held) {
+			return false, err
+		}
+		ops.Unsent -= s.Carried
+	}
+	return inventory.AllSent(st.Inventory), nil
 }

@@ -201,8 +201,8 @@ func (h *writeHost) Goes() bool { return h.ctx.Err() == nil }
 
 func (h *writeHost) Breaker() *loop.Breaker { return &h.breaker }
 
-func (h *writeHost) AwaitAck(space string, d vclock.Dot, then func(held bool)) {
-	then(h.awaitCore(h.ctx, space, d))
+func (h *writeHost) AwaitAck(space string, version vclock.Vector, then func(held bool)) {
+	then(h.awaitCore(h.ctx, space, version))
 }
 
 func (h *writeHost) AwaitFiles(then func(stored bool)) {
@@ -306,7 +306,7 @@ func (n *Node) Messages(ctx context.Context, space, id string, q service.Message
 		if msgs, next, err = session.Messages(r, space, id, session.Query(q)); err != nil {
 			return err
 		}
-		return n.noteDurability(r, space, msgs)
+		return n.noteDurability(r, space, id, msgs)
 	})
 	for i := range msgs {
 		msgs[i].MissingFiles = append(msgs[i].MissingFiles, n.files.Missing(space, id, msgs[i].FilesShown())...)
@@ -327,7 +327,7 @@ func (n *Node) ModelView(ctx context.Context, space, id string, q service.Messag
 		if p, err = session.ModelView(r, space, id, session.Query(q)); err != nil {
 			return err
 		}
-		return n.noteDurability(r, space, p.Messages)
+		return n.noteDurability(r, space, id, p.Messages)
 	}
 	if err = n.showLarge(ctx, space, view); err == nil {
 		kept.Refetch(ctx, func() { err = n.showLarge(ctx, space, view) })
@@ -366,13 +366,6 @@ func (n *Node) Text(ctx context.Context, space, id, name string) (t session.Text
 		})
 	})
 	return t, err
-}
-
-func (n *Node) durability(space string, d vclock.Dot) string {
-	if n.atCore(space, d) {
-		return string(service.Core)
-	}
-	return string(service.Local)
 }
 
 // Spaces implements [service.Service]: the configured spaces and those held, unless clients must use them in another region.
@@ -451,8 +444,7 @@ func (n *Node) spaceStatus(space string) (s service.SpaceStatus, held vclock.Vec
 			dots[i] = vclock.Dot{Origin: heads[i].Origin, Seq: heads[i].Seq}
 		}
 		held = vclock.Of(dots...)
-		s.Backlog, s.BacklogSince, err = n.backlog(r, heads)
-		return err
+		return n.backlog(r, heads, &s)
 	})
 	return s, held, err
 }
@@ -481,20 +473,6 @@ func (n *Node) showAndExpand(ctx context.Context, space string, read func(sessio
 	return largevalue.Read(ctx, n.files, space, func(x *largevalue.Reader) error {
 		return n.show(ctx, func(r session.Reader) error { return read(r, x) })
 	})
-}
-
-// noteDurability says in messages how durable they are. A message is at the core when its op and its file are.
-func (n *Node) noteDurability(r session.Reader, space string, msgs []session.Message) error {
-	for i := range msgs {
-		unsent, err := largevalue.Unsent(n.files, r, space, &msgs[i])
-		if err != nil {
-			return err
-		}
-		if msgs[i].Durability = n.durability(space, msgs[i].Dot); unsent {
-			msgs[i].Durability = string(service.Local)
-		}
-	}
-	return nil
 }
 
 // tidyIfFull has the files of erased sessions removed at once if writes wait for the room.

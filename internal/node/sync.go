@@ -90,6 +90,7 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s
+		n.acked.Near = true
 	}
 	var err error
 	if s.loop, err = loop.NewUplink(uplinkHost{s}, lc, rng()); err != nil {

@@ -220,6 +220,14 @@ func (g *Guard) Repair(ctx context.Context, space, id string, other Digest) (Dig
 	return g.node.Repair(ctx, space, id, other)
 }
 
+// Release is [Service.Release].
+func (g *Guard) Release(ctx context.Context, space, id string) (Released, error) {
+	if err := Check(ctx, Administer{}); err != nil {
+		return Released{}, err
+	}
+	return g.node.Release(ctx, space, id)
+}
+
 // SessionStatus is [Service.SessionStatus].
 func (g *Guard) SessionStatus(ctx context.Context, space, id string) (SessionStatus, error) {
 	if err := Check(ctx, Read{space, id}); err != nil {

@@ -79,7 +79,9 @@ type Service interface {
 	// Repair builds a session again from its ops where another node's digest of
 	// it gives reason to, and says what it shows then.
 	Repair(ctx context.Context, space, id string, other Digest) (Digest, error)
-	// SessionStatus says what was written here in a session and is not at the core yet.
+	// Release shows the ops that wait in a session, without their missing causes.
+	Release(ctx context.Context, space, id string) (Released, error)
+	// SessionStatus says what the node holds of a session that is not at the core yet.
 	SessionStatus(ctx context.Context, space, id string) (SessionStatus, error)
 	// RemoveNode takes a core node out of the cluster that is gone for good. It
 	// returns refusal.ErrNoNode and refusal.ErrUnsafeRemoval.
@@ -247,15 +249,21 @@ type SessionDigest struct {
 	Digest  string `json:"digest" doc:"empty if it cannot be read"`
 }
 
-// SessionStatus is what was written at this node in a session and is not at the
+// Released is what [Service.Release] did.
+type Released struct {
+	Ops      int    `json:"ops" doc:"how many ops had waited at this node"`
+	OnlyHere string `json:"only_here,omitempty" doc:"why the other nodes could not be told; repeat the call there"`
+}
+
+// SessionStatus is what this node holds of a session that is not at the
 // core yet. Of an erased session only the erasure counts.
 type SessionStatus struct {
 	Space   string     `json:"space"`
 	Session string     `json:"session"`
 	Version string     `json:"version"`
 	AtCore  bool       `json:"at_core" doc:"pending is 0"`
-	Pending int        `json:"pending" doc:"ops written here that the core's quorum has not acknowledged"`
-	Backlog int        `json:"backlog" doc:"ops written here that too few core stores are known to hold"`
+	Pending int        `json:"pending" doc:"ops that the core cannot show yet, as far as is known: its quorum lacks them, their causes or their large values"`
+	Backlog int        `json:"backlog" doc:"these, and ops written here that too few core stores are known to hold"`
 	Since   *time.Time `json:"since,omitempty" doc:"when the oldest of the backlog was written"`
 	Ops     []UnsentOp `json:"ops" doc:"the backlog, oldest first; at most 100"`
 }
@@ -266,7 +274,7 @@ type UnsentOp struct {
 	Type       string     `json:"type" doc:"as in changes"`
 	Message    string     `json:"message,omitempty" doc:"id of the message that it is about"`
 	At         time.Time  `json:"at"`
-	Durability Durability `json:"durability" doc:"core: the quorum has acknowledged it"`
+	Durability Durability `json:"durability" doc:"core: the core can show it"`
 }
 
 // MaxUnsentOps bounds the ops that [SessionStatus] names.
@@ -357,7 +365,7 @@ type EdgeStatus struct {
 	Version      string       `json:"version"`
 	Heard        time.Time    `json:"heard_at" doc:"when it told that; of an edge that is attached to this node, now"`
 	Attached     bool         `json:"attached" doc:"to this core node"`
-	Backlog      uint64       `json:"backlog" doc:"ops written there that too few core nodes hold"`
+	Backlog      uint64       `json:"backlog" doc:"ops that the core still needs from that edge"`
 	BacklogSince *time.Time   `json:"backlog_since,omitempty" doc:"when the oldest of them was written"`
 	Files        uint64       `json:"unsent_files" doc:"files stored there that too few core nodes hold"`
 	Sessions     uint64       `json:"sessions"`
@@ -470,7 +478,8 @@ type SpaceStatus struct {
 	Version  string `json:"version"`
 	Ops      uint64 `json:"ops"`
 	Sessions uint64 `json:"sessions"`
-	Backlog  uint64 `json:"backlog"` // ops that the core does not yet hold on enough stores
+	Backlog  uint64 `json:"backlog"` // ops that the core does not yet hold on enough stores, or whose large values are still to be sent
+	Carried  uint64 `json:"carried,omitempty" doc:"ops of the backlog that other nodes wrote"`
 	Waiting  uint64 `json:"waiting"`
 	// BacklogSince is when the oldest op of the backlog was written.
 	BacklogSince *time.Time `json:"backlog_since,omitempty"`

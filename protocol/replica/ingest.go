@@ -184,13 +184,6 @@ func (a *appender) take(e protocol.Entry, op session.Op, came uint64, done *Inge
 		if err := a.store(e, 0); err != nil {
 			return err
 		}
-		if _, erased, forgotten, err := session.ErasedAt(a.tx, op.Space, op.Session); err != nil {
-			return err
-		} else if erased && !forgotten && !e.Hollow { // the op may wait for ever, and must not keep its content
-			if err := a.tx.Put(goneKey(op.Space, op.Session), nil); err != nil {
-				return err
-			}
-		}
 		return a.wakeErasures(op.Session, done)
 	}
 	if err != nil {

@@ -21,7 +21,8 @@ func waitsIn(r session.Reader, f protocol.Feed, id string) (bool, error) {
 }
 
 // WaitsSince reports whether ops of a feed wait in a session, other than erasures, and when the first of them came, in
-// milliseconds by the node's clock. The time is 0 for an op that was written here, and where it is not known.
+// milliseconds by the node's clock. The time is 0 for an op that was written here, where it is not known, and once followers
+// have waited long enough.
 func WaitsSince(r session.Reader, f protocol.Feed, id string) (came uint64, waits bool, err error) {
 	for e, err := range r.Scan(append(append(session.WaitPrefix(f.Space, id), f.Origin...), 0), nil, false) {
 		came, _ = binary.Uvarint(e.Value) // earlier versions and repairs leave the value empty

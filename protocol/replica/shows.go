@@ -19,6 +19,11 @@ func Shows(r session.Reader, space, id string, since vclock.Vector) (bool, error
 		if err != nil || applied.Includes(since) {
 			return err == nil, err
 		}
+		holes, err := session.Holes(r, space, id)
+		if err != nil {
+			return false, err
+		}
+		since = since.Beyond(holes) // the version of a message names its causes, also lost ones
 	}
 	held, err := Vector(r, space)
 	if err != nil || !held.Includes(since) || id == "" {

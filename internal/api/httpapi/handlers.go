@@ -400,6 +400,18 @@ func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
 	return reply(w, http.StatusOK, &page)
 }
 
+func (a *api) release(w http.ResponseWriter, r *http.Request) error {
+	space, id, err := target(r)
+	if err != nil {
+		return err
+	}
+	done, err := a.svc.Release(r.Context(), space, id)
+	if err != nil {
+		return err
+	}
+	return reply(w, http.StatusOK, &done)
+}
+
 func (a *api) sessionStatus(w http.ResponseWriter, r *http.Request) error {
 	space, id, err := target(r)
 	if err != nil {

@@ -41,7 +41,7 @@ type route struct {
 
 // stayAway are the calls that are about what is here, or that see to it themselves
 // that the space is fetched.
-var stayAway = []string{"digest-session", "digest-space", "repair-session", "prefetch-session"}
+var stayAway = []string{"digest-session", "digest-space", "repair-session", "release-session", "prefetch-session"}
 
 // mount puts the routes on the mux and describes them.
 func (a *api) mount() {

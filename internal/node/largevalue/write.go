@@ -282,7 +282,9 @@ func (w *Writer) Note(a *loop.Answer) {
 			if w.needed == nil {
 				w.needed = map[protocol.File]bool{}
 			}
-			w.needed[f] = w.needed[f] || !a.Replayed
+			// The first try may have gone to another node, whose file has not reached the core. A retry has the same bytes.
+			_, packed := w.packer.Files[f.ID]
+			w.needed[f] = w.needed[f] || !a.Replayed || packed && a.Ops[i].Dot.Origin != a.Grown.Origin
 		}
 	}
 }

@@ -4,7 +4,6 @@ package notify
 
 import (
 	"sync"
-	"time"
 )
 
 // Hub tells those who watch a topic that it has changed. It never waits for
@@ -13,7 +12,6 @@ import (
 type Hub struct {
 	mu     sync.Mutex
 	topics map[topic][]*watcher // no list is empty
-	due    map[string]time.Time // by space: when [Hub.NotifyAfter] tells its watchers next
 }
 
 // watcher is one who watches.
@@ -66,26 +64,6 @@ func (h *Hub) Notify(space string, sessions ...string) {
 	for _, s := range sessions {
 		h.tell(topic{space, s})
 	}
-}
-
-// NotifyAfter tells the watchers of a space after a while, unless they will be told sooner.
-func (h *Hub) NotifyAfter(space string, wait time.Duration) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	at := time.Now().Add(wait)
-	if due, ok := h.due[space]; ok && due.Before(at.Add(time.Second)) {
-		return
-	}
-	if h.due == nil {
-		h.due = make(map[string]time.Time)
-	}
-	h.due[space] = at
-	time.AfterFunc(wait, func() {
-		h.mu.Lock()
-		defer h.mu.Unlock()
-		delete(h.due, space)
-		h.tell(topic{space: space})
-	})
 }
 
 // NotifyAll tells the watchers of the space and of each of its sessions, when

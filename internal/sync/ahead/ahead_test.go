@@ -98,6 +98,10 @@ func (p *peer) write(cmd session.Command) error {
 		})
 	})
 	for _, one := range p.set.All() {
+		if _, erases := cmd.Do.(session.EraseSession); erases && one.ID == cmd.Session {
+			p.set = p.set.Without(space, one.ID) // as an edge does: the store has applied the erasure
+			continue
+		}
 		p.set = p.set.With(p.catchUp(one))
 	}
 	return err

@@ -36,8 +36,10 @@ type BreakerHost interface {
 	Origin() vclock.Origin
 	// HasCore reports whether the node is configured with a core.
 	HasCore() bool
-	// Holds reports whether the core's quorum is known to hold an op.
-	Holds(space string, d vclock.Dot) bool
+	// Lacking is [Acks.Lacking].
+	Lacking(space string, version vclock.Vector) vclock.Vector
+	// Awaited gives an input to the uplink of an edge.
+	Awaited(in protocol.Awaited)
 	// Ping asks the core nodes for the time, and tells whether one answered within [ProbeTimeout].
 	Ping(then func(answered bool))
 	// Tripped is called under the lock when the breaker opens or closes.
@@ -103,7 +105,8 @@ func (b *Breaker) locked(do func()) {
 }
 
 // ask runs a client's request to the core, unless the breaker is open. The fallback is empty if the request succeeded.
-func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok bool)), then func(fallback string)) {
+// heard says that the core did at least a part of the request.
+func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok, heard bool)), then func(fallback string)) {
 	fallBack := func(why string) {
 		b.locked(func() { b.fellBack++ })
 		then(why)
@@ -116,9 +119,9 @@ func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok 
 	case b.Open():
 		fallBack(CoreUnreachable)
 	default:
-		request(func(ok bool) {
-			if ok || client.Goes() { // a client that went away says nothing about the core
-				b.note(ok)
+		request(func(ok, heard bool) {
+			if heard || client.Goes() { // a client that went away says nothing about the core
+				b.note(heard)
 			}
 			if !ok {
 				fallBack(CoreTimeout)
@@ -130,9 +133,10 @@ func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok 
 	}
 }
 
-// AwaitCore waits for a write at level core: until the core's quorum holds op d, the last op of the write, and then
-// until the core has the files of the write's large values. The fallback is empty if both happened in time.
-func AwaitCore(h WriteHost, space string, d vclock.Dot, then func(fallback string)) {
+// AwaitCore waits for a write at level core: until the core's quorum holds the ops of needs, which are the write's ops and
+// their causes, and then until the core has the files of the write's large values. The fallback is empty if both happened
+// in time.
+func AwaitCore(h WriteHost, space string, needs vclock.Vector, then func(fallback string)) {
 	files := func(fallback string) {
 		if fallback != "" {
 			then(fallback)
@@ -146,14 +150,24 @@ func AwaitCore(h WriteHost, space string, d vclock.Dot, then func(fallback strin
 		})
 	}
 	b := h.Breaker()
-	if b.Host.Holds(space, d) {
+	lacking := b.Host.Lacking(space, needs)
+	if lacking.IsEmpty() {
 		b.locked(func() { b.firm++ })
 		files("")
 		return
 	}
 	origin := b.Host.Origin()
-	b.ask(h, space, func(done func(bool)) { h.AwaitAck(space, d, done) }, func(fallback string) {
-		// A node that heals a fork takes a new origin and moves its ops. What the core holds as d may be another op then.
+	request := func(done func(ok, heard bool)) {
+		if causes := lacking.Without(origin); !causes.IsEmpty() {
+			b.Host.Awaited(protocol.Awaited{Space: space, Ops: causes})
+		}
+		h.AwaitAck(space, needs, func(held bool) { // nor do slow causes, if the core has taken the write itself
+			done(held, held || lacking.At(origin) > 0 && b.Host.Lacking(space, needs).At(origin) == 0)
+		})
+	}
+	b.ask(h, space, request, func(fallback string) {
+		// A node that heals a fork takes a new origin and moves its ops. What the core holds under their numbers may be
+		// other ops then.
 		if fallback == "" && b.Host.Origin() != origin {
 			fallback = CoreTimeout
 		}
@@ -189,7 +203,7 @@ func (b *Breaker) behind() (behind bool, err error) {
 		for _, space := range spaces {
 			head, headErr := replica.HeadOf(r, protocol.Feed{Space: space, Origin: origin})
 			err = errors.Join(err, headErr)
-			behind = behind || head.Seq > 0 && !b.Host.Holds(space, vclock.Dot{Origin: origin, Seq: head.Seq})
+			behind = behind || !b.Host.Lacking(space, vclock.Of(vclock.Dot{Origin: origin, Seq: head.Seq})).IsEmpty()
 		}
 		return err
 	})

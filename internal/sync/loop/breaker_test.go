@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -19,11 +20,18 @@ type farCore struct {
 	trips     []bool
 }
 
-func (*writer) Lock()                            {}
-func (*writer) Unlock()                          {}
-func (*farCore) HasCore() bool                   { return true }
-func (c *farCore) Holds(string, vclock.Dot) bool { return c.holds }
-func (c *farCore) Tripped(open bool)             { c.trips = append(c.trips, open) }
+func (*writer) Lock()                     {}
+func (*writer) Unlock()                   {}
+func (*farCore) HasCore() bool            { return true }
+func (*farCore) Awaited(protocol.Awaited) {}
+func (c *farCore) Tripped(open bool)      { c.trips = append(c.trips, open) }
+
+func (c *farCore) Lacking(_ string, version vclock.Vector) vclock.Vector {
+	if c.holds {
+		return vclock.Vector{}
+	}
+	return version
+}
 
 func (c *farCore) Ping(then func(bool)) {
 	c.pings++
@@ -31,7 +39,7 @@ func (c *farCore) Ping(then func(bool)) {
 }
 
 func (w *writer) awaitCore() (fallback string) {
-	AwaitCore(w, shop, vclock.Dot{}, func(why string) { fallback = why })
+	AwaitCore(w, shop, vclock.Of(vclock.Dot{Origin: w.Origin(), Seq: 1}), func(why string) { fallback = why })
 	return fallback
 }
 

@@ -2,7 +2,6 @@ package loop
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -56,11 +55,11 @@ func Number(changes []session.Change, since vclock.Vector) error {
 	return nil
 }
 
-// SpaceChanges is [SpacePage] for a caller without a clock: no op is held back for a cause that the store lacks.
+// SpaceChanges is [SpacePage] for a caller without a [Sweep]: no op is held back for a cause that the store lacks.
 func SpaceChanges(r session.Reader, space string, since vclock.Vector, b session.Bounds,
 	shown func(*session.Op) (session.Change, error),
 ) ([]session.Change, vclock.Vector, bool, error) {
-	p, err := SpacePage(r, space, since, b, shown, replica.Now{})
+	p, err := SpacePage(r, space, since, b, shown, false)
 	return p.Changes, p.Next, p.More, err
 }
 
@@ -69,8 +68,6 @@ type Page struct {
 	Changes []session.Change // without versions, see [Number]
 	Next    vclock.Vector    // the cursor behind them
 	More    bool             // the next page may have more at once
-	// Again is when to read again although nothing was stored: an op is held back until then. Zero if none is.
-	Again time.Duration
 }
 
 // SpacePage is [Changes] for a whole space; shown gives the change of an op.
@@ -78,11 +75,12 @@ type Page struct {
 // The order is that of arrival, but an op stands behind its causes: the ops that its author had seen in the session.
 // If the store lacks a cause, the op is held back, and so is the rest of its feed, since a cursor has no gaps. The cause
 // may be lost, or lie behind a cut link, and the followers must not lose the feed's other sessions with it. So after
-// [CauseWait] the op is listed as [session.Change.Early]. An op that this node wrote ahead of its space is listed so at once.
+// [CauseWait] the [Sweep] has the op listed as [session.Change.Early]. An op that this node wrote ahead of its space is listed
+// so at once, and without patient every op is.
 func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bounds,
-	shown func(*session.Op) (session.Change, error), now replica.Now,
+	shown func(*session.Op) (session.Change, error), patient bool,
 ) (Page, error) {
-	l := lister{r: r, space: space, since: since, shown: shown, now: now, listed: map[vclock.Origin]vclock.Seq{}}
+	l := lister{r: r, space: space, since: since, shown: shown, patient: patient, listed: map[vclock.Origin]vclock.Seq{}}
 	var err error
 	if l.repeats, err = repeatsIn(r, space); err != nil {
 		return Page{Next: since}, err
@@ -98,9 +96,9 @@ func SpacePage(r session.Reader, space string, since vclock.Vector, b session.Bo
 		case err != nil:
 			return Page{Next: since}, err
 		case len(l.changes) > 0 || l.skipped.IsEmpty():
-			return Page{l.changes, l.next(), more || !l.skipped.IsEmpty(), l.again}, NameChanges(r, space, l.changes)
-		case stuck && l.again > 0:
-			return Page{Next: since, Again: l.again}, nil
+			return Page{l.changes, l.next(), more || !l.skipped.IsEmpty()}, NameChanges(r, space, l.changes)
+		case stuck && l.held:
+			return Page{Next: since}, nil
 		case stuck: // after a fork, ops can name each other as causes
 			l.skipped, l.anyOrder = vclock.Vector{}, true
 		}
@@ -124,13 +122,13 @@ type lister struct {
 	space   string
 	since   vclock.Vector
 	shown   func(*session.Op) (session.Change, error)
-	now     replica.Now
+	patient bool
 	repeats *session.Repeats
 
 	changes  []session.Change
 	listed   map[vclock.Origin]vclock.Seq
 	skipped  vclock.Vector // covers the feeds that go on in a later page
-	again    time.Duration // see [Page]
+	held     bool          // an op was held back
 	anyOrder bool
 }
 
@@ -202,20 +200,12 @@ func (l *lister) causes(op *session.Op) (lacks, stored bool, err error) {
 	return lacks, false, nil
 }
 
-// hold reports whether an op whose cause the store lacks is still held back, and notes until when.
+// hold reports whether an op whose cause the store lacks is still held back.
 func (l *lister) hold(op *session.Op) (bool, error) {
 	came, waits, err := replica.WaitsSince(l.r, protocol.Feed{Space: l.space, Origin: op.Dot.Origin}, op.Session)
-	if err != nil || !waits || came == 0 || l.now.Wall == 0 {
-		return false, err
-	}
-	left := CauseWait - time.Duration(int64(l.now.Wall)-int64(came))*time.Millisecond
-	if left <= 0 || left > 2*CauseWait { // the second: the clock was put back
-		return false, nil
-	}
-	if l.again == 0 || left < l.again {
-		l.again = left
-	}
-	return true, nil
+	held := l.patient && waits && came != 0
+	l.held = l.held || held
+	return held, err
 }
 
 func (l *lister) next() vclock.Vector {

@@ -11,13 +11,13 @@ import (
 
 // follow reads all changes of the space behind a cursor, one op at a time. It returns their types, or the contents of
 // messages, with a ! for an early one.
-func (p *peer) follow(cursor *vclock.Vector) (told string, again time.Duration) {
+func (p *peer) follow(cursor *vclock.Vector) string {
 	p.t.Helper()
 	var words []string
 	for more := true; more; {
 		var page Page
 		p.view(func(r session.Reader) (err error) {
-			page, err = SpacePage(r, space, *cursor, session.Bounds{Count: 1, Bytes: 1 << 20}, session.ChangesIn(r), p.now())
+			page, err = SpacePage(r, space, *cursor, session.Bounds{Count: 1, Bytes: 1 << 20}, session.ChangesIn(r), true)
 			return err
 		})
 		for _, c := range page.Changes {
@@ -30,9 +30,9 @@ func (p *peer) follow(cursor *vclock.Vector) (told string, again time.Duration) 
 			}
 			words = append(words, word)
 		}
-		*cursor, more, again = page.Next, page.More, page.Again
+		*cursor, more = page.Next, page.More
 	}
-	return strings.Join(words, " "), again
+	return strings.Join(words, " ")
 }
 
 // answeredElsewhere returns a node that has an answer and a later session of its author, but not the question.
@@ -52,27 +52,29 @@ func answeredElsewhere(t *testing.T) (asker, reader *peer) {
 func TestSpaceFollowerGetsTheQuestionFirst(t *testing.T) {
 	t.Parallel()
 	asker, reader := answeredElsewhere(t)
-	reader.wall += 1000
 	reader.must("local", session.OpenSession{})
 	var cursor vclock.Vector
-	if told, again := reader.follow(&cursor); told != "open open" || again != CauseWait-1001*time.Millisecond {
-		t.Errorf("without the question: told %q, to be read again in %v", told, again)
+	if told := reader.follow(&cursor); told != "open open" {
+		t.Errorf("without the question: told %q", told)
 	}
 	reader.ingest(asker.frame(asker.feed(), 2, 1))
-	if told, again := reader.follow(&cursor); told != "question answer open" || again != 0 {
-		t.Errorf("with the question: told %q, to be read again in %v", told, again)
+	if told := reader.follow(&cursor); told != "question answer open" {
+		t.Errorf("with the question: told %q", told)
 	}
 }
 
-// A cause that does not come holds up its feed for a limited time, also if the clock is put back.
+// A cause that does not come holds up its feed for a limited time, whatever the wall clock does.
 func TestSpaceFollowerGoesOnWithoutALostCause(t *testing.T) {
 	t.Parallel()
-	for _, by := range []time.Duration{CauseWait, -2 * CauseWait} {
-		_, reader := answeredElsewhere(t)
-		reader.wall = uint64(int64(reader.wall) + by.Milliseconds())
-		if told, again := reader.follow(new(vclock.Vector)); told != "open answer! open" || again != 0 {
-			t.Errorf("after %v: told %q, to be read again in %v", by, told, again)
-		}
+	_, reader := answeredElsewhere(t)
+	reader.wall += uint64(1000 * time.Hour.Milliseconds())
+	reader.runFor(CauseWait-time.Second, false)
+	if told := reader.follow(new(vclock.Vector)); told != "open" {
+		t.Errorf("before the wait is over: told %q", told)
+	}
+	reader.runFor(CauseWait, false)
+	if told := reader.follow(new(vclock.Vector)); told != "open answer! open" {
+		t.Errorf("after the wait: told %q", told)
 	}
 }
 
@@ -92,7 +94,7 @@ func TestSpaceFollowerGetsARetryOnce(t *testing.T) {
 		}
 	}
 	a.ingest(z.frame(z.feed(), 1, 4))
-	if told, _ := a.follow(new(vclock.Vector)); told != "open pay erased erase repeat repeat erased repeat" {
+	if told := a.follow(new(vclock.Vector)); told != "open pay erased erase repeat repeat erased repeat" {
 		t.Errorf("told %q", told)
 	}
 }

@@ -357,36 +357,6 @@ func KeepCursors(tx session.Tx, list []protocol.FeedSeq) error {
 	return nil
 }
 
-// Acks is how far the core's quorum is known to hold feeds.
-type Acks struct {
-	// Near says that ops of other nodes may have come from neighbours: see
-	// [protocol.EdgeConfig].
-	Near bool
-	held map[protocol.Feed]vclock.Seq
-}
-
-// Note takes down that the quorum holds the feed through seq; false if that is
-// no news.
-func (a *Acks) Note(f protocol.Feed, seq vclock.Seq) bool {
-	if a.held[f] >= seq {
-		return false
-	}
-	if a.held == nil {
-		a.held = make(map[protocol.Feed]vclock.Seq)
-	}
-	a.held[f] = seq
-	return true
-}
-
-// Through is how far the quorum is known to hold a feed.
-func (a *Acks) Through(f protocol.Feed) vclock.Seq { return a.held[f] }
-
-// Holds reports whether the core is known to hold op d of a space: it was
-// acknowledged to this node, or it came from another node and so from the core.
-func (a *Acks) Holds(node, space string, d vclock.Dot) bool {
-	return !a.Near && d.Origin.Node() != node || a.held[protocol.Feed{Space: space, Origin: d.Origin}] >= d.Seq
-}
-
 // Mover decides when an edge tries another core node, because its attaches fail or its core node is cut off.
 type Mover struct {
 	last protocol.Instant // of the last move

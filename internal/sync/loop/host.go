@@ -74,4 +74,6 @@ type Core interface {
 	// Released and Acked tell how far the core holds feeds.
 	Released(r protocol.FeedSeq)
 	Acked(a protocol.FeedSeq)
+	// Unacked takes back what Acked has told of a feed behind a number.
+	Unacked(a protocol.FeedSeq)
 }

@@ -125,6 +125,7 @@ func (s *stub) Filling(string, int, int)       {}
 func (s *stub) Publish(p protocol.Publish)     { s.sent = p }
 func (s *stub) Ask(a protocol.AskSubject)      { s.asked = a }
 func (s *stub) Released(protocol.FeedSeq)      {}
+func (s *stub) Unacked(protocol.FeedSeq)       {}
 func (s *stub) Acked(protocol.FeedSeq)         {}
 func (s *stub) Fail(doing string, err error)   { s.t.Errorf("%s: %v", doing, err) }
 

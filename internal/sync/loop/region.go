@@ -1,12 +1,8 @@
 package loop
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/vclock"
 )
 
 // InRegion returns the input that tells the machine of an edge which region it uses. issuer has invited the edge.
@@ -34,30 +30,4 @@ func (p *Placement) Shares(issuer, space string) bool {
 // Situation fills in what the uplink knows for a [region.Chooser].
 func (u *Uplink) Situation(s *region.Situation) {
 	s.Working, s.Unsent = u.machine.Working(), u.machine.Unsent()
-}
-
-// acked tells the host that ops are at level core. After a change of region that waits until the new region has what it
-// lacked of the space, because the ops may depend on that.
-func (u *Uplink) acked(a protocol.FeedSeq) {
-	if !u.machine.Owes(a.Space) {
-		u.host.Acked(a)
-		return
-	}
-	if u.withheld == nil {
-		u.withheld = map[protocol.Feed]vclock.Seq{}
-	}
-	u.withheld[a.Feed] = max(u.withheld[a.Feed], a.Seq)
-}
-
-// ackWithheld tells the host what acked has held back, as far as the reason has ended.
-func (u *Uplink) ackWithheld() {
-	if len(u.withheld) == 0 {
-		return
-	}
-	for _, f := range slices.SortedFunc(maps.Keys(u.withheld), protocol.Feed.Compare) {
-		if !u.machine.Owes(f.Space) {
-			u.host.Acked(protocol.FeedSeq{Feed: f, Seq: u.withheld[f]})
-			delete(u.withheld, f)
-		}
-	}
 }

@@ -56,16 +56,16 @@ func noteRemains(tx session.Tx, g replica.Gone, since uint64) error {
 // NoteUnknownRemains notes that the disk may have bytes of any erased session.
 func NoteUnknownRemains(tx session.Tx) error { return noteRemains(tx, unknownRemains, 0) }
 
-// noteIfErased notes the remains of a session, if the session is erased. It reports whether a client asked for that.
-func noteIfErased(tx session.Tx, g replica.Gone) (asked bool, err error) {
+// noteIfErased notes the remains of a session, if the session is erased.
+func noteIfErased(tx session.Tx, g replica.Gone) error {
 	at, erased, forgotten, err := session.ErasedAt(tx, g.Space, g.Session)
 	if _, err := apart(err); err != nil || !erased { // a damaged session is built again, and purged then
-		return false, err
+		return err
 	}
 	if forgotten {
 		g = forgottenRemains
 	}
-	return !forgotten, noteRemains(tx, g, at)
+	return noteRemains(tx, g, at)
 }
 
 // noteUnstored notes the erased sessions of ops that the store had already, or has refused. Their content is in a stream
@@ -78,7 +78,7 @@ func noteUnstored(tx session.Tx, space string, entries []protocol.Entry) error {
 			continue
 		}
 		last = op.Session
-		if _, err := noteIfErased(tx, replica.Gone{Space: space, Session: last}); err != nil {
+		if err := noteIfErased(tx, replica.Gone{Space: space, Session: last}); err != nil {
 			return err
 		}
 	}

@@ -61,6 +61,7 @@ var remakes = []struct {
 	{"n/report/", 1, dropIt},       // the edge tells it again
 	{"n/erased/", 1, dropIt},       // likewise
 	{"n/rollout/", 1, dropIt},      // applications say again what they think of a version
+	{"n/core/", 1, emptyAgain},     // the core confirms the feed again
 	{"n/part", 1, dropIt},          // the core tells it again
 	{"n/contests", 1, dropIt},      // the neighbours' questions tell it again
 	{"n/vote/", 1, dropIt},         // the store grants no run of the origin until it was asked again

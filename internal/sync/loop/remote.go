@@ -76,8 +76,25 @@ func (a *RemoteAsk) Within(space string) bool {
 // Patience is how long the answer may take.
 func (a *RemoteAsk) Patience() time.Duration { return min(max(a.Wait, 0), maxRemoteWait) }
 
-// AwaitLevel waits for the ops of a write to reach level core, and with remote a second region. It notes the result in out.
-func AwaitLevel(h WriteHost, ops []session.Op, remote bool, out Outcome, then func(Outcome, error)) {
+// AwaitLevel waits for the writes of one commit to reach level core, and with remote a second region. It notes the result in out.
+func AwaitLevel(h WriteHost, writes []Answer, remote bool, out Outcome, then func(Outcome, error)) {
+	var ops []session.Op
+	var needs vclock.Vector
+	for i := range writes {
+		if len(writes[i].Ops) == 0 {
+			continue
+		}
+		more, err := writes[i].needs(h)
+		if err != nil {
+			then(Outcome{}, err)
+			return
+		}
+		ops, needs = append(ops, writes[i].Ops...), needs.Merge(more)
+	}
+	if len(ops) == 0 {
+		then(out, nil)
+		return
+	}
 	last := &ops[len(ops)-1]
 	ask := RemoteAsk{Space: last.Space}
 	var unread error
@@ -87,7 +104,7 @@ func AwaitLevel(h WriteHost, ops []session.Op, remote bool, out Outcome, then fu
 			return err
 		})
 	}
-	AwaitCore(h, last.Space, last.Dot, func(fallback string) {
+	AwaitCore(h, last.Space, needs, func(fallback string) {
 		if out.Core, out.Fallback = fallback == "", fallback; !out.Core || !remote {
 			then(out, nil)
 			return

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
 	"github.com/causeway-sync/causeway/protocol"
@@ -481,47 +480,6 @@ func RebuildSession(tx session.Tx, space, id string) error {
 	}
 	return nil
 }
-
-// Stranded lists sessions in which an op waits although it is ready: what it waited for turned out to be of
-// another session. They are to be built again from all ops, see [replica.Rebuild]. It looks at some notes of
-// ops that wait, behind from, and gives where to go on; nil at the end.
-func Stranded(r session.Reader, from []byte) (due []Repair, next []byte, err error) {
-	looked := 0
-	for e, err := range r.Scan(waits, from, false) {
-		if err != nil {
-			return nil, nil, err
-		}
-		if looked++; looked > SweepBatch {
-			return due, next, nil
-		}
-		next = append(bytes.Clone(e.Key), 0)
-		space, rest, _ := strings.Cut(string(e.Key[len(waits):]), "\x00")
-		id, _, _ := strings.Cut(rest, "\x00")
-		dot, err := session.ParseWaitKey(space, id, e.Key)
-		if err != nil {
-			return nil, nil, err
-		}
-		rec, ok, err := session.RecordAt(r, space, dot)
-		if err != nil || !ok || rec.Fold != nil {
-			continue // damage is met by who reads the op
-		}
-		op, err := session.DecodeOp(rec.Known())
-		if err != nil {
-			continue
-		}
-		ready, err := session.Ready(r, op)
-		if err != nil {
-			return nil, nil, err
-		}
-		if one := (Repair{Space: space, Session: id}); ready && !slices.Contains(due, one) {
-			due = append(due, one)
-		}
-	}
-	return due, nil, nil
-}
-
-// waits begins the keys of the notes of ops that wait.
-var waits = []byte("w/")
 
 // Reconcile builds a session again from its ops where another replica's digest of
 // it tells that ours must be looked at: it shows other state at the same version,

@@ -6,41 +6,11 @@ import (
 	"fmt"
 
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 )
 
-// An erased session can have ops outside its log, which [session.Purge] does not reach: ops that wait for a lost op, and
-// ops in the evidence of a fork.
-
-// emptyWaiting takes the content out of the ops that wait in an erased session.
-func emptyWaiting(tx session.Tx, g replica.Gone) error {
-	waits, err := entriesAt(tx, session.WaitPrefix(g.Space, g.Session))
-	if err != nil {
-		return err
-	}
-	for _, wait := range waits {
-		dot, err := session.ParseWaitKey(g.Space, g.Session, wait.Key)
-		if err != nil {
-			return err
-		}
-		rec, _, err := session.RecordAt(tx, g.Space, dot)
-		if err != nil {
-			return err
-		}
-		op, ok := withContent(protocol.Entry{Bytes: rec.Known(), Hollow: rec.Hollow})
-		if !ok {
-			continue
-		}
-		if rec, err = session.KeptOf(tx, g.Space, &op, rec); err == nil {
-			err = session.PutRecord(tx, g.Space, dot, rec)
-		}
-		if err != nil {
-			return fmt.Errorf("empty waiting op %v: %w", dot, err)
-		}
-	}
-	return nil
-}
+// An erased session can have ops outside its log, which [session.Purge] does not reach: those in the
+// evidence of a fork.
 
 // EmptyEvidence takes the content of erased sessions out of the evidence of forks. The hashes stay, and still prove the
 // fork. Damaged evidence is deleted, since nothing can repair it.

@@ -34,18 +34,22 @@ type SweepHost interface {
 	Stored(space string, d vclock.Dot) bool
 	// Level reports whether this node has read what the streams hold now.
 	Level() bool
+	// Current reports whether the node is connected, and has all that the core has shown of a space.
+	Current(space string) bool
 	// Forgettable picks those of the sessions that no other region keeps alive, and that this region is to forget.
 	Forgettable(due []session.Over, then func([]session.Over))
 	// Ran is for how long the process has been running.
 	Ran() time.Duration
 
+	// Waited tells the followers of a session and its space that ops may have stopped waiting.
+	Waited(space, id string)
 	Forgotten(o session.Over)
 	Purged(sessions int)
 	// PutOff tells of what could not be done and is done later.
 	PutOff(err error)
 }
 
-// Sweep writes the expiry of idle sessions, erases by label, removes what erased sessions left behind, and
+// Sweep writes the expiry of idle sessions, erases by label, removes what erased sessions left behind, ends waits for lost ops, and
 // forgets sessions that have been over for a long time. It may also leave out history, and write
 // checkpoints.
 type Sweep struct {
@@ -68,7 +72,7 @@ type Sweep struct {
 	unsure       bool          // this round met ops that too few core stores are known to hold
 	more         bool          // a step of this pass had more to do than it takes at a time
 	failed       bool          // or was put off
-	looked       []byte        // up to where ops that wait were looked at
+	waits        waitClocks
 	checkpointed time.Duration // when it looked for checkpoints last
 	covered      time.Duration // what changed before has the checkpoints that were due
 	forgetting   Forgetting
@@ -90,7 +94,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.settle, s.forget, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	repeat(func(again func(bool)) {
 		s.more, s.failed = false, false
@@ -216,23 +220,6 @@ func (s *Sweep) carry(then func()) {
 	each(late, func(l session.LateDot, next func()) {
 		cmd := session.Command{Space: l.Space, Session: l.Session, Actor: s.Node, Do: session.CarryLate{}}
 		s.try(func(then func(error)) { s.Host.Forget(cmd, then) }, next)
-	}, then)
-}
-
-// settle has ops be shown that wait for nothing any more; see [Stranded].
-func (s *Sweep) settle(then func()) {
-	var due []Repair
-	err := s.Host.View(func(r session.Reader) (err error) {
-		due, s.looked, err = Stranded(r, s.looked)
-		return err
-	})
-	if err != nil {
-		s.putOff(err)
-	}
-	each(due, func(d Repair, next func()) {
-		s.try(func(then func(error)) {
-			s.Host.Update(func(tx session.Tx) error { return replica.Rebuild(tx, d.Space, d.Session) }, then)
-		}, next)
 	}, then)
 }
 
@@ -369,7 +356,7 @@ func Purgeable(r session.Reader, holds func(space string, d vclock.Dot) bool) ([
 }
 
 func mayPurge(r session.Reader, g replica.Gone, holds func(string, vclock.Dot) bool) (bool, error) {
-	at, err := session.Vector(r, g.Space, g.Session)
+	at, err := HeldVersion(r, g.Space, g.Session)
 	return err == nil && holdsAll(g.Space, at, holds), err
 }
 
@@ -391,9 +378,5 @@ func Purge(tx session.Tx, g replica.Gone) (more bool, err error) {
 	if more, err = replica.Purge(tx, g, PurgeBatch); more || err != nil {
 		return more, err
 	}
-	asked, err := noteIfErased(tx, g)
-	if !asked || err != nil { // what waits in a forgotten session came late, and is kept
-		return false, err
-	}
-	return false, emptyWaiting(tx, g)
+	return false, noteIfErased(tx, g)
 }

@@ -41,6 +41,8 @@ func (s *sweeper) Idle(session.Reader) ([]session.Due, error) { return s.due, ni
 func (s *sweeper) Cutoff() uint64                             { return math.MaxUint64 }
 func (s *sweeper) Holds(string, vclock.Dot) bool              { return s.held }
 func (s *sweeper) Level() bool                                { return s.level }
+func (s *sweeper) Current(string) bool                        { return s.level }
+func (s *sweeper) Waited(string, string)                      {}
 func (s *sweeper) Ran() time.Duration                         { return s.ran }
 func (s *sweeper) Forgotten(session.Over)                     {}
 func (s *sweeper) Purged(sessions int)                        { s.purged += sessions }

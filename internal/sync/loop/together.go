@@ -45,20 +45,11 @@ func (t Together) Do(do func(Writing) error, then func(Outcome, error)) {
 				out.Answer = *a
 			}
 		}
-		if t.Core == nil || !t.Core() || len(out.Ops) == 0 {
+		if t.Core == nil || !t.Core() {
 			then(out, nil)
 			return
 		}
-		ops, remote := out.Ops, t.Remote != nil && t.Remote()
-		if remote { // the second region must have the causes in each session
-			ops = nil
-			for i := range done {
-				if !done[i].Replayed {
-					ops = append(ops, done[i].Ops...)
-				}
-			}
-		}
-		AwaitLevel(t.Host, ops, remote, out, then)
+		AwaitLevel(t.Host, done, t.Remote != nil && t.Remote(), out, then)
 	})
 }
 

@@ -51,6 +51,7 @@ type Uplink struct {
 	told    Told
 	unread  []protocol.Feed // that moved, and whose heads are damaged
 	cursors Cursors
+	kept    keptAcks
 	origin  vclock.Origin // that the machine writes under
 	core    string        // see AttachedTo
 	stores  storeHeads
@@ -59,8 +60,6 @@ type Uplink struct {
 	paused  bool // see notePaused
 
 	nextOrigin vclock.Origin // that noteOrigin has queued; no head may overtake it
-
-	withheld map[protocol.Feed]vclock.Seq // see acked
 
 	deliveries []protocol.Ingest // not committed yet
 	committing bool              // some of them
@@ -85,7 +84,7 @@ type Uplink struct {
 // NewUplink makes a loop. Nothing is done before [Uplink.Start].
 func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, refill: cfg.Refill, origin: cfg.Machine.Origin}
-	cfg.Machine.Checkpoint = u.latestCheckpoint
+	cfg.Machine.Checkpoint, cfg.Machine.Confirms = u.latestCheckpoint, u.atEdge()
 	var err error
 	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
 		return nil, err
@@ -111,6 +110,9 @@ func (u *Uplink) Start() error {
 	var held []protocol.Persisted
 	err := u.host.View(func(r session.Reader) (err error) {
 		held, err = EdgeStartOf(r, u.cfg.Machine.Node)
+		if err == nil && u.atEdge() {
+			err = u.loadAcks(r, held)
+		}
 		if err == nil && u.near != nil {
 			err = u.near.loadContests(r, held)
 		}
@@ -336,6 +338,9 @@ func (u *Uplink) expanded(in protocol.EdgeInput) (_ protocol.EdgeInput, ok bool)
 }
 
 func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
+	for _, a := range out.Unacked {
+		u.host.Unacked(a)
+	}
 	for _, r := range out.Released {
 		u.cursors.Note(r)
 		u.host.Released(r)
@@ -344,7 +349,6 @@ func (u *Uplink) carryOut(out *protocol.EdgeOutput) {
 	for _, a := range out.Acked {
 		u.acked(a)
 	}
-	u.ackWithheld()
 	u.deliveries = append(u.deliveries, out.Ingest...)
 	u.commit()
 	for _, l := range out.Lookup {
@@ -409,6 +413,7 @@ func (u *Uplink) Tick() {
 	if list := u.cursors.Take(); len(list) > 0 { // losing the last ones only costs a question
 		u.host.Keep("outbox cursors", func(tx session.Tx) error { return KeepCursors(tx, list) })
 	}
+	u.keepAcks()
 	u.keepGuests()
 	if u.fetcher != nil {
 		u.fetcher.tick()

@@ -30,8 +30,8 @@ type WriteHost interface {
 	Goes() bool
 	// Breaker returns the node's breaker, which decides whether the core is asked.
 	Breaker() *Breaker
-	// AwaitAck tells when the core's quorum has an op, or that the time is up.
-	AwaitAck(space string, d vclock.Dot, then func(held bool))
+	// AwaitAck tells when the core's quorum has all ops of a version, or that the time is up.
+	AwaitAck(space string, version vclock.Vector, then func(held bool))
 	// AwaitFiles tells when the core has the files of the write's large values, or that the time is up.
 	AwaitFiles(then func(stored bool))
 	// Reaches reports whether the region that the node uses now admits a space.
@@ -117,10 +117,10 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 		ask.Over = do.Over.String()
 	}
 	var told *protocol.ClaimTold
-	request := func(done func(bool)) {
+	request := func(done func(ok, heard bool)) {
 		w.Host.AskClaim(ask, func(answer *protocol.ClaimTold) {
 			told = answer
-			done(told != nil)
+			done(told != nil, told != nil)
 		})
 	}
 	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
@@ -174,6 +174,7 @@ func (w Write) write(then func(Outcome, error)) {
 		if err == nil && !out.Replayed {
 			w.Host.Written(&out.Answer)
 		}
+		written := out.Answer // before Show moves the version on
 		if err == nil && out.Large && !w.Brief {
 			err = w.Host.View(func(r session.Reader) error { return out.Show(r, w.Cmd.Space) })
 		}
@@ -181,11 +182,11 @@ func (w Write) write(then func(Outcome, error)) {
 			then(Outcome{}, err)
 			return
 		}
-		if !w.Core || len(out.Ops) == 0 {
+		if !w.Core {
 			then(out, nil)
 			return
 		}
-		AwaitLevel(w.Host, out.Ops, w.Remote, out, then)
+		AwaitLevel(w.Host, []Answer{written}, w.Remote, out, then)
 	})
 }
 
@@ -205,6 +206,33 @@ type Answer struct {
 	Document *session.Document // the session, for commands whose answer shows it; else nil
 	Large    bool              // the session is too large to be shown here: call Show after the commit
 	Tool     *session.Tool     // as it stands now, for claims of tool calls and their outcomes
+}
+
+// needs returns the ops that the core needs to show the write; see [AtCore.Has].
+func (a *Answer) needs(h WriteHost) (vclock.Vector, error) {
+	if !a.Replayed {
+		return a.withCauses(), nil
+	}
+	var applied vclock.Vector
+	err := h.View(func(r session.Reader) (err error) {
+		applied, err = HeldVersion(r, a.Grown.Space, a.Session)
+		return err
+	})
+	if !applied.Covers(a.Ops[len(a.Ops)-1].Dot) { // the store lacks the session, which came ahead of its space
+		return a.withCauses(), err
+	}
+	return within(a.withCauses(), applied).With(a.Ops[len(a.Ops)-1].Dot), err
+}
+
+// withCauses covers the ops of the write, and all that their author had seen in their sessions.
+func (a *Answer) withCauses() vclock.Vector {
+	all := a.Version
+	for i := range a.Ops {
+		if op := &a.Ops[i]; !all.Covers(op.Dot) || !all.Includes(op.Deps) { // a write may span sessions
+			all = all.Merge(op.Deps).With(op.Dot)
+		}
+	}
+	return all
 }
 
 // WriteIn is [replica.Replica.Write] and [Answer.Fill].

@@ -43,7 +43,7 @@ func (w *writer) Breaker() *Breaker {
 	return &w.breaker
 }
 
-func (w *writer) AwaitAck(_ string, _ vclock.Dot, then func(bool)) {
+func (w *writer) AwaitAck(_ string, _ vclock.Vector, then func(bool)) {
 	w.asked = append(w.asked, "core")
 	then(w.acks)
 }

@@ -21,6 +21,12 @@ import (
 func newShop(t *testing.T, tills int) *e2etest.Cluster {
 	t.Helper()
 	c := e2etest.NewCluster(t, 0)
+	addTills(t, c, tills)
+	return c
+}
+
+func addTills(t *testing.T, c *e2etest.Cluster, tills int) {
+	t.Helper()
 	first := ""
 	for i := range tills {
 		c.AddSiteWith(fmt.Sprintf("till-%d", i+1), func(cfg *edge.Config) {
@@ -35,7 +41,6 @@ func newShop(t *testing.T, tills int) *e2etest.Cluster {
 	e2etest.Await(t, "the tills to know each other", func() bool {
 		return !slices.ContainsFunc(c.Sites, func(s *e2etest.Site) bool { return !e2etest.ViewOf(t, s.URL).Sees(tills) })
 	})
-	return c
 }
 
 // cutAll cuts all links, and waits until the edges have noticed it.

@@ -239,6 +239,12 @@ func (s *Service) Repair(ctx context.Context, space, id string, _ service.Digest
 	return s.Digest(ctx, service.DigestQuery{Space: space, Session: id})
 }
 
+// Release finds no waiting ops.
+func (s *Service) Release(ctx context.Context, space, id string) (service.Released, error) {
+	_, err := s.SessionStatus(ctx, space, id)
+	return service.Released{}, err
+}
+
 // RemoveNode knows core-3, which the cluster needs.
 func (s *Service) RemoveNode(_ context.Context, name string) error {
 	if name != "core-3" {

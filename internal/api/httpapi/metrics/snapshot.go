@@ -157,7 +157,7 @@ func (out sink) cluster(s *service.Status) {
 // edges sends what the edges have reported to a core node.
 func (out sink) edges(edges []service.EdgeStatus) {
 	heard := out.gauge("causeway_edge_last_heard_seconds", "Time since an edge told how it is.", "node")
-	backlog := out.gauge("causeway_edge_backlog_ops", "Ops written at an edge that too few core stores hold.", "node")
+	backlog := out.gauge("causeway_edge_backlog_ops", "Ops that the core still needs from an edge, whoever wrote them.", "node")
 	files := out.gauge("causeway_edge_unsent_files", "Files stored at an edge that too few core nodes hold.", "node")
 	lag := out.gauge("causeway_edge_lag_seconds", "Age of the oldest op of an edge that too few core stores hold.", "node")
 	degraded := out.gauge("causeway_edge_degraded", "Degraded modes in force at edges.", "node", "mode")

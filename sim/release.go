@@ -1,0 +1,37 @@
+package sim
+
+import (
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// releasing acts as an operator who releases the ops that still wait when all nodes hold the same ops. Few runs last
+// for [loop.LostCauseWait]. It tells at which node that is under way.
+func (w *world) releasing() (busy string) {
+	for _, n := range w.healthy() {
+		var list []loop.WaitingOps
+		err := n.view(func(r session.Reader) (err error) {
+			list, err = loop.CountWaiting(r)
+			return err
+		})
+		if err != nil {
+			return n.lane + ": " + err.Error()
+		}
+		for _, s := range list {
+			if !n.carries(s.Space) {
+				continue
+			}
+			busy = n.lane + " has ops that wait in " + s.Session
+			if !w.anyDestroyed() && len(w.thawed) == 0 { // no cause can be lost
+				return busy
+			}
+			w.facts["op_orphaned"]++
+			sweepHost{n}.Update(func(tx session.Tx) error {
+				_, err := replica.Release(tx, s.Space, s.Session)
+				return err
+			}, func(error) {}) // the next look tries again
+		}
+	}
+	return busy
+}
