@@ -22,7 +22,7 @@ help:
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about five minutes (ARGS=-write updates docs/BENCHMARKS.md)"
 	@echo "make sim     2,000 clusters under drawn faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
-	@echo "make judge   six real nodes under faults for about a minute, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
+	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, and a darwin compile"

@@ -36,12 +36,6 @@ def path(topic: str) -> str:
     return "/v1/spaces/" + topic.replace("/", "/sessions/")
 
 
-def word(message: Json) -> str:
-    """Each message has a word of its own, as its text or as the name of its file."""
-    content = message.get("content")
-    return str(content[0]["file"]["filename"] if isinstance(content, list) else content)
-
-
 def values(session: Json, key: str) -> list[str]:
     """All values that a session has under a key of its context: the one shown, and conflicts."""
     conflicts = [conflict for conflict in session["conflicts"] or [] if conflict["path"].endswith(key)]

@@ -7,10 +7,10 @@ from dataclasses import dataclass, field, replace
 
 from judge.api import Answer, Caller, Json, path
 from judge.cluster import Node
+from judge.content import ACTOR
 from judge.history import UNSENT, Event, now
 from judge.world import STEADY, TOOLS, World
 
-ACTOR = "c:"  # the actor of a write is this and its value
 TRIES = 4  # of a write with a key, while its outcome is unknown
 
 
@@ -137,9 +137,11 @@ class Client:
             self.move()
         return event, answer
 
-    def open(self, session: str) -> bool:
-        body = {"id": session.split("/")[1], "order": "chat" if "chat" in session else "turns"}
-        event, answer = self.call(Request("open", session, session, "POST", "", body, {"Causeway-Durability": "core"}))
+    def open(self, session: str, labels: dict[str, str] | None = None) -> bool:
+        body: Json = {"id": session.split("/")[1], "order": "chat" if "chat" in session else "turns"}
+        info = {"labels": labels} if labels else {}
+        headers = {"Causeway-Durability": "core"}
+        event, answer = self.call(Request("open", session, session, "POST", "", body | info, headers, info))
         if event.ok:
             self.world.opened.append((session, answer.headers["causeway-version"]))
         return event.ok

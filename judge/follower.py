@@ -5,13 +5,13 @@ import random
 import time
 from http.client import HTTPResponse
 
-from judge.api import BROKEN, Answer, Caller, Json, headers_of, path, word
-from judge.client import ACTOR
+from judge.api import BROKEN, Answer, Caller, Json, headers_of, path
 from judge.cluster import Node
+from judge.content import ACTOR, word
 from judge.history import Event, now
 from judge.world import World
 
-NAMED_BY_ACTOR = ("context", "adjust", "text", "transition")  # types of changes
+NAMED_BY_ACTOR = ("context", "adjust", "text", "transition", "labels")  # types of changes
 
 
 class Follower:
@@ -105,13 +105,15 @@ class Follower:
 
     def got(self, node: Node, old: bool, change: Json, streamed: bool, behind: bool = False) -> None:
         """Records a change. Its value is the word of a message, or else names the write that made the change."""
+        if change["type"] == "arrived":  # no write: the content of an earlier change has come
+            return
         session = f"{self.topic.split('/')[0]}/{change.get('session')}"
         event = Event("got", self.name, node.name, session, behind=behind, old=old)
         event.info = {name: change.get(name) for name in ("op", "type", "key", "early")}
         event.info |= {"streamed": streamed, "id": None, "parent": None}
         message = change.get("message", {})
         if change["type"] == "message" and "content" in message and message["role"] != "tool":
-            event.value = word(message)
+            event.value = word(change | message)
             event.info |= {"id": message["id"], "parent": message.get("parent")}
         elif change["type"] in NAMED_BY_ACTOR and change.get("actor", "").startswith(ACTOR):
             event.value = change["actor"].removeprefix(ACTOR)

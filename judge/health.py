@@ -1,5 +1,6 @@
 """What nodes say of themselves: during the run, and when the judge waits for the cluster to be well."""
 
+from judge import customers
 from judge.api import Caller, path
 from judge.cluster import SPACES, Node
 from judge.history import Event, now
@@ -51,6 +52,16 @@ def mute(caller: Caller) -> str:
             modes = caller.get(node, "/v1/status").json.get("degraded")
             reason = answer.json.get("code") or answer.json.get("fallback", "")
             return f"{node.name} answers {answer.status} {reason} at level {level}, and says {modes}"
+    return ""
+
+
+def unerased(world: World, caller: Caller) -> str:
+    """Names a label whose erasure has reached the core, and that a session still has."""
+    core, space = world.cluster.cores[0], path(customers.SPACE)
+    for label in world.erased_labels:
+        sessions = caller.get(core, f"{space}/sessions?label={label}").json.get("sessions")
+        if sessions and caller.get(core, f"{space}/erasures?label={label}").json.get("erasures"):
+            return f"{core.name} has not erased the sessions with {label}"
     return ""
 
 

@@ -27,6 +27,8 @@ WRITES = (
     "complete",
     "file",
     "erase",
+    "label",
+    "erase-label",
 )
 READS = ("read", "own", "fetch", "unfollowed")
 
@@ -55,6 +57,10 @@ class Event:
     no-retry-after  a 503 without Retry-After
     settled         from the last fault until all nodes were well
     final           a session as a node shows it in the end; likewise final-file and backup
+    final-missing   a large value that a node still marks as missing in the end
+    offline         a read at an edge that had reported itself in sync, and is cut off
+    readable        the words of a session that a core node shows with their content, while it reaches no edge
+    retired         the words of a session that an edge had shown before it was retired
     """
 
     kind: str

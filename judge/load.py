@@ -3,8 +3,9 @@
 from collections.abc import Callable
 from functools import partial
 
-from judge import retries, workloads
+from judge import customers, retries, workloads
 from judge.client import Client
+from judge.cluster import Node
 from judge.system import NoVerdictError, until
 from judge.world import LASTING, STEADY
 
@@ -37,6 +38,8 @@ OTHERS: list[tuple[Workload, float]] = [
     (retries.state, 1.5),
     (workloads.again, 4),
 ]
+# Workloads that an earlier release may refuse. They are left out while a node runs the binary of --old.
+NEWER: list[tuple[Workload, float]] = [(workloads.share_document, 0.7), (customers.stay, 0.4), (customers.leave, 0.5)]
 CLAIMS, ERASURES = 5.5, 0.75  # weights too
 
 
@@ -48,41 +51,51 @@ def work(client: Client, pause: float) -> None:
     """Runs drawn workloads until the run is over; `pause` is the mean time between two."""
     mix: list[tuple[Workload, float]] = [(partial(in_any_session, load), weight) for load, weight in IN_A_SESSION]
     mix += [*OTHERS, (workloads.claim, CLAIMS), (workloads.erase, ERASURES)]
-    loads, weights = [load for load, _ in mix], [weight for _, weight in mix]
     while not client.world.over.wait(client.rng.expovariate(1 / pause)):
         if client.chance(0.04):
             client.move()
-        client.rng.choices(loads, weights)[0](client)
+        usable = mix if client.world.cluster.has_old_nodes() else mix + NEWER
+        client.rng.choices([load for load, _ in usable], [weight for _, weight in usable])[0](client)
+
+
+def exists(client: Client, session: str) -> bool:
+    """Opens a session. An earlier try whose answer came too late may have opened it."""
+    return client.open(session) or workloads.read(client, session)
 
 
 def open_sessions(client: Client) -> None:
-    def exists(session: str) -> bool:
-        """An earlier try whose answer came too late may have opened the session."""
-        return client.open(session) or workloads.read(client, session)
-
     for session in LASTING:
-        if not until(partial(exists, session)):
+        if not until(partial(exists, client, session)):
             raise NoVerdictError(f"cannot open {session}")
+
+
+def succeed(client: Client, node: Node, name: str, step: Callable[[], bool]) -> None:
+    """Repeats a step until it succeeds. Each try begins at `node`."""
+
+    def at_node() -> bool:
+        client.node = node
+        return step()
+
+    if not until(at_node):
+        raise NoVerdictError(f"the workload {name} does not succeed at {node.name}")
 
 
 def rehearse(client: Client) -> None:
     """Has each workload succeed once at an edge, so that every history has what the self-test spoils."""
     edge, room = client.node, STEADY[0]
 
-    def succeed(name: str, step: Callable[[], bool]) -> None:
-        def at_edge() -> bool:
-            client.node = edge
-            return step()
-
-        if not until(at_edge):
-            raise NoVerdictError(f"the workload {name} does not succeed in a cluster without faults")
-
     def converse(workload: Callable[[Client, str], bool]) -> bool:
         return workloads.say(client, room) and workload(client, room)
 
     for in_session, _ in IN_A_SESSION:
-        succeed(in_session.__name__, partial(converse, in_session))
+        succeed(client, edge, in_session.__name__, partial(converse, in_session))
     for workload, _ in OTHERS:
-        succeed(workload.__name__, partial(workload, client))
-    succeed("claim", lambda: workloads.call_tool(client) and workloads.claim(client))
-    succeed("erase", lambda: workloads.open_brief(client) and workloads.erase(client))
+        succeed(client, edge, workload.__name__, partial(workload, client))
+    succeed(client, edge, "claim", lambda: workloads.call_tool(client) and workloads.claim(client))
+    succeed(client, edge, "erase", lambda: workloads.open_brief(client) and workloads.erase(client))
+
+
+def rehearse_newer(client: Client) -> None:
+    """The same for the workloads that need all nodes upgraded."""
+    for workload, _ in NEWER:
+        succeed(client, client.world.cluster.edges[0], workload.__name__, partial(workload, client))

@@ -1,4 +1,4 @@
-"""The course of a run: found the cluster, load and faults, healing, final readings."""
+"""The course of a run: found the cluster, load and faults, healing, final readings, the loss of the edges."""
 
 import threading
 import traceback
@@ -8,13 +8,15 @@ from functools import partial
 
 from judge import health, load, workloads
 from judge.api import Caller
+from judge.carriers import Shop
 from judge.checks.facts import Facts
 from judge.client import Client
 from judge.cluster import Cluster, Node
-from judge.faults import AT_CORES, AT_EDGES, BETWEEN_REGIONS, OF_A_REGION
+from judge.faults import AT_CORES, AT_EDGES, BETWEEN_REGIONS, OF_A_REGION, Faults, both_ways
 from judge.follower import Follower
 from judge.history import Event, now
 from judge.nemesis import Nemesis, fail_regions
+from judge.offline import Offline, write_news
 from judge.readings import Reader
 from judge.system import PATIENCE, NoVerdictError, until
 from judge.world import PROBE, ROAMING, STEADY, TEXTS, VALUES, World
@@ -37,9 +39,11 @@ class Play:
         self.plan = plan
         self.world = World(cluster)
         self.caller = Caller(cluster)
+        self.client = Client(self.world, f"c{plan.clients}", plan.seed)  # for all steps before and after the load
         self.errors: list[str] = []
 
     def run(self) -> None:
+        upgrading = self.cluster.has_old_nodes()
         try:
             self.cluster.found()
             watchers = [self.spawn(partial(health.watch, self.world, node)) for node in self.cluster.nodes]
@@ -47,9 +51,12 @@ class Play:
             followers = self.start_followers()
             actors = self.start_clients() + self.start_nemeses()
             self.world.over.wait(self.plan.seconds)
-            self.world.over.set()
-            self.join(actors)
+            self.end_load(actors)
+            if upgrading:
+                load.rehearse_newer(self.client)
             self.settle()
+            self.read_offline()
+            self.await_health(health.unsettled)
             self.read_nodes()
         finally:
             self.world.over.set()
@@ -57,6 +64,7 @@ class Play:
         if not until(lambda: not any(thread.is_alive() for thread in followers)):
             self.world.history.append(Event("trouble", value="a follower cannot read to the end"))
         self.join(watchers)
+        self.lose_edges()
 
     def spawn(self, work: Callable[[], None]) -> threading.Thread:
         """Runs work in a thread. If the work fails, the run ends without a verdict."""
@@ -83,13 +91,17 @@ class Play:
         return "" if until(lambda: not ailment(self.caller)) else ailment(self.caller)
 
     def prepare(self) -> None:
-        opener = Client(self.world, f"c{self.plan.clients}", self.plan.seed)
         if ailment := self.lasting(health.unlinked):
             raise NoVerdictError(f"the cluster did not come up: {ailment}")
-        load.open_sessions(opener)
+        load.open_sessions(self.client)
         if ailment := self.lasting(health.mute):
             raise NoVerdictError(f"the cluster did not come up: {ailment}")
-        load.rehearse(opener)
+        if not self.cluster.has_old_nodes():
+            self.read_offline()  # before any follower makes an edge fetch what it lacks
+        self.client.node = self.client.rng.choice(self.cluster.edges)
+        load.rehearse(self.client)
+        if not self.cluster.has_old_nodes():
+            load.rehearse_newer(self.client)
 
     def start_followers(self) -> list[threading.Thread]:
         edges = self.cluster.edges
@@ -129,15 +141,53 @@ class Play:
         long = [name for name in OF_A_REGION if name in plan.faults]
         return [*threads, self.spawn(partial(fail_regions, self.world, plan.seed, long, plan.hold))]
 
+    def end_load(self, actors: list[threading.Thread]) -> None:
+        """Cuts all edges off in the middle of their work, and reads what the core can show without them."""
+        cluster = self.cluster
+        faults = Faults(self.world, "all_edges", self.client.rng, cluster.regions[0])
+        event = Event("fault", value="cut-all-edges", info={"nodes": [edge.name for edge in cluster.edges]})
+        with faults.cut(cluster.edges, both_ways(cluster.edges, cluster.cores)):
+            self.world.over.set()
+            self.join(actors)
+            self.read_core(self.world.sessions())
+        event.end = event.info["healing"] = now()
+        self.world.history.append(event)
+
+    def read_core(self, sessions: list[str]) -> None:
+        facts = Facts(self.world.history.copy())
+        readers = [Reader(self.world, core, set()) for core in self.cluster.cores]
+        self.join([self.spawn(partial(reader.read_without_edges, facts, sessions)) for reader in readers])
+
+    def read_offline(self) -> None:
+        edges = self.cluster.edges
+        self.await_health(health.unsettled)
+        news, marker = write_news(self.client)
+        self.join([self.spawn(partial(Offline(self.client, edge).run, news, marker)) for edge in edges])
+        self.await_health(health.mute)
+
+    def lose_edges(self) -> None:
+        """Retires one edge and loses the others for good. A cluster without certificates cannot retire a node."""
+        if not self.cluster.plain:
+            shop = Shop(self.client, author=self.cluster.edges[-2], carrier=self.cluster.edges[-1])
+            shop.retire_carrier()
+            self.read_core(shop.sessions)
+        shop = Shop(self.client, author=self.cluster.edges[1], carrier=self.cluster.edges[0])
+        shop.lose_carrier()
+        self.read_core(shop.sessions)
+
     def settle(self) -> None:
         healed = now()
-        for check in (health.astray, health.mute, health.unsettled):
+        self.await_health(health.astray, health.mute, health.unsettled, partial(health.unerased, self.world))
+        self.world.history.append(Event("settled", start=healed))
+
+    def await_health(self, *checks: Callable[[Caller], str]) -> None:
+        for check in checks:
             if ailment := self.lasting(check):
                 text = f"not well {PATIENCE} s after the last fault: {ailment}"
                 self.world.history.append(Event("trouble", value=text))
-        self.world.history.append(Event("settled", start=healed))
 
     def read_nodes(self) -> None:
         facts = Facts(self.world.history.copy())
         due = {file for _, file in self.world.files if facts.safe(file)}
+        due |= {event.value for event in facts.requests if event.info.get("large") and facts.content_safe(event.value)}
         self.join([self.spawn(Reader(self.world, node, due).read_all) for node in self.cluster.nodes])

@@ -3,26 +3,40 @@
 import hashlib
 import re
 import time
+from collections.abc import Callable, Iterator
+from functools import partial
 
-from judge.api import Answer, Caller, Json, path, values, word
+from judge.api import Answer, Caller, Json, path, values
+from judge.checks.apart import lacking
+from judge.checks.facts import Facts
 from judge.cluster import Node
+from judge.content import Shown
 from judge.history import Event, now
 from judge.system import PATIENCE, NoVerdictError, until
-from judge.world import LASTING, TOOLS, World
+from judge.world import TOOLS, World
 
 BRIEF_WORD = re.compile(rb"c\d+\.\d+\.(briefc\d+x\d+z)")  # a word that was written to a brief session
 
 
+def pages(get: Callable[[str], Answer], session: str) -> Iterator[Answer]:
+    """The pages of a session's messages, up to the last one or to a refusal."""
+    url = f"{path(session)}/messages?limit=1000&missing=mark"
+    yield (page := get(url))
+    while after := page.json.get("next"):
+        yield (page := get(f"{url}&after={after}"))
+
+
 class Reader:
     def __init__(self, world: World, node: Node, due: set[str]) -> None:
-        """`due` has the files that must come. The others may have been lost with an edge, and are asked for once."""
+        """`due` has the files and large values that must come. The others may be lost, and are asked for once."""
         self.world = world
         self.due = due
         self.node = node
         self.caller = Caller(world.cluster, timeout=30)
 
     def read_all(self) -> None:
-        finals = [self.session(name) for name in LASTING + self.world.brief + self.world.moved]
+        deadline = now() + PATIENCE
+        finals = [self.final(name, deadline) for name in self.world.sessions()]
         self.world.history.extend(finals)
         shown = {final.session for final in finals if final.ok}
         self.files([(session, file) for session, file in self.world.files if session in shown])
@@ -44,13 +58,47 @@ class Reader:
             raise NoVerdictError(f"{self.node.name} answers {url} with {answer.status} {answer.json}")
         return answer
 
-    def session(self, name: str) -> Event:
-        answer = self.get(path(name))
+    def read_without_edges(self, facts: Facts, sessions: list[str]) -> None:
+        """Records each session once it shows all that a core node must show, or when patience ends."""
+        deadline = now() + PATIENCE
+        for session in sessions:
+            while any(lacking(facts, reading := self.readable(session))) and now() < deadline:
+                time.sleep(1)
+            self.world.history.append(reading)
+
+    def readable(self, session: str) -> Event:
+        """Asks once which messages and large values of a session the node can show with their content."""
+        event, words = Event("readable", node=self.node.name, session=session), Shown()
+        answer = self.caller.get(self.node, f"{path(session)}?missing=mark")
+        if answer.status == 200:
+            words.add_context(answer.json)
+            for page in pages(partial(self.caller.get, self.node), session):
+                answer = page
+                for message in page.json.get("messages") or []:
+                    words.add_message(message)
+        event.status, event.info = answer.status, {"words": sorted(words.whole)}
+        return event
+
+    def final(self, name: str, deadline: float) -> Event:
+        """Reads a session until it has the large values that are due, and records those that stay missing."""
+        while True:
+            words = Shown()
+            final = self.session(name, words)
+            if not words.missing & self.due or now() > deadline:
+                break
+            time.sleep(0.5)
+        self.world.history.extend([Event("final-missing", "", self.node.name, name, said) for said in words.missing])
+        return final
+
+    def session(self, name: str, words: Shown) -> Event:
+        answer = self.get(f"{path(name)}?missing=mark")
         final = Event("final", node=self.node.name, session=name, status=answer.status)
         if final.ok:
             shown = answer.json
+            words.add_context(shown)
             final.info = {
-                "messages": self.messages(name),
+                "messages": self.messages(name, words),
+                "labels": shown.get("labels") or {},
                 "state": shown["state"],
                 "context": shown["context"],
                 "conflicts": shown["conflicts"],
@@ -62,17 +110,13 @@ class Reader:
             }
         return final
 
-    def messages(self, session: str) -> list[Json]:
-        messages: list[Json] = []
-        query = "limit=1000"
-        while True:
-            page = self.part(f"{path(session)}/messages?{query}").json
-            for message in page["messages"] or []:
-                if message["role"] != "tool":
-                    messages.append({"word": word(message), "id": message["id"], "parent": message.get("parent")})
-            if not page.get("next"):
-                return messages
-            query = f"limit=1000&after={page['next']}"
+    def messages(self, session: str, words: Shown) -> list[Json]:
+        return [
+            {"word": words.add_message(message), "id": message["id"], "parent": message.get("parent")}
+            for page in pages(self.part, session)
+            for message in page.json["messages"] or []
+            if message["role"] != "tool"
+        ]
 
     def claims(self, call: str) -> dict[str, str | None]:
         """Who has claimed a tool call, each with the result."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from judge.api import Answer, Json, flaw
+from judge.content import padded, unpadded
 from judge.history import Event, History
 from judge.world import ROAMING, STEADY, TEXTS, TOOLS
 
@@ -303,6 +304,73 @@ def lose_file(history: History, wipes: int, everywhere: bool = True) -> None:
         read.status = 503
 
 
+def refuse_offline(history: History) -> None:
+    history.append(Event("offline", "", "edge-9", ROOM, "/messages", status=503, code="file_away"))
+
+
+def mark_offline(history: History) -> None:
+    history.append(Event("offline", "", "edge-9", ROOM, "/messages", info={"marked": True, "announced": False}))
+
+
+def reading_of(history: History, session: str) -> Event:
+    return first(history, "readable", lambda reading: reading.session == session)
+
+
+def hide_at_core(history: History) -> None:
+    event = write(history, "append", ROOM)
+    event.level = "core"
+    reading = reading_of(history, ROOM)
+    reading.info["words"] = [word for word in reading.info["words"] if word != event.value]
+
+
+def large_value(history: History) -> Event:
+    event = first(history, "put", lambda event: event.ok and event.info.get("large"))
+    event.level = "core"
+    return event
+
+
+def show_nothing_after(history: History, event: Event) -> None:
+    """Has a core node show a session without any content, after a write to it got level core."""
+    for other in history:
+        other.level = "core" if other is event else ""  # no other write may raise the violation
+    history.append(Event("readable", "", "core-9", event.session, start=event.end + 1, info={"words": []}))
+
+
+def retire_too_early(history: History) -> None:
+    history.append(Event("retired", "", "edge-9", ROOM, info={"words": ["carried"]}))
+
+
+def lose_content(history: History) -> None:
+    event = large_value(history)
+    history.append(Event("loss", node=event.node, value="restore", start=0, end=event.end + 0.001))
+    history.append(Event("final-missing", "", "core-1", event.session, event.value))
+
+
+def cut_content_short(history: History) -> None:
+    said = write(history, "append", ROOM).value
+    first(history, "read").info["words"] = [unpadded(padded(said)[:-2])]
+
+
+def drop_label(history: History) -> None:
+    history.append(replace(write(history, "append", ROOM), kind="label", value="twin", info={"labels": {"user": "a"}}))
+
+
+def invent_label(history: History) -> None:
+    for final in finals(history, ROOM):
+        final["labels"] = {"user": "invented"}
+
+
+def spare_labelled(history: History) -> None:
+    labelled = first(history, "erase-label").info["labelled"]
+    first(history, "final", lambda final: final.session in labelled).status = 404
+
+
+def erase_other_customer(history: History) -> None:
+    written = {event.session for event in history if event.kind == "put"}  # customers who stay
+    session = first(history, "open", lambda event: "labels" in event.info and event.session in written).session
+    first(history, "final", lambda final: final.session == session).status = 410
+
+
 def raise_alarm(history: History) -> None:
     first(history, "status").info["modes"].append("op_lost")
 
@@ -397,6 +465,18 @@ SPOILERS = [
     Spoiler("lost", "lose a file after one wipe", lambda h: lose_file(h, 1)),
     Spoiler("lost", "lose a file at one node after two wipes", lambda h: lose_file(h, 2, everywhere=False)),
     Spoiler("file-lost-after-wipes", "lose a file after two wipes", lambda h: lose_file(h, 2)),
+    Spoiler("offline-read", "refuse a read at a cut-off edge", refuse_offline),
+    Spoiler("offline-read", "leave content out at a cut-off edge", mark_offline),
+    Spoiler("core-readable", "hide a message of level core", hide_at_core),
+    Spoiler("core-readable", "hide a large value of level core", lambda h: show_nothing_after(h, large_value(h))),
+    Spoiler("core-readable", "hide an erasure of level core", lambda h: show_nothing_after(h, first(h, "erase"))),
+    Spoiler("retired", "retire an edge before it has sent all", retire_too_early),
+    Spoiler("lost", "lose a large value of level core at a restored edge", lose_content),
+    Spoiler("phantom", "cut a large message short", cut_content_short),
+    Spoiler("lost", "drop a change of labels", drop_label),
+    Spoiler("phantom", "invent a label", invent_label),
+    Spoiler("erased", "spare a session with an erased label", spare_labelled),
+    Spoiler("lost", "erase a session with another label", erase_other_customer),
     Spoiler("alarm", "raise op_lost", raise_alarm),
     Spoiler("recovery", "have a node end by itself", crash),
 ]

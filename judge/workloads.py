@@ -4,8 +4,9 @@ import hashlib
 from dataclasses import replace
 
 from judge import writes
-from judge.api import values, word
+from judge.api import values
 from judge.client import Client, Request
+from judge.content import word
 from judge.history import now
 from judge.world import PROBE, ROAMING, STEADY, TOOLS, VALUES
 
@@ -27,9 +28,17 @@ def say(client: Client, session: str) -> bool:
     return append(client, writes.append(client, session))
 
 
+def say_large(client: Client, session: str) -> bool:
+    return append(client, writes.append_padded(client, session))
+
+
+def share_document(client: Client) -> bool:
+    return say_large(client, any_session(client))
+
+
 def read(client: Client, session: str) -> bool:
     """Reads the last messages. What the client says next must stand behind them."""
-    listing, page = client.call(Request("read", session, rest="/messages?tail=true&limit=8"))
+    listing, page = client.call(Request("read", session, rest="/messages?tail=true&limit=8&missing=mark"))
     if not listing.ok:
         return False
     listing.info["words"] = [word(message) for message in page.json["messages"] or []]
@@ -138,8 +147,12 @@ def fetch_file(client: Client) -> bool:
     return event.ok
 
 
+def brief_name(client: Client) -> str:
+    return f"default/brief{client.name}x{next(client.numbers)}z"  # z: no name is the start of another
+
+
 def open_brief(client: Client) -> bool:
-    session = f"default/brief{client.name}x{next(client.numbers)}z"  # z: no name is the start of another
+    session = brief_name(client)
     opened = client.open(session)
     if opened:
         client.world.brief.append(session)

@@ -27,6 +27,8 @@ class World:
         self.settled = threading.Event()  # the final readings are made: followers read to the end
         self.brief: list[str] = []  # sessions that are opened in order to be erased
         self.moved: list[str] = []  # sessions that are opened in order to change their state
+        self.others: list[str] = []  # sessions that only one client writes
+        self.erased_labels: list[str] = []  # for which a client has asked for an erasure
         self.opened: list[tuple[str, str]] = []  # sessions, and the versions that opening them gave
         self.calls: list[str] = []  # ids of tool calls
         self.files: list[tuple[str, str]] = []  # sessions and ids of files
@@ -34,6 +36,9 @@ class World:
         self.hit: dict[str, list[Node]] = {}  # for each nemesis, the nodes of its latest fault
         self.turns = {region: threading.Lock() for region in cluster.regions}  # held for a fault of its core nodes
         self.spared: Node | None = None  # an edge that is to fail over and return, and gets no fault meanwhile
+
+    def sessions(self) -> list[str]:
+        return self.others + LASTING + self.brief + self.moved
 
     def troubled(self) -> list[Node]:
         """The nodes that are most likely to lag behind."""

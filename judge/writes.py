@@ -1,7 +1,8 @@
 """The writes that workloads are made of. Each has a word of its own, by which the checks find its effect."""
 
-from judge.api import Json, word
+from judge.api import Json
 from judge.client import Client, Request
+from judge.content import LARGE, LARGE_KEY, padded, word
 from judge.history import now
 from judge.world import TEXTS
 
@@ -24,6 +25,14 @@ def append(client: Client, session: str, content: str | list[Json] = "", **membe
     body = {"messages": drafts} if len(drafts) > 1 else drafts[0]
     info = {"words": words, "after": client.view(session).seen}
     return Request("append", session, value, "POST", "/messages", body, info=info)
+
+
+def append_padded(client: Client, session: str, size: int = LARGE, count: int = 1) -> Request:
+    """A large message, or a batch of `count` messages of `size` bytes."""
+    words = [client.new(session) for _ in range(count)]
+    body = {"messages": [{"role": "user", "content": padded(said, size)} for said in words]}
+    info = {"words": words, "after": client.view(session).seen, "large": size >= LARGE}
+    return Request("append", session, words[0], "POST", "/messages", body, info=info)
 
 
 def add(client: Client, session: str) -> Request:
@@ -50,6 +59,14 @@ def put(client: Client, session: str, key: str, over: list[str]) -> Request:
     """Sets a value of the context, in place of the values in `over`."""
     value = client.new(session)
     return Request("put", session, value, "PATCH", "/context", {key: value}, info={"key": key, "over": over})
+
+
+def put_large(client: Client, session: str) -> Request:
+    """Sets a large value under a key of its own."""
+    value = client.new(session)
+    key = LARGE_KEY + value
+    info = {"key": key, "over": [], "large": True}
+    return Request("put", session, value, "PATCH", "/context", {key: padded(value)}, info=info)
 
 
 def type_word(client: Client) -> Request:

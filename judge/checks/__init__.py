@@ -1,6 +1,19 @@
 """Judges a history by the manual. The verdict is a pure function of the history."""
 
-from judge.checks import answers, context, erasures, files, followers, messages, remote, states, texts, tools
+from judge.checks import (
+    answers,
+    apart,
+    context,
+    erasures,
+    files,
+    followers,
+    labels,
+    messages,
+    remote,
+    states,
+    texts,
+    tools,
+)
 from judge.checks.facts import Facts
 from judge.checks.verdict import Verdict
 from judge.history import Event, History, group
@@ -10,15 +23,16 @@ def examine(history: History) -> Verdict:
     facts = Facts(history)
     verdict = Verdict(facts)
     answers.check(facts, verdict)
+    apart.check(facts, verdict)
     erasures.check(facts, verdict)
     remote.check(facts, verdict)
     files.check(facts, verdict)
     for finals in group(facts.of["final"], lambda event: event.session).values():
         for final in distinct(finals, verdict):
             if final.ok:
-                for part in (messages, context, texts, states, tools):
+                for part in (messages, context, labels, texts, states, tools):
                     part.check(facts, verdict, final)
-            elif not any(facts.possible(value) for value in facts.writes("erase", final.session)):
+            elif not facts.may_be_erased(final.session):
                 verdict.require(final.session, False, f"session {final.session} at {final.node}")
     followers.check(facts, verdict)
     return verdict

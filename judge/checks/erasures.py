@@ -8,6 +8,9 @@ from judge.history import Event
 
 def check(facts: Facts, verdict: Verdict) -> None:
     gone = {event.session: event.value for event in facts.of["erase"] if facts.safe(event.value)}
+    for request in facts.of["erase-label"]:
+        if facts.safe(request.value):
+            gone |= {session: request.value for session, write in request.info["labelled"].items() if facts.safe(write)}
     acknowledged = {event.session: event.value for event in facts.of["erase"] if event.ok} | gone
     shown = {final.session: final for final in facts.of["final"] if final.status != 410}
     for session, erasure in acknowledged.items():

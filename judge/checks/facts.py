@@ -92,13 +92,25 @@ class Facts:
         """The core had the write, or a node that did not lose its directory afterwards."""
         for event in self.holders.get(self.write_of(word), []):
             loss = self.undone(event)
-            if event.at_core or loss is None or (event.kind in WRITES and self.sent(event, loss)):
+            waiting = "files" if event.kind == "file" else "ops"
+            if event.at_core or loss is None or (event.kind in WRITES and self.sent(event, loss, waiting)):
                 return True
         return False
 
-    def sent(self, write: Event, loss: Event) -> bool:
-        """The node said between a write and the loss of its directory that it had nothing left to send."""
-        waiting = "files" if write.kind == "file" else "ops"
+    def content_safe(self, word: str) -> bool:
+        """The same for the content of a large value, which travels as a file behind its op."""
+        for event in self.tries(word):
+            loss = self.undone(event)
+            if event.at_core or (event.ok and not event.replayed and (loss is None or self.sent(event, loss, "files"))):
+                return True
+        return False
+
+    def may_be_erased(self, session: str) -> bool:
+        by_label = [event.value for event in self.of["erase-label"] if session in event.info["labelled"]]
+        return any(self.possible(value) for value in [*self.writes("erase", session), *by_label])
+
+    def sent(self, write: Event, loss: Event, waiting: str) -> bool:
+        """The node said between a write and the loss of its directory that it had no "ops", or "files", to send."""
         return any(
             write.end < status.start < loss.end and status.info[waiting] == 0 for status in self.statuses[write.node]
         )

@@ -9,7 +9,7 @@ from judge.checks.verdict import Verdict
 from judge.history import Event, group
 
 # The kinds of writes, besides messages, that always make a change if they are acknowledged.
-CHANGING = ("add", "insert", "put", "type", "move")
+CHANGING = ("add", "insert", "put", "type", "move", "label")
 HELD_BACK = 60  # seconds for which a node waits for a cause before it tells the effect
 
 
