@@ -52,7 +52,7 @@ func (n *node) allSent() bool {
 				return err
 			}
 			for _, h := range heads {
-				sent = sent && (!own(n.name, h.Origin) || n.let[h.Feed] >= h.Seq)
+				sent = sent && n.acks.Stored(n.name, h.Feed, n.let[h.Feed]) >= h.Seq
 			}
 		}
 		return nil
