@@ -88,7 +88,7 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 			continue
 		}
 		for _, x := range reg.writes {
-			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.givenUp(&reg, x) {
+			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) {
 				g.loses(v, x, reg.top)
 			}
 		}
@@ -100,10 +100,10 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 	}
 }
 
-// givenUp reports whether a register lacks a write that its author gave up. Such a write has lost its content, so it
+// lostFrom reports whether a register lacks a write that faults have destroyed. Later writes are shown without it, so it
 // neither replaces another value nor loses against one.
-func (s *session) givenUp(reg *register, w int32) bool {
-	return s.writes[w].req.keyLost && s.mayBeLost(w) && !slices.Contains(reg.values, w)
+func (s *session) lostFrom(reg *register, w int32) bool {
+	return s.mayBeLost(w) && !slices.Contains(reg.values, w)
 }
 
 // registers gives what a view shows of each leaf and of each edited message.
@@ -146,7 +146,7 @@ func (s *session) judgeStale(j *judge, v *view, reg *register, x int32) {
 		return
 	}
 	for _, y := range reg.writes {
-		if y == x || !v.known.has(y) || s.givenUp(reg, y) || r.do == Append && (reg.top != x || !s.means(y, x)) {
+		if y == x || !v.known.has(y) || s.lostFrom(reg, y) || r.do == Append && (reg.top != x || !s.means(y, x)) {
 			continue
 		}
 		j.Examined++
