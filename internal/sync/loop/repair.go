@@ -340,7 +340,7 @@ func (r *Repairs) fetch(subject string, ask protocol.OpAsk, then func(error)) {
 		}
 		touched := protocol.FeedHead{Feed: ask.Feed}
 		r.Host.Update(func(tx session.Tx) error {
-			if err := RestoreOp(tx, r.Node, ask, answer); err != nil {
+			if err := restoreOp(tx, r.Node, ask, answer, subject == protocol.CoreOpAskSubject); err != nil {
 				return err
 			}
 			touched.Head, err = replica.HeadOf(tx, ask.Feed)
@@ -458,14 +458,51 @@ func CheckAnswer(ask protocol.OpAsk, answer []byte) (*protocol.Frame, error) {
 // Any other answer is an [ErrBadAnswer].
 // After the commit the feed is touched with its head: [Moved.Touch]. node is our name.
 func RestoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte) error {
+	return restoreOp(tx, node, ask, answer, false)
+}
+
+// restoreOp is [RestoreOp]. fromCore says that the answer is known to come from a core node of this region.
+func restoreOp(tx session.Tx, node string, ask protocol.OpAsk, answer []byte, fromCore bool) error {
+	own := ask.Origin.Node() == node
 	frame, err := CheckAnswer(ask, answer)
+	if err == nil && fromCore && !own && frame.Folded > 0 {
+		err = endFoldAtHead(tx, frame, answer)
+	}
 	if err == nil {
-		err = replica.Restore(tx, frame, ask.Origin.Node() == node)
+		err = replica.Restore(tx, frame, own)
 	}
 	if frame == nil || errors.Is(err, replica.ErrFork) || errors.Is(err, replica.ErrForeign) {
 		return fmt.Errorf("%w: %w", ErrBadAnswer, err)
 	}
 	return err
+}
+
+// endFoldAtHead shortens a fold that goes beyond our copy of the feed, so that the fold ends at our head and
+// [replica.Restore] accepts it. rest is what [CheckAnswer] made of the answer.
+//
+// No stored chain can prove such a fold, and the repair cannot wait for the fold to be delivered: deliveries wait
+// while a fork is healed, and healing reads every op of the space. So the fold gets the check that
+// [replica.Replica.Ingest] would give the delivery: the chain before the fold must not differ from ours.
+//
+// HAZARD: use it only for an answer of the core, and never for a feed of this node, whose ops may be stored nowhere else.
+func endFoldAtHead(r session.Reader, rest *protocol.Frame, answer []byte) error {
+	head, err := replica.HeadOf(r, rest.Feed)
+	if err != nil || head.Seq < rest.From || head.Seq >= rest.To() {
+		return err
+	}
+	whole, err := DecodeUpload(answer)
+	if err != nil {
+		return err
+	}
+	before, _, err := replica.ChainAt(r, whole.Feed, whole.From-1)
+	if err != nil && !errors.Is(err, session.ErrCorrupt) { // the repair of that record may need this one first
+		return err
+	}
+	if err == nil && before.Differs(whole.Prev) {
+		return &replica.ForkError{Feed: whole.Feed, At: whole.From - 1}
+	}
+	rest.Folded, rest.Last = uint64(head.Seq-rest.From)+1, head.Chain
+	return nil
 }
 
 // RebuildSession builds a session again: from the ops that its log names, or, if

@@ -385,3 +385,47 @@ func TestRepairOfAnOpAndItsSession(t *testing.T) {
 		t.Errorf("digest %x, want %x", got.Sum, before.Sum)
 	}
 }
+
+// TestRestoreFromAFoldBeyondTheHead checks that such a fold replaces a damaged op only if the core sent the fold,
+// the op is another node's, and the history before the fold is the same.
+func TestRestoreFromAFoldBeyondTheHead(t *testing.T) {
+	t.Parallel()
+	p := newStub(t, "edge-1")
+	for _, text := range []string{"a", "b", "c"} {
+		p.write(shop, text)
+	}
+	ask := protocol.OpAsk{Feed: protocol.Feed{Space: shop, Origin: p.Origin()}, Seq: 3}
+	var same protocol.Chain
+	if err := p.disk.View(func(r session.Reader) (err error) {
+		same, _, err = replica.ChainAt(r, ask.Feed, 1)
+		return err
+	}); err != nil {
+		t.Fatal(err)
+	}
+	if !p.disk.Rot(session.OpKey(shop, ask.Origin, ask.Seq), rand.New(rand.NewPCG(1, 2))) {
+		t.Fatal("no record is damaged")
+	}
+	for _, c := range []struct {
+		name, node string
+		fromCore   bool
+		before     protocol.Chain
+		want       error
+	}{
+		{"from the core", "edge-2", true, same, nil},
+		{"from any node", "edge-2", false, same, replica.ErrFork},
+		{"of our own feed", "edge-1", true, same, replica.ErrFork},
+		{"of another history", "edge-2", true, protocol.Chain{1}, replica.ErrFork},
+	} {
+		fold := protocol.Frame{Feed: ask.Feed, From: 2, Folded: 20, Prev: c.before, Last: protocol.Chain{2}}
+		var repaired bool
+		err := p.disk.Clone().Update(func(tx session.Tx) (err error) {
+			if err = restoreOp(tx, c.node, ask, encode(t, protocol.Upload{Frame: fold}), c.fromCore); err == nil {
+				repaired, err = Outdated(tx, ask)
+			}
+			return err
+		})
+		if !errors.Is(err, c.want) || repaired != (c.want == nil) {
+			t.Errorf("a fold %s: repaired %v, error %v, want %v", c.name, repaired, err, c.want)
+		}
+	}
+}
