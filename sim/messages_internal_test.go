@@ -45,7 +45,7 @@ func TestSayingsAreJudged(t *testing.T) {
 		},
 		"stamps rise (I10)": func(_ *testing.T, _ *world, n *node) {
 			n.stamped = stamped{n.origin, n.reached() + 1}
-			n.checkClock()
+			n.checkClock(n.origin)
 		},
 		"true time is within the bound (I10)": func(_ *testing.T, w *world, n *node) {
 			s := clocksync.Sample{Time: trueTime(w.now + 5*time.Millisecond), Delay: time.Millisecond}

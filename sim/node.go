@@ -232,6 +232,11 @@ func (n *node) open() error {
 	if found.Moved {
 		n.w.facts["storage_moved"]++
 	}
+	var before []byte // the origin of the last run; a run that put its clock back has taken another one
+	n.look(func(r session.Reader) (err error) {
+		before, err = r.Get(replica.OriginKey)
+		return err
+	})
 	run, err := loop.Start{
 		Identity: n.startingIdentity(), Found: found, Settings: n.settings(), Update: n.disk.mem.Bulk,
 		Mended: func(key []byte) {
@@ -248,7 +253,7 @@ func (n *node) open() error {
 		n.w.problem("each start takes a new origin (I15)", n.lane, "it goes on as %s", n.origin)
 	}
 	n.thaw()
-	n.checkClock()
+	n.checkClock(vclock.Origin(before))
 	n.w.origins[n.origin] = true
 	if problem, _ := found.Doubt(); problem != (loop.Problem{}) {
 		n.adoptIdentity()

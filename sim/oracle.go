@@ -264,8 +264,8 @@ func (n *node) noteStamp(a loop.Answer) {
 
 // checkClock is an oracle: the hybrid clock of a process that starts goes on behind
 // the stamps of those before it (I10).
-func (n *node) checkClock() {
-	if at := n.reached(); n.stamped.origin == n.origin && at < n.stamped.wall && !n.rotten {
+func (n *node) checkClock(before vclock.Origin) {
+	if at := n.reached(); n.stamped.origin == before && at < n.stamped.wall && !n.rotten {
 		n.w.problem("stamps rise (I10)", n.lane, "%s goes on from %d, and gave %d before", n.origin, at, n.stamped.wall)
 	}
 }
