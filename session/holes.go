@@ -132,3 +132,15 @@ func (m *meta) missingOps(r Reader, space, session string) (ops []string, _ erro
 	}
 	return ops, err
 }
+
+// shownVersion is versionOf without the missing causes. A client that follows from that version gets them when they come.
+func (m *meta) shownVersion(op *Op) string {
+	if !m.holes {
+		return versionOf(op)
+	}
+	dots := dotsOf(op.Deps.With(op.Dot))
+	for i, d := range dots {
+		dots[i].Seq = min(d.Seq, m.vector.At(d.Origin))
+	}
+	return vclock.Of(dots...).String()
+}

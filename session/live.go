@@ -35,6 +35,7 @@ type LiveMessage struct {
 type LiveMark struct {
 	slots   uint64
 	last    vclock.Dot // the op at that slot
+	holes   uint64     // see holesMark
 	order   Order
 	run     uint64 // first slot of the newest run; a new run can move messages
 	segment int    // place of that run in the order
@@ -96,10 +97,22 @@ func (l *Live) Mark() (LiveMark, error) {
 	m := l.rd.m
 	e, err := entryAt(l.rd.r, l.rd.space, l.rd.session, m.slots)
 	mark := LiveMark{slots: m.slots, last: e.dot, order: m.order(), run: l.newestRun()}
+	if err == nil {
+		mark.holes, err = l.holesMark()
+	}
 	if err == nil && mark.run != 0 {
 		mark.segment, err = l.segmentOf(mark.run, nil)
 	}
 	return mark, err
+}
+
+// holesMark changes when a hole is made or filled, also in part. Such a rebuild can reorder the log.
+func (l *Live) holesMark() (uint64, error) {
+	if !l.rd.m.holes {
+		return 0, nil
+	}
+	holes, err := Holes(l.rd.r, l.rd.space, l.rd.session)
+	return holes.Sum() + restrict(l.rd.m.vector, dotsOf(holes)).Sum(), err
 }
 
 // Behind returns how many ops were applied since a mark.
@@ -109,6 +122,9 @@ func (l *Live) Behind(mark LiveMark) int64 { return int64(l.rd.m.slots) - int64(
 func (l *Live) Passed(mark LiveMark) (bool, error) {
 	if mark.slots > l.rd.m.slots {
 		return false, nil
+	}
+	if holes, err := l.holesMark(); holes != mark.holes || err != nil {
+		return false, err
 	}
 	e, err := entryAt(l.rd.r, l.rd.space, l.rd.session, mark.slots)
 	return err == nil && e.dot == mark.last, err

@@ -64,7 +64,7 @@ func (rd *reading) usePieces(form any) {
 		b.epoch = rd.m.owner.epoch
 	}
 	rd.pieces.basis = b
-	if source, ok := rd.r.(memo.Source); ok {
+	if source, ok := rd.r.(memo.Source); ok && !rd.m.holes { // see [meta.shownVersion]
 		rd.pieces.table = source.Memo(memo.Scope{Space: rd.space, Session: rd.session, Form: b})
 	}
 }

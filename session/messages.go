@@ -183,7 +183,7 @@ func (rd *reading) show(at stop, op *Op) (msg Message, err error) {
 	if err := Widen(rd.r, op); err != nil {
 		return Message{}, err
 	}
-	msg = messageOf(op)
+	msg = messageAt(op, rd.m.shownVersion(op))
 	if msg.Overtaken, err = rd.overtaken(op); err != nil {
 		return Message{}, err
 	}

@@ -31,11 +31,10 @@ type waiter struct {
 func (h writeHost) Breaker() *loop.Breaker { return &h.waiting.breaker }
 
 func (h writeHost) AwaitAck(space string, needs vclock.Vector, then func(held bool)) {
-	unsent := func() bool { return h.acks.Lacking(h.name, space, needs).At(h.origin) > 0 }
-	began := unsent()
+	origin := h.origin
 	w := &waiter{space, needs, h.beginWait(func(held bool) {
-		if began && !unsent() { // the core took the write, if not its causes
-			h.waiting.inVain = 0
+		if !held && h.acks.Lacking(h.name, space, needs).At(origin) == 0 { // the core took the write, if not its causes
+			h.waiting.inVain--
 		}
 		then(held)
 	})}

@@ -23,7 +23,7 @@ func Shows(r session.Reader, space, id string, since vclock.Vector) (bool, error
 		if err != nil {
 			return false, err
 		}
-		since = since.Beyond(holes) // the version of a message names its causes, also lost ones
+		since = since.Beyond(holes) // the client may have got its version from a node that is lost
 	}
 	held, err := Vector(r, space)
 	if err != nil || !held.Includes(since) || id == "" {

@@ -105,8 +105,8 @@ func (b *Breaker) locked(do func()) {
 }
 
 // ask runs a client's request to the core, unless the breaker is open. The fallback is empty if the request succeeded.
-// heard says that the core did at least a part of the request.
-func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok, heard bool)), then func(fallback string)) {
+// A failure counts against the core only if the request says that the core was silent.
+func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok, silent bool)), then func(fallback string)) {
 	fallBack := func(why string) {
 		b.locked(func() { b.fellBack++ })
 		then(why)
@@ -119,9 +119,9 @@ func (b *Breaker) ask(client WriteHost, space string, request func(done func(ok,
 	case b.Open():
 		fallBack(CoreUnreachable)
 	default:
-		request(func(ok, heard bool) {
-			if heard || client.Goes() { // a client that went away says nothing about the core
-				b.note(heard)
+		request(func(ok, silent bool) {
+			if ok || silent && client.Goes() { // a client that went away says nothing about the core
+				b.note(ok)
 			}
 			if !ok {
 				fallBack(CoreTimeout)
@@ -157,12 +157,12 @@ func AwaitCore(h WriteHost, space string, needs vclock.Vector, then func(fallbac
 		return
 	}
 	origin := b.Host.Origin()
-	request := func(done func(ok, heard bool)) {
+	request := func(done func(ok, silent bool)) {
 		if causes := lacking.Without(origin); !causes.IsEmpty() {
 			b.Host.Awaited(protocol.Awaited{Space: space, Ops: causes})
 		}
 		h.AwaitAck(space, needs, func(held bool) { // nor do slow causes, if the core has taken the write itself
-			done(held, held || lacking.At(origin) > 0 && b.Host.Lacking(space, needs).At(origin) == 0)
+			done(held, !held && b.Host.Lacking(space, needs).At(origin) > 0)
 		})
 	}
 	b.ask(h, space, request, func(fallback string) {

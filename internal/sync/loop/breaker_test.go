@@ -81,3 +81,16 @@ func TestWhatDoesNotOpenTheBreaker(t *testing.T) {
 		}
 	}
 }
+
+// A write that waits for the upload of its causes says nothing against the core, however often it is retried.
+func TestSlowCausesLeaveTheBreakerClosed(t *testing.T) {
+	t.Parallel()
+	w := &writer{stub: newStub(t, "edge-1")}
+	for range 2 * BreakerTrips {
+		var fallback string
+		AwaitCore(w, shop, vclock.Of(vclock.Dot{Origin: "edge-2~a", Seq: 1}), func(why string) { fallback = why })
+		if fallback != CoreTimeout {
+			t.Fatalf("fallback %q, want %q", fallback, CoreTimeout)
+		}
+	}
+}

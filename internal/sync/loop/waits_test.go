@@ -249,3 +249,27 @@ func TestOpIsAtTheCoreWithItsCauses(t *testing.T) {
 	acks.Lower(two.feed(), 0)
 	check(false, false, false)
 }
+
+// Clients keep a history, and ask for the changes since the version of its last message.
+func TestReaderOfAReleasedMessageGetsItsLateCause(t *testing.T) {
+	t.Parallel()
+	asker, reader := answeredElsewhere(t)
+	reader.release("s")
+	var since vclock.Vector
+	reader.view(func(r session.Reader) error {
+		messages, _, err := session.Messages(r, space, "s", session.Query{})
+		if err == nil {
+			since, err = vclock.ParseRecord(messages[0].Version)
+		}
+		return err
+	})
+	reader.takeAll(asker)
+	reader.runFor(0, false)
+	reader.view(func(r session.Reader) error {
+		changes, _, _, err := Changes(r, space, "s", since, session.Bounds{})
+		if len(changes) != 1 || changes[0].Dot != asker.dot(2).String() {
+			t.Errorf("changes = %+v, want the question", changes)
+		}
+		return err
+	})
+}

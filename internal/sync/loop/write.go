@@ -117,10 +117,10 @@ func (w Write) claim(do session.ClaimTool, key string, then func(Outcome, error)
 		ask.Over = do.Over.String()
 	}
 	var told *protocol.ClaimTold
-	request := func(done func(ok, heard bool)) {
+	request := func(done func(ok, silent bool)) {
 		w.Host.AskClaim(ask, func(answer *protocol.ClaimTold) {
 			told = answer
-			done(told != nil, told != nil)
+			done(told != nil, told == nil)
 		})
 	}
 	w.Host.Breaker().ask(w.Host, w.Cmd.Space, request, func(why string) {
