@@ -6,7 +6,11 @@ nodes:
     - {name: till, count: 2, site: shop}
     - office
 labels: 80
+calls: # a session without labels, which must survive
+  - {at: 20s, node: till-1, open: order}
+  - {at: 30s, node: till-2, append: order}
 faults:
   - {at: 10s, for: 90s, partition: {nodes: till-*}}
 expect:
+  acked: 2
   facts: [label_erased, neighbour_gave]

@@ -13,6 +13,7 @@ faults:
   - {at: 25s, for: 28s, partition: till}
   - {at: 54s, leave: [till, office]}
 expect:
+  acked: 4
   counts:
     - {of: value_at_core, at_least: 3}
     - {of: value_read_offline, at_least: 1}
