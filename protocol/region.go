@@ -1,9 +1,5 @@
 package protocol
 
-import (
-	"slices"
-)
-
 // InRegion says which region an edge uses from now on, or that the placement of spaces has changed. In a cluster that has
 // always had one region it is never given.
 type InRegion struct {
@@ -61,5 +57,10 @@ func (e *Edge) Unsent() (spaces []string) {
 			spaces = append(spaces, f.Space)
 		}
 	}
-	return slices.Compact(spaces)
+	for f := range e.confirm.open { // released once, but a core has shown less since
+		if f.Origin.Node() == e.cfg.Node {
+			spaces = append(spaces, f.Space)
+		}
+	}
+	return sortedNames(spaces)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -183,6 +184,12 @@ func FillIn(tx Tx, space string, encoded []byte, now uint64) error {
 	rec.Outline, rec.Bytes = nil, encoded
 	if err := PutRecord(tx, space, op.Dot, rec); err != nil || rec.Slot == 0 {
 		return err
+	}
+	// An edit of the message may have a large value, which the session shows only from now on.
+	if e, err := entryAt(tx, space, op.Session, rec.Slot); err == nil && e.edited { // a damaged log is rebuilt, with notices
+		if err := tx.Put(fileindex.Notice(space, op.Session), nil); err != nil {
+			return err
+		}
 	}
 	return outlined{fetched: now}.put(tx, space, op.Session)
 }

@@ -214,7 +214,7 @@ func (f *follower) judgeOrder(n *node, c *session.Change, op *session.Op, lackin
 		reason = "early_written_ahead"
 	case noted && n.w.now-came >= loop.CauseWait*9/10: // the node's clock may run fast
 		reason = "early_cause_overdue"
-	case applied && n.w.anyDestroyed():
+	case applied && (op.Session == session.ErasureSession || n.w.anyDestroyed()): // an erasure by label does not wait
 		reason = "early_cause_overdue"
 	case n.rotten || n.fell > 0 || n.remade > 0 || len(n.w.history.Resets) > 0 && applied:
 		reason = "early_after_repair"

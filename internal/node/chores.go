@@ -92,7 +92,7 @@ func (h sweepHost) Changed(since time.Duration) []loop.Changed {
 func (h sweepHost) Cutoff() uint64 { return loop.SweepCutoff(h.clock.Now().Wall, h.cfg.SweepGrace) }
 
 func (h sweepHost) Holds(space string, d vclock.Dot) bool {
-	if !h.own(d.Origin) && h.cfg.Rights != nil && !h.cfg.Rights().Writes(space) {
+	if !h.own(d.Origin) && h.readOnly(space) {
 		return true // the node cannot pass the op on, so waiting would only keep erased content here
 	}
 	return h.storedOf(protocol.Feed{Space: space, Origin: d.Origin}) >= d.Seq

@@ -38,6 +38,10 @@ func (n *Node) configured(space string) bool {
 
 func (n *Node) mayRead(space string) bool { return n.cfg.Rights == nil || n.cfg.Rights().Reads(space) }
 
+func (n *Node) readOnly(space string) bool {
+	return n.cfg.Rights != nil && !n.cfg.Rights().Writes(space)
+}
+
 // carried returns an error for a space that clients cannot use here.
 func (n *Node) carried(space string) error {
 	if !n.mayRead(space) {
@@ -57,7 +61,7 @@ func (n *Node) writable(space string) error {
 	if err := n.carried(space); err != nil {
 		return err
 	}
-	if n.cfg.Rights != nil && !n.cfg.Rights().Writes(space) {
+	if n.readOnly(space) {
 		return fmt.Errorf("write into space %q: %w", space, refusal.ErrSpaceNotAllowed)
 	}
 	return n.member()

@@ -80,13 +80,12 @@ func NewSync(n *Node, conn Conn, cfg SyncConfig) (*Sync, error) {
 	}
 	s.parts.Store(int64(cfg.Partitions))
 	rng := func() *rand.Rand { return rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64())) }
-	lc := loop.Config{Machine: cfg.Machine, Settings: n.cfg.Sync}
+	lc := loop.Config{Machine: cfg.Machine, Settings: n.cfg.Sync, ReadOnly: n.readOnly}
 	if cfg.Refill {
 		lc.Refill = loop.NewRefill(rng())
 	}
 	if cfg.Near != nil {
 		lc.Near, lc.Neighbours = cfg.Near, peers.NewNeighbours(cfg.Machine.Node, rng())
-		lc.ReadOnly = func(space string) bool { return n.cfg.Rights != nil && !n.cfg.Rights().Writes(space) }
 	}
 	if !cfg.Refill && !cfg.Machine.UploadOnly { // a core node takes spaces whole
 		lc.Ahead, n.uplink = uplinkHost{s}, s
