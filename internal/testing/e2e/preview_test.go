@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -14,7 +15,8 @@ import (
 func TestPreviewsFetchNothing(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewFounded(t, 0)
-	whole, short := c.AddSite("edge-1"), c.AddSiteWith("edge-2", shortHistory)
+	whole := c.AddSiteWith("edge-1", func(cfg *edge.Config) { cfg.Sync.FileCache = 1 }) // so that it fetches nothing ahead
+	short := c.AddSiteWith("edge-2", shortHistory)
 	old := strings.Repeat("x", 2000) // short messages are not left out
 	for id, texts := range map[string][]string{"large": {strings.Repeat(old, 200)}, "old": {old}, "short": {old, "Thanks"}} {
 		e2etest.Call(t, "POST", c.CoreURL+e2etest.Sessions, map[string]any{"id": id}, http.StatusCreated, nil)
