@@ -1,0 +1,98 @@
+// Package need decides whether a test runs: by the suite that it belongs to, and by the tools that the machine has.
+// `make test` ends with a list of the tests that were skipped, with the reasons given here.
+package need
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+)
+
+// IsFull reports whether this is a run of `make test FULL=1`, as in CI.
+func IsFull() bool { return os.Getenv("CAUSEWAY_FULL") != "" }
+
+func isIntegrations() bool { return os.Getenv("CAUSEWAY_INTEGRATIONS") != "" }
+
+// Full marks a slow test, which runs only with `make test FULL=1`.
+func Full(t testing.TB) {
+	t.Helper()
+	if !IsFull() {
+		t.Skip("slow suite: run `make test FULL=1`")
+	}
+}
+
+// Integrations marks a test that needs large packages of other projects, and runs only with `make integrations`.
+func Integrations(t testing.TB) {
+	t.Helper()
+	if !isIntegrations() {
+		t.Skip("needs large packages of other projects: run `make integrations`")
+	}
+}
+
+// Missing ends a test because something that can be installed is absent. The remedy says how to get it.
+// A plain run skips the test. A run that was asked for everything fails it, so that CI cannot lose a test unnoticed.
+func Missing(t testing.TB, what, remedy string) {
+	t.Helper()
+	if IsFull() || isIntegrations() {
+		t.Fatalf("needs %s: %s", what, remedy)
+	}
+	t.Skipf("needs %s: %s", what, remedy)
+}
+
+// debianPackages names the package of each program whose package has another name than the program.
+var debianPackages = map[string]string{
+	"chronyd": "chrony", "ip": "iproute2", "nft": "nftables", "node": "nodejs", "promtool": "prometheus",
+	"python3": "python3-venv", "redis-cli": "redis-tools", "tc": "iproute2",
+}
+
+// Tool returns the path of a program, which may also have one of the other names. Without it, the test ends by [Missing].
+func Tool(t testing.TB, name string, others ...string) string {
+	t.Helper()
+	for _, candidate := range append([]string{name}, others...) {
+		if path, err := exec.LookPath(candidate); err == nil {
+			return path
+		}
+	}
+	pkg, differs := debianPackages[name]
+	if !differs {
+		pkg = name
+	}
+	Missing(t, name, "install it, on Debian with `apt-get install "+pkg+"`")
+	return ""
+}
+
+// Made returns the absolute path of a target of the Makefile, such as "client/python/.venv". If the target has not
+// been made, the test ends by [Missing].
+func Made(t testing.TB, target string) string {
+	t.Helper()
+	path := filepath.Join(Repository(t), target)
+	if _, err := os.Stat(path); err != nil {
+		Missing(t, target, "run `make "+target+"`")
+	}
+	return path
+}
+
+// Root ends the test by [Missing] unless it runs as root.
+func Root(t testing.TB) {
+	t.Helper()
+	if os.Geteuid() != 0 {
+		Missing(t, "root", "run the tests as root")
+	}
+}
+
+// Repository returns the top directory of the checkout in which the test runs.
+func Repository(t testing.TB) string {
+	t.Helper()
+	dir, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "CONTRIBUTING.md")); err == nil {
+			return dir
+		}
+	}
+	t.Fatal("the working directory is not in a checkout of causeway")
+	return ""
+}
