@@ -28,7 +28,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
-const testedServer = "2.15.2"
+const testedServer = "2.15.3"
 
 // Directories of a log. To drop all records, the server fills nextDir, renames blockDir to purgedDir and nextDir to
 // blockDir, and then deletes purgedDir.
