@@ -8,7 +8,6 @@ import (
 	"hash/crc32"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -26,11 +25,7 @@ func openSpool(dir string) (*spool, []letter, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, nil, err
 	}
-	above, err := os.Open(filepath.Dir(filepath.Clean(dir)))
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := errors.Join(above.Sync(), above.Close()); err != nil {
+	if err := syncNewDirectory(dir); err != nil {
 		return nil, nil, err
 	}
 	root, err := os.OpenRoot(dir)
@@ -53,7 +48,7 @@ func (s *spool) read() ([]letter, error) {
 	var queue []letter
 	for _, f := range files {
 		if strings.HasSuffix(f.Name(), unfinished) {
-			if err := s.dir.Remove(f.Name()); err != nil {
+			if err := s.remove(f.Name()); err != nil {
 				return nil, err
 			}
 			continue
@@ -90,19 +85,27 @@ func (s *spool) keep(l *letter) error {
 	}
 	_, err = f.WriteString(checksum(b) + string(b))
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, s.dir.Remove(name+unfinished))
+		return errors.Join(err, s.remove(name+unfinished))
 	}
-	if err := s.dir.Rename(name+unfinished, name); err != nil {
-		return errors.Join(err, s.dir.Remove(name+unfinished))
+	if err := retryWhileInUse(func() error { return s.dir.Rename(name+unfinished, name) }); err != nil {
+		return errors.Join(err, s.remove(name+unfinished))
 	}
-	d, err := s.dir.Open(".")
-	if err != nil {
-		return errors.Join(err, s.dir.Remove(name))
-	}
-	if err := errors.Join(d.Sync(), d.Close()); err != nil {
-		return errors.Join(err, s.dir.Remove(name))
+	if err := syncName(s.dir, name); err != nil {
+		return errors.Join(err, s.remove(name))
 	}
 	return nil
 }
 
-func (s *spool) drop(number uint64) error { return s.dir.Remove(fileOf(number)) }
+func (s *spool) drop(number uint64) error { return s.remove(fileOf(number)) }
+
+func (s *spool) remove(name string) error {
+	return retryWhileInUse(func() error { return s.dir.Remove(name) })
+}
+
+// syncAndClose takes the results of a call that opens a file or a directory.
+func syncAndClose(f *os.File, err error) error {
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
+}
