@@ -74,7 +74,7 @@ stream_age: 30d
 pack_frames: false
 
 # Whether versions that name many origins are shortened: short, long or auto. Nodes of
-# the first release refuse short ones, so auto is long in a store that was upgraded from it.
+# release 0.1.0 refuse short ones, so auto is long in a store that was upgraded from it.
 # The same at all core nodes. See docs/API.md, "Versions".
 versions: auto
 

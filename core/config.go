@@ -74,8 +74,8 @@ type Config struct {
 	PackFrames bool `yaml:"pack_frames" help:"put small frames of many edges into one message of a stream"`
 	// Sync has further keys that reach sync. In a file they stand beside the others. Keys of edges have no effect here.
 	Sync syncconfig.Keys `yaml:",inline" role:"core"`
-	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of the first
-	// release refuse short ones, so "auto" shortens only if that release has never written to this store.
+	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of release
+	// 0.1.0 refuse short ones, so "auto" shortens only if that release has never written to this store.
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must

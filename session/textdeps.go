@@ -16,7 +16,7 @@ const listedTurns = 16
 
 // needed gives an op of each origin that the next edit must list, in any order.
 func (o *openedText) needed() ([]vclock.Dot, error) {
-	if len(o.counts) <= manyOrigins { // releases up to 0d759e8 need all of them to answer a retry
+	if len(o.counts) <= manyOrigins { // releases up to 0.2.0 need all of them to answer a retry
 		return dotsOf(o.last), nil
 	}
 	recent, err := o.doc.RecentAgents(listedTurns)

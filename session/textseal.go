@@ -101,7 +101,7 @@ func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock
 	return sum, vclock.Dot{}, nil
 }
 
-// hashChains is sealAt for a version of few origins. Releases up to 0d759e8 seal all versions this way.
+// hashChains is sealAt for a version of few origins. Releases up to 0.2.0 seal all versions this way.
 func hashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclock.Dot, err error) {
 	h := sha256.New()
 	for origin, seq := range at.All() {

@@ -41,7 +41,7 @@ func (v *verified) checkInventory(ctx context.Context, api *client.Client, dry b
 	var s service.Status
 	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &s)
 	if err == nil && len(s.Inventory) == 0 {
-		v.Unchecked = "the node is of an earlier release"
+		v.Unchecked = "the node runs a release before 0.3.0"
 	}
 	for i := 0; i < len(s.Inventory) && err == nil; i++ {
 		var checked service.Checked

@@ -3,8 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/debug"
+
+	"github.com/causeway-sync/causeway/internal/run/product"
 )
 
 // buildVersion describes the running binary.
@@ -17,15 +20,21 @@ type buildVersion struct {
 	Platform string `json:"platform"`
 }
 
-// readVersion takes the version from the build information.
+// readVersion describes the running binary.
 func readVersion() buildVersion {
-	v := buildVersion{Version: "devel", Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
-		return v
+		info = &debug.BuildInfo{}
 	}
-	if info.Main.Version != "" && info.Main.Version != "(devel)" {
-		v.Version = info.Main.Version
+	return versionOfBuild(info)
+}
+
+// versionOfBuild combines the release number with the commit that the linker recorded. Git tags are ignored.
+func versionOfBuild(info *debug.BuildInfo) buildVersion {
+	v := buildVersion{Version: product.Version(), Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
+	// After `go install MODULE@latest`, only the module's pseudo-version names the commit.
+	if m := regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`).FindStringSubmatch(info.Main.Version); m != nil {
+		v.Revision = m[1]
 	}
 	for _, s := range info.Settings {
 		switch s.Key {
@@ -41,14 +50,16 @@ func readVersion() buildVersion {
 }
 
 // version is the version in one word, as nodes report it.
-func version() string {
-	v := readVersion()
-	if v.Version != "devel" || v.Revision == "" {
+func version() string { return readVersion().String() }
+
+// String returns the release number and, if it is known, the commit: "1.2.3+0123456789ab".
+func (v buildVersion) String() string {
+	if v.Revision == "" {
 		return v.Version
 	}
-	s := "devel-" + v.Revision[:min(12, len(v.Revision))]
+	s := v.Version + "+" + v.Revision[:min(12, len(v.Revision))]
 	if v.Modified {
-		s += "+modified"
+		s += ".modified"
 	}
 	return s
 }
@@ -63,6 +74,6 @@ func runVersion(_ context.Context, args []string, std streams) error {
 		return printJSON(std.out, readVersion())
 	}
 	v := readVersion()
-	_, err := fmt.Fprintf(std.out, "causeway %s %s %s\n", version(), v.Go, v.Platform)
+	_, err := fmt.Fprintf(std.out, "causeway %s %s %s\n", v, v.Go, v.Platform)
 	return err
 }

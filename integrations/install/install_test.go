@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/run/product"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
@@ -122,8 +123,12 @@ func TestInstalls(t *testing.T) {
 		u.env = append([]string{"GOBIN=" + u.dir, "CGO_ENABLED=0"}, u.env...) // as make build, whose compiled packages are in the cache
 		u.install("docs/INSTALL.md", "go install ")
 		latest := strings.TrimSpace(u.run("go list -m -f '{{.Version}}' github.com/causeway-sync/causeway@latest"))
-		if got := u.run("./causeway version"); !strings.HasPrefix(latest, "v") || !strings.HasPrefix(got, "causeway "+latest+" ") {
-			t.Errorf("the program says %q, want the version %q", got, latest)
+		want := product.Version()
+		if parts := strings.Split(latest, "-"); len(parts) == 3 { // a pseudo-version, which ends with the commit
+			want += "+" + parts[2]
+		}
+		if got := u.run("./causeway version"); !strings.HasPrefix(got, "causeway "+want+" ") {
+			t.Errorf("the program says %q, want the version %q", got, want)
 		}
 	})
 	t.Run("npm", func(t *testing.T) {

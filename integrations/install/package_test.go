@@ -7,7 +7,29 @@ import (
 	"os"
 	"regexp"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/run/product"
 )
+
+// pip and npm read the version from a client's manifest, so each manifest has a copy of the release number. UPDATE=1
+// writes the copies. The test is not parallel, so that it ends before TestRootPackage reads one of them.
+func TestClientsHaveTheVersion(t *testing.T) {
+	line := regexp.MustCompile(`(?m)^(version = |  "version": )"[^"]*"`)
+	for _, path := range []string{"../../client/js/package.json", "../../client/python/pyproject.toml"} {
+		text, err := os.ReadFile(path)
+		if err != nil || !line.Match(text) {
+			t.Fatalf("%s has no version (%v)", path, err)
+		}
+		checkGenerated(t, path, line.ReplaceAll(text, []byte(`${1}"`+product.Version()+`"`)))
+	}
+}
+
+func TestChangelogBeginsWithTheVersion(t *testing.T) {
+	t.Parallel()
+	if got := quote(t, "CHANGELOG.md", `(?m)^## (.*)`); got != product.Version() {
+		t.Errorf("the first section of CHANGELOG.md is %q, want %q", got, product.Version())
+	}
+}
 
 // npm installs a git URL from the package.json at the root of the repository. That file is made from the client's own.
 // UPDATE=1 writes it again.
@@ -43,13 +65,18 @@ func TestRootPackage(t *testing.T) {
 	if err := enc.Encode(pkg); err != nil {
 		t.Fatal(err)
 	}
-	const path = "../../package.json"
+	checkGenerated(t, "../../package.json", want.Bytes())
+}
+
+// checkGenerated compares a file with what it should contain. With UPDATE=1 it writes the file first.
+func checkGenerated(t *testing.T, path string, want []byte) {
+	t.Helper()
 	if os.Getenv("UPDATE") != "" {
-		if err := os.WriteFile(path, want.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile(path, want, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want.Bytes()) {
-		t.Errorf("package.json differs from client/js/package.json (%v): run UPDATE=1 go test ./integrations/install", err)
+	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("%s is out of date (%v): run UPDATE=1 go test ./integrations/install", path, err)
 	}
 }

@@ -182,7 +182,7 @@ export class Link {
   /** @param {import("./messages.js").Stored[]} messages */
   async #takeMessages(messages) {
     const { thread, values } = this, old = messages.filter((one) => isLegacy(one) && !one.redacted);
-    if (old.length && this.#setup.secret) throw new Error("the thread has unsigned checkpoints of an earlier release, which a secret forbids");
+    if (old.length && this.#setup.secret) throw new Error("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids");
     thread.unsentMessages = thread.conversation.relist(messages.filter((one) => !isLegacy(one)));
     thread.legacy = await legacyEntries(old, (one) => values.decode(one));
     for (const [name, entry] of thread.legacy) thread.archive.index(name, entry);

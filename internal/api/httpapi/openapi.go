@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/causeway-sync/causeway/internal/run/product"
 )
 
 // description is the OpenAPI document and the page made from it.
@@ -81,7 +83,7 @@ func describe(routes []route) description {
 	doc := &huma.OpenAPI{
 		OpenAPI: "3.1.0",
 		Info: &huma.Info{
-			Title: "causeway", Version: "1",
+			Title: "causeway", Version: product.Version(),
 			Description: "Sessions of conversations, kept at the edge and synced with a core cluster. The same on every node.",
 		},
 		Components: &huma.Components{Schemas: registry, SecuritySchemes: map[string]*huma.SecurityScheme{

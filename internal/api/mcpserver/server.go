@@ -9,11 +9,11 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"runtime/debug"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/run/product"
 )
 
 // API is the HTTP API of a node, such as an [Outside].
@@ -32,11 +32,7 @@ func Serve(ctx context.Context, api API, in io.ReadCloser, out io.WriteCloser) e
 type node struct{ api API }
 
 func newServer(api API) *mcp.Server {
-	version := "devel"
-	if b, ok := debug.ReadBuildInfo(); ok && b.Main.Version != "" {
-		version = b.Main.Version
-	}
-	s := mcp.NewServer(&mcp.Implementation{Name: "causeway", Title: "Causeway", Version: version}, &mcp.ServerOptions{
+	s := mcp.NewServer(&mcp.Implementation{Name: "causeway", Title: "Causeway", Version: product.Version()}, &mcp.ServerOptions{
 		Capabilities: &mcp.ServerCapabilities{},
 		Instructions: "Conversations that last. Pass the same session id again to go on with one: here, at another site, or after a restart.",
 	})

@@ -27,7 +27,7 @@ const (
 // Outcomes of a comparison with one core node, other than success.
 var (
 	errPeerAway = errors.New("the core node is away")
-	errPeerOld  = errors.New("the core node is of a release that does not list its files")
+	errPeerOld  = errors.New("the core node runs a release before 0.3.0, which does not list its files")
 )
 
 // RunRefill gets the files that other core nodes have and this core node lacks, until ctx ends. It compares at the

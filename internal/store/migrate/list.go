@@ -20,7 +20,7 @@ var all = list{
 	{number: 1, name: "merge sessions by the present rules", atStart: mergeAgain, marked: mergedAlike},
 	{number: 2, name: "index sessions by label", atStart: indexLabels, marked: session.HasLabels},
 	{number: 3, name: "index sessions by name", atStart: indexNames, marked: hasNames},
-	{number: 4, name: "audit the data of the first release", inBackground: audit, marked: audited},
+	{number: 4, name: "audit the data of release 0.1.0", inBackground: audit, marked: audited},
 	{number: 5, name: "note the bytes of earlier erasures", atStart: noteRemains},
 	{number: erasuresNumber, name: "index erasures", inBackground: indexErasures},
 	{number: filesNumber, name: "index the ops that name files", inBackground: indexFiles},

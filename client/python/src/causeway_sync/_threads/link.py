@@ -154,7 +154,7 @@ class Link:
         thread = self.thread
         old = [one for one in messages if one["role"] in legacy.ROLES and not one.get("redacted")]
         if old and self.secret:
-            raise CausewayError("the thread has unsigned checkpoints of an earlier release, which a secret forbids")
+            raise CausewayError("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids")
         thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
         thread.legacy, thread.legacy_messages = legacy.entries(old), [one["id"] for one in old]
         thread.conversation.size += sum(len(str(one["content"])) for one in old)
