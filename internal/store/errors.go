@@ -21,6 +21,8 @@ var (
 	// ErrFailed says that a commit failed. Whether the write is durable is
 	// unknown, and the store refuses all further writes; reads go on.
 	ErrFailed = disk.ErrFailed
+	// ErrClosing says that Badger has not ended yet, so the directory is still locked. No write is lost by that.
+	ErrClosing = errors.New("store: still closing; the directory stays locked until that is done")
 	// ErrGone says that the directory was removed or replaced under the store.
 	ErrGone = errors.New("store: the data directory is gone")
 	// ErrTooBig says that one Update wrote more than one commit can hold, unless its class is [Bulk].

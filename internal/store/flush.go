@@ -236,8 +236,8 @@ type txnRoom struct {
 var txnRooms = sync.Pool{New: func() any { return new(txnRoom) }}
 
 // settle has Badger take what it does not have yet, if there is room: the next start reads the rest
-// from the journal. It is false if Badger does not end in time.
-func (s *Store) settle() bool {
+// from the journal.
+func (s *Store) settle() {
 	close(s.closing)
 	for rest := s.commit > 0; s.flushing != nil || rest; {
 		if s.flushing == nil {
@@ -245,13 +245,10 @@ func (s *Store) settle() bool {
 			s.beginFlush(s.active, journal.ClosedSalt, nil)
 			s.active, rest = newMemtable(0, 0), false
 		}
-		if !s.awaitEnd(s.flushing.ended) {
-			return false
-		}
+		<-s.flushing.ended
 		if !s.flushing.taken {
-			return true // nor may Badger take what follows
+			return // nor may Badger take what follows
 		}
 		s.flushing = nil
 	}
-	return true
 }

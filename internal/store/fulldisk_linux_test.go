@@ -150,8 +150,8 @@ func TestNoInodes(t *testing.T) {
 	}
 }
 
-// A store can be closed on a full disk, in time. Opening it there is refused with the reason,
-// and does no harm.
+// Close returns in time on a full disk, and the store ends when there is room again. Opening a store on a full disk is
+// refused with the reason, and does no harm.
 func TestOpenOnFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := storetest.OnSmallDisk(t, "100m")
@@ -165,7 +165,11 @@ func TestOpenOnFullDisk(t *testing.T) {
 	w.run(t, r, 200)
 	stop := storetest.Fill(t, dir)
 	began := time.Now()
-	r.end(t)
+	r.stop()
+	r.stop = nil
+	if err := errors.Join(<-r.ended, r.Close()); !errors.Is(err, store.ErrClosing) {
+		t.Errorf("Close on a full disk = %v, want ErrClosing", err)
+	}
 	if took := time.Since(began); took > 6*time.Second {
 		t.Errorf("closing on a full disk took %v", took)
 	}
@@ -179,6 +183,10 @@ func TestOpenOnFullDisk(t *testing.T) {
 		}
 	}
 	stop()
+	if err := r.Close(); err != nil {
+		t.Fatalf("Close with room = %v", err)
+	}
+	w.check(t, start(t, o))
 }
 
 // Where the process gets few descriptors, a store opens or says so: it never counts as damaged,

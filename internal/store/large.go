@@ -69,23 +69,6 @@ func (s *Store) storeParts(m *memtable, marks []kv.Write, write func(iter.Seq[kv
 	return write(slices.Values([]kv.Write{done}), kv.Size{}.With(done, s.limits.threshold), marks...)
 }
 
-// awaitEnd waits for done while the store is stopped, and returns false if that takes more than closeMax. The time
-// that a large commit takes does not count, unless Badger lacks room for it: earlier releases cannot replay such a
-// commit, so an orderly stop must not leave it in the journal.
-func (s *Store) awaitEnd(done <-chan struct{}) bool {
-	for {
-		busy := s.lengthy.Load() > 0
-		select {
-		case <-done:
-			return true
-		case <-time.After(s.opt.closeWait()):
-		}
-		if !busy && s.lengthy.Load() == 0 || s.stuck.Load() != nil || s.db().Ready() != nil || s.failure() != nil {
-			return false
-		}
-	}
-}
-
 // admitBulk returns an [ErrReserve] unless a large commit leaves the room that writes of class [Sync] need.
 func (g *gauge) admitBulk(size kv.Size) error {
 	// What lies in Badger's tables is there twice while the tables are compacted.

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 
@@ -77,6 +75,9 @@ type Store struct {
 
 	life   sync.RWMutex // held for reading by reads, for writing by Close
 	closed bool
+
+	released   chan struct{} // closed when Close has done all that it can
+	releaseErr error         // the result of Close, once released is closed
 
 	foreign bool // see [Store.Foreign]
 
@@ -170,9 +171,10 @@ func open(o Options) (*Store, error) {
 		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
 		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), reads: readcache.New(),
+		released: make(chan struct{}),
 	}
 	if err := s.open(); err != nil {
-		return nil, errors.Join(err, s.release())
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
@@ -317,91 +319,3 @@ func (s *Store) CachedView(fn func(*readcache.View) error) error {
 
 // ReadCache returns the cache of [Store.CachedView]. It has no room until somebody resizes it.
 func (s *Store) ReadCache() *readcache.Cache { return s.reads }
-
-// Close ends the store: it waits for views, writes the high-water file for the
-// last time and closes Badger. Run must have ended or never been called; after
-// the first call Close does nothing.
-func (s *Store) Close() error {
-	if s.running.Load() {
-		<-s.ended
-	}
-	s.life.Lock()
-	defer s.life.Unlock()
-	if s.closed {
-		return nil
-	}
-	s.closed = true
-	if s.running.Load() {
-		select {
-		case <-s.stopped:
-		default:
-			return nil // Badger is still within a commit, and would not close either
-		}
-	}
-	return s.release()
-}
-
-// release closes what is open, in an order that leaves a clean store.
-func (s *Store) release() error {
-	var errs []error
-	closed := true
-	if s.db() != nil {
-		if s.active == nil || s.failure() != nil || s.settle() {
-			s.retire()
-			var err error
-			closed, err = s.closeDB()
-			errs = append(errs, err)
-		} else {
-			closed = false
-		}
-	}
-	for _, f := range s.files {
-		if f != nil {
-			errs = append(errs, f.close())
-		}
-	}
-	if s.high != nil {
-		if s.failed.Load() == nil && errors.Join(errs...) == nil {
-			errs = append(errs, s.high.advance(s.commit, 0, true))
-		}
-		errs = append(errs, s.high.close())
-	}
-	if !closed {
-		return errors.Join(errs...) // the directory stays locked as long as Badger uses it
-	}
-	if s.db() != nil {
-		errs = append(errs, s.db().Release(), badgerdb.Settle(s.opt.Dir))
-	}
-	return errors.Join(append(errs, unlockDir(s.lock))...)
-}
-
-// closeMax is how long Badger may take to close. What is acknowledged is in its logs
-// already; on a full disk it would wait for room.
-const closeMax = 4 * time.Second
-
-// closeDB closes Badger, or leaves it as a crash would: closed is false then.
-func (s *Store) closeDB() (closed bool, err error) {
-	if errors.Is(s.Sound(), ErrGone) {
-		return false, nil // there is nowhere to write to
-	}
-	done := make(chan error, 1)
-	go func() {
-		if s.filling != nil {
-			s.filling.Cancel() // or Badger would not close
-		}
-		err := s.db().Close()
-		for s.former != nil { // it stays while it lacks room
-			if failed := s.closeFormer(context.Background()); s.former == nil {
-				err = errors.Join(err, failed)
-			}
-		}
-		done <- err
-	}()
-	select {
-	case err := <-done:
-		return true, err
-	case <-time.After(closeMax):
-		s.log.Warn("store was not closed in time; the next start reads its logs")
-		return false, nil
-	}
-}
