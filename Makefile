@@ -43,8 +43,10 @@ assistant: examples/assistant/.venv
 assistant-test: build integrations/assistant/.venv
 	$(SHIPPED) $(GO) test -tags assistant -count=1 ./integrations/assistant
 
+integrations/assistant/.venv: examples/assistant/requirements.txt
+
 # uv installs these packages in a tenth of the time that pip takes.
-integrations/assistant/.venv: integrations/assistant/requirements.txt examples/assistant/requirements.txt | client/python/.venv
+integrations/assistant/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@

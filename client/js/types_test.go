@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestTypes: causeway.d.ts says what causeway.js does, and users get types.
@@ -23,16 +25,8 @@ func TestTypes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	compiler, err := filepath.Abs("../../.ci/node_modules/.bin/tsc") // of make lint
-	if err == nil {
-		compiler, err = exec.LookPath(compiler)
-	}
-	if err != nil {
-		compiler, err = exec.LookPath("tsc")
-	}
-	if err != nil {
-		t.Skipf("the TypeScript compiler is not installed: make .ci/node_modules does it: %v", err)
-	}
+	need.Tool(t, "node")
+	compiler := filepath.Join(need.Made(t, ".ci/node_modules"), ".bin", "tsc")
 	cmd := exec.CommandContext(t.Context(), compiler, "--noEmit", "--strict", "--allowJs", "--target", "es2023",
 		"--lib", "es2023,dom,dom.iterable", "--module", "nodenext", "types.ts")
 	cmd.Dir = dir

@@ -4,6 +4,8 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestWays: what the client keeps and follows, it keeps from those who are no nodes of its own.
@@ -38,10 +40,7 @@ func TestPaths(t *testing.T) {
 
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skipf("Node is not installed: %v", err)
-	}
+	node := need.Tool(t, "node")
 	for _, file := range append(files, program) {
 		if _, err := os.Stat(file); err != nil { // also tells go test that the result depends on it
 			t.Fatal(err)

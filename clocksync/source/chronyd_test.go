@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/clocksync/source"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
@@ -22,13 +23,8 @@ import (
 // may not be started.
 func chronyd(t *testing.T, more string) (ntp, command string) {
 	t.Helper()
-	path, err := exec.LookPath("chronyd")
-	if err != nil {
-		t.Skipf("chronyd is not installed: %v", err)
-	}
-	if os.Geteuid() != 0 {
-		t.Skip("chronyd starts as root only: run this test as root")
-	}
+	path := need.Tool(t, "chronyd")
+	need.Root(t)
 	ntpPort, cmdPort := porttest.Base(t), porttest.Base(t)
 	dir := t.TempDir()
 	conf := filepath.Join(dir, "chrony.conf")

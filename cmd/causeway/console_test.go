@@ -16,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 )
 
@@ -32,7 +33,7 @@ func (c chatter) judged(name string) {
 	c.t.Helper()
 	rules, err := os.ReadFile("../../.ci/node_modules/axe-core/axe.min.js") // of make lint
 	if err != nil {
-		c.t.Run("axe"+name, func(t *testing.T) { t.Skipf("axe-core is not installed: make .ci/node_modules does it: %v", err) })
+		c.t.Run("axe"+name, func(t *testing.T) { need.Missing(t, ".ci/node_modules", "run `make .ci/node_modules`") })
 		return
 	}
 	c.Eval("window.axe ? 0 : void (() => {" + string(rules) + "\n})()")

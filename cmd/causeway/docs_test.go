@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // beCommand has the test binary be causeway, for the scripts of pages.
@@ -215,7 +216,7 @@ func runProgram(t *testing.T, e *example, text, want string) {
 		}
 	}
 	if _, err := exec.LookPath(args[0]); err != nil {
-		t.Logf("NOT RUN: %s needs %s, which is not installed here", e, args[0])
+		t.Run(e.language, func(t *testing.T) { need.Tool(t, args[0]) }) // the other examples of the page go on
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), exampleMax)

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -26,9 +27,7 @@ const loginPage = "docs/SECURITY.md"
 func TestLoginExample(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skip("the backend of the example needs node, which is not installed here")
-	}
+	need.Tool(t, "node")
 	dir, site := t.TempDir(), porttest.Address(t)
 	cfg := core.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API, cfg.NATS = "core-1", filepath.Join(dir, "core-1"), "127.0.0.1:0", "127.0.0.1:0"

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // Help is a result and can be searched; an error is not lost above it.
@@ -54,17 +56,16 @@ func TestCompletion(t *testing.T) {
 		t.Errorf("commands are completed by %q", got)
 	}
 	for _, shell := range []string{"bash", "zsh", "fish"} {
-		program, err := exec.LookPath(shell)
-		if err != nil {
-			continue // its script is read by nobody here
-		}
-		file := filepath.Join(t.TempDir(), "completion")
-		if err := os.WriteFile(file, []byte(ok(t, "completion", shell)), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if out, err := exec.CommandContext(t.Context(), program, "-n", file).CombinedOutput(); err != nil {
-			t.Errorf("%s does not read its script: %v\n%s", shell, err, out)
-		}
+		t.Run(shell, func(t *testing.T) {
+			program := need.Tool(t, shell)
+			file := filepath.Join(t.TempDir(), "completion")
+			if err := os.WriteFile(file, []byte(ok(t, "completion", shell)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if out, err := exec.CommandContext(t.Context(), program, "-n", file).CombinedOutput(); err != nil {
+				t.Errorf("%s does not read its script: %v\n%s", shell, err, out)
+			}
+		})
 	}
 }
 

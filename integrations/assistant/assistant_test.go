@@ -1,6 +1,4 @@
-//go:build assistant
-
-// Package assistant tests examples/assistant in a browser. make assistant-test prepares and runs it.
+// Package assistant tests examples/assistant in a browser.
 package assistant
 
 import (
@@ -9,12 +7,18 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestAssistant reserves the ports of causeway dev for the tests in Python.
 func TestAssistant(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
+	need.Made(t, "integrations/assistant/.venv")
+	need.Made(t, "bin/causeway")
+	browsertest.Path(t)
 	base := porttest.Base(t, 1, 101, 102, 201, 301, 401, 451, 452)
 	cmd := exec.CommandContext(t.Context(), ".venv/bin/python", "-m", "pytest", "-q", "-x")
 	cmd.Env = append(os.Environ(), "CAUSEWAY_BASE_PORT="+strconv.Itoa(base))

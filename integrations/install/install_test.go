@@ -11,6 +11,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/product"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
@@ -107,9 +108,7 @@ func (u *user) example(page, language, file, command string) {
 
 func TestInstalls(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	newUser := publish(t)
 	const quickstart = "docs/QUICKSTART.md"
 	t.Run("go", func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
@@ -16,9 +17,9 @@ func TestMain(m *testing.M) { e2etest.Main(m) }
 // program runs a program of node_modules beside a cluster.
 func program(t *testing.T, args ...string) {
 	t.Helper()
-	if _, err := os.Stat("node_modules/vitest"); err != nil {
-		t.Skipf("the frameworks are not installed: make integrations does it: %v", err)
-	}
+	need.Full(t)
+	need.Tool(t, "node")
+	need.Made(t, "integrations/js/node_modules")
 	e2etest.Program(t, []string{".", "suites", "../../client/js", "../../client/js/threads"}, "node", args...)
 }
 
@@ -35,18 +36,13 @@ func TestAdapters(t *testing.T) {
 // TestSuites: the adapters pass what the frameworks ask of adapters.
 func TestSuites(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("takes minutes: make integrations")
-	}
 	program(t, "node_modules/vitest/vitest.mjs", "run", "--globals", "--no-file-parallelism", "--dir", "suites")
 }
 
 // TestPackage: the package can be installed in an empty directory, and a program in TypeScript uses it.
 func TestPackage(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("takes minutes: make integrations")
-	}
+	need.Integrations(t)
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net/url"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -20,14 +19,13 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
 )
 
 // TestCommand runs causeway feed as a process. Its parts share one broker, which is slow to start.
 func TestCommand(t *testing.T) {
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	binary := filepath.Join(t.TempDir(), "causeway")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../cmd/causeway").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/feed"
 	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
@@ -159,9 +160,7 @@ func (b *broker) records(topic string) []record {
 
 // TestLogin: a broker that asks who is there takes changes by each mechanism, and nothing with a wrong password.
 func TestLogin(t *testing.T) {
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	b := newBroker(t)
 	for _, mechanism := range []string{"plain", "scram-sha-256", "scram-sha-512"} {
 		for _, password := range []string{"wrong", "tröt"} {
@@ -201,9 +200,7 @@ func TestLogin(t *testing.T) {
 // of each session.
 func TestChanges(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	b := newBroker(t)
 	site := e2etest.NewCluster(t, 1).Sites[0]
 	api, err := client.New(site.URL)

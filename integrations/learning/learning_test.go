@@ -2,18 +2,16 @@
 package learning
 
 import (
-	"os"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
 
 func TestDigits(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("takes a minute: make integrations")
-	}
+	need.Integrations(t)
 	e2etest.ProgramBeside(t, 10, []string{"."}, ".venv/bin/python", "digits.py")
 }

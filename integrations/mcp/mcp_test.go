@@ -2,20 +2,18 @@
 package mcp
 
 import (
-	"os"
 	"os/exec"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
 
 func TestConformance(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	url := e2etest.NewCluster(t, 1).Sites[0].URL + "/mcp"
 	for name, args := range map[string][]string{
 		"released": {"@modelcontextprotocol/conformance", "--expected-failures", "expected.yml"},

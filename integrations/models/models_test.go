@@ -3,18 +3,16 @@
 package models
 
 import (
-	"os"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
 
 func TestTypesOfTheSDKs(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs the SDKs: make integrations")
-	}
+	need.Integrations(t)
 	e2etest.ProgramBeside(t, 1, []string{"."}, ".venv/bin/python", "sdk_types.py")
 }

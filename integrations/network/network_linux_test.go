@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 const (
@@ -34,9 +35,7 @@ type site struct {
 }
 
 func TestWaysOut(t *testing.T) {
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	causeway := filepath.Join(t.TempDir(), "causeway")
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", causeway, "../../cmd/causeway").CombinedOutput(); err != nil {
 		t.Fatalf("build: %v\n%s", err, out)

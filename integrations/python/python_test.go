@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 func TestMain(m *testing.M) { e2etest.Main(m) }
@@ -16,9 +17,8 @@ func TestMain(m *testing.M) { e2etest.Main(m) }
 // frameworks ask of adapters.
 func TestPrograms(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("takes a minute: make integrations")
-	}
+	need.Full(t)
+	need.Made(t, "integrations/python/.venv")
 	reads := []string{".", "../../client/python", "../../client/python/src/causeway_sync",
 		"../../client/python/src/causeway_sync/_threads"}
 	e2etest.Program(t, reads, ".venv/bin/python", "-m", "pytest", "-q", "-x", "--durations=5")
@@ -26,9 +26,8 @@ func TestPrograms(t *testing.T) {
 
 func TestServesAroundMissingValues(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs the packages of make integrations")
-	}
+	need.Full(t)
+	need.Made(t, "integrations/python/.venv")
 	const program = `import sys, causeway_sync
 causeway_sync.Client(sys.argv[1]).serve(lambda turn: "about " + turn.question["content"][:9])`
 	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {

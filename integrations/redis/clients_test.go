@@ -1,19 +1,17 @@
 package redis
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestClients runs the programs in the folders beside this file.
 func TestClients(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("CAUSEWAY_INTEGRATIONS") == "" {
-		t.Skip("needs packages of others: make integrations")
-	}
+	need.Integrations(t)
 	scripts, err := filepath.Glob("node/*.test.mjs")
 	if err != nil {
 		t.Fatal(err)

@@ -25,6 +25,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -202,22 +203,9 @@ func unreal(t *testing.T, expr string, have map[string]map[string]bool) (wrong [
 	return wrong
 }
 
-// tool finds a program of Debian's package prometheus.
-func tool(t *testing.T, name string) string {
-	t.Helper()
-	path, err := exec.LookPath(name)
-	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
-	return path
-}
-
 // TestPromtool has Prometheus's own tool check the rules, their cases, and what nodes tell.
 func TestPromtool(t *testing.T) {
-	promtool := tool(t, "promtool")
+	promtool := need.Tool(t, "promtool")
 	for _, args := range [][]string{{"check", "rules", rules}, {"test", "rules", "testdata/alerts.yaml"}} {
 		out, err := exec.CommandContext(t.Context(), promtool, args...).CombinedOutput()
 		t.Logf("promtool %s\n%s", strings.Join(args, " "), out)
@@ -236,7 +224,7 @@ func TestPromtool(t *testing.T) {
 
 // TestPanelsHaveData has Prometheus scrape a cluster, and asks it what Grafana would ask.
 func TestPanelsHaveData(t *testing.T) {
-	program := tool(t, "prometheus")
+	program := need.Tool(t, "prometheus")
 	var targets []string
 	for _, url := range cluster(t) {
 		targets = append(targets, strings.TrimPrefix(url, "http://"))

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // TestListenLater runs itself in a network namespace of its own, where it may take
@@ -24,7 +26,7 @@ func TestListenLater(t *testing.T) {
 	}
 	t.Parallel()
 	if runtime.GOOS != "linux" || exec.Command("unshare", "--map-root-user", "--net", "ip", "link").Run() != nil {
-		t.Skip("no network namespaces here")
+		need.Missing(t, "user namespaces and the program ip", "allow namespaces, and install iproute2")
 	}
 	c := exec.Command("unshare", "--map-root-user", "--net", os.Args[0], "-test.run=^TestListenLater$", "-test.v")
 	c.Env = append(os.Environ(), "CAUSEWAY_OWN_NET=1")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
@@ -227,7 +228,7 @@ func TestFiltersTakeRules(t *testing.T) {
 	t.Parallel()
 	ns, err := newNetns(t.Context())
 	if err != nil {
-		t.Skipf("no namespaces here: %v", err)
+		need.Missing(t, "network namespaces", err.Error())
 	}
 	name := ns.prefix + "rules"
 	if err := ip(t.Context(), "netns", "add", name); err != nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
@@ -27,7 +28,7 @@ func TestNamespaces(t *testing.T) {
 	o.Netns = true
 	r, err := live.Run(t.Context(), plan, 1, o)
 	if unfit, ok := errors.AsType[*live.UnfitError](err); ok {
-		t.Skipf("no namespaces here: %v", unfit)
+		need.Missing(t, "network namespaces", unfit.Error())
 	}
 	if err != nil {
 		t.Fatal(err)

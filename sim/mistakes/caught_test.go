@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/mistakes"
 )
@@ -54,9 +55,7 @@ const sampled = 16
 // With none made the build runs as the shipped one does, to the last event.
 func TestSomeMistakesAreCaught(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds the simulator with all mistakes: not with -short")
-	}
+	need.Full(t)
 	list, r := build(t)
 	known := catches(t)
 	for i, m := range list {

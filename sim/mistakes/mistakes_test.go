@@ -17,9 +17,6 @@ const fallbackSeeds = 60
 // seeds written down, which are to pass without the mistake.
 func TestMistakesAreCaught(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds the simulator with all mistakes: not with -short")
-	}
 	list, r := build(t)
 	known := catches(t)
 	good := passing(t, r, known)
@@ -55,9 +52,6 @@ func TestMistakesAreCaught(t *testing.T) {
 // to is not caught, or the checkers would catch anything.
 func TestHarmlessChangesPass(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds the simulator with all mistakes: not with -short")
-	}
 	list, r := build(t)
 	for _, m := range list {
 		if !m.Harmless {

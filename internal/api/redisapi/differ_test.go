@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // send writes commands as clients do, in one go.
@@ -101,10 +103,7 @@ func (c *client) do(args ...string) string {
 // redis starts the real one.
 func redis(t *testing.T) string {
 	t.Helper()
-	bin, err := exec.LookPath("redis-server")
-	if err != nil {
-		t.Fatalf("nothing to compare with, install redis-server: %v", err)
-	}
+	bin := need.Tool(t, "redis-server")
 	socket := filepath.Join(t.TempDir(), "s")
 	cmd := exec.Command(bin, "--port", "0", "--unixsocket", socket, "--save", "", "--appendonly", "no", "--daemonize", "no")
 	cmd.Env = append(cmd.Environ(), "LC_ALL=C") // SORT follows the locale

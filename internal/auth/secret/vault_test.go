@@ -23,6 +23,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -38,13 +39,8 @@ type server struct {
 // newReal starts a development server of Vault, or of OpenBao, which answers the same calls.
 func newReal(t *testing.T) *server {
 	name := os.Getenv("CAUSEWAY_VAULT")
-	for _, known := range []string{"vault", "bao"} {
-		if found, err := exec.LookPath(known); err == nil && name == "" {
-			name = found
-		}
-	}
 	if name == "" {
-		t.Skip("no vault or bao in the path, and CAUSEWAY_VAULT names none: only the fake is tested")
+		name = need.Tool(t, "vault", "bao")
 	}
 	address := porttest.Address(t)
 	cmd := exec.Command(name, "server", "-dev", "-dev-no-store-token", "-dev-root-token-id="+rootToken, "-dev-listen-address="+address)

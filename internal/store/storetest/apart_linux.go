@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // apartDir names the directory of a test that runs in a process of its own.
@@ -30,7 +32,7 @@ func Apart(t testing.TB, uid int) string {
 	}
 	out, err := child.CombinedOutput()
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
-		t.Skipf("this system gives tests no namespaces: %v", err)
+		need.Missing(t, "user namespaces", "allow them, or run the tests as root ("+err.Error()+")")
 	}
 	if err != nil {
 		t.Errorf("%v\n%s", err, out[max(0, len(out)-8<<10):])

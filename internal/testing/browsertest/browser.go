@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // pageTimeout is how long a browser may run.
@@ -23,17 +25,10 @@ var commonFlags = []string{"--headless", "--no-sandbox", "--disable-gpu", "--dis
 // Path gives the path of a Chromium, or skips the test.
 func Path(t testing.TB) string {
 	t.Helper()
-	names := []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable"}
 	if own := os.Getenv("CAUSEWAY_BROWSER"); own != "" {
-		names = []string{own}
+		return own
 	}
-	for _, name := range names {
-		if path, err := exec.LookPath(name); err == nil {
-			return path
-		}
-	}
-	t.Skipf("no browser: none of %s is there; set CAUSEWAY_BROWSER to the path of a Chromium", strings.Join(names, ", "))
-	return ""
+	return need.Tool(t, "chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
 }
 
 // Print opens a page and gives what the browser prints, as flags tell it.

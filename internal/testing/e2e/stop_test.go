@@ -20,6 +20,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -184,8 +185,10 @@ func TestClientsLeaveAStoppingNode(t *testing.T) {
 
 // program returns a function that has a program append a message.
 func program(t *testing.T, command []string) func(id string, nodes ...string) error {
-	if _, err := exec.LookPath(command[0]); err != nil {
-		t.Skipf("needs Node, and what `make python` installs: %v", err)
+	if command[0] == "node" {
+		need.Tool(t, "node")
+	} else {
+		need.Made(t, "client/python/.venv")
 	}
 	sources, err := filepath.Glob("../../../client/python/src/causeway_sync/*.py")
 	if err != nil {

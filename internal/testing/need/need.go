@@ -58,7 +58,11 @@ func Tool(t testing.TB, name string, others ...string) string {
 	if !differs {
 		pkg = name
 	}
-	Missing(t, name, "install it, on Debian with `apt-get install "+pkg+"`")
+	remedy := "install it, on Debian with `apt-get install " + pkg + "`"
+	if name == "vault" { // Debian has no package of it
+		remedy = "install HashiCorp Vault or OpenBao"
+	}
+	Missing(t, name, remedy)
 	return ""
 }
 

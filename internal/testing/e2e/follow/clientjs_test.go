@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
@@ -56,10 +57,7 @@ func (d doors) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // while the ways to the nodes are cut, over WebSockets and over event streams.
 func TestJavaScriptClient(t *testing.T) {
 	t.Parallel()
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skipf("Node is not installed: %v", err)
-	}
+	node := need.Tool(t, "node")
 	for _, file := range []string{"testdata/client.mjs", "../../../../client/js/causeway.js"} {
 		if _, err := os.Stat(file); err != nil { // also tells go test that the result depends on it
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -212,9 +213,7 @@ func TestGoServesAroundMissingValues(t *testing.T) {
 
 func TestJavaScriptServesAroundMissingValues(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("node"); err != nil {
-		t.Skipf("Node is not installed: %v", err)
-	}
+	need.Tool(t, "node")
 	const program = `import { Client } from "./causeway.js"; import { serve } from "./serve.js";
 		await serve(new Client({ nodes: [process.argv[1]] }), (turn) => "about " + turn.question.content.slice(0, 9));`
 	e2etest.ServesAroundMissingValues(t, func(ctx context.Context, node string) error {
