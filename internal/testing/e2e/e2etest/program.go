@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -38,10 +39,23 @@ func ProgramBeside(t *testing.T, count int, reads []string, name string, args ..
 			}
 		}
 	}
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Env = append(os.Environ(), ProgramEnv(t, count)...)
+	out, err := cmd.CombinedOutput()
+	t.Logf("%s", out)
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// ProgramEnv starts the cluster of [Program] with count edges, and returns the environment variables that describe it.
+// A door can also be named by its index, as in /doors/0.
+func ProgramEnv(t *testing.T, count int) []string {
+	t.Helper()
 	c, redis := NewRedis(t, count)
 	ways := map[string]*linkproxy.Proxy{}
 	var edges []string
-	for _, s := range c.Sites {
+	for i, s := range c.Sites {
 		door := linkproxy.New("127.0.0.1:0", strings.TrimPrefix(s.URL, "http://"), 1)
 		if err := door.Listen(t.Context()); err != nil {
 			t.Fatal(err)
@@ -49,6 +63,7 @@ func ProgramBeside(t *testing.T, count int, reads []string, name string, args ..
 		run := Start(door.Run)
 		t.Cleanup(func() { run.End(t) })
 		ways["/links/"+s.Name], ways["/doors/"+s.Name] = s.Proxy, door
+		ways["/doors/"+strconv.Itoa(i)] = door
 		edges = append(edges, "http://"+door.Addr())
 	}
 	control := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -61,12 +76,6 @@ func ProgramBeside(t *testing.T, count int, reads []string, name string, args ..
 		way.Set(linkproxy.State{Up: want.Up})
 	}))
 	t.Cleanup(control.Close)
-	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Env = append(os.Environ(), "CAUSEWAY_EDGES="+strings.Join(edges, " "), "CAUSEWAY_CONTROL="+control.URL,
-		"CAUSEWAY_REDIS="+strings.Join(redis, " "), "NO_COLOR=1")
-	out, err := cmd.CombinedOutput()
-	t.Logf("%s", out)
-	if err != nil {
-		t.Fatal(err)
-	}
+	return []string{"CAUSEWAY_EDGES=" + strings.Join(edges, " "), "CAUSEWAY_CONTROL=" + control.URL,
+		"CAUSEWAY_REDIS=" + strings.Join(redis, " "), "NO_COLOR=1"}
 }
