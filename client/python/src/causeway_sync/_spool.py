@@ -5,8 +5,10 @@ from __future__ import annotations
 import json
 import os
 import threading
+import time
 import zlib
 from collections import deque
+from collections.abc import Callable
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
@@ -16,6 +18,8 @@ from ._errors import CausewayError, OutboxFull
 MOST_BYTES = 64 << 20
 LEAST_SIZE = 4 << 10  # that a message counts
 UNFINISHED = ".part"  # ends the name of a file that is being written
+WINDOWS = os.name == "nt"
+LONGEST_IN_USE = 5.0  # seconds
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +57,7 @@ class Spool:
         found = []
         for file in directory.iterdir():
             if file.name.endswith(UNFINISHED):
-                file.unlink()
+                remove(file)
                 continue
             checksum, _, content = file.read_bytes().partition(b" ")
             if checksum != b"%08x" % zlib.crc32(content):
@@ -81,11 +85,11 @@ class Spool:
                 file.write(b"%08x " % zlib.crc32(content) + content)
                 file.flush()
                 os.fsync(file.fileno())
-            part.rename(whole)
-            sync(directory)
+            retry_while_in_use(lambda: part.replace(whole))
+            retry_while_in_use(lambda: sync_name(whole))
         except OSError:
-            part.unlink(missing_ok=True)
-            whole.unlink(missing_ok=True)
+            remove(part)
+            remove(whole)
             raise
 
     def first(self) -> Letter | None:
@@ -98,10 +102,36 @@ class Spool:
             letter = self.letters.popleft()
             self.bytes -= letter.size()
             if self.directory:
-                (self.directory / f"{letter.number}.json").unlink(missing_ok=True)
+                remove(self.directory / f"{letter.number}.json")
 
     def __len__(self) -> int:
         return len(self.letters)
+
+
+def remove(file: Path) -> None:
+    retry_while_in_use(lambda: file.unlink(missing_ok=True))
+
+
+def retry_while_in_use(change: Callable[[], object]) -> None:
+    """Repeats a change of a file that Windows refuses while another program, such as a virus scanner, has it open."""
+    deadline = time.monotonic() + LONGEST_IN_USE
+    while True:
+        try:
+            change()
+            return
+        except PermissionError:
+            if not WINDOWS or time.monotonic() >= deadline:
+                raise
+        time.sleep(0.01)
+
+
+def sync_name(file: Path) -> None:
+    """Makes the new name of a file outlast a power cut. Windows writes the name when the file itself is flushed."""
+    if WINDOWS:
+        with file.open("r+b") as opened:
+            os.fsync(opened.fileno())
+    else:
+        sync(file.parent)
 
 
 def sync(directory: Path) -> None:
