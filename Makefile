@@ -25,9 +25,9 @@ help:
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
-	@echo "make cross   binaries for linux amd64 and arm64, and a darwin compile"
-	@echo "make release  binaries, packages, container image, contents and checksums, in dist/ (needs git and a clean tree)"
-	@echo "make release-check  what is in dist/, against lintian, rpm, skopeo, systemd and the schema of CycloneDX"
+	@echo "make cross   binaries for linux amd64 and arm64, a darwin compile, and the Go client for Windows"
+	@echo "make release  binaries, packages for Linux, pip and npm, container image, contents and checksums, in dist/ (docs/RELEASING.md)"
+	@echo "make release-check  what is in dist/, against pip, npm, lintian, rpm, skopeo, systemd and the schema of CycloneDX"
 	@echo "make reproducible  the release again, from another directory: every byte must be the same"
 	@echo "make manifests  the files for Kubernetes, against its schemas"
 
@@ -120,9 +120,12 @@ lint: .ci/node_modules integrations/js/node_modules
 
 VULNDB := $(or $(GOVULNDB),https://vuln.go.dev)
 
+# With WAIVE_VULN=1, a database that cannot be reached is no failure. That is the default here, but not for a release.
+vuln: WAIVE_VULN ?= 1
 vuln:
-	@if curl -fsS --max-time 20 -o /dev/null $(VULNDB)/index/db.json; then $(GO) tool -modfile=.ci/vuln.mod govulncheck -db $(VULNDB) ./...; \
-	else echo "SKIPPED: nobody looked for known vulnerabilities, $(VULNDB) cannot be reached"; fi
+	@if curl -fsS --max-time 20 -o /dev/null $(VULNDB)/index/db.json; then $(SHIPPED) $(GO) tool -modfile=.ci/vuln.mod govulncheck -db $(VULNDB) ./...; \
+	elif [ "$(WAIVE_VULN)" = 1 ]; then echo "SKIPPED: nobody looked for known vulnerabilities, $(VULNDB) cannot be reached"; \
+	else echo "The vulnerability check could not run: $(VULNDB) cannot be reached. Set GOVULNDB to a mirror, or pass WAIVE_VULN=1." >&2; exit 1; fi
 
 .ci/node_modules: .ci/package-lock.json
 	npm ci --prefix .ci --no-audit --no-fund
@@ -193,19 +196,25 @@ cross:
 	CGO_ENABLED=0 GOOS=linux GOARCH=arm64 $(GO) build $(RELEASE) -o bin/causeway-linux-arm64 ./cmd/causeway
 	CGO_ENABLED=0 GOOS=linux GOARCH=arm GOARM=7 $(GO) build $(RELEASE) -o /dev/null ./cmd/causeway
 	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) build $(RELEASE) -o /dev/null ./cmd/causeway
+	CGO_ENABLED=0 GOOS=windows GOARCH=amd64 $(GO) build -trimpath ./client
 
-# Version and date come from the commit and its tag; a tag is v1.2.3. PLATFORMS=linux-amd64 makes a part of it.
+# See docs/RELEASING.md. PLATFORMS=linux-amd64 makes a part of a release.
 PLATFORMS := linux-amd64 linux-arm64 linux-armv7 darwin-arm64
 
+# The source is a fresh clone. So no untracked file gets into a package, and Go writes no git tag into the binaries.
 release:
-	rm -rf dist && mkdir dist
-	@set -e; for p in $(PLATFORMS); do echo "build $$p"; arch=$${p#*-}; \
-	  CGO_ENABLED=0 GOOS=$${p%-*} GOARCH=$${arch%v7} GOARM=7 $(GO) build -buildvcs=true $(RELEASE) -o dist/causeway-$$p ./cmd/causeway; done
-	$(GO) -C .ci/release run . -from ../.. ../../dist
+	@git diff --quiet HEAD || { echo "A release is built from the last commit: commit your changes first." >&2; exit 1; }
+	$(MAKE) vuln WAIVE_VULN=$(WAIVE_VULN)
+	rm -rf dist && git clone -q --no-tags -c core.autocrlf=false . dist/.source
+	@set -e; cd dist/.source; for p in $(PLATFORMS); do echo "build $$p"; arch=$${p#*-}; \
+	  CGO_ENABLED=0 GOOS=$${p%-*} GOARCH=$${arch%v7} GOARM=7 $(GO) build -buildvcs=true $(RELEASE) -o ../causeway-$$p ./cmd/causeway; done
+	$(SHIPPED) $(GO) -C dist/.source/.ci/release run . -from ../.. ../../..
+	rm -rf dist/.source
 	@ls -l dist
 
-# A release against the tools of others; .ci/release/check says which it needs.
+# A release against the tools of others; each script says which it needs.
 release-check:
+	.ci/release/check-install dist
 	.ci/release/check dist
 
 reproducible: release
