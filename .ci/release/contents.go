@@ -15,8 +15,7 @@ import (
 
 // contents lists what the binaries are made of, as CycloneDX: the modules that the linker named.
 func (r *release) contents() error {
-	main := r.builds[0].Main
-	self := component(cyclonedx.ComponentTypeApplication, main.Path, main.Version, "")
+	self := component(cyclonedx.ComponentTypeApplication, r.builds[0].Main.Path, "v"+r.version, "")
 	self.Licenses = &cyclonedx.Licenses{{License: &cyclonedx.License{ID: "Apache-2.0"}}}
 	parts := make(map[string]cyclonedx.Component)
 	for _, b := range r.builds {
@@ -35,7 +34,7 @@ func (r *release) contents() error {
 		list[i] = parts[ref]
 	}
 	bom := cyclonedx.NewBOM()
-	id := sha256.Sum256([]byte(main.Version + r.revision + strings.Join(refs, "\n")))
+	id := sha256.Sum256([]byte(r.version + r.revision + strings.Join(refs, "\n")))
 	id[6], id[8] = id[6]&0x0f|0x80, id[8]&0x3f|0x80 // UUID version 8: made of what it names
 	bom.SerialNumber = fmt.Sprintf("urn:uuid:%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:16])
 	bom.Metadata = &cyclonedx.Metadata{Timestamp: r.at.UTC().Format(time.RFC3339), Component: &self}

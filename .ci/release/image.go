@@ -6,10 +6,8 @@ import (
 	"encoding/pem"
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
@@ -46,12 +44,15 @@ func (r *release) image() (err error) {
 	if err != nil {
 		return err
 	}
-	tag := strings.NewReplacer("~", "-", "+", "-").Replace(r.version)
-	name := map[string]string{"org.opencontainers.image.ref.name": tag}
+	name := map[string]string{"org.opencontainers.image.ref.name": r.version}
 	if err := path.AppendIndex(index, layout.WithAnnotations(name)); err != nil {
 		return err
 	}
-	return r.create("causeway-"+r.version+"-image.tar", func(w io.Writer) error { return r.tar(w, temp) })
+	members, err := readTree(temp)
+	if err != nil {
+		return err
+	}
+	return r.create("causeway-"+r.version+"-image.tar", func(w io.Writer) error { return r.tar(w, members) })
 }
 
 func (r *release) imageOf(t target) (v1.Image, error) {
@@ -124,29 +125,4 @@ func authorities() []byte {
 		}
 	}
 	return b.Bytes()
-}
-
-// tar packs a directory, in the order of names.
-func (r *release) tar(to io.Writer, dir string) error {
-	w := tar.NewWriter(to)
-	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return err
-		}
-		b, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		name, err := filepath.Rel(dir, path)
-		if err != nil {
-			return err
-		}
-		h := &tar.Header{Name: filepath.ToSlash(name), Mode: 0o644, Size: int64(len(b)), ModTime: r.at}
-		if err := w.WriteHeader(h); err != nil {
-			return err
-		}
-		_, err = w.Write(b)
-		return err
-	})
-	return errors.Join(err, w.Close())
 }

@@ -1,6 +1,6 @@
-// Command release makes packages, a container image, a list of contents and checksums of the
-// binaries in a directory. Equal binaries give equal bytes: versions and dates are those that the Go
-// linker wrote into them.
+// Command release makes packages for Debian, RPM, pip and npm, a container image, a list of contents and checksums
+// from the binaries in a directory. Equal binaries and an equal source give equal bytes: the version comes from the
+// source, and all dates are that of the commit which the Go linker recorded.
 //
 //	go run . -from ../.. DIRECTORY
 package main
@@ -14,6 +14,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 )
@@ -23,19 +24,24 @@ type target struct {
 	name          string // of the binary
 	debian, rpm   string // no packages if empty
 	arch, variant string // of the image
+	wheel         string // platform tags, separated by dots. A static binary runs with glibc and with musl.
+	npm           string // process.platform and process.arch of Node
 }
 
 var targets = []target{
-	{name: "causeway-linux-amd64", debian: "amd64", rpm: "x86_64", arch: "amd64"},
-	{name: "causeway-linux-arm64", debian: "arm64", rpm: "aarch64", arch: "arm64", variant: "v8"},
-	{name: "causeway-linux-armv7", debian: "armhf", rpm: "armv7hl", arch: "arm", variant: "v7"},
-	{name: "causeway-darwin-arm64"},
+	{name: "causeway-linux-amd64", debian: "amd64", rpm: "x86_64", arch: "amd64",
+		wheel: "manylinux_2_17_x86_64.musllinux_1_1_x86_64", npm: "linux-x64"},
+	{name: "causeway-linux-arm64", debian: "arm64", rpm: "aarch64", arch: "arm64", variant: "v8",
+		wheel: "manylinux_2_17_aarch64.musllinux_1_1_aarch64", npm: "linux-arm64"},
+	{name: "causeway-linux-armv7", debian: "armhf", rpm: "armv7hl", arch: "arm", variant: "v7",
+		wheel: "manylinux_2_17_armv7l.musllinux_1_1_armv7l", npm: "linux-arm"},
+	{name: "causeway-darwin-arm64", wheel: "macosx_12_0_arm64", npm: "darwin-arm64"},
 }
 
 // release is what is made.
 type release struct {
 	from, dir string // the source; the binaries, and what is made of them
-	version   string // as packages want it: 1.2.3, 1.2.3~rc1
+	version   string // such as 1.2.3
 	revision  string
 	at        time.Time
 	targets   []target // whose binaries are there
@@ -56,7 +62,11 @@ func main() {
 }
 
 func run(from, dir string) error {
-	r := &release{from: from, dir: dir}
+	version, err := readVersion(from)
+	if err != nil {
+		return err
+	}
+	r := &release{from: from, dir: dir, version: version}
 	for _, t := range targets {
 		err := r.read(t)
 		if errors.Is(err, os.ErrNotExist) {
@@ -70,7 +80,12 @@ func run(from, dir string) error {
 	if len(r.targets) == 0 {
 		return fmt.Errorf("no binary is in %s", dir)
 	}
-	for _, make := range []func() error{r.packages, r.image, r.contents, r.sums} {
+	return r.writeAll()
+}
+
+// writeAll writes all files of the release beside the binaries.
+func (r *release) writeAll() error {
+	for _, make := range []func() error{r.wheels, r.npmClient, r.npmBinaries, r.packages, r.image, r.contents, r.sums} {
 		if err := make(); err != nil {
 			return err
 		}
@@ -78,7 +93,7 @@ func run(from, dir string) error {
 	return nil
 }
 
-// read takes version and date from a binary; all must have the same.
+// read takes the commit and its date from a binary; all must have the same.
 func (r *release) read(t target) error {
 	b, err := buildinfo.ReadFile(filepath.Join(r.dir, t.name))
 	if err != nil {
@@ -92,20 +107,37 @@ func (r *release) read(t target) error {
 	if err != nil {
 		return fmt.Errorf("%s does not say of which commit it is (go build -buildvcs=true): %w", t.name, err)
 	}
-	version := packageVersion(b.Main.Version)
-	if r.version != "" && (version != r.version || !at.Equal(r.at)) {
-		return fmt.Errorf("%s is version %s, others are %s", t.name, version, r.version)
+	revision := set["vcs.revision"]
+	if r.revision != "" && revision != r.revision {
+		return fmt.Errorf("%s is of commit %s, others are of %s", t.name, revision, r.revision)
 	}
-	r.version, r.revision, r.at = version, set["vcs.revision"], at
+	r.revision, r.at = revision, at
 	r.builds = append(r.builds, b)
 	return nil
 }
 
-// packageVersion writes a version of Go's as packages sort it: what stands behind the first dash
-// comes before the release.
-func packageVersion(v string) string {
-	v = strings.Replace(strings.TrimPrefix(v, "v"), "-", "~", 1)
-	return strings.ReplaceAll(v, "-", ".")
+const versionFile = "internal/run/product/VERSION"
+
+// readVersion returns the release number of the source. Only three numbers are spelled alike in all package formats.
+func readVersion(from string) (string, error) {
+	text, err := os.ReadFile(filepath.Join(from, versionFile))
+	if err != nil {
+		return "", err
+	}
+	version := strings.TrimSpace(string(text))
+	if !regexp.MustCompile(`^\d+\.\d+\.\d+$`).MatchString(version) {
+		return "", fmt.Errorf("%s has %q, want three numbers such as 1.2.3", versionFile, version)
+	}
+	return version, nil
+}
+
+// checkVersion fails if a client's copy of the release number is out of date.
+func (r *release) checkVersion(client, version string) error {
+	if version != r.version {
+		return fmt.Errorf("%s has version %s, not %s: run UPDATE=1 go test ./integrations/install",
+			client, version, r.version)
+	}
+	return nil
 }
 
 // create writes a file of the release.
@@ -120,7 +152,7 @@ func (r *release) create(name string, write func(io.Writer) error) error {
 	return nil
 }
 
-// sums writes the checksums of all that is there, as sha256sum -c reads them.
+// sums writes the checksums of all files that are there, as sha256sum -c reads them.
 func (r *release) sums() error {
 	made, err := os.ReadDir(r.dir)
 	if err != nil {
@@ -128,7 +160,7 @@ func (r *release) sums() error {
 	}
 	return r.create("SHA256SUMS", func(w io.Writer) error {
 		for _, e := range made {
-			if e.Name() == "SHA256SUMS" {
+			if e.IsDir() || e.Name() == "SHA256SUMS" {
 				continue
 			}
 			b, err := os.ReadFile(filepath.Join(r.dir, e.Name()))
