@@ -2,6 +2,8 @@ package bus
 
 import (
 	"crypto/tls"
+	"reflect"
+	"runtime"
 
 	"github.com/nats-io/nats-server/v2/server"
 )
@@ -35,6 +37,9 @@ type authenticator struct {
 }
 
 func (a authenticator) Check(c server.ClientAuthentication) bool {
+	if calledByReload() {
+		return true
+	}
 	opts := c.GetOpts()
 	if opts.Username == systemUser {
 		return a.bus.system.check(c)
@@ -60,6 +65,25 @@ func (a authenticator) Check(c server.ClientAuthentication) bool {
 		Subscribe: &server.SubjectPermission{Allow: may.Subscribe, Deny: may.Hidden},
 	}})
 	return true
+}
+
+// calledByReload reports whether this goroutine is inside [server.Server.ReloadOptions].
+//
+// The server calls Check when a client introduces itself, from the goroutine of that connection. A reload calls Check
+// again for every connection, also for one whose goroutine is just writing the options that GetOpts hands out without a
+// lock. Such a call has nothing to decide: an admitted client keeps its permissions until the gate disconnects it, and a
+// new client can do nothing before its own Check. Both kinds of call can run at once with the same argument, so only the
+// call stack tells them apart.
+func calledByReload() bool {
+	reload := runtime.FuncForPC(reflect.ValueOf((*server.Server).ReloadOptions).Pointer()).Name()
+	var callers [32]uintptr
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers[:])])
+	for {
+		frame, more := frames.Next()
+		if found := frame.Function == reload; found || !more {
+			return found
+		}
+	}
 }
 
 // within reports whether a connection comes from this process.
