@@ -10,11 +10,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
+	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 )
 
 // Check gives the errors that [Open] would give for the configuration, the node's certificates and the files that the
-// configuration names. Faults with which a node starts all the same go to the log as warnings. Check writes nothing,
+// configuration names. Faults with which a node starts all the same go to the log as warnings. Check also tries
+// the build's Badger and NATS server on scratch data, which it removes. It writes nothing else,
 // uses no network and does not open the store, so the node may be running.
 func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	c, err := configure(cfg, log)
@@ -27,7 +30,8 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	if !cfg.Privacy.KeyRef().InVault() {
 		_, err = c.storeKeys(ctx)
 	}
-	return errors.Join(err, c.checkSecrets(ctx), front.CheckAccess(ctx, c.accessConfig(), log), gossip.Check(ctx, gc))
+	return errors.Join(err, c.checkSecrets(ctx), front.CheckAccess(ctx, c.accessConfig(), log), gossip.Check(ctx, gc),
+		badgerdb.CheckBuild(cfg.Data), streamfiles.CheckBuild(cfg.Data))
 }
 
 // configure does the part of a start that [Check] does too: it validates the configuration and reads who the node is.

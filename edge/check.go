@@ -9,11 +9,13 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/front"
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
 
 // Check gives the errors that [Open] would give for the configuration, the edge's certificates and the files that the
-// configuration names. Faults with which an edge starts all the same go to the log as warnings. Check writes nothing,
+// configuration names. Faults with which an edge starts all the same go to the log as warnings. Check also tries
+// the build's Badger on scratch data, which it removes. It writes nothing else,
 // uses no network and does not open the store, so the edge may be running.
 func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	if inventory.Ordered(cfg.Data) {
@@ -27,5 +29,5 @@ func Check(ctx context.Context, cfg Config, log *slog.Logger) error {
 	gc.Secrets = e.secrets
 	e.cfg.Clock.Check(log)
 	_, err = cfg.Privacy.Keys(ctx, e.secrets, cfg.Data)
-	return errors.Join(err, front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc))
+	return errors.Join(err, front.CheckAccess(ctx, e.accessConfig(), log), gossip.Check(ctx, gc), badgerdb.CheckBuild(cfg.Data))
 }

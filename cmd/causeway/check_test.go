@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/store/trial"
 )
 
 // contentsOf gives all files and directories below dir.
@@ -87,5 +90,15 @@ func TestCheckBesideRunningNode(t *testing.T) {
 	taken := strings.TrimPrefix(apiURL.FindString(said), "http://")
 	if out := ok(t, "core", "--check", "--data", dir, "--api", taken); out != "the configuration of core core-7 is valid\n" {
 		t.Errorf("it says %q", out)
+	}
+}
+
+// A supervisor must not start an unfit build again and again.
+func TestUnfitBuildExitsWithStatus2(t *testing.T) {
+	t.Parallel()
+	failing := trial.Trial{Modules: "a module", Run: func(string) error { return errors.New("another format") }}
+	var said strings.Builder
+	if code := exitCode(t.Context(), failing.Check(t.TempDir()), &said); code != 2 || !strings.Contains(said.String(), "another format") {
+		t.Errorf("status %d, %q; want 2 and the reason", code, &said)
 	}
 }

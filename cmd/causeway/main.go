@@ -20,13 +20,14 @@ import (
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/trial"
 )
 
 // Exit codes.
 const (
 	exitOK     = 0
 	exitFailed = 1
-	exitUsage  = 2 // wrong arguments or configuration
+	exitUsage  = 2 // wrong arguments or configuration, or an unfit build
 )
 
 func main() {
@@ -136,7 +137,7 @@ func exitCode(ctx context.Context, err error, stderr io.Writer) int {
 			fmt.Fprintln(stderr, "causeway:", plain(strings.TrimSpace(line)))
 		}
 	}
-	if _, ok := errors.AsType[usageError](err); ok {
+	if _, ok := errors.AsType[usageError](err); ok || errors.Is(err, trial.ErrUnfit) {
 		return exitUsage
 	}
 	if _, ok := errors.AsType[*config.FieldError](err); ok || errors.Is(err, node.ErrWrongNode) || errors.Is(err, inventory.ErrOrdered) || errors.Is(err, store.ErrKey) {

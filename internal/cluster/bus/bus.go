@@ -58,6 +58,8 @@ type Bus struct {
 	closeOnce sync.Once
 	closeErr  error
 
+	gaveUp atomic.Bool // the server takes no writes until [Bus.revive] has started JetStream again
+
 	slowConsumers atomic.Uint64
 	hidden        atomic.Uint64 // messages that a replica did not show and another had
 
@@ -96,6 +98,9 @@ func (b *Bus) UseKeys(keys *keyring.Ring) { b.cfg.Keys = keys }
 //
 // If the bus has credentials, gate decides which clients of other processes may connect; with a nil gate none may.
 func (b *Bus) Start(ctx context.Context, gate Gate) error {
+	if err := streamfiles.CheckBuild(filepath.Dir(b.cfg.Dir)); err != nil {
+		return err
+	}
 	for _, addr := range []string{b.cfg.Listen, b.cfg.ClusterListen} {
 		if err := probeAddress(ctx, addr); err != nil {
 			return err
@@ -263,6 +268,7 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 			if err := b.revive(); err != nil {
 				b.log.Warn("streams not started anew", slog.Any("error", err))
 			}
+			b.noteGivenUp() // last, so that a server that is stopping JetStream by itself has until the next tick
 		case <-t.C:
 			if err := b.inspect(ctx); err != nil {
 				return err

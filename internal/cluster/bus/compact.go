@@ -56,6 +56,9 @@ func (b *Bus) Compact(ctx context.Context, applied func(partition int) uint64) e
 	}
 	all.Wait()
 	if err := errors.Join(errs...); err != nil {
+		if errors.Is(err, streamfiles.ErrWriteFailed) { // the server would report it only after the stream's next write
+			b.gaveUp.Store(true)
+		}
 		return err
 	}
 	return b.checkUnused()
@@ -72,36 +75,69 @@ func (b *Bus) compactStream(ctx context.Context, partition int, applied uint64) 
 	}
 	through = max(through, applied) // a new leader may show less for a moment
 	c, err := b.streamCopy(StreamName(partition))
+	if errors.Is(err, streamfiles.ErrNotOpen) {
+		return ErrNotReady
+	}
 	if err != nil {
 		return err
 	}
 	if err := c.awaitMessage(ctx, through); err != nil {
 		return err
 	}
-	if c.messages.checkGone(through) != nil {
+	if c.messages.CheckGone(through) != nil {
 		if err := b.dropMessages(ctx, partition, c); err != nil {
 			return err
 		}
 	}
-	if c.raft != nil {
+	if c.replicated() {
 		if err := b.dropRaftLog(ctx, c); err != nil {
 			return err
 		}
 	}
-	return insist(ctx, func() error { return c.messages.checkGone(through) })
+	return insist(ctx, func() error { return c.messages.CheckGone(through) })
+}
+
+// streamCopy is this server's copy of a stream.
+type streamCopy struct {
+	name     string
+	messages streamfiles.LiveLog
+	raftLog  streamfiles.LiveLog // zero at a single node
+}
+
+func (b *Bus) streamCopy(name string) (c streamCopy, err error) {
+	c.name = name
+	if c.messages, err = streamfiles.Stream(b.cfg.Dir, name, b.cfg.Keys).In(b.srv); err != nil || b.cfg.Replicas == 1 {
+		return c, err
+	}
+	streams, err := b.localStreams()
+	if err != nil {
+		return c, err
+	}
+	c.raftLog, err = streamfiles.Group(b.cfg.Dir, streams[name].RaftGroup, b.cfg.Keys).In(b.srv)
+	return c, err
+}
+
+func (c streamCopy) replicated() bool { return c.raftLog.Node != nil }
+
+// purge drops the messages up to a number from all copies of the stream. Among several nodes the request may get lost.
+func (c streamCopy) purge(through uint64) error {
+	if c.replicated() {
+		return c.raftLog.ProposePurge(c.name, through)
+	}
+	return c.messages.Purge(through)
 }
 
 // awaitMessage waits until the copy has come as far as a message. After a crash that includes the replay of the Raft
 // log, which writes messages again.
 func (c streamCopy) awaitMessage(ctx context.Context, seq uint64) error {
-	if c.raft != nil {
-		index, _, _ := c.raft.Progress()
+	if c.replicated() {
+		index, _, _ := c.raftLog.Node.Progress()
 		if err := c.awaitEntry(ctx, index); err != nil {
 			return err
 		}
 	}
 	return insist(ctx, func() error {
-		if last := c.messages.state().LastSeq; last < seq {
+		if last := c.messages.State().LastSeq; last < seq {
 			return fmt.Errorf("this node's copy has come to message %d of %d", last, seq)
 		}
 		return nil
@@ -110,7 +146,7 @@ func (c streamCopy) awaitMessage(ctx context.Context, seq uint64) error {
 
 func (c streamCopy) awaitEntry(ctx context.Context, index uint64) error {
 	return insist(ctx, func() error {
-		if _, _, applied := c.raft.Progress(); applied < index {
+		if _, _, applied := c.raftLog.Node.Progress(); applied < index {
 			return fmt.Errorf("this node's copy has come to entry %d of %d in its Raft log", applied, index)
 		}
 		return nil
@@ -119,21 +155,21 @@ func (c streamCopy) awaitEntry(ctx context.Context, index uint64) error {
 
 // dropMessages drops all messages that the copy has now.
 func (b *Bus) dropMessages(ctx context.Context, partition int, c streamCopy) error {
-	last, err := c.messages.endBlock()
+	last, err := c.messages.EndBlock()
 	if err != nil {
 		return err
 	}
 	if err := b.awaitStores(ctx, partition, last); err != nil {
 		return err
 	}
-	state := c.messages.state()
+	state := c.messages.State()
 	step := state.Msgs/(state.Bytes/purgeBytes+1) + 1
 	for through := state.FirstSeq + step; through < last; through += step {
 		if err := c.purgeTo(ctx, through, func() (uint64, error) { return b.Begin(ctx, partition) }); err != nil {
 			return err
 		}
 	}
-	return c.purgeTo(ctx, last, func() (uint64, error) { return c.messages.state().FirstSeq, nil })
+	return c.purgeTo(ctx, last, func() (uint64, error) { return c.messages.State().FirstSeq, nil })
 }
 
 // purgeTo purges until first, which gives the number of the first message, is behind through. It always pauses after
@@ -154,7 +190,7 @@ func (c streamCopy) purgeTo(ctx context.Context, through uint64, first func() (u
 
 // dropRaftLog drops all entries that the Raft log has now. The snapshot in their place has only numbers.
 func (b *Bus) dropRaftLog(ctx context.Context, c streamCopy) error {
-	last, err := c.raftLog.endBlock()
+	last, err := c.raftLog.EndBlock()
 	if err != nil {
 		return err
 	}
@@ -162,12 +198,12 @@ func (b *Bus) dropRaftLog(ctx context.Context, c streamCopy) error {
 		return err
 	}
 	return insist(ctx, func() error {
-		if state := c.raftLog.state(); state.Msgs > 0 && state.FirstSeq <= last {
+		if state := c.raftLog.State(); state.Msgs > 0 && state.FirstSeq <= last {
 			if err := b.srv.JetStreamSnapshotStream(server.DEFAULT_GLOBAL_ACCOUNT, c.name); err != nil {
 				return fmt.Errorf("take a snapshot: %w", err)
 			}
 		}
-		return c.raftLog.checkGone(last)
+		return c.raftLog.CheckGone(last)
 	})
 }
 

@@ -9,7 +9,7 @@
 //	stream.go, claims.go, trust.go        the settings of the streams, and writing to them
 //	consume.go, followers.go, queue.go    the consumers and requests with which loop.StreamReader reads an op stream
 //	resize.go, grow.go, revive.go         another stream_bytes; from one core node to three; after a full disk
-//	compact.go, progress.go, private.go   taking the messages that the stores have off the disk
+//	compact.go, progress.go               taking the messages that the stores have off the disk
 //	routes.go, members.go, watch.go       finding, removing and watching the other core nodes
 //	handover.go                           passing the lead on before a stop
 package bus

@@ -6,14 +6,16 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 )
 
 // raftDir is where the NATS server keeps the logs by which several core nodes agree. A single node has none.
-func raftDir(streams string) string { return filepath.Join(streams, "jetstream", "$SYS", "_js_") }
+func raftDir(streams string) string { return streamfiles.Group(streams, "", nil).Dir }
 
 // RanInCluster reports whether the streams in dir were kept together with other core nodes.
 func RanInCluster(dir string) bool {
-	_, err := os.Stat(filepath.Join(raftDir(dir), "_meta_"))
+	_, err := os.Stat(filepath.Join(raftDir(dir), streamfiles.MetaGroup))
 	return err == nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/causeway-sync/causeway/internal/cluster/streamfiles"
 	"github.com/causeway-sync/causeway/internal/store"
@@ -13,20 +12,32 @@ import (
 // reviveBytes must be free on the disk before the streams are started anew.
 const reviveBytes = 16 << 20
 
-// givenUp tells whether the server says that it writes to a stream no more. It does so after
-// one write that failed, on a full disk say, and stays with that until JetStream is started anew.
-func givenUp(text string) bool {
-	text = strings.ToLower(text)
-	return strings.Contains(text, "critical write error") || strings.Contains(text, "will be disabled")
+// noteGivenUp finds out whether the server has given streams up. After one failed write, on a full disk for example,
+// the server stops that stream or all of JetStream, until JetStream is started again.
+func (b *Bus) noteGivenUp() {
+	switch {
+	case !b.srv.JetStreamEnabled():
+		// A server that was removed from its cluster stops JetStream too, and deletes its membership. It must stay off.
+		b.gaveUp.Store(!b.removed())
+	case b.lg.erred.Swap(false): // the health report waits for each busy stream, so it is not read without a reason
+		healthy, writeFailed := streamfiles.Health(b.srv)
+		if writeFailed {
+			b.gaveUp.Store(true)
+		} else if !healthy {
+			b.lg.erred.Store(true)
+		}
+	}
 }
 
+func (b *Bus) removed() bool { return b.cfg.Replicas > 1 && !RanInCluster(b.cfg.Dir) }
+
 // LacksRoom reports whether the server has given streams up, and free bytes on the disk are too few to start them anew.
-func (b *Bus) LacksRoom(free uint64) bool { return b.lg.gaveUp.Load() && free < reviveBytes }
+func (b *Bus) LacksRoom(free uint64) bool { return b.gaveUp.Load() && free < reviveBytes }
 
 // revive starts JetStream anew if it has given streams up and the disk takes writes again.
 // Edges keep what they cannot publish meanwhile.
 func (b *Bus) revive() error {
-	if !b.lg.gaveUp.Load() {
+	if !b.gaveUp.Load() || b.removed() {
 		return nil
 	}
 	if free, err := store.FreeBytes(b.cfg.Dir); err != nil || free < reviveBytes {
@@ -38,7 +49,7 @@ func (b *Bus) revive() error {
 	if err := streamfiles.Convert(context.Background(), b.cfg.Dir, b.cfg.Keys, b.log); err != nil {
 		return fmt.Errorf("core: streams: %w", err)
 	}
-	b.lg.gaveUp.Store(false) // it may do so again
+	b.gaveUp.Store(false) // it may do so again
 	b.routing.Lock()
 	defer b.routing.Unlock()
 	err := b.reload(b.learned) // which starts what should run
@@ -46,7 +57,7 @@ func (b *Bus) revive() error {
 		err = errors.New("it stays off")
 	}
 	if err != nil {
-		b.lg.gaveUp.Store(true) // the next call tries again
+		b.gaveUp.Store(true) // the next call tries again
 		return fmt.Errorf("core: start jetstream: %w", err)
 	}
 	b.log.Info("streams take writes again")

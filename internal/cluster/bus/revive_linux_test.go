@@ -27,7 +27,7 @@ func TestStreamsOutlastAFullDisk(t *testing.T) {
 		return err
 	}
 	big := strings.Repeat("x", 64<<10) // more than a file's last page holds
-	for deadline := time.Now().Add(patience); !b.lg.gaveUp.Load(); {
+	for deadline := time.Now().Add(patience); !b.gaveUp.Load(); {
 		if err := try(big); time.Now().After(deadline) {
 			t.Fatalf("the server has not given up on the full disk: %v", err)
 		}

@@ -16,10 +16,10 @@ import (
 
 // serverLog passes the NATS server's messages to slog. Its Fatalf does not end
 // the process, as the server's own loggers do: it keeps the reason, and the bus
-// returns it.
+// returns it. The wording of a message decides only how it is shown, never what the node does.
 type serverLog struct {
-	log    *slog.Logger
-	gaveUp atomic.Bool // see givenUp
+	log   *slog.Logger
+	erred atomic.Bool // the server has logged an error since it was last seen healthy
 
 	mu      sync.Mutex                     // guards what follows
 	told    time.Time                      // when a stranger was last told of
@@ -46,16 +46,13 @@ func (l *serverLog) lastRefusal() error {
 	return l.refusal
 }
 
-// note looks for texts that we act upon, and returns the text.
+// note formats a message, and keeps it for [serverLog.lastRefusal] if it names another cluster.
 func (l *serverLog) note(format string, args []any) string {
 	text := fmt.Sprintf(format, args...)
 	if strings.Contains(text, "cluster name") && strings.Contains(text, "does not match") {
 		l.mu.Lock()
 		l.refusal = errors.New("nats server: " + text)
 		l.mu.Unlock()
-	}
-	if givenUp(text) {
-		l.gaveUp.Store(true)
 	}
 	return text
 }
@@ -116,7 +113,10 @@ func (l *serverLog) tellStranger(now time.Time) bool {
 }
 
 // Errorf logs as a warning: the server also reports lost connections so.
-func (l *serverLog) Errorf(format string, v ...any) { l.Warnf(format, v...) }
+func (l *serverLog) Errorf(format string, v ...any) {
+	l.erred.Store(true)
+	l.Warnf(format, v...)
+}
 
 // Debugf drops the message.
 func (l *serverLog) Debugf(string, ...any) {}

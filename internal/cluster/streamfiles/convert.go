@@ -46,9 +46,6 @@ func Convert(ctx context.Context, root string, keys *keyring.Ring, log *slog.Log
 	if keys == nil {
 		return nil
 	}
-	if err := Supported(); err != nil {
-		return err
-	}
 	for path, sealed := range outdated {
 		if err := replace(ctx, path, sealed); err != nil {
 			return err

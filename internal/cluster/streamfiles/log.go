@@ -1,4 +1,4 @@
-// Package streamfiles reads and encrypts the files in which the NATS server keeps streams.
+// Package streamfiles reads, encrypts and compacts the files in which the NATS server keeps streams.
 //
 // The server keeps each stream, and the Raft log of each replicated stream, in a directory of the same form, a [Log]:
 //
@@ -7,7 +7,7 @@
 //	msgs/index.db        a summary of the blocks, which the server rebuilds if it is absent
 //	meta.key, msgs/N.key with encryption: the random key of the file beside it, sealed with the server's secret
 //
-// HAZARD: these formats are private to the server. [Supported] refuses every version but the tested one.
+// HAZARD: these formats are private to the server. So is all that a [LiveLog] uses. Call [CheckBuild] first.
 package streamfiles
 
 import (
@@ -28,7 +28,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 )
 
-const testedServer = "2.15.3"
+// MetaGroup is the Raft group in which the servers of a cluster agree on their streams.
+const MetaGroup = "_meta_"
 
 // Directories of a log. To drop all records, the server fills nextDir, renames blockDir to purgedDir and nextDir to
 // blockDir, and then deletes purgedDir.
@@ -37,15 +38,6 @@ const (
 	nextDir   = "__new_msgs__"
 	purgedDir = "__msgs__"
 )
-
-// Supported returns an error if the program was built with a NATS server whose files and private functions may differ.
-func Supported() error {
-	if server.VERSION != testedServer {
-		return fmt.Errorf("causeway can compact and encrypt streams only with nats-server %s, and was built with %s",
-			testedServer, server.VERSION)
-	}
-	return nil
-}
 
 // Log is the directory of a stream or of a Raft log.
 type Log struct {
@@ -147,9 +139,9 @@ func Records(block []byte) iter.Seq[Record] {
 	}
 }
 
-// CheckGone returns nil if the records up to a number are durably gone from the log's files. The server may be running,
+// checkGone returns nil if the records up to a number are durably gone from the log's files. The server may be running,
 // and an error may then pass by itself.
-func (l Log) CheckGone(through uint64) error {
+func (l Log) checkGone(through uint64) error {
 	files, err := l.blockFiles(blockDir)
 	if err != nil {
 		return err
@@ -178,9 +170,9 @@ func (l Log) CheckGone(through uint64) error {
 	return errors.Join(disk.SyncDir(filepath.Join(l.Dir, blockDir)), disk.SyncDir(l.Dir))
 }
 
-// RemoveBefore deletes the files of the blocks before first, which is the oldest block that the server uses. The server
+// removeBefore deletes the files of the blocks before first, which is the oldest block that the server uses. The server
 // forgets such files: temporary files after a crash, and blocks of dropped records after any restart.
-func (l Log) RemoveBefore(first int) error {
+func (l Log) removeBefore(first int) error {
 	info, err := os.Stat(filepath.Join(l.Dir, blockDir, strconv.Itoa(first)+".blk"))
 	if err != nil || info.Size() == 0 { // only an earlier block may say at which number the log goes on
 		return err

@@ -8,6 +8,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"syscall"
 
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
@@ -134,6 +135,13 @@ func unsafe(message string) bool {
 		!slices.ContainsFunc(harmless, func(s string) bool { return strings.Contains(message, s) })
 }
 
+// isErrno recognises a failed sync also if Badger rewords its message, which no trial can provoke. Badger logs the bare
+// error of that system call, and wraps other errors.
+func isErrno(arg any) bool {
+	_, is := arg.(syscall.Errno)
+	return is
+}
+
 func (l *badgerLog) Errorf(format string, args ...any) { l.tell(slog.LevelError, format, args) }
 
 func (l *badgerLog) Warningf(format string, args ...any) { l.tell(slog.LevelWarn, format, args) }
@@ -148,7 +156,7 @@ func (l *badgerLog) Infof(format string, args ...any) {
 
 func (l *badgerLog) tell(level slog.Level, format string, args []any) {
 	text := strings.TrimSpace(fmt.Sprintf(format, args...))
-	if l.onError != nil && unsafe(text) {
+	if l.onError != nil && (unsafe(text) || level == slog.LevelError && slices.ContainsFunc(args, isErrno)) {
 		l.onError(errors.New(text))
 	}
 	l.log.Log(context.Background(), level, "badger", slog.String("message", text))

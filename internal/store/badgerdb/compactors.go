@@ -1,6 +1,7 @@
 package badgerdb
 
 import (
+	"fmt"
 	"reflect"
 	ptr "unsafe" // the package has a function of that name
 
@@ -13,15 +14,28 @@ const compactors = 2
 
 // runCompactor is the loop of one of Badger's compactors. Badger offers no way to start them later than it opens.
 //
-// HAZARD: the signature is a copy of that in Badger v4.9.6. Compare it when Badger is upgraded;
-// TestCompactionsBeginAfterTheCheck runs it.
+// HAZARD: the signature is a copy of Badger's, and the compiler does not check it. tryCompactor calls it in the trial.
 //
 //go:linkname runCompactor github.com/dgraph-io/badger/v4.(*levelsController).runCompactor
 func runCompactor(levels ptr.Pointer, id int, closer *z.Closer)
 
+func levelsOf(db *badger.DB) reflect.Value { return reflect.ValueOf(db).Elem().FieldByName("lc") }
+
+// tryCompactor runs a compactor that is told to stop at once. It stays in this goroutine, so the trial catches a panic.
+func tryCompactor(db *badger.DB) error {
+	levels := levelsOf(db)
+	if name := levels.Type().String(); name != "*badger.levelsController" {
+		return fmt.Errorf("the compactors belong to a %s", name)
+	}
+	closer := z.NewCloser(1)
+	closer.Signal()
+	runCompactor(levels.UnsafePointer(), 1, closer)
+	return nil
+}
+
 // startCompactors starts the compactors of a Badger that was opened without any. stop must be called before Badger is closed.
 func startCompactors(db *badger.DB) (stop func()) {
-	levels := reflect.ValueOf(db).Elem().FieldByName("lc").UnsafePointer()
+	levels := levelsOf(db).UnsafePointer()
 	closer := z.NewCloser(compactors)
 	for id := range compactors {
 		go runCompactor(levels, firstCompactor()+id, closer)

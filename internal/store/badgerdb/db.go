@@ -54,10 +54,10 @@ type DB struct {
 	preparedFile  int  // number of the value log file that Badger may rewrite; owned by the collector
 }
 
-// Open checks the build and the files, and then opens Badger. It returns [ErrUnsupported] if a workaround would not work
-// in this build, and a [*disk.DamageError] for a damaged file. The caller must have locked the directory.
+// Open checks the build and the files, and then opens Badger. It returns the error of [CheckBuild],
+// or a [*disk.DamageError] for a damaged file. The caller must have locked the directory.
 func Open(cfg Config) (_ *DB, err error) {
-	if err := checkBuild(cfg.Log); err != nil {
+	if err := CheckBuild(cfg.Dir); err != nil {
 		return nil, err
 	}
 	db := &DB{cfg: cfg}

@@ -1,17 +1,10 @@
-// Package badgerdb opens Badger for package store, and holds the workarounds that Badger v4.9.6 needs.
+// Package badgerdb opens Badger for package store, and holds the workarounds that Badger needs.
 //
 // # Other versions of the modules
 //
-// A program that imports causeway can require newer modules than causeway does. [Open] then returns [ErrUnsupported],
-// unless the workarounds still hold. The error names the line for go.mod that brings the tested version back.
-//   - Badger must have exactly the tested version, which is read from the program's build information. A program without
-//     that information, such as one built without modules, gets a warning in its log. Test: TestOtherVersionsOfBadgerAreRefused.
-//   - x/sys and ristretto may have any version that passes a trial: Open maps a file the way Badger does, and checks that
-//     the hook of workaround 1 sees the file. Tests: TestAChangedMapperIsRefused, TestMapsThatPassByTheHookAreRefused.
-//   - A 32-bit process also checks ristretto's allocator, for workaround 6. Test: TestFirstBufferIsLargeEnough.
-//
-// To upgrade one of these modules in causeway itself, check each entry below against the new source, and then change the
-// version in supported.go. TestVersionsAreThoseOfGoMod fails until then.
+// The workarounds use private parts of Badger, ristretto and x/sys. [Open] accepts any versions of these modules that
+// pass a trial on a scratch database (trial.go). The trial cannot make a disk fail, so for the messages of entry 3 a
+// test reads Badger's source. docs/DEPENDENCIES.md says how to update a module.
 //
 // # The workarounds
 //

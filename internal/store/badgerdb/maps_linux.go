@@ -69,7 +69,7 @@ func recognised(m *sysMapper) (ok bool) {
 // hook has every writable map of a file in a room pass through that room. Other maps of the process are left as they are.
 func hook(m *sysMapper) error {
 	if !recognised(m) {
-		return unsupported("with its version of golang.org/x/sys, "+unprotected, sysModule)
+		return fmt.Errorf("x/sys has another mapper: %w", errUnprotected)
 	}
 	plain := m.mmap
 	m.mmap = func(addr, length uintptr, prot, flags, fd int, offset int64) (at uintptr, err error) {
@@ -98,8 +98,8 @@ func hook(m *sysMapper) error {
 	return nil
 }
 
-// unprotected is what follows if Badger's files do not pass through the hook.
-const unprotected = "new files of the store would not survive a power cut, and a full disk would end the process"
+// errUnprotected is what follows if Badger's files do not pass through the hook.
+var errUnprotected = errors.New("new files of the store would not survive a power cut, and a full disk would end the process")
 
 // errTrial is the hook's answer to the file of tryMap.
 var errTrial = errors.New("the trial file has reached the hook")
@@ -118,8 +118,7 @@ func (r *room) tryMap(mmap func(file *os.File, writable bool, size int64) ([]byt
 	case err != nil:
 		return fmt.Errorf("map %s: %w", file.Name(), err)
 	}
-	problem := "with its versions of ristretto and golang.org/x/sys, " + unprotected
-	return errors.Join(unsupported(problem, ristrettoModule, sysModule), z.Munmap(data))
+	return errors.Join(fmt.Errorf("ristretto does not map files through the hook: %w", errUnprotected), z.Munmap(data))
 }
 
 // roomOf gives the room and the path of an open file, or nil.

@@ -15,8 +15,8 @@ func TestAChangedMapperIsRefused(t *testing.T) {
 	t.Parallel()
 	other := func(uintptr, uintptr, int, int, int, int64) (uintptr, error) { return 0, nil }
 	for name, m := range map[string]*sysMapper{"gone": nil, "no function": {}, "another function": {mmap: other}} {
-		if err := hook(m); !errors.Is(err, ErrUnsupported) {
-			t.Errorf("%s: got %v, want ErrUnsupported", name, err)
+		if err := hook(m); !errors.Is(err, errUnprotected) {
+			t.Errorf("%s: got %v, want errUnprotected", name, err)
 		}
 	}
 }
@@ -34,8 +34,8 @@ func TestMapsThatPassByTheHookAreRefused(t *testing.T) {
 	direct := func(f *os.File, _ bool, size int64) ([]byte, error) {
 		return syscall.Mmap(int(f.Fd()), 0, int(size), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
 	}
-	if err := r.tryMap(direct); !errors.Is(err, ErrUnsupported) {
-		t.Errorf("with a ristretto that does not use x/sys: got %v, want ErrUnsupported", err)
+	if err := r.tryMap(direct); !errors.Is(err, errUnprotected) {
+		t.Errorf("with a ristretto that does not use x/sys: got %v, want errUnprotected", err)
 	}
 	if names, err := listed(r.dir); len(names) > 0 || err != nil {
 		t.Errorf("files left behind: %v, %v", names, err)

@@ -1,6 +1,7 @@
 package badgerdb
 
 import (
+	"errors"
 	"math/bits"
 
 	badger "github.com/dgraph-io/badger/v4"
@@ -30,7 +31,7 @@ func checkFirstBuffer() error {
 	a := z.NewAllocator(2*narrowTableBytes, "check") // the size that Badger asks for
 	defer a.Release()
 	if a.Allocated() < firstBufferBytes {
-		return unsupported("with its version of ristretto, a 32-bit process could write damaged tables", ristrettoModule)
+		return errors.New("the first buffer of ristretto is too small, so a 32-bit process could write damaged tables")
 	}
 	return nil
 }

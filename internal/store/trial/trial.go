@@ -1,0 +1,89 @@
+// Package trial runs the trials that decide whether a build can work with its versions of Badger and nats-server.
+// A trial uses the private parts of such a module on scratch data, before the node uses them on real data.
+package trial
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"sync"
+	"syscall"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
+)
+
+// ErrUnfit says that a module of this build does not behave as causeway needs. Starting again does not help.
+var ErrUnfit = errors.New("this build cannot store data safely")
+
+// scratchBytes is the most disk space that a trial takes.
+const scratchBytes = 16 << 20
+
+// A Trial keeps its verdict, so a process pays for it once.
+type Trial struct {
+	// Modules names what is tried, for the error.
+	Modules string
+	// Run gets an empty directory. A panic counts as an error.
+	Run func(dir string) error
+
+	mu      sync.Mutex // guards what follows
+	decided bool
+	verdict error
+}
+
+// Check returns nil or [ErrUnfit]. Any other error says that the machine kept the trial from running, and the next call
+// tries again. The scratch directory is in memory if possible, where syncs cost nothing. The last resort is the node's
+// own directory, because a container may have no other writable one.
+func (t *Trial) Check(ownDir string) error { return t.checkIn("/dev/shm", os.TempDir(), ownDir) }
+
+// checkIn accepts the build if the trial passes in any of the places: a failure may be due to an unusual file system.
+func (t *Trial) checkIn(places ...string) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.decided {
+		return t.verdict
+	}
+	var obstacles, failure error
+	for _, place := range places {
+		switch conclusive, err := t.runIn(place); {
+		case err == nil:
+			t.decided = true
+			return nil
+		case conclusive:
+			failure = err
+		default:
+			obstacles = errors.Join(obstacles, err)
+		}
+	}
+	if failure == nil {
+		return fmt.Errorf("the trial of %s could not run: %w", t.Modules, obstacles)
+	}
+	// The failure is not wrapped: callers must not take damage in scratch data for damage in the node's data.
+	t.decided, t.verdict = true, fmt.Errorf(
+		"%w: the trial of %s failed: %v; upgrade causeway, or build with the versions in causeway's go.mod", ErrUnfit, t.Modules, failure)
+	return t.verdict
+}
+
+// runIn runs the trial below a directory. conclusive is false if the machine has caused the error.
+func (t *Trial) runIn(place string) (conclusive bool, err error) {
+	if free, err := disk.FreeBytes(place); err == nil && free < scratchBytes {
+		return false, fmt.Errorf("%s: %w", place, syscall.ENOSPC)
+	}
+	dir, err := os.MkdirTemp(place, "causeway-trial-")
+	if err != nil {
+		return false, err
+	}
+	defer func() {
+		if cause := recover(); cause != nil {
+			conclusive, err = true, fmt.Errorf("panic: %v", cause)
+		}
+		err = errors.Join(err, os.RemoveAll(dir))
+	}()
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	if err = t.Run(dir); err == nil {
+		return false, nil
+	}
+	_, refused := errors.AsType[*disk.RefusedError](disk.Refused(dir, err))
+	return !refused && !errors.Is(err, context.DeadlineExceeded), err
+}
