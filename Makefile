@@ -6,7 +6,7 @@ FUZZTIME ?= 10s
 # The race detector needs a C compiler; without one the tests run all the same, and say so.
 RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
 
-.PHONY: help build dev assistant assistant-test quick test python integrations lint vuln check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev assistant assistant-test quick test python integrations lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -18,6 +18,7 @@ help:
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge; the tests of the client (needs Python 3.11)"
 	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
+	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
 	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about five minutes (ARGS=-write updates docs/BENCHMARKS.md)"
@@ -145,6 +146,9 @@ integrations/kafka/jars: integrations/kafka/pom.xml
 	python3 -m venv $@
 	$@/bin/pip install -q --disable-pip-version-check --no-deps -r $<
 	@touch $@
+
+patches:
+	GO=$(GO) .ci/patches $(ARGS)
 
 check: lint
 	$(MAKE) test
