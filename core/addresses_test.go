@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -42,7 +43,7 @@ func (f *founded) wayTo(t *testing.T) *linkproxy.Proxy {
 		t.Fatal(err)
 	}
 	p.Set(linkproxy.State{Up: true})
-	running(t, p.Run)
+	nodetest.Run(t, p.Run)
 	return p
 }
 
@@ -88,7 +89,7 @@ func TestRunningEdgeUsesNewAddresses(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Nothing listens at the address that this node tells of, so only the two ways lead to it.
-	f, _ := startCore(t, coreData, "127.0.0.1:0", func(c *Config) { c.Advertise = "127.0.0.2" })
+	f, _ := startCore(t, coreData, porttest.Address(t), func(c *Config) { c.Advertise = "127.0.0.2" })
 	first, later := f.wayTo(t), f.wayTo(t)
 	if _, err := link.Join(ctx, data, f.inviteAt(t, "till-7", first.Addr()), ""); err != nil {
 		t.Fatal(err)
@@ -133,8 +134,8 @@ func TestJoinPassesOverCoreNodes(t *testing.T) {
 	if err := os.CopyFS(twin, os.DirFS(data)); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, data, "127.0.0.1:0")
-	unaware, _ := startCore(t, twin, "127.0.0.1:0")
+	f, _ := startCore(t, data, porttest.Address(t))
+	unaware, _ := startCore(t, twin, porttest.Address(t))
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

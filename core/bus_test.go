@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // TestReleasedBus: a program that was written for a release runs a bus by the names of this package.
@@ -20,7 +22,7 @@ func TestReleasedBus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	running(t, b.Run)
+	nodetest.Run(t, b.Run)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := b.WaitReady(ctx); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -26,7 +27,7 @@ func TestAuditNamesCarrier(t *testing.T) {
 	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, data, "127.0.0.1:0", func(c *Config) { c.Audit = log })
+	f, _ := startCore(t, data, porttest.Address(t), func(c *Config) { c.Audit = log })
 	_, till := f.join(t, "till-7")
 	nc, err := dial(f.addr, till.ToCore())
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestRevokedEdgeTakesNoWrites: it refuses them also after a restart without the core, keeps what it has not sent, and
@@ -115,7 +116,7 @@ func TestCommandsAreAudited(t *testing.T) {
 	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, data, "127.0.0.1:0", func(c *Config) { c.Audit = file })
+	f, _ := startCore(t, data, porttest.Address(t), func(c *Config) { c.Audit = file })
 	f.join(t, "till-7")
 	grant := &trust.Granting{Node: "till-7", Spaces: []trust.Grant{{Space: "store-43", Write: true}}}
 	for _, ask := range []trust.AdminAsk{{Grant: grant}, {Retire: "till-7"}, {Revoke: "till-7"}, {Secure: true}, {Revoke: "nobody"}} {

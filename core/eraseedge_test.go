@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,12 +17,13 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 func openTill(t *testing.T, data string) (*edge.Edge, error) {
 	cfg := edge.DefaultConfig()
 	cfg.Node, cfg.Data, cfg.API, cfg.Reserve = "till-7", data, "127.0.0.1:0", 0
-	return edge.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	return edge.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 }
 
 func namesIn(t *testing.T, dir string) (names []string) {

@@ -18,6 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -63,11 +64,11 @@ func startTrio(t *testing.T, logs func(i int) slog.Handler) *trio {
 		tr.start(i, logs(i))
 	}
 	tr.awaitReady()
-	e, err := edge.Open(t.Context(), ec, "test", slog.New(slog.DiscardHandler))
+	e, err := edge.Open(t.Context(), ec, "test", nodetest.Log(t, ec.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	running(t, e.Run)
+	nodetest.Run(t, e.Run)
 	if tr.edge, err = client.New("http://" + e.Addr()); err != nil {
 		t.Fatal(err)
 	}
@@ -77,12 +78,12 @@ func startTrio(t *testing.T, logs func(i int) slog.Handler) *trio {
 
 func (tr *trio) start(i int, log slog.Handler) {
 	tr.t.Helper()
-	c, err := Open(tr.t.Context(), tr.cfgs[i], "test", slog.New(log))
+	c, err := Open(tr.t.Context(), tr.cfgs[i], "test", slog.New(slog.NewMultiHandler(nodetest.Log(tr.t, tr.cfgs[i].Node).Handler(), log)))
 	if err != nil {
 		tr.t.Fatal(err)
 	}
 	c.bus.YieldPatience = 20 * time.Second // for a busy machine
-	tr.cores[i], tr.stops[i] = c, running(tr.t, c.Run)
+	tr.cores[i], tr.stops[i] = c, nodetest.Run(tr.t, c.Run)
 }
 
 func (tr *trio) awaitReady() {

@@ -1,15 +1,12 @@
 package core
 
 import (
-	"context"
 	"crypto/tls"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -22,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -40,7 +38,7 @@ func startFounded(t *testing.T) *founded {
 	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, data, "127.0.0.1:0")
+	f, _ := startCore(t, data, porttest.Address(t))
 	return f
 }
 
@@ -52,11 +50,11 @@ func startCore(t *testing.T, data, addr string, change ...func(*Config)) (f *fou
 	for _, c := range change {
 		c(&cfg)
 	}
-	c, err := Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	c, err := Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	stop = running(t, c.Run)
+	stop = nodetest.Run(t, c.Run)
 	await(t, "the core node is ready", func() bool { return c.admits("") })
 	if credentials.Exist(data) {
 		await(t, "it can be administered", func() bool { _, err := credentials.AddressOf(data); return err == nil })
@@ -64,36 +62,7 @@ func startCore(t *testing.T, data, addr string, change ...func(*Config)) (f *fou
 	return &founded{Core: c, data: data, addr: strings.TrimPrefix(c.NATS(), "nats://")}, stop
 }
 
-// running runs a node until stop is called, or the test ends.
-func running(t *testing.T, run func(context.Context) error) (stop func()) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- run(ctx) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := <-done; err != nil && !errors.Is(err, context.Canceled) {
-			t.Errorf("node ended: %v", err)
-		}
-	})
-	t.Cleanup(stop)
-	return stop
-}
-
-// await looks again and again until something is so.
-func await(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	late := time.After(time.Minute)
-	for !is() {
-		select {
-		case <-tick.C:
-		case <-late:
-			t.Fatalf("not within a minute: %s", what)
-		}
-	}
-}
+var await = nodetest.Await
 
 // invite asks as an administrator.
 func (f *founded) invite(t *testing.T, i trust.Invited) string {
@@ -306,11 +275,11 @@ func startEdge(t *testing.T, data, name string, cores ...string) (e *edge.Edge, 
 	if len(cores) > 0 {
 		cfg.Core = cores
 	}
-	e, err := edge.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	e, err := edge.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return e, running(t, e.Run)
+	return e, nodetest.Run(t, e.Run)
 }
 
 func TestRevoke(t *testing.T) {

@@ -3,12 +3,12 @@ package core
 import (
 	"bytes"
 	"io"
-	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol"
 )
 
@@ -25,11 +25,11 @@ func TestNeighboursNeedRights(t *testing.T) {
 		cfg := edge.DefaultConfig()
 		cfg.Node, cfg.Data, cfg.API, cfg.Reserve, cfg.Tokens.Require = name, data, "127.0.0.1:0", 0, require
 		cfg.Site, cfg.Neighbours, cfg.Gossip = "shop", true, "127.0.0.1:0"
-		e, err := edge.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+		e, err := edge.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 		if err != nil {
 			t.Fatal(err)
 		}
-		running(t, e.Run)
+		nodetest.Run(t, e.Run)
 		for _, c := range []struct {
 			what, header, value string
 			want                int // where only clients beyond loopback need a token

@@ -8,6 +8,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // nodeNamed gives a node as administrators are shown it.
@@ -33,7 +34,7 @@ func TestNodesSeen(t *testing.T) {
 	if _, err := credentials.Found(data, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, stop := startCore(t, data, "127.0.0.1:0")
+	f, stop := startCore(t, data, porttest.Address(t))
 	began := time.Now().Truncate(time.Second)
 	_, never := f.join(t, "till-8")
 	_, till := f.join(t, "till-7")
@@ -49,7 +50,7 @@ func TestNodesSeen(t *testing.T) {
 	}
 	nc.Close()
 	stop()
-	f, _ = startCore(t, data, "127.0.0.1:0")
+	f, _ = startCore(t, data, porttest.Address(t))
 	if n := f.nodeNamed(t, "till-7", trust.AdminAsk{Unseen: 1}); n == nil || n.State != "away" || n.Seen.Before(began) || n.Joined.Before(began) {
 		t.Errorf("a node that is away: %+v", n)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -39,7 +40,7 @@ func TestOpsOfAnOriginThatWasNotStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stopStore := running(t, s.Run)
+	stopStore := nodetest.Run(t, s.Run)
 	err = s.Update(ctx, store.Sync, func(tx session.Tx) error {
 		stored, err := tx.Get(replica.OriginKey)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // TestQuotaDelays: an edge that sends more than it may loses nothing.
@@ -16,7 +17,7 @@ func TestQuotaDelays(t *testing.T) {
 	if _, err := credentials.Found(coreData, "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, coreData, "127.0.0.1:0", func(c *Config) { c.Limits.EdgeRate = 1 })
+	f, _ := startCore(t, coreData, porttest.Address(t), func(c *Config) { c.Limits.EdgeRate = 1 })
 	data, _ := f.join(t, "till-7")
 	e, _ := startEdge(t, data, "till-7")
 	at, err := client.New("http://" + e.Addr())

@@ -17,6 +17,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/secret"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // sealable is as much of Vault as a start needs.
@@ -74,11 +75,11 @@ func TestWaitsForVault(t *testing.T) {
 	cfg.API, cfg.NATS, cfg.Gossip, cfg.Reserve, cfg.Vault = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0", 0, vault
 
 	cfg.Data, cfg.RootKey = t.TempDir(), "vault-transit:root"
-	c, err := Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	c, err := Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatalf("without need of Vault: %v", err)
 	}
-	running(t, c.Run)
+	nodetest.Run(t, c.Run)
 	if st, err := c.node.Status(t.Context()); err != nil || !slices.ContainsFunc(st.Degraded, func(d service.Degradation) bool { return d.Name == "vault" }) {
 		t.Errorf("the status does not name Vault: %+v, %v", st.Degraded, err)
 	}
@@ -125,7 +126,7 @@ func TestOpenedSecretID(t *testing.T) {
 	}
 	cfg := DefaultConfig()
 	cfg.Data, cfg.API, cfg.NATS, cfg.Vault = t.TempDir(), "127.0.0.1:0", "127.0.0.1:0", vault
-	if _, err := Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler)); !errors.Is(err, secret.ErrOpened) {
+	if _, err := Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node)); !errors.Is(err, secret.ErrOpened) {
 		t.Errorf("Open = %v, want %v", err, secret.ErrOpened)
 	}
 }

@@ -2,9 +2,9 @@ package core
 
 import (
 	"context"
-	"log/slog"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -14,7 +14,7 @@ func TestStopBeforeTheStreamsAreReady(t *testing.T) {
 	cfg := DefaultConfig()
 	cfg.Data, cfg.API, cfg.NATS, cfg.Cluster = t.TempDir(), "127.0.0.1:0", "127.0.0.1:0", porttest.Address(t)
 	cfg.Size, cfg.Peers = 3, []string{porttest.Address(t)}
-	c, err := Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	c, err := Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}

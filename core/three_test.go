@@ -2,7 +2,6 @@ package core
 
 import (
 	"errors"
-	"log/slog"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -13,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -28,11 +28,11 @@ func TestThreeWithIdentities(t *testing.T) {
 		cfg.Node = []string{"core-1", "core-2", "core-3"}[i]
 		cfg.Data, cfg.API, cfg.NATS, cfg.Reserve = filepath.Join(dir, cfg.Node), "127.0.0.1:0", "127.0.0.1:0", 0
 		cfg.Cluster, cfg.Peers = addrs[i], addrs
-		c, err := Open(ctx, cfg, "test", slog.New(slog.DiscardHandler))
+		c, err := Open(ctx, cfg, "test", nodetest.Log(t, cfg.Node))
 		if err != nil {
 			t.Fatal(err)
 		}
-		running(t, c.Run)
+		nodetest.Run(t, c.Run)
 		cores[i] = &founded{Core: c, data: cfg.Data, addr: c.NATS()[len("nats://"):]}
 	}
 	if _, err := credentials.Found(filepath.Join(dir, "core-1"), "acme", "core-1", credentials.Settings{ClusterName: "acme"}); err != nil {

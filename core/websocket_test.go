@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
@@ -19,6 +18,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
+	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 // startWithWebSocket runs a core node that takes edges by WebSocket.
@@ -28,7 +29,7 @@ func startWithWebSocket(t *testing.T, settings credentials.Settings) *founded {
 	if _, err := credentials.Found(data, "acme", "core-1", settings); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := startCore(t, data, "127.0.0.1:0", func(c *Config) { c.WebSocket = "127.0.0.1:0" })
+	f, _ := startCore(t, data, porttest.Address(t), func(c *Config) { c.WebSocket = "127.0.0.1:0" })
 	return f
 }
 
@@ -94,7 +95,7 @@ func TestWebSocketNeedsCertificates(t *testing.T) {
 	}
 	till := edge.DefaultConfig()
 	till.Data, till.API, till.Core = t.TempDir(), "127.0.0.1:0", []string{"wss://127.0.0.1:1/causeway"}
-	_, err := edge.Open(t.Context(), till, "test", slog.New(slog.DiscardHandler))
+	_, err := edge.Open(t.Context(), till, "test", nodetest.Log(t, till.Node))
 	if bad, ok := errors.AsType[*config.FieldError](err); !ok || bad.Path != "core[0]" {
 		t.Errorf("an edge without certificates: %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -28,9 +29,9 @@ func dev(t *testing.T, base int, data string, more ...string) (stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	out, greeting := io.Pipe()
-	ended := make(chan error, 1)
+	ended, log := make(chan error, 1), nodetest.File(t, "dev")
 	go func() {
-		err := runDev(ctx, append([]string{"--data", data, "--base-port", fmt.Sprint(base)}, more...), greeting, t.Output())
+		err := runDev(ctx, append([]string{"--data", data, "--base-port", fmt.Sprint(base), "--log", nodetest.Level()}, more...), greeting, log)
 		ended <- errors.Join(err, greeting.Close())
 	}()
 	lines, started := bufio.NewScanner(out), false

@@ -6,10 +6,12 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // startNode runs a node by its command line and gives what it says first.
@@ -17,9 +19,9 @@ func startNode(t *testing.T, args ...string) (said string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	out, in := io.Pipe()
-	ended := make(chan int, 1)
+	ended, log := make(chan int, 1), nodetest.File(t, args[0]+"-"+filepath.Base(args[slices.Index(args, "--data")+1]))
 	go func() {
-		ended <- run(ctx, append(args, "--reserve", "0", "--log", "error"), strings.NewReader(""), in, io.Discard)
+		ended <- run(ctx, append(args, "--reserve", "0", "--log", nodetest.Level()), strings.NewReader(""), in, log)
 		_ = in.Close() // never fails
 	}()
 	stop = sync.OnceFunc(func() { cancel(); <-ended })
@@ -96,17 +98,4 @@ func TestInvitedNode(t *testing.T) {
 	}
 }
 
-// within looks again and again until something is so.
-func within(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	late := time.After(time.Minute)
-	for !is() {
-		select {
-		case <-tick.C:
-		case <-late:
-			t.Fatalf("not within a minute: %s", what)
-		}
-	}
-}
+var within = nodetest.Await

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
 )
 
@@ -78,11 +78,11 @@ func startWrong(t *testing.T, base int) {
 	cfg.Node, cfg.Data, cfg.API = "edge-wrong", t.TempDir(), "127.0.0.1:0"
 	cfg.Core = []string{fmt.Sprintf("nats://%s:%d", devHost, base+202)}
 	cfg.Clock.Servers, cfg.Clock.Chrony = []string{(&ntptest.Server{Lie: 95 * time.Second}).Start(t)}, "off"
-	e, err := edge.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	e, err := edge.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	runUntilEnd(t, e.Run)
+	nodetest.Run(t, e.Run)
 }
 
 // TestConsole: an operator sees at one node how all sites are, finds a conversation, reads what was said at

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,13 +9,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/goccy/go-yaml"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -159,20 +158,9 @@ func TestKubernetesRegion(t *testing.T) {
 // runContainer runs a node until the test ends.
 func runContainer(t *testing.T, dir string, args []string) {
 	t.Helper()
-	log := new(bytes.Buffer)
-	cmd := exec.CommandContext(t.Context(), "bash", args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		_ = cmd.Wait() // it was ended
-		if t.Failed() {
-			t.Logf("%s:\n%s", filepath.Base(dir), log)
-		}
-	})
+	cmd := exec.Command("bash", args...)
+	cmd.Dir = dir
+	nodetest.Start(t, filepath.Base(dir), cmd)
 }
 
 type statefulSet struct {

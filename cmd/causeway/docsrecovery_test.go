@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"os"
 	"os/exec"
@@ -15,14 +14,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
 const recoveryPage = "operations/recovery"
@@ -66,12 +66,12 @@ func TestRecoveryOfDocs(t *testing.T) {
 	if out, err := f.try("core-2", "causeway cluster recover --data data"); err == nil || !strings.Contains(out, "stop the core node first") {
 		t.Fatalf("recover of a running node: %v, %s", err, out)
 	}
-	f.stop("core-2", syscall.SIGTERM)
+	f.stop("core-2")
 	f.follow("--nodes 1", 5)
 	f.write("till-2")
 	f.count("core-2")
 
-	f.stop("core-2", syscall.SIGTERM)
+	f.stop("core-2")
 	f.follow("trust/root.key", 11)
 	f.write("till-1")
 	f.count("core-2", "core-4", "core-5")
@@ -91,7 +91,7 @@ type fleet struct {
 type machine struct {
 	dir, api, cluster string
 	env               []string
-	node              *exec.Cmd // nil: it does not run
+	node              *launch.Process // nil: it does not run
 }
 
 // photo is a message and the file that it names, both acknowledged by an edge.
@@ -109,16 +109,6 @@ func noMachines(t *testing.T) *fleet {
 	f := &fleet{t: t, root: t.TempDir(), hosts: map[string]*machine{}}
 	f.bin = filepath.Dir(commandHere(t, filepath.Join(f.root, "bin")))
 	f.must(os.Mkdir(filepath.Join(f.root, "safe"), 0o700))
-	t.Cleanup(func() {
-		for _, name := range slices.Sorted(maps.Keys(f.hosts)) {
-			f.stop(name, syscall.SIGKILL)
-			if text, err := os.ReadFile(filepath.Join(f.hosts[name].dir, "log")); err == nil && t.Failed() {
-				t.Logf("end of the log of %s:\n%s", name, text[max(0, len(text)-6000):])
-			} else if bytes.Contains(text, []byte("DATA RACE")) {
-				t.Errorf("log of %s:\n%s", name, text)
-			}
-		}
-	})
 	return f
 }
 
@@ -213,14 +203,7 @@ func (f *fleet) does(step string) (out string) {
 	f.t.Log(time.Now().Format(time.TimeOnly), strings.TrimSpace(step))
 	host, line, _ := strings.Cut(strings.TrimSpace(step), "$ ")
 	if strings.HasPrefix(line, "causeway core ") || strings.HasPrefix(line, "causeway edge ") {
-		m := f.host(host)
-		log, err := os.OpenFile(filepath.Join(m.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-		f.must(err)
-		cmd := f.command(f.t.Context(), host, line)
-		cmd.Stderr = log
-		f.must(cmd.Start())
-		m.node = cmd
-		f.must(log.Close())
+		f.host(host).node = nodetest.Start(f.t, host, f.command(f.t.Context(), host, line))
 		return ""
 	}
 	try := func() (err error) {
@@ -255,21 +238,23 @@ func (f *fleet) ready(hosts ...string) {
 	}
 }
 
-func (f *fleet) stop(host string, how syscall.Signal) {
-	if m := f.hosts[host]; m.node != nil {
-		_ = m.node.Process.Signal(how) // an error says that it has ended
-		if err := m.node.Wait(); err != nil && how == syscall.SIGTERM {
-			f.t.Errorf("%s ended with %v", host, err)
-		}
-		m.node = nil
-	}
+func (f *fleet) stop(host string) {
+	f.t.Helper()
+	f.must(f.hosts[host].node.Stop(fleetPatience))
+	f.hosts[host].node = nil
+}
+
+func (f *fleet) kill(host string) {
+	f.t.Helper()
+	f.must(f.hosts[host].node.Kill())
+	f.hosts[host].node = nil
 }
 
 // lose kills nodes, all before any is wiped, and deletes their data.
 func (f *fleet) lose(hosts ...string) {
 	f.t.Helper()
 	for _, host := range hosts {
-		f.stop(host, syscall.SIGKILL)
+		f.kill(host)
 	}
 	for _, host := range hosts {
 		f.must(os.RemoveAll(filepath.Join(f.hosts[host].dir, "data")))
@@ -429,7 +414,7 @@ func (f *fleet) staysOut(edges ...string) {
 		if got := e2etest.SessionIDs(f.t, f.url(edge)); len(got) > 0 {
 			f.t.Errorf("%s has read %v", edge, got)
 		}
-		f.stop(edge, syscall.SIGKILL)
+		f.kill(edge)
 	}
 }
 

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -103,8 +103,6 @@ func (m *machines) command(ctx context.Context, host string, args []string) *exe
 		m.t.Fatal(err)
 	}
 	cmd.Env = append(os.Environ(), beCommand+"=1")
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = 15 * time.Second
 	return cmd
 }
 
@@ -128,12 +126,7 @@ func (m *machines) does(step string) {
 	switch args[0] {
 	case "core", "edge":
 		api := map[string]string{"core": "127.0.0.1:0", "edge": m.api}[args[0]]
-		cmd := m.command(m.t.Context(), host, append(args, "--api", api))
-		cmd.Stderr = m.t.Output()
-		if err := cmd.Start(); err != nil {
-			m.t.Fatal(err)
-		}
-		m.t.Cleanup(func() { _ = cmd.Wait() }) // it was told to end; how it does is another test's matter
+		nodetest.Start(m.t, host, m.command(m.t.Context(), host, append(args, "--api", api)))
 		return
 	case "status":
 		args = append(args, "--data", "till-7")

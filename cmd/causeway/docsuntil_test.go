@@ -1,18 +1,17 @@
 package main
 
 import (
-	"bufio"
+	"context"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 var ports = regexp.MustCompile(`127\.0\.0\.1:7(\d\d)(?:(\d)\b|\$(\d))`)
@@ -69,34 +68,18 @@ func runUntil(t *testing.T, bin string, e *example, nodes string) {
 	}
 	compile(t, source, e)
 	base := freeBase(t)
-	cmd := exec.CommandContext(t.Context(), "bash", "-c", "set -euo pipefail"+placed+moved(t, e.text, base)+"\nwait")
+	cmd := exec.Command("bash", "-c", "set -euo pipefail"+placed+moved(t, e.text, base)+"\nwait")
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"), "SOURCE="+source,
 		"BASE="+strconv.Itoa(base), "AGENT_NODES="+nodes)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	out, in := io.Pipe()
-	cmd.Stdout, cmd.Stderr = in, in
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
+	p := nodetest.Start(t, e.String(), cmd)
+	ctx, cancel := context.WithTimeout(t.Context(), exampleMax)
+	defer cancel()
+	printed := func() bool { return strings.Contains(p.Output(), e.until) }
+	if err := p.Await(ctx, printed); !printed() {
+		t.Errorf("%s has not printed %q: %v", e, e.until, err)
 	}
-	stop := func(s syscall.Signal) { _ = syscall.Kill(-cmd.Process.Pid, s) } // it may have ended
-	late := time.AfterFunc(exampleMax, func() { stop(syscall.SIGKILL) })
-	defer late.Stop()
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		_ = cmd.Wait() // it was told to end
-		_ = in.Close()
-	}()
-	var said strings.Builder
-	lines := bufio.NewScanner(out)
-	for !strings.Contains(said.String(), e.until) && lines.Scan() {
-		said.WriteString(lines.Text() + "\n")
+	if err := p.Kill(); err != nil {
+		t.Error(err)
 	}
-	if !strings.Contains(said.String(), e.until) {
-		t.Errorf("%s has not said %q but:\n%s", e, e.until, &said)
-	}
-	go func() { _, _ = io.Copy(io.Discard, out) }()
-	stop(syscall.SIGTERM)
-	<-ended
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // aloneEdge runs an edge without a core, and gives its address.
@@ -21,11 +21,11 @@ func aloneEdge(t *testing.T) string {
 	t.Helper()
 	cfg := edge.DefaultConfig()
 	cfg.Data, cfg.API, cfg.Core, cfg.Clock.Chrony = filepath.Join(t.TempDir(), "edge"), "127.0.0.1:0", nil, "off"
-	e, err := edge.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	e, err := edge.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	runUntilEnd(t, e.Run)
+	nodetest.Run(t, e.Run)
 	return e.URL()
 }
 

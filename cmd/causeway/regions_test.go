@@ -101,7 +101,7 @@ func regionsRepairEachOther(t *testing.T) {
 	us.start()
 	us.shows(eu.open("default", "later", "The link is up")+"/messages", "The link is up")
 	us.shows(s+"/messages", text)
-	within(t, "the repair is logged", func() bool { return strings.Contains(us.read(us.log), "record repaired") })
+	within(t, "the repair is logged", func() bool { return strings.Contains(us.log.Text(t), "record repaired") })
 }
 
 // regionsServeTravellers: what a client got in one region works in the other one, until it is revoked.

@@ -3,9 +3,7 @@ package main
 import (
 	"encoding/json"
 	"io"
-	"log/slog"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
@@ -31,7 +30,7 @@ type regionNode struct {
 type regionCore struct {
 	regionNode
 	cfg    core.Config
-	log    string           // file
+	log    nodetest.LogFile
 	abroad *linkproxy.Proxy // its way to the other region
 }
 
@@ -44,7 +43,7 @@ func twoRegions(t *testing.T, changes ...func(*core.Config)) (eu, us *regionCore
 		if err := from.abroad.Listen(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		runUntilEnd(t, from.abroad.Run)
+		nodetest.Run(t, from.abroad.Run)
 	}
 	eu.admin("cluster", "found", "acme", "--region", "eu", "--name", "eu-1")
 	eu.start()
@@ -60,46 +59,20 @@ func newRegionCore(t *testing.T, name string, changes []func(*core.Config)) *reg
 	for _, change := range changes {
 		change(&cfg)
 	}
-	c := &regionCore{regionNode: regionNode{t: t, url: "http://" + cfg.API}, cfg: cfg, log: filepath.Join(dir, "log")}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("log of %s:\n%s", name, c.read(c.log))
-		}
-	})
-	return c
+	return &regionCore{regionNode: regionNode{t: t, url: "http://" + cfg.API}, cfg: cfg, log: nodetest.File(t, name)}
 }
 
 func (c *regionCore) start() {
 	t := c.t
 	t.Helper()
-	log, err := os.OpenFile(c.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := log.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	n, err := core.Open(t.Context(), c.cfg, "test", slog.New(slog.NewTextHandler(log, nil)))
+	n, err := core.Open(t.Context(), c.cfg, "test", nodetest.Log(t, c.cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
 	n.Through(func(string) string { return c.abroad.Addr() })
-	running := e2etest.Start(n.Run)
-	c.stop = func() { running.End(t) }
-	t.Cleanup(c.stop)
+	c.stop = nodetest.Run(t, n.Run)
 	e2etest.AwaitReady(t, c.url)
 	c.prints(c.cfg.Node, "cluster", "nodes")
-}
-
-func (c *regionCore) read(file string) string {
-	c.t.Helper()
-	text, err := os.ReadFile(file)
-	if err != nil {
-		c.t.Error(err)
-	}
-	return string(text)
 }
 
 // admin runs a command as the node's administrator.

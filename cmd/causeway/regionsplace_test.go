@@ -14,6 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // regionsMoveSpace moves a space with files to us and back, while an edge writes.
@@ -79,7 +80,7 @@ func regionsInterruptedMove(t *testing.T) {
 	eu.place("shop", "us")
 	us.get("/v1/spaces").is(200, `"spaces":["shop"]`)
 	us.prints("Hello", "export", "--space", "shop")
-	if strings.Contains(us.read(us.log), "stand still") {
+	if strings.Contains(us.log.Text(t), "stand still") {
 		t.Error("us has warned of the rollouts in a space that it did not serve")
 	}
 	eu.stop()
@@ -91,7 +92,7 @@ func regionsInterruptedMove(t *testing.T) {
 // audited returns the answers that the audit log of a stopped node has for an act.
 func (c *regionCore) audited(call string, target audit.Target) (answers []string) {
 	c.t.Helper()
-	for text := range strings.Lines(c.read(c.cfg.Audit)) {
+	for text := range strings.Lines(nodetest.LogFile(c.cfg.Audit).Text(c.t)) {
 		var line audit.Line
 		if err := json.Unmarshal([]byte(text), &line); err != nil {
 			c.t.Fatal(err)

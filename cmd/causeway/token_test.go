@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,31 +12,18 @@ import (
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // startCore runs a core node.
 func startCore(t *testing.T, cfg core.Config) (data string) {
 	t.Helper()
-	n, err := core.Open(t.Context(), cfg, "test", slog.New(slog.DiscardHandler))
+	n, err := core.Open(t.Context(), cfg, "test", nodetest.Log(t, cfg.Node))
 	if err != nil {
 		t.Fatal(err)
 	}
-	runUntilEnd(t, n.Run)
+	nodetest.Run(t, n.Run)
 	return cfg.Data
-}
-
-// runUntilEnd runs a node until the test ends.
-func runUntilEnd(t *testing.T, run func(context.Context) error) {
-	t.Helper()
-	ctx, stop := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- run(ctx) }()
-	t.Cleanup(func() {
-		stop()
-		if err := <-done; err != nil && !errors.Is(err, context.Canceled) {
-			t.Errorf("the node ended: %v", err)
-		}
-	})
 }
 
 // TestToken makes, uses and revokes a token as in the documentation.
@@ -123,7 +109,7 @@ func TestTokenAtEdge(t *testing.T) {
 	must("cluster", "join", strings.TrimSpace(invitation), "--data", till)
 	ec := edge.DefaultConfig()
 	ec.Node, ec.Data, ec.API = "till-7", till, "127.0.0.1:0"
-	e, err := edge.Open(t.Context(), ec, "test", slog.New(slog.DiscardHandler))
+	e, err := edge.Open(t.Context(), ec, "test", nodetest.Log(t, ec.Node))
 	if err != nil {
 		t.Fatal(err)
 	}

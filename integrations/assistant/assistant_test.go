@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
@@ -17,11 +18,10 @@ func TestAssistant(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	need.Made(t, "integrations/assistant/.venv")
-	need.Made(t, "bin/causeway")
 	browsertest.Path(t)
 	base := porttest.Base(t, 1, 101, 102, 201, 301, 401, 451, 452)
 	cmd := exec.CommandContext(t.Context(), ".venv/bin/python", "-m", "pytest", "-q", "-x")
-	cmd.Env = append(os.Environ(), "CAUSEWAY_BASE_PORT="+strconv.Itoa(base))
+	cmd.Env = append(os.Environ(), "CAUSEWAY_BASE_PORT="+strconv.Itoa(base), "CAUSEWAY_BINARY="+nodetest.Binary(t))
 	cmd.Stdout, cmd.Stderr = t.Output(), t.Output()
 	if err := cmd.Run(); err != nil {
 		t.Fatal(err)

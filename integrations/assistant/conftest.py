@@ -34,7 +34,7 @@ def running(ready: str, *command: str | Path) -> Iterator[str]:
 def base(tmp_path_factory: pytest.TempPathFactory) -> Iterator[int]:
     """The first port of a running cluster."""
     port, data = os.environ["CAUSEWAY_BASE_PORT"], tmp_path_factory.mktemp("data")
-    with running("Stop with", ROOT / "bin/causeway", "dev", "--base-port", port, "--data", data):
+    with running("Stop with", os.environ["CAUSEWAY_BINARY"], "dev", "--base-port", port, "--data", data):
         yield int(port)
 
 

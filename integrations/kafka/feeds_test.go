@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/url"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,16 +19,14 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/tool/feed/feedtest"
 )
 
 // TestCommand runs causeway feed as a process. Its parts share one broker, which is slow to start.
 func TestCommand(t *testing.T) {
 	need.Integrations(t)
-	binary := filepath.Join(t.TempDir(), "causeway")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../cmd/causeway").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	binary := nodetest.Binary(t)
 	b, node := newBroker(t), e2etest.NewCluster(t, 1).Sites[0].URL
 	for name, test := range map[string]func(scene){"kills": kills, "sizes": sizes, "refusals": refusals} {
 		t.Run(name, func(t *testing.T) {

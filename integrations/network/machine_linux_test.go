@@ -3,7 +3,6 @@ package network
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -18,6 +17,9 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
 // machine has a network and an /etc/hosts of its own. Both belong to one thread: what that thread
@@ -128,45 +130,23 @@ func (m *machine) cable(name, here string, other *machine, there ...string) {
 
 // server is a program that runs until it is stopped, or the test ends.
 type server struct {
-	t       *testing.T
-	process *exec.Cmd
-	logFile string
+	*launch.Process
+	t *testing.T
 }
 
 func (m *machine) start(env []string, args ...string) *server {
 	m.t.Helper()
-	log, err := os.CreateTemp(m.dir, "log")
-	if err != nil {
-		m.t.Fatal(err)
-	}
-	defer log.Close()
-	s := &server{t: m.t, process: m.command(env, args...), logFile: log.Name()}
-	s.process.Stdout, s.process.Stderr = log, log
-	if m.do(func() { err = s.process.Start() }); err != nil {
-		m.t.Fatal(err)
-	}
-	m.t.Cleanup(func() {
-		if s.kill(); m.t.Failed() {
-			text := s.log()
-			m.t.Logf("%s wrote:\n%s", strings.Join(args[:2], " "), text[max(0, len(text)-6000):])
-		}
-	})
-	return s
+	cmd := m.command(env, args...)
+	return &server{nodetest.StartBy(m.t, filepath.Base(args[0])+" "+args[1], cmd, func() (err error) {
+		m.do(func() { err = cmd.Start() })
+		return err
+	}), m.t}
 }
 
 func (s *server) kill() {
-	if err := s.process.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
+	if err := s.Kill(); err != nil {
 		s.t.Error(err)
 	}
-	_ = s.process.Wait() // it says that the program was killed
-}
-
-func (s *server) log() string {
-	text, err := os.ReadFile(s.logFile)
-	if err != nil {
-		s.t.Error(err)
-	}
-	return string(text)
 }
 
 // dial connects from the machine to IP:PORT.

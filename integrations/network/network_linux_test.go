@@ -8,14 +8,13 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/need"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 const (
@@ -36,10 +35,7 @@ type site struct {
 
 func TestWaysOut(t *testing.T) {
 	need.Integrations(t)
-	causeway := filepath.Join(t.TempDir(), "causeway")
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", causeway, "../../cmd/causeway").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	causeway := nodetest.Binary(t)
 
 	t.Run("proxy", func(t *testing.T) {
 		t.Parallel()
@@ -55,7 +51,7 @@ func TestWaysOut(t *testing.T) {
 
 		s.startEdge(proxyEnv("wrong-" + password))
 		s.await("the status and the log show the refusal", func() bool {
-			return strings.Contains(s.link().Failure, "CONNECT refused with 40") && strings.Contains(s.edge.log(), "CONNECT refused with 40")
+			return strings.Contains(s.link().Failure, "CONNECT refused with 40") && strings.Contains(s.edge.Output(), "CONNECT refused with 40")
 		})
 		s.keepsSecret()
 		s.edge.kill()
@@ -232,7 +228,7 @@ func (s *site) attached() {
 
 func (s *site) keepsSecret() {
 	s.Helper()
-	if _, status := s.shop.call("GET", edgeAPI+"/v1/status", "", nil); strings.Contains(string(status)+s.edge.log(), password) {
+	if _, status := s.shop.call("GET", edgeAPI+"/v1/status", "", nil); strings.Contains(string(status)+s.edge.Output(), password) {
 		s.Error("the status or the log shows the proxy's password")
 	}
 }

@@ -3,16 +3,12 @@ package live
 import (
 	"context"
 	"errors"
-	"fmt"
-	"math/rand/v2"
 	"net"
 	"path/filepath"
 	"slices"
-	"strings"
-	"sync"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
-	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -23,56 +19,6 @@ import (
 const routeHost = "127.0.0.2"
 
 const loopback = "127.0.0.1"
-
-// ports hands out addresses that nobody uses, below those that systems take for
-// outgoing connections: a node must find its port free when it starts again.
-// A listener guardStep above each port keeps other runs away, and the tests that use porttest.
-type ports struct {
-	mu     sync.Mutex // guards what follows
-	rng    *rand.Rand
-	guards []net.Listener
-}
-
-const (
-	firstPort = 10000
-	guardStep = 10000
-	portTries = 200
-)
-
-func (p *ports) free(ctx context.Context, host string) (string, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	var last error
-	for range portTries {
-		port := firstPort + p.rng.IntN(guardStep)
-		var lc net.ListenConfig
-		guard, err := lc.Listen(ctx, "tcp", net.JoinHostPort(loopback, fmt.Sprint(port+guardStep)))
-		if err != nil {
-			last = err
-			continue
-		}
-		addr := net.JoinHostPort(host, fmt.Sprint(port))
-		l, err := lc.Listen(ctx, "tcp", addr)
-		if err != nil {
-			last = errors.Join(err, guard.Close())
-			continue
-		}
-		p.guards = append(p.guards, guard)
-		return addr, l.Close()
-	}
-	return "", fmt.Errorf("find a free port on %s: %w", host, last)
-}
-
-// release gives all ports back.
-func (p *ports) release() (err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, guard := range p.guards {
-		err = errors.Join(err, guard.Close())
-	}
-	p.guards = nil
-	return err
-}
 
 // addresses are where a node listens.
 type addresses struct{ api, nats, cluster, gossip string }
@@ -86,21 +32,21 @@ func (r *run) place(ctx context.Context, lane string, n *sim.NodePlan) (a addres
 		}
 		return addresses{api: host + ":7101", nats: host + ":7201", cluster: host + ":7301", gossip: host + ":7401"}, nil
 	}
-	if a.api, err = r.ports.free(ctx, loopback); err != nil {
+	if a.api, err = r.ports.Address(loopback); err != nil {
 		return a, err
 	}
 	if !n.Core {
 		if n.Site != "" {
-			a.gossip, err = r.ports.free(ctx, loopback)
+			a.gossip, err = r.ports.Address(loopback)
 		}
 		return a, err
 	}
-	if a.nats, err = r.ports.free(ctx, loopback); err != nil {
+	if a.nats, err = r.ports.Address(loopback); err != nil {
 		return a, err
 	}
-	if a.cluster, err = r.ports.free(ctx, routeHost); err != nil {
+	if a.cluster, err = r.ports.Address(routeHost); err != nil {
 		r.notes.note("core nodes may find ways around the proxies: there is no second loopback address")
-		a.cluster, err = r.ports.free(ctx, loopback)
+		a.cluster, err = r.ports.Address(loopback)
 	}
 	return a, err
 }
@@ -142,54 +88,31 @@ func (r *run) newMember(ctx context.Context, n sim.NodePlan, lane string, a addr
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"--node", n.Name, "--cluster-name", clusterName, "--data", m.dir, "--api", a.api, "--log", "debug"}
-	if r.ns != nil {
-		args = append(args, "--insecure")
+	node := launch.Node{Node: n.Name, Data: m.dir, API: a.api, Log: "debug", Sync: r.plan.Config, Flags: []string{"--cluster-name", clusterName}}
+	flag := func(wanted bool, words ...string) {
+		if wanted {
+			node.Flags = append(node.Flags, words...)
+		}
 	}
+	flag(r.ns != nil, "--insecure")
 	if n.Core {
-		args = append([]string{r.opt.Binary, "core"}, append(args, "--nats", a.nats, "--stream-bytes", "1GB")...)
-		if r.plan.Retention > 0 {
-			args = append(args, "--retention", r.plan.Retention.String())
-		}
-		if r.plan.PackFrames {
-			args = append(args, "--pack-frames")
-		}
-		if r.lastMap() != nil {
-			args = append(args, "--advertise", farHost)
-		}
-		if len(ways) > 0 {
-			args = append(args, "--cluster", a.cluster, "--peers", strings.Join(ways, ","))
-		}
+		node.Role, node.NATS, node.Cluster, node.Peers = "core", a.nats, a.cluster, ways
+		node.StreamBytes, node.Retention = 1e9, config.Duration(r.plan.Retention)
+		flag(r.plan.PackFrames, "--pack-frames")
+		flag(r.lastMap() != nil, "--advertise", farHost)
 	} else {
-		args = append([]string{r.opt.Binary, "edge"}, append(args, "--core", strings.Join(ways, ","))...)
-		args = append(args, "--spaces", strings.Join(append([]string{"default"}, n.Spaces...), ","),
-			"--guest-idle", n.Guests.String())
-		if n.Compress {
-			args = append(args, "--compress", "on")
-		}
+		node.Role, node.Core, node.Spaces, node.GuestIdle = "edge", ways, append([]string{"default"}, n.Spaces...), n.Guests.String()
 		if n.Site != "" {
-			args = append(args, "--site", n.Site, "--neighbours", "--gossip", a.gossip, "--join", strings.Join(r.beside(&n), ","))
+			node.Site, node.Gossip, node.Join = n.Site, a.gossip, r.beside(&n)
 		}
+		flag(n.Site != "", "--neighbours")
+		flag(n.Compress, "--compress", "on")
 	}
-	args = append(args, configFlags(r.plan.Config, n.Core)...)
-	m.command = args
+	m.command = append([]string{r.opt.Binary}, node.Args()...)
 	if r.ns != nil {
-		m.command = append(r.ns.exec(lane), args...)
+		m.command = append(r.ns.exec(lane), m.command...)
 	}
 	return m, nil
-}
-
-// configFlags returns the flags for those configuration keys of a plan that a core node or an edge has.
-func configFlags(keys syncconfig.Keys, core bool) []string {
-	role := syncconfig.Edge
-	if core {
-		role = syncconfig.Core
-	}
-	var flags []string
-	for _, e := range config.Changed(keys.For(role), syncconfig.Default()) {
-		flags = append(flags, "--"+config.FlagName(e.Key)+"="+e.Text)
-	}
-	return flags
 }
 
 // beside gives where the other edges of an edge's site gossip.

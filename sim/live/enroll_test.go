@@ -26,7 +26,7 @@ func TestShippedScenarioWithIdentities(t *testing.T) {
 	plan.Faults = append(plan.Faults,
 		sim.Fault{Kind: sim.Revoke, At: plan.Length * 3 / 4, For: plan.Length / 6, Nodes: []string{out}})
 	opt := options(t)
-	opt.Speed, opt.Keep = 60, true
+	opt.Speed = 60
 	r, err := live.Run(t.Context(), plan, 1, opt)
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -307,14 +308,14 @@ func (r *run) bringUp(ctx context.Context, m *member) error {
 
 // died is told that a node ended by itself. A supervisor would start it again;
 // so does this, in a moment.
-func (r *run) died(ctx context.Context, m *member, c *child) {
+func (r *run) died(ctx context.Context, m *member, c *launch.Process) {
 	if m.inspected {
 		return
 	}
-	said := c.said()
+	said := c.Output()
 	r.rec.say(sim.Event{Kind: sim.EvCrash, Node: m.lane, What: "by itself", Detail: lastWords(said)})
 	if !m.wasHarmed() {
-		r.rec.problem("no node ends by itself", m.lane, "%v: %s", c.outcome(), lastWords(said))
+		r.rec.problem("no node ends by itself", m.lane, "%v: %s", c.Wait(), lastWords(said))
 	} else {
 		r.rec.fact(m.lane, "ended_by_itself", lastWords(said))
 	}

@@ -167,7 +167,7 @@ func (r *run) inspect(ctx context.Context, m *member, dir string) (h holding, er
 	if !exists(filepath.Join(dir, databaseDir)) {
 		return nil, nil
 	}
-	api, err := r.ports.free(ctx, loopback)
+	api, err := r.ports.Address(loopback)
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -13,19 +13,33 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/protocol/peers"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/live"
 )
 
-// options run nodes of this test binary, with their directories below the test's.
+func TestMain(m *testing.M) { e2etest.Main(m) }
+
+// options run nodes of this test binary, with their directories below the test's. A failed test keeps their logs.
 func options(t *testing.T) live.Options {
 	t.Helper()
-	o := live.Options{Env: []string{nodeVariable + "=1"}, Dir: t.TempDir()}
-	if os.Getenv("CAUSEWAY_LOG") != "" {
-		o.Log = slog.New(slog.NewTextHandler(t.Output(), nil))
-	}
+	o := live.Options{Env: []string{e2etest.BeNode}, Dir: t.TempDir(), Keep: true, Log: nodetest.Log(t, "run")}
+	t.Cleanup(func() {
+		if !t.Failed() {
+			return
+		}
+		logs, err := filepath.Glob(filepath.Join(o.Dir, "*", "*.log"))
+		for _, log := range logs {
+			_, failed := io.WriteString(nodetest.File(t, strings.TrimSuffix(filepath.Base(log), ".log")), nodetest.LogFile(log).Text(t))
+			err = errors.Join(err, failed)
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	})
 	return o
 }
 
@@ -232,6 +246,7 @@ func TestSiteWithoutCore(t *testing.T) {
 func TestEndedInTheMiddle(t *testing.T) {
 	t.Parallel()
 	o := options(t)
+	o.Keep = false
 	plan := &sim.Plan{Nodes: nodes(1, 1), Length: 30 * s,
 		Calls:  []sim.Call{{At: 0, Client: "c", Node: "edge-1", Space: "default", Session: "s0", Kind: sim.CallOpen}},
 		Faults: []sim.Fault{{Kind: sim.Pause, At: 0, Nodes: []string{"edge-1"}}}}

@@ -4,14 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -28,8 +29,8 @@ type member struct {
 
 	life sync.Mutex // held by whoever starts, ends or harms the node; above what follows
 
-	mu     sync.Mutex // guards what follows
-	child  *child     // nil when it was not started yet
+	mu     sync.Mutex      // guards what follows
+	child  *launch.Process // nil when it was not started yet
 	paused bool
 	gone   bool // for good
 	harmed bool // its files were damaged, so it may refuse to start
@@ -48,10 +49,10 @@ func (m *member) streams() string { return filepath.Join(m.dir, "streams") }
 func (m *member) url() string { return "http://" + m.api }
 
 // process gives the node's process if it runs.
-func (m *member) process() (c *child, paused bool) {
+func (m *member) process() (c *launch.Process, paused bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.child == nil || !m.child.alive() {
+	if m.child == nil || !m.child.Alive() {
 		return nil, false
 	}
 	return m.child, m.paused
@@ -97,27 +98,34 @@ func (m *member) start(ctx context.Context, r *run) error {
 		&startError{m.lane, fmt.Sprintf("not ready within %v", r.opt.Patience)})
 	defer cancel()
 	for {
-		c, err := r.starter.start(m.command, r.opt.Env, m.logFile(r), func(c *child) { r.died(ctx, m, c) })
+		cmd := exec.Command(m.command[0], m.command[1:]...)
+		cmd.Env = append(os.Environ(), r.opt.Env...)
+		c, err := launch.Start(cmd, m.logFile(r))
 		if err != nil {
 			return err
 		}
 		m.mu.Lock()
 		m.child, m.paused = c, false
 		m.mu.Unlock()
-		err = m.ready(patience, c)
-		if err == nil {
+		if err = c.AwaitReady(patience, m.url()); err == nil {
+			go func() {
+				if c.Crashed() {
+					r.died(ctx, m, c)
+				}
+			}()
 			return nil
 		}
-		c.want()
-		if c.alive() {
-			err = errors.Join(err, c.kill())
+		if !errors.Is(err, launch.ErrEnded) {
+			return errors.Join(err, c.Kill())
 		}
-		failed, ok := errors.AsType[*startError](err)
-		if !ok || !strings.Contains(failed.text, "in use") || !pause(patience, retryPause) {
-			return err
+		if said := lastWords(c.Output()); !strings.Contains(said, "in use") || !pause(patience, retryPause) {
+			return &startError{m.lane, said}
 		}
 	}
 }
+
+// lastWords returns as much of the end of a log as a report shows.
+func lastWords(log string) string { return launch.LastLines(log, 800) }
 
 func (m *member) logFile(r *run) string { return filepath.Join(r.dir, m.lane+".log") }
 
@@ -128,33 +136,13 @@ const (
 	longestPause = 200 * time.Millisecond
 )
 
-// ready waits until the process takes writes.
-func (m *member) ready(ctx context.Context, c *child) error {
-	client := &http.Client{Timeout: time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
-	for wait := firstLook; ; wait = min(2*wait, longestPause) {
-		if !c.alive() {
-			return &startError{m.lane, lastWords(c.said())}
-		}
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, m.url()+"/readyz?durability=local", nil)
-		if err != nil {
-			return fmt.Errorf("%s: %w", m.lane, err)
-		}
-		if resp, err := client.Do(req); err == nil {
-			closeErr := resp.Body.Close()
-			if resp.StatusCode == http.StatusOK && closeErr == nil && c.serve() {
-				return nil
-			}
-		}
-		if !pause(ctx, wait) {
-			return context.Cause(ctx)
-		}
-	}
-}
+// stopWithin is how long a node may take to stop when asked to (F62).
+const stopWithin = 15 * time.Second
 
 // kill ends the node as kill -9 does. Callers hold life.
 func (m *member) kill() error {
 	if c, _ := m.process(); c != nil {
-		return c.kill()
+		return c.Kill()
 	}
 	return nil
 }
@@ -170,7 +158,7 @@ func (m *member) stop() error {
 			return err
 		}
 	}
-	return c.terminate()
+	return c.Stop(stopWithin)
 }
 
 // freeze stops the process where it is.
@@ -182,10 +170,10 @@ func (m *member) resume() error { return m.send(syscall.SIGCONT, false) }
 func (m *member) send(s syscall.Signal, paused bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.child == nil || !m.child.alive() {
+	if m.child == nil || !m.child.Alive() {
 		return nil
 	}
-	if err := m.child.signal(s); err != nil {
+	if err := m.child.Signal(s); err != nil {
 		return fmt.Errorf("signal %v to %s: %w", s, m.lane, err)
 	}
 	m.paused = paused

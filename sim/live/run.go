@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 )
@@ -32,7 +33,6 @@ type run struct {
 	web     *web
 	rec     *recorder
 	people  *people
-	starter *starter
 	cores   []string
 	places  map[string]addresses
 	maps    []*region.Map          // see mapsOf; none without regions
@@ -40,7 +40,7 @@ type run struct {
 
 	harming sync.Mutex // held by whoever harms the storage of a node; above member.life
 	dice    *rand.Rand // guarded by harming
-	ports   ports
+	ports   ports.Set
 
 	mu      sync.Mutex // guards what follows
 	members []*member
@@ -72,7 +72,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 		return nil, err
 	}
 	result, err := r.all(ctx)
-	if err = errors.Join(err, r.cleanUp(ctx), r.ports.release()); err != nil {
+	if err = errors.Join(err, r.cleanUp(ctx), r.ports.Release()); err != nil {
 		return nil, err
 	}
 	result.Plan, result.Real = plan, time.Since(began)
@@ -81,8 +81,7 @@ func Run(ctx context.Context, plan *sim.Plan, seed uint64, opt Options) (*sim.Re
 
 func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, error) {
 	r := &run{opt: opt, plan: f.plan, seed: seed, notes: f, maps: f.maps, log: opt.Log, web: newWeb(), rec: newRecorder(),
-		dice:  rand.New(rand.NewPCG(seed, 0x64696365)),
-		ports: ports{rng: rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))}}
+		dice: rand.New(rand.NewPCG(seed, 0x64696365))}
 	if opt.Netns {
 		ns, err := newNetns(ctx)
 		if err != nil {
@@ -94,7 +93,7 @@ func newRun(ctx context.Context, f *fitting, seed uint64, opt Options) (*run, er
 	if err != nil {
 		return nil, fmt.Errorf("directory of the run: %w", err)
 	}
-	r.dir, r.starter = dir, newStarter()
+	r.dir = dir
 	r.net = &network{plan: f.plan, seed: seed, filter: r.ns}
 	r.people = newPeople(r, seed)
 	return r, nil
@@ -357,7 +356,6 @@ func hashOf(trace []sim.Event) (sum [32]byte) {
 func (r *run) cleanUp(ctx context.Context) error {
 	err := r.endAll()
 	r.net.close()
-	r.starter.close()
 	if r.ns != nil {
 		err = errors.Join(err, r.ns.close(ctx))
 	}

@@ -72,7 +72,7 @@ func (r *run) wayOf(call net.Conn, core string) (string, error) {
 		return "", err
 	}
 	for _, m := range r.everybody() {
-		if c, _ := m.process(); c != nil && hasOpen(c.pid(), socket) {
+		if c, _ := m.process(); c != nil && hasOpen(c.PID(), socket) {
 			return r.net.entrance(m.lane, core)
 		}
 	}

@@ -70,7 +70,7 @@ func (r *run) watch(ctx context.Context, m *member) {
 		}
 		r.compare(m, seen, &s, before)
 		r.checkResidency(m, &s)
-		if mib, ok := memoryOf(c.pid()); ok {
+		if mib, ok := memoryOf(c.PID()); ok {
 			r.rec.sample(check.Sample{Node: m.lane, What: "anonymous memory in MiB", Value: mib, Max: maxMemory})
 		}
 	}

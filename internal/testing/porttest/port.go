@@ -1,66 +1,37 @@
-// Package porttest finds ports for test servers that must know each other's before they start, or that start again,
-// and addresses where nobody answers. A port that ":0" gave is anybody's once it is closed.
+// Package porttest reserves ports until a test ends: for servers that must know each other's address before they start
+// or that restart, and for addresses where nobody answers. Tests in other processes cannot get these ports.
 package porttest
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
-	"slices"
 	"testing"
+
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
-// The ports lie below those that outgoing connections get. Each has a guard, so many above it. Package sim/live keeps the same guards.
-const (
-	first     = 10000
-	guardStep = 10000
-)
+// Set returns an empty set of reservations, which is released when the test ends.
+func Set(t testing.TB) *ports.Set {
+	var set ports.Set
+	t.Cleanup(func() {
+		if err := set.Release(); err != nil {
+			t.Error(err)
+		}
+	})
+	return &set
+}
 
-// Address gives a loopback address that nobody uses, and keeps it for this test until it ends,
-// though nobody may listen there for a while: tests of other processes find the guard.
+// Address reserves a loopback address.
 func Address(t testing.TB) string {
 	t.Helper()
-	return address(Base(t))
+	return fmt.Sprintf("%s:%d", ports.Loopback, Base(t))
 }
 
-// Base is Address for a program that counts its ports from one: it keeps that port and those at the offsets from it.
+// Base reserves a port and the ports at the given offsets from it, and returns the first.
 func Base(t testing.TB, offsets ...int) int {
 	t.Helper()
-	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
-	for {
-		base := first + rand.N(guardStep-slices.Max(offsets))
-		var guards []net.Listener
-		for _, n := range offsets {
-			if guard := reserve(base + n); guard != nil {
-				guards = append(guards, guard)
-			}
-		}
-		release := func() {
-			for _, guard := range guards {
-				_ = guard.Close() // nobody has used it
-			}
-		}
-		if len(guards) == len(offsets) {
-			t.Cleanup(release)
-			return base
-		}
-		release()
-	}
-}
-
-// reserve gives the guard of a port, or nil if the port is reserved or in use.
-func reserve(port int) net.Listener {
-	guard, err := net.Listen("tcp", address(port+guardStep))
+	base, err := Set(t).Base(ports.Loopback, offsets...)
 	if err != nil {
-		return nil
+		t.Fatal(err)
 	}
-	l, err := net.Listen("tcp", address(port))
-	if err != nil {
-		_ = guard.Close() // nobody has used it
-		return nil
-	}
-	_ = l.Close() // the same
-	return guard
+	return base
 }
-
-func address(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 )
 
 // Call does one request and decodes the answer; it fails the test unless the
@@ -204,13 +205,7 @@ func Do(t testing.TB, method, url string, body any, into any, headers ...string)
 // Await asks until something is so.
 func Await(t testing.TB, what string, is func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(Timeout)
-	for !is() {
-		if time.Now().After(deadline) {
-			t.Fatalf("waited %v for %s", Timeout, what)
-		}
-		<-time.After(20 * time.Millisecond)
-	}
+	nodetest.Await(t, what, is)
 }
 
 // Page reads what is at an address, whatever the status.

@@ -2,7 +2,6 @@ package e2etest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -16,36 +15,17 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // Running is a part of a cluster that runs until it is stopped.
-type Running struct {
-	stop context.CancelFunc
-	done chan error
-}
+type Running = nodetest.Running
 
 // Start runs a part in a goroutine.
-func Start(run func(context.Context) error) *Running {
-	ctx, cancel := context.WithCancel(context.Background())
-	r := &Running{stop: cancel, done: make(chan error, 1)}
-	go func() {
-		defer close(r.done) // so that End may be called again
-		r.done <- run(ctx)
-	}()
-	return r
-}
-
-// End stops the part and waits for its end, which must be a good one.
-func (r *Running) End(t testing.TB) {
-	t.Helper()
-	r.stop()
-	if err := <-r.done; err != nil && !errors.Is(err, context.Canceled) {
-		t.Errorf("part ended with %v", err)
-	}
-}
+func Start(run func(context.Context) error) *Running { return nodetest.Go(run) }
 
 // Site is an edge behind a link that can be cut.
 type Site struct {
@@ -70,17 +50,11 @@ type Cluster struct {
 	identities bool // nodes have certificates
 }
 
-// LogOf gives the nodes' log to whoever asks for it with CAUSEWAY_LOG=debug.
-func LogOf(t testing.TB) *slog.Logger {
-	var level slog.Level
-	if level.UnmarshalText([]byte(os.Getenv("CAUSEWAY_LOG"))) != nil {
-		return slog.New(slog.DiscardHandler)
-	}
-	return slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: level}))
-}
+// LogOf returns the log for nodes that a test opens itself.
+func LogOf(t testing.TB) *slog.Logger { return nodetest.Log(t, "node") }
 
 // Timeout bounds every wait of these tests; it is no promise of speed.
-const Timeout = 60 * time.Second
+const Timeout = nodetest.Timeout
 
 // NewCluster starts a core node and edges in this process, until the test ends.
 func NewCluster(t testing.TB, edges int) *Cluster {
@@ -116,7 +90,7 @@ func (c *Cluster) StartCore() {
 			c.t.Fatal(err)
 		}
 	}
-	n, err := core.Open(context.Background(), c.CoreConfig, "test", LogOf(c.t))
+	n, err := core.Open(context.Background(), c.CoreConfig, "test", nodetest.Log(c.t, c.CoreConfig.Node))
 	if err != nil {
 		c.t.Fatalf("open core: %v", err)
 	}
@@ -174,7 +148,7 @@ func (c *Cluster) join(s *Site) {
 // StartSite starts an edge that was stopped, on its directory and port.
 func (c *Cluster) StartSite(s *Site) {
 	c.t.Helper()
-	e, err := edge.Open(context.Background(), s.Config, "test", LogOf(c.t))
+	e, err := edge.Open(context.Background(), s.Config, "test", nodetest.Log(c.t, s.Name))
 	if err != nil {
 		c.t.Fatalf("open %s: %v", s.Name, err)
 	}

@@ -1,12 +1,11 @@
 package e2etest
 
 import (
-	"fmt"
-	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 )
 
 // Fleet is a core and edges in processes of their own.
@@ -25,32 +24,19 @@ func NewFleet(t testing.TB, cores, edges int) *Fleet {
 // NewFleetWith is NewFleet with what differs at the core nodes.
 func NewFleetWith(t testing.TB, cores, edges int, change func(*NodeConfig)) *Fleet {
 	t.Helper()
-	f := &Fleet{t: t}
-	dir := t.TempDir()
-	var peers, nats []string
-	for range cores {
-		peers, nats = append(peers, porttest.Address(t)), append(nats, porttest.Address(t))
+	nodes, err := launch.Layout(porttest.Set(t), t.TempDir(), cores, edges)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for i := range cores {
-		name := fmt.Sprintf("core-%d", i+1)
-		cfg := NodeConfig{Role: "core", Node: name, Data: filepath.Join(dir, name), API: porttest.Address(t), NATS: nats[i]}
-		if cores > 1 {
-			cfg.Cluster, cfg.Peers = peers[i], peers
-		}
+	f := &Fleet{t: t}
+	for _, cfg := range nodes[:cores] {
 		change(&cfg)
 		f.Cores = append(f.Cores, NewProcess(t, cfg))
 	}
-	for i := range nats {
-		nats[i] = "nats://" + nats[i]
+	for _, cfg := range nodes[cores:] {
+		f.Edges = append(f.Edges, NewProcess(t, cfg))
 	}
-	for i := range edges {
-		name := fmt.Sprintf("edge-%d", i+1)
-		f.Edges = append(f.Edges, NewProcess(t, NodeConfig{
-			Role: "edge", Node: name, Data: filepath.Join(dir, name), API: porttest.Address(t), Core: nats}))
-	}
-	for _, p := range f.All() {
-		p.Start()
-	}
+	f.Start()
 	return f
 }
 

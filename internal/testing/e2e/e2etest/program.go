@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/nodetest"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
@@ -60,8 +61,7 @@ func ProgramEnv(t *testing.T, count int) []string {
 		if err := door.Listen(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		run := Start(door.Run)
-		t.Cleanup(func() { run.End(t) })
+		nodetest.Run(t, door.Run)
 		ways["/links/"+s.Name], ways["/doors/"+s.Name] = s.Proxy, door
 		ways["/doors/"+strconv.Itoa(i)] = door
 		edges = append(edges, "http://"+door.Addr())

@@ -1,0 +1,98 @@
+// Package ports reserves ports for servers that must know each other's address before they start, or that restart.
+// A port that ":0" gave does not do for that: once it is closed, any process may get it.
+//
+// A reservation is a listener on a second port, the guard. So it holds among all processes that use this package, also
+// while the server is down, and it ends with the process that made it.
+package ports
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"strconv"
+	"sync"
+)
+
+// Loopback is the usual host of reserved ports.
+const Loopback = "127.0.0.1"
+
+// Ports and guards lie below the range from which systems serve ":0" and outgoing connections.
+const (
+	first     = 10000
+	guardStep = 10000 // from a port to its guard
+	maxTries  = 1000
+)
+
+// Set holds reservations. The zero value is empty and ready for concurrent use.
+type Set struct {
+	mu     sync.Mutex
+	guards []net.Listener
+}
+
+// Address reserves a port that is free on host, and returns HOST:PORT.
+func (s *Set) Address(host string) (string, error) {
+	port, err := s.Base(host)
+	if err != nil {
+		return "", err
+	}
+	return address(host, port), nil
+}
+
+// Base reserves a port and the ports at the given offsets from it, and returns the first.
+func (s *Set) Base(host string, offsets ...int) (base int, err error) {
+	offsets = slices.Compact(slices.Sorted(slices.Values(append([]int{0}, offsets...))))
+	for range maxTries {
+		base = first + rand.N(guardStep-slices.Max(offsets))
+		if err = s.Reserve(host, base, offsets); err == nil {
+			return base, nil
+		}
+	}
+	return 0, fmt.Errorf("find a free port on %s: %w", host, err)
+}
+
+// Reserve takes the ports at the offsets from a given base: all of them, or none.
+func (s *Set) Reserve(host string, base int, offsets []int) error {
+	var taken Set
+	for _, offset := range offsets {
+		guard, err := net.Listen("tcp", address(Loopback, base+offset+guardStep))
+		if err == nil {
+			taken.guards = append(taken.guards, guard)
+			err = checkFree(address(host, base+offset))
+		}
+		if err != nil {
+			return errors.Join(err, taken.Release())
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.guards = append(s.guards, taken.guards...)
+	return nil
+}
+
+func checkFree(addr string) error {
+	defer holdForks()()
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return err
+	}
+	return l.Close()
+}
+
+// Release ends all reservations of the set.
+func (s *Set) Release() (err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, guard := range s.guards {
+		err = errors.Join(err, guard.Close())
+	}
+	s.guards = nil
+	return err
+}
+
+// AwaitForks waits for the child processes that are just being started. Call it between closing a port and opening it
+// again: until a child runs its program, it has a copy of each listener of this process.
+func AwaitForks() { holdForks()() }
+
+func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
