@@ -70,17 +70,6 @@ func OpenOutbox(c *Client, dir string) (*Outbox, error) {
 	return o, nil
 }
 
-// Close releases the directory, which Windows cannot move or delete while it is open. Unsent messages stay in the
-// directory. Call Close after [Outbox.Run] has returned, and do not use the outbox afterwards.
-func (o *Outbox) Close() error {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.spool == nil {
-		return nil
-	}
-	return o.spool.dir.Close()
-}
-
 func (l *letter) size() int {
 	d := &l.Draft
 	return max(4<<10, len(d.Text)+len(d.Content)+len(d.ToolCalls)+len(d.Metadata))

@@ -38,11 +38,6 @@ func openOutbox(t testing.TB, c *Client, dir string) *Outbox {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if err := o.Close(); err != nil {
-			t.Error(err)
-		}
-	})
 	return o
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -15,7 +14,9 @@ import (
 // spool is a directory with a file for each message: a checksum, then JSON. A file
 // appears whole or not at all. Removals are not synced: a message that comes back
 // after a power cut is sent again under its key.
-type spool struct{ dir *os.Root }
+//
+// No file or directory stays open between calls, because Windows could not move or delete it meanwhile.
+type spool struct{ dir string } // absolute, because the program may change its working directory
 
 const unfinished = ".part" // ends the name of a file that is being written
 
@@ -28,20 +29,23 @@ func openSpool(dir string) (*spool, []letter, error) {
 	if err := syncNewDirectory(dir); err != nil {
 		return nil, nil, err
 	}
-	root, err := os.OpenRoot(dir)
+	dir, err := absolute(dir)
 	if err != nil {
 		return nil, nil, err
 	}
-	s := &spool{root}
+	s := &spool{dir}
 	queue, err := s.read()
 	if err != nil {
-		return nil, nil, errors.Join(err, root.Close())
+		return nil, nil, err
 	}
 	return s, queue, nil
 }
 
+// path does not use filepath.Join, which would resolve ".." without regard to symbolic links.
+func (s *spool) path(name string) string { return s.dir + string(os.PathSeparator) + name }
+
 func (s *spool) read() ([]letter, error) {
-	files, err := fs.ReadDir(s.dir.FS(), ".")
+	files, err := os.ReadDir(s.dir)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +57,7 @@ func (s *spool) read() ([]letter, error) {
 			}
 			continue
 		}
-		b, err := s.dir.ReadFile(f.Name())
+		b, err := os.ReadFile(s.path(f.Name()))
 		if err != nil {
 			return nil, err
 		}
@@ -79,7 +83,7 @@ func (s *spool) keep(l *letter) error {
 		return err
 	}
 	name := fileOf(l.Number)
-	f, err := s.dir.Create(name + unfinished)
+	f, err := os.Create(s.path(name + unfinished))
 	if err != nil {
 		return err
 	}
@@ -87,10 +91,10 @@ func (s *spool) keep(l *letter) error {
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return errors.Join(err, s.remove(name+unfinished))
 	}
-	if err := retryWhileInUse(func() error { return s.dir.Rename(name+unfinished, name) }); err != nil {
+	if err := retryWhileInUse(func() error { return os.Rename(s.path(name+unfinished), s.path(name)) }); err != nil {
 		return errors.Join(err, s.remove(name+unfinished))
 	}
-	if err := syncName(s.dir, name); err != nil {
+	if err := s.syncName(name); err != nil {
 		return errors.Join(err, s.remove(name))
 	}
 	return nil
@@ -99,7 +103,7 @@ func (s *spool) keep(l *letter) error {
 func (s *spool) drop(number uint64) error { return s.remove(fileOf(number)) }
 
 func (s *spool) remove(name string) error {
-	return retryWhileInUse(func() error { return s.dir.Remove(name) })
+	return retryWhileInUse(func() error { return os.Remove(s.path(name)) })
 }
 
 // syncAndClose takes the results of a call that opens a file or a directory.

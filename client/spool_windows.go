@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"syscall"
 	"time"
 )
@@ -12,14 +13,16 @@ const (
 	longestInUse        = 5 * time.Second
 )
 
+func absolute(dir string) (string, error) { return filepath.Abs(dir) }
+
 // syncNewDirectory has nothing to do, because Windows refuses to sync a directory. NTFS logs changes of names in order,
-// so the first [syncName] also covers the creation of the directory.
+// so the first syncName also covers the creation of the directory.
 func syncNewDirectory(string) error { return nil }
 
-// syncName makes the new name of a file in dir survive a power cut. Windows writes the metadata of a file when the
+// syncName makes the new name of a file survive a power cut. Windows writes the metadata of a file when the
 // file itself is flushed, which needs write access.
-func syncName(dir *os.Root, name string) error {
-	return retryWhileInUse(func() error { return syncAndClose(dir.OpenFile(name, os.O_WRONLY, 0)) })
+func (s *spool) syncName(name string) error {
+	return retryWhileInUse(func() error { return syncAndClose(os.OpenFile(s.path(name), os.O_WRONLY, 0)) })
 }
 
 // retryWhileInUse repeats a change of a file while another program has the file open, for at most longestInUse.
