@@ -3,20 +3,19 @@ GO      ?= go
 BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
-# The race detector needs a C compiler; without one the tests run all the same, and say so.
-RACE := $(shell command -v $$($(GO) env CC) >/dev/null 2>&1 && echo -race)
 
-.PHONY: help build dev assistant assistant-test quick test python integrations lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev assistant assistant-test quick test test-packages stress python integrations lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
 	@echo "make dev     build, then run a core and two edges on loopback"
 	@echo "make assistant  the example assistant, beside make dev (needs Python 3.11; ARGS='--url URL --model NAME')"
 	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
-	@echo "make quick   vet, the pure packages, transcripts, found plans and one real cluster; about a minute"
-	@echo "make test    all tests, most of them with the race detector"
-	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge; the tests of the client (needs Python 3.11)"
-	@echo "make integrations  what the frameworks of others ask of the adapters in client/ (needs npm and Python; minutes)"
+	@echo "make quick   the pure packages, transcripts and one real cluster; about two minutes"
+	@echo "make test    the tests; FULL=1 adds the race detector and the slow suites (PACKAGES=./core for a part; docs/TESTING.md)"
+	@echo "make stress  the cluster tests five times beside a busy core (ROUNDS=20 PACKAGES=./core FULL=1)"
+	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
+	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
@@ -41,8 +40,8 @@ dev: build
 assistant: examples/assistant/.venv
 	@PYTHONPATH=client/python/src $</bin/python examples/assistant/assistant.py $(ARGS)
 
-assistant-test: build integrations/assistant/.venv
-	$(SHIPPED) $(GO) test -tags assistant -count=1 ./integrations/assistant
+assistant-test:
+	$(MAKE) test FULL=1 PACKAGES=./integrations/assistant
 
 integrations/assistant/.venv: examples/assistant/requirements.txt
 
@@ -52,36 +51,29 @@ integrations/assistant/.venv integrations/python/.venv: %/.venv: %/requirements.
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@
 
-# The larger pure packages. They start no goroutine, so the race detector would only make their tests five times slower.
-# The tests of their callers run them under the race detector.
-PURE := ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/loop ./internal/region ./internal/rollout/... \
-  ./internal/store/journal
-# These are not pure, but also run in one goroutine. Package sim has the race detector on the same worlds.
-WORLDS := ./sim/scenario ./sim/check
-# These test JavaScript, or tools of the project. Other tests run the same nodes under the race detector.
-TOOLS := ./integrations/js ./sim/report ./sim/mistakes ./internal/testing/purity ./internal/tool/bench
-# Tests that spend their time on drawn worlds, large inputs or searching files. The other tests of their packages keep the race detector.
-BULK := Test(Swarm|RegionSeeds|DrawnPlansReachTheLimits|Docs|Sim(Run|Expl)[A-Za-z]*|ParsersOf[A-Za-z]+|BitFlips|Truncation|StartReadsLittle|ReadCacheCountsItsMemory|DeletedSpaceIsFree|RestartsLeaveFewFiles|ErasureLeavesNothingOnAnyDisk)
-BULK_PACKAGES = $$(grep -rlE --include='*_test.go' --exclude-dir=node_modules --exclude-dir='.?*' '^func $(BULK)\(' . | xargs -n1 dirname | sort -u)
 # The settings of `make build`. With other settings, Go would compile all dependencies once more.
 SHIPPED := env CGO_ENABLED=0 GOFLAGS=-trimpath
+RUNNER  := $(SHIPPED) CAUSEWAY_FULL=$(filter-out 0,$(FULL)) CAUSEWAY_BINARY='$(CURDIR)/$(BIN)' $(GO) run ./internal/testing/runner
+ROUNDS  ?= 5
 
 # Property tests draw the same cases each time; `make soak` draws new ones.
-quick test: export RAPID_SEED ?= 1
+quick test stress: export RAPID_SEED ?= 1
 
 quick:
-	$(SHIPPED) $(GO) vet ./...
-	$(SHIPPED) $(GO) test $(PURE) ./internal/sync/ahead ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust
-	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|FoundPlansHold|CutLinkConverges)$$' ./internal/testing/purity ./sim ./sim/scenario ./internal/testing/e2e
+	$(SHIPPED) $(GO) test ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/... ./internal/region \
+	  ./internal/rollout/... ./internal/store/journal ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust
+	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|CutLinkConverges)$$' ./internal/testing/purity ./sim ./internal/testing/e2e
+
+# What the linters and the full tests need from PyPI and npm.
+test-packages: client/python/.venv integrations/python/.venv integrations/assistant/.venv integrations/js/node_modules .ci/node_modules
+
+test stress: build $(if $(filter-out 0,$(FULL)),test-packages)
 
 test:
-	@[ -n "$(RACE)" ] || echo "no C compiler here: testing WITHOUT the race detector"
-	$(SHIPPED) $(GO) vet ./...
-	$(SHIPPED) $(GO) test -shuffle=on -timeout 20m $(WORLDS) $(TOOLS) $(PURE)
-	$(SHIPPED) $(GO) test -shuffle=on -timeout 20m -run '^$(BULK)$$|ReviveInCluster' $(BULK_PACKAGES) ./internal/cluster/bus
-	$(GO) test $(RACE) -exec '$(SHIPPED)' -shuffle=on -timeout 20m -skip '^$(BULK)$$' $$($(GO) list ./... | grep -vxF "$$($(GO) list $(WORLDS) $(TOOLS) $(PURE))")
-	$(if $(filter linux/amd64,$(shell $(GO) env GOOS)/$(shell $(GO) env GOARCH)),GOARCH=386 $(GO) test ./internal/store ./internal/store/badgerdb ./internal/store/disk,@echo "NOT RUN: the store in a 32-bit process needs linux/amd64")
-	cd integrations/telemetry && $(SHIPPED) $(GO) test ./...
+	@$(RUNNER) $(PACKAGES)
+
+stress:
+	@$(RUNNER) -stress $(ROUNDS) $(PACKAGES)
 
 ASSISTANT := examples/assistant integrations/assistant
 
@@ -90,11 +82,10 @@ python: client/python/.venv integrations/assistant/.venv
 	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
 	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
-	cd client/python && .venv/bin/pytest -q
 
 integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules
-	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -timeout 20m ./integrations/...
+	CAUSEWAY_INTEGRATIONS=1 $(SHIPPED) $(GO) test -count=1 -timeout 20m ./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
 # The exported names of the released packages. A release remakes the file:

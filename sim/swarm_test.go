@@ -119,8 +119,7 @@ func hashes(t *testing.T, keep bool) string {
 }
 
 // TestTraceIsAFunctionOfTheSeed: twice in a row, with the trace kept and not,
-// on one processor, and in a program built without the race detector (or with
-// it, if this one has none).
+// and in other processes, on one processor and on two.
 func TestTraceIsAFunctionOfTheSeed(t *testing.T) {
 	t.Parallel()
 	if name := os.Getenv("CAUSEWAY_HASHES"); name != "" {
@@ -133,10 +132,9 @@ func TestTraceIsAFunctionOfTheSeed(t *testing.T) {
 	if got := hashes(t, true); got != want {
 		t.Errorf("with the trace kept:\n%swant\n%s", got, want)
 	}
-	binary := filepath.Join(t.TempDir(), "plain.test")
-	build := exec.CommandContext(t.Context(), "go", "test", "-c", "-o", binary, ".")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build without the race detector: %v\n%s", err, out)
+	binary, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
 	}
 	for _, procs := range []string{"1", "2"} {
 		name := filepath.Join(t.TempDir(), "hashes")
@@ -150,7 +148,7 @@ func TestTraceIsAFunctionOfTheSeed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if string(got) != want {
-			t.Errorf("GOMAXPROCS=%s, built without the race detector:\n%swant\n%s", procs, got, want)
+			t.Errorf("GOMAXPROCS=%s:\n%swant\n%s", procs, got, want)
 		}
 	}
 }

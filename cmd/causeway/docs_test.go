@@ -95,6 +95,8 @@ func pages(t *testing.T) []string {
 // TestDocs runs the examples of all pages beside one cluster. What a page marks as not run, and what is for several
 // machines (console), is read by TestCommandsInDocs.
 // The programs of docs/integrations and client, which need packages of others, are run by the tests in integrations.
+//
+//test:norace runs the simulator and builds programs
 func TestDocs(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -35,6 +35,8 @@ func anchors(t *testing.T, page string) map[string]bool {
 }
 
 // TestLinks: links between pages lead somewhere, and so do names of pages in code, comments and texts.
+//
+//test:norace searches many files
 func TestLinks(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("..", "..")

@@ -38,6 +38,7 @@ func lastLine(s string) string {
 	return lines[len(lines)-1]
 }
 
+//test:norace runs the simulator
 func TestSimRun(t *testing.T) {
 	t.Parallel()
 	name := write(t, smallScenario)
@@ -74,6 +75,8 @@ func TestSimLeavesTheMemoryLimit(t *testing.T) {
 
 // TestSimRunFails: a scenario whose expectation is missed ends with exit code 1,
 // and its last line repeats it.
+//
+//test:norace runs the simulator
 func TestSimRunFails(t *testing.T) {
 	t.Parallel()
 	name := write(t, smallScenario+"expect: {acked: 1000000}\n")
@@ -91,6 +94,8 @@ func TestSimRunFails(t *testing.T) {
 
 // TestSimRunFailsAloud: neither JSON nor a page that cannot be written hides what
 // was found.
+//
+//test:norace runs the simulator
 func TestSimRunFailsAloud(t *testing.T) {
 	t.Parallel()
 	name := write(t, smallScenario+"expect: {acked: 1000000}\n")
@@ -122,6 +127,8 @@ func TestSimStops(t *testing.T) {
 
 // TestSimExplains: a failure is made smaller and saved, and the command that is
 // printed repeats it.
+//
+//test:norace runs the simulator
 func TestSimExplains(t *testing.T) {
 	t.Parallel()
 	e := exploring{shape: sim.Shape{Cores: 1, Edges: 2, Length: 20 * time.Second}, shrink: 30, save: t.TempDir()}
@@ -180,6 +187,7 @@ spec:
 	}
 }
 
+//test:norace runs the simulator
 func TestSimExplore(t *testing.T) {
 	t.Parallel()
 	code, out, stderr := cli(t, "", "sim", "explore", "--seeds", "2", "--cores", "1", "--edges", "2", "--length", "20s", "--json", "--save", t.TempDir())
@@ -208,6 +216,7 @@ func TestSimList(t *testing.T) {
 	}
 }
 
+//test:norace runs the simulator
 func TestSimRunPrintsExcuses(t *testing.T) {
 	t.Parallel()
 	name := write(t, `length: 20s
@@ -225,6 +234,8 @@ faults:
 }
 
 // With --keep-going a failure does not end the search.
+//
+//test:norace runs the simulator
 func TestSimExploreKeepsGoing(t *testing.T) {
 	t.Parallel()
 	fails := func(uint64) *sim.Plan {

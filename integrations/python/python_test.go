@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
@@ -35,4 +36,15 @@ causeway_sync.Client(sys.argv[1]).serve(lambda turn: "about " + turn.question["c
 		agent.Env, agent.Stderr = append(os.Environ(), "PYTHONPATH=../../client/python/src"), t.Output()
 		return agent.Run()
 	})
+}
+
+// TestClient runs the client's own tests, which need no framework and no node.
+func TestClient(t *testing.T) {
+	t.Parallel()
+	venv := need.Made(t, "client/python/.venv")
+	cmd := exec.CommandContext(t.Context(), filepath.Join(venv, "bin", "pytest"), "-q")
+	cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Dir(venv), t.Output(), t.Output()
+	if err := cmd.Run(); err != nil {
+		t.Fatal(err)
+	}
 }

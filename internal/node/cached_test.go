@@ -129,6 +129,8 @@ func weighCache(t *testing.T, n *Node, form string, sessions map[string][]string
 }
 
 // The cache counts at least the memory that it takes, and not much more. This test is not parallel: the heap belongs to the process.
+//
+//test:norace fills a large store
 func TestReadCacheCountsItsMemory(t *testing.T) {
 	n := openForIntake(t, admission.DefaultLimitsConfig())
 	for _, kind := range []string{"usual", "short", "long", "metadata", "padded", "tools", "open", "blocks", "nested", "items", "pushed", "begun"} {

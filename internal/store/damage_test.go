@@ -187,6 +187,8 @@ func each(t *testing.T, n int, fn func(i int)) {
 
 // One flipped bit anywhere in the directory gives an error, a reported loss, or
 // no harm: never wrong bytes, never silent absence, never a dead process.
+//
+//test:norace opens a store many times
 func TestBitFlips(t *testing.T) {
 	t.Parallel()
 	im, data := populated(t)
@@ -216,6 +218,8 @@ func TestBitFlips(t *testing.T) {
 }
 
 // A file that is cut off, or gone, is found out too.
+//
+//test:norace opens a store many times
 func TestTruncation(t *testing.T) {
 	t.Parallel()
 	im, data := populated(t)

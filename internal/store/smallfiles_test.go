@@ -71,6 +71,7 @@ func (r *running) awaitValueFiles(t *testing.T, most int) {
 	}
 }
 
+//test:norace opens a store many times
 func TestRestartsLeaveFewFiles(t *testing.T) {
 	t.Parallel()
 	const runs, merged = 40, 16 // so many small files become one

@@ -10,6 +10,8 @@ import (
 
 // TestDeletedSpaceIsFree: who deletes as much as he writes does not fill the disk.
 // The value log gives its space back when compactions have found what is dead in it.
+//
+//test:norace fills a large store
 func TestDeletedSpaceIsFree(t *testing.T) {
 	t.Parallel()
 	o := options(t)

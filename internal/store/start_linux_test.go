@@ -47,6 +47,8 @@ func cachedBytes(t *testing.T, paths []string, drop bool) (cached int) {
 }
 
 // A start reads a small part of the tables and of the value log, and after a stop nothing of the journal.
+//
+//test:norace fills a large store
 func TestStartReadsLittle(t *testing.T) {
 	t.Parallel()
 	const largeRecords, largeBytes = 1400, 20_000 // 28 MB, in one file of the value log

@@ -133,7 +133,7 @@ func limitsOf(db *badgerdb.DB, extra int) limits {
 // verifies tables, run until [Store.Close]. It returns [ErrInUse] if another process
 // has the directory, a [*RefusedError] if the operating system is in the way, and
 // a [*DamageError] for a store that is damaged. It returns [ErrKey], and changes nothing, if a key is missing.
-// It returns [badgerdb.ErrUnsupported] if the program
+// It returns the error of [badgerdb.CheckBuild] if the program
 // was built with modules under which data would not be safe.
 func Open(o Options) (*Store, error) {
 	if err := o.Validate(); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/limits/limitstest"
 )
 
+//test:norace parses large inputs
 func TestParsersOfCommands(t *testing.T) {
 	limitstest.Check(t, limitstest.Parser{
 		Name: "Redis command", Usual: 100, Past: MaxArgs + 1,

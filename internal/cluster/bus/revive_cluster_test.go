@@ -9,8 +9,10 @@ import (
 
 // F9: the disk of a node of a cluster was full, and is not any more.
 //
-// The race detector is off here, and make test runs this test by itself: while JetStream starts, the server
+// The race detector is off here: while JetStream starts, the server
 // (jetStream.setupMetaGroup, nats-server 2.15.2) sets a field that its handlers of other nodes' requests read without a lock.
+//
+//test:norace nats-server has that data race
 func TestReviveInCluster(t *testing.T) {
 	t.Parallel()
 	for name, fail := range map[string]func(streamCopy) error{

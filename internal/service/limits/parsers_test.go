@@ -60,6 +60,7 @@ func nested(head, open, inner, shut, tail string) func(n int) []byte {
 	}
 }
 
+//test:norace parses large inputs
 func TestParsersOfRequests(t *testing.T) {
 	const sessions = "/v1/spaces/default/sessions"
 	h, opened := httpapi.Handler(&httpapitest.Service{}, nil), 0
@@ -100,6 +101,7 @@ func TestParsersOfRequests(t *testing.T) {
 	)
 }
 
+//test:norace parses large inputs
 func TestParsersOfJSON(t *testing.T) {
 	scan := func(b []byte) error {
 		if _, ok := rawjson.Scan(b, rawjson.DepthLimit); !ok {
@@ -128,6 +130,7 @@ func TestParsersOfJSON(t *testing.T) {
 	)
 }
 
+//test:norace parses large inputs
 func TestParsersOfFiles(t *testing.T) {
 	conversations := func(b []byte) error {
 		for doc, err := range chatfile.Documents(bytes.NewReader(b)) {
@@ -206,6 +209,7 @@ func (firstEntry) Begin(backup.Head) error             { return nil }
 func (firstEntry) Entry(_, _ []byte) error             { return errEntry }
 func (firstEntry) File(protocol.File, io.Reader) error { return nil }
 
+//test:norace parses large inputs
 func TestParsersOfTokensAndOps(t *testing.T) {
 	const origin = vclock.Origin("edge-1~aaaaaaaa")
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))

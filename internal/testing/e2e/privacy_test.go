@@ -56,6 +56,8 @@ func confide(t *testing.T, node, id string) (texts []string) {
 }
 
 // One edge is away during the erasure, and writes to the session meanwhile. The other nodes are killed as they compact.
+//
+//test:norace searches many files
 func TestErasureLeavesNothingOnAnyDisk(t *testing.T) {
 	t.Parallel()
 	for name, key := range map[string]string{"plain": "", "encrypted": storeKey} {

@@ -14,11 +14,14 @@ func IsFull() bool { return os.Getenv("CAUSEWAY_FULL") != "" }
 
 func isIntegrations() bool { return os.Getenv("CAUSEWAY_INTEGRATIONS") != "" }
 
+// SlowSuite is the reason that a plain run gives for a slow test that it leaves out.
+const SlowSuite = "slow suite: run `make test FULL=1`"
+
 // Full marks a slow test, which runs only with `make test FULL=1`.
 func Full(t testing.TB) {
 	t.Helper()
 	if !IsFull() {
-		t.Skip("slow suite: run `make test FULL=1`")
+		t.Skip(SlowSuite)
 	}
 }
 

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const module = "github.com/causeway-sync/causeway/"
+
+// testPackage is a package that has tests.
+type testPackage struct {
+	path   string   // relative to the module
+	raced  []string // the names of its tests without the marker //test:norace
+	norace []string // the names of its tests with that marker
+}
+
+// list returns the packages that match the patterns, or all, and that have tests.
+func list(patterns []string) ([]testPackage, error) {
+	if len(patterns) == 0 {
+		patterns = []string{"./..."}
+	}
+	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles"}, patterns...)...)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w", err)
+	}
+	var packages []testPackage
+	for listed := json.NewDecoder(bytes.NewReader(out)); listed.More(); {
+		var found struct {
+			ImportPath, Dir           string
+			TestGoFiles, XTestGoFiles []string
+		}
+		if err := listed.Decode(&found); err != nil {
+			return nil, fmt.Errorf("go list: %w", err)
+		}
+		p, files := testPackage{path: strings.TrimPrefix(found.ImportPath, module)}, slices.Concat(found.TestGoFiles, found.XTestGoFiles)
+		for _, file := range files {
+			source, err := os.ReadFile(filepath.Join(found.Dir, file))
+			if err != nil {
+				return nil, err
+			}
+			p.addTests(string(source))
+		}
+		if len(files) > 0 {
+			packages = append(packages, p)
+		}
+	}
+	return packages, nil
+}
+
+// testFunc matches the start of a test. The marker is on the line before, where gofmt puts it.
+var testFunc = regexp.MustCompile(`(?m)^(//test:norace\b.*\n)?func ((?:Test|Fuzz)\w*)\(`)
+
+func (p *testPackage) addTests(source string) {
+	for _, match := range testFunc.FindAllStringSubmatch(source, -1) {
+		if marker, name := match[1], match[2]; marker != "" {
+			p.norace = append(p.norace, name)
+		} else {
+			p.raced = append(p.raced, name)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+// Runner is the program behind `make test` and `make stress`. It divides the tests among a few calls of `go test`,
+// so that each test runs once, and ends with a summary: the slowest tests, the tests that did not run, and the failures.
+//
+//	[CAUSEWAY_FULL=1] runner [-stress ROUNDS] [PACKAGE...]
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"sync"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
+)
+
+func main() {
+	o := options{full: need.IsFull()}
+	flag.IntVar(&o.stress, "stress", 0, "run the packages that start clusters this many times, beside a busy core")
+	flag.Parse()
+	o.patterns = flag.Args()
+	began, r := time.Now(), newReport(os.Stdout)
+	err := run(o, r)
+	r.summarize(time.Since(began))
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func run(o options, r *report) error {
+	packages, err := list(o.patterns)
+	if err != nil {
+		return err
+	}
+	passes, err := plan(o, packages)
+	if err != nil {
+		return err
+	}
+	if o.stress == 0 {
+		return runPasses(passes, r)
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	go keepCoreBusy(ctx)
+	for round := 1; round <= o.stress; round++ {
+		fmt.Printf("round %d of %d\n", round, o.stress)
+		err = errors.Join(err, runPasses(passes, r))
+	}
+	return err
+}
+
+func keepCoreBusy(ctx context.Context) {
+	for ctx.Err() == nil {
+		continue
+	}
+}
+
+// runPasses runs the foreground passes one after the other, and the background passes beside them.
+func runPasses(passes []pass, r *report) error {
+	errs := make([]error, len(passes))
+	var wg sync.WaitGroup
+	for i, p := range passes {
+		if p.background {
+			wg.Go(func() { errs[i] = runPass(p, r) })
+		}
+	}
+	for i, p := range passes {
+		if !p.background {
+			errs[i] = runPass(p, r)
+		}
+	}
+	wg.Wait()
+	return errors.Join(errs...)
+}
+
+func runPass(p pass, r *report) error {
+	if p.omitted != "" {
+		r.omit(p.name, p.omitted)
+		return nil
+	}
+	args := p.command()
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir, cmd.Env, cmd.Stderr = p.dir, append(os.Environ(), p.env...), os.Stderr
+	events, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if err := errors.Join(r.read(p.name, events), cmd.Wait()); err != nil {
+		return fmt.Errorf("the pass %q failed: %w", p.name, err)
+	}
+	return nil
+}

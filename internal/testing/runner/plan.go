@@ -1,0 +1,123 @@
+package main
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
+)
+
+// group names packages by their paths. A path that ends in "/..." includes the packages below it.
+type group []string
+
+func (g group) has(path string) bool {
+	return slices.ContainsFunc(g, func(pattern string) bool {
+		top, tree := strings.CutSuffix(pattern, "/...")
+		return path == top || tree && strings.HasPrefix(path, top+"/")
+	})
+}
+
+var (
+	// The tests of these packages compute in one goroutine and wait for nothing. They get the processor time that the
+	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
+	computing = group{"sim/scenario", "sim", "session", "sim/check", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
+		"internal/format/...", "internal/sync/loop", "internal/region", "internal/rollout/...", "internal/store/journal",
+		"internal/testing/purity"}
+	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
+	programs = group{"integrations/...", "client/js", "sim/report", "internal/tool/bench", "internal/testing/releases/..."}
+	// These packages start clusters. `make stress` repeats them.
+	clusters = group{"cmd/causeway", "internal/testing/e2e/...", "core", "edge", "internal/cluster/...", "sim/live", "examples/agent"}
+	// These packages have code for 32-bit processes, so their tests also run in one.
+	narrow = group{"internal/store", "internal/store/badgerdb", "internal/store/disk"}
+	// These modules have a go.mod of their own, to keep their dependencies out of the product's.
+	otherModules = []string{"integrations/telemetry", ".ci/release"}
+)
+
+type options struct {
+	full     bool
+	stress   int      // rounds
+	patterns []string // empty: everything
+}
+
+// pass is one call of `go test`.
+type pass struct {
+	name       string
+	dir        string
+	env, flags []string
+	packages   []string
+	background bool   // runs at a low priority, beside the other passes
+	omitted    string // the reason why the pass does not run; empty if it runs
+}
+
+func (p *pass) add(path string) { p.packages = append(p.packages, "./"+path) }
+
+func (p pass) command() []string {
+	// `make lint` runs vet. Results are never cached, because Go does not see what the programs that tests start depend on.
+	command := []string{"go", "test", "-json", "-vet=off", "-count=1", "-shuffle=on"}
+	if p.background {
+		return slices.Concat([]string{"nice", "-n", "19"}, command, []string{"-timeout=80m"}, p.flags, p.packages)
+	}
+	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once.
+	return slices.Concat(command, []string{"-timeout=20m", "-parallel=4"}, p.flags, p.packages)
+}
+
+// plan divides the tests of the packages among passes.
+func plan(o options, packages []testPackage) ([]pass, error) {
+	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
+	plain := pass{name: "plain"}
+	// Only the test itself needs cgo. Programs that it builds share the build cache of the shipped binary.
+	race := pass{name: "race", flags: []string{"-race", "-exec=env CGO_ENABLED=0"}, env: []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"}}
+	norace := pass{name: "norace"}
+	bits32 := pass{name: "32-bit store", env: []string{"GOARCH=386"}, omitted: o.whyNot32Bit()}
+	var raced, marked []string
+	for _, p := range packages {
+		switch {
+		case o.stress > 0 && len(o.patterns) == 0 && !clusters.has(p.path):
+			continue
+		case computing.has(p.path):
+			compute.add(p.path)
+		case programs.has(p.path) || !o.full:
+			plain.add(p.path)
+		default:
+			race.add(p.path)
+			raced, marked = append(raced, p.raced...), append(marked, p.norace...)
+			if len(p.norace) > 0 {
+				norace.add(p.path)
+			}
+		}
+		if narrow.has(p.path) {
+			bits32.add(p.path)
+		}
+	}
+	for _, name := range marked {
+		if slices.Contains(raced, name) { // -skip applies to all packages, so the other test would not run at all
+			return nil, fmt.Errorf("two tests are named %s, and only one has the marker //test:norace: rename one", name)
+		}
+	}
+	names := "^(" + strings.Join(marked, "|") + ")$"
+	race.flags, norace.flags = append(race.flags, "-skip="+names), []string{"-run=" + names}
+
+	passes := []pass{compute, race, plain, norace, bits32}
+	if len(o.patterns) == 0 && o.stress == 0 {
+		for _, dir := range otherModules {
+			passes = append(passes, pass{name: dir, dir: dir, packages: []string{"./..."}, omitted: o.whyNotSlow()})
+		}
+	}
+	return slices.DeleteFunc(passes, func(p pass) bool { return len(p.packages) == 0 }), nil
+}
+
+func (o options) whyNotSlow() string {
+	if o.full {
+		return ""
+	}
+	return need.SlowSuite
+}
+
+func (o options) whyNot32Bit() string {
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+		return "needs linux/amd64"
+	}
+	return o.whyNotSlow()
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// runs reports whether `go test` runs the named test of a package in this pass.
+func (p pass) runs(path, test string) bool {
+	runs := slices.Contains(p.packages, "./"+path) && p.omitted == ""
+	for _, flag := range p.flags {
+		if name, pattern, _ := strings.Cut(flag, "="); runs && (name == "-run" || name == "-skip") {
+			runs = regexp.MustCompile(pattern).MatchString(test) == (name == "-run")
+		}
+	}
+	return runs
+}
+
+func TestEveryTestOfTheRepositoryRunsOnce(t *testing.T) {
+	t.Parallel()
+	packages, err := list([]string{module + "..."})
+	if err != nil || len(packages) == 0 {
+		t.Fatalf("%d packages, %v", len(packages), err)
+	}
+	for _, full := range []bool{false, true} {
+		passes, err := plan(options{full: full}, packages)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, p := range packages {
+			for _, test := range slices.Concat(p.raced, p.norace) {
+				var in []string
+				for _, pass := range passes {
+					if pass.runs(p.path, test) && !slices.Contains(pass.env, "GOARCH=386") {
+						in = append(in, pass.name)
+					}
+				}
+				if len(in) != 1 {
+					t.Errorf("full=%v: %s %s runs in the passes %v", full, p.path, test, in)
+				}
+			}
+		}
+	}
+	for _, pattern := range slices.Concat(computing, programs, clusters, narrow) {
+		if !slices.ContainsFunc(packages, func(p testPackage) bool { return group{pattern}.has(p.path) }) {
+			t.Errorf("%s names no package with tests", pattern)
+		}
+	}
+}
+
+func TestAMarkerHidesNoOtherTest(t *testing.T) {
+	t.Parallel()
+	a, b := testPackage{path: "a"}, testPackage{path: "b"}
+	a.addTests("// Text.\n//\n//test:norace large input\nfunc TestSame(t *testing.T) {}\n")
+	b.addTests("func TestSame(t *testing.T) {}\n")
+	if _, err := plan(options{full: true}, []testPackage{a, b}); err == nil || !strings.Contains(err.Error(), "TestSame") {
+		t.Errorf("plan = %v, want an error that names the test", err)
+	}
+}
+
+func TestReportShowsFailuresAndSkips(t *testing.T) {
+	t.Parallel()
+	const events = `{"Action":"output","Package":"a","Test":"TestGood","Output":"noise\n"}
+{"Action":"pass","Package":"a","Test":"TestGood","Elapsed":7}
+{"Action":"output","Package":"a","Test":"TestRedis","Output":"    a_test.go:9: needs redis-server: install it\n"}
+{"Action":"output","Package":"a","Test":"TestRedis","Output":"--- SKIP: TestRedis (0.00s)\n"}
+{"Action":"skip","Package":"a","Test":"TestRedis"}
+{"Action":"output","Package":"a","Test":"TestBad","Output":"got 1, want 2\n"}
+{"Action":"fail","Package":"a","Test":"TestBad"}
+{"Action":"fail","Package":"a"}
+{"Action":"output","Package":"b","Test":"TestHangs","Output":"panic: test timed out\n"}
+{"Action":"fail","Package":"b"}
+{"Action":"build-output","Output":"c.go:1: undefined: x\n"}
+not an event
+`
+	var out strings.Builder
+	r := newReport(&out)
+	if err := r.read("plain", strings.NewReader(events)); err != nil {
+		t.Fatal(err)
+	}
+	r.summarize(0)
+	for _, want := range []string{"got 1, want 2", "panic: test timed out", "undefined: x", "not an event", "tests:\n    7.0s  a TestGood",
+		"NOT RUN, needs redis-server: install it\n    a TestRedis\n", "FAILED\n    a TestBad\n    b\n", "\n1 passed, 2 failed, 1 skipped\n"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the report lacks %q:\n%s", want, &out)
+		}
+	}
+	if strings.Contains(out.String(), "noise") {
+		t.Errorf("the report has the output of a test that passed:\n%s", &out)
+	}
+}
