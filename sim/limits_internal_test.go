@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 // Drawn plans reach every limit that [Limits] names. TestSwarmDrawsManySpaces has the plans for the one that costs most.
 func TestDrawnPlansReachTheLimits(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	missing := slices.DeleteFunc(Limits(), func(name string) bool { return name == string(limits.SpacesPerNode) })
 	run := func(p *Plan, seed uint64) {
 		r, err := Run(p, seed, Options{})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/scenario"
 )
@@ -12,6 +13,7 @@ import (
 // TestRegionSeeds: drawn plans with regions keep all promises, can be saved, and between them do all that regions do.
 func TestRegionSeeds(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	missing := []string{"op_crossed", "failed_over", "region_changed", "region_removed", "write_at_remote", "space_deleted", "session_forgotten"}
 	seeds := []uint64{41, 111, 141} // a cursor of a deleted space; core nodes that refill it; a guest space during a failover
 	for seed := range uint64(30) {

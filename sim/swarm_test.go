@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 )
 
@@ -22,6 +23,7 @@ const swarmSeeds = 60
 
 func TestSwarm(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	count, err := strconv.Atoi(cmp.Or(os.Getenv("CAUSEWAY_SEEDS"), strconv.Itoa(swarmSeeds)))
 	if err != nil {
 		t.Fatalf("CAUSEWAY_SEEDS: %v", err)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/scenario"
@@ -38,6 +39,7 @@ func missed(t *testing.T, p *sim.Plan) []check.Violation {
 // does not come by itself. Without its faults its expectations are missed.
 func TestShippedScenariosNeedTheirFaults(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for _, name := range scenario.Names() {
 		if big[name] {
 			continue

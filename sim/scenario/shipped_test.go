@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/testing/need"
 	"github.com/causeway-sync/causeway/sim"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/scenario"
@@ -22,6 +23,7 @@ var big = map[string]bool{"thousand-edges-reconnect": true, "thousand-edges-thir
 // holds, its own expectations are met, and both runs are the same.
 func TestShippedScenariosHold(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for _, name := range scenario.Names() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -83,6 +85,7 @@ func TestScenariosAreNamed(t *testing.T) {
 // swarm draws in another way. The number in the name is the seed.
 func TestFoundPlansHold(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for _, found := range foundPlans(t) {
 		t.Run(found.file, found.mustHold)
 	}
@@ -91,6 +94,7 @@ func TestFoundPlansHold(t *testing.T) {
 // TestFoundPlansHoldWithMemory runs the found plans that have an unnoticed copy again, with a memory snapshot.
 func TestFoundPlansHoldWithMemory(t *testing.T) {
 	t.Parallel()
+	need.Full(t)
 	for _, found := range foundPlansWithMemory(t) {
 		t.Run(found.file, found.mustHold)
 	}
