@@ -28,7 +28,8 @@ func TestFullDisk(t *testing.T) {
 	full.ingests[0].noRoom.Store(true)
 	await(t, "the edge has moved", func() bool { now := tr.attached(); return now >= 0 && now != at })
 	full.bus.HandOver(t.Context()) // spares the test an election
-	if err := full.bus.Server().DisableJetStream(); err != nil { // for good: the disk has room, so the node would undo a mere stop
+	// The disk has room in truth, so the node would undo a mere ShutdownJetStream.
+	if err := full.bus.Server().DisableJetStream(); err != nil {
 		t.Fatal(err)
 	}
 	await(t, "the node names its disk alone", func() bool {
