@@ -55,6 +55,10 @@ var everyday = map[string]func(*peer, session.Tx) error{
 		_, _, err := session.Messages(tx, space, "s", session.Query{Tail: true, Limit: 20})
 		return err
 	},
+	"list by name": func(_ *peer, tx session.Tx) error {
+		_, _, err := session.List(tx, space, session.ListQuery{ByName: true, Limit: 1})
+		return err
+	},
 	"deliver the last op": func(p *peer, tx session.Tx) error {
 		f := protocol.Feed{Space: space, Origin: p.rep.Origin()}
 		head, err := replica.HeadOf(tx, f)
@@ -72,6 +76,12 @@ func TestCostsStayFlat(t *testing.T) {
 		"messages": func(p *peer, _ int) { p.must("s", say("more")) },
 		"sessions": func(p *peer, i int) { p.must(fmt.Sprint("t", i), session.OpenSession{}) },
 		"leaves":   func(p *peer, i int) { p.must("s", session.PatchContext{Patch: fmt.Appendf(nil, `{"k%d":1}`, i)}) },
+		"spaces": func(p *peer, i int) {
+			p.update(func(tx session.Tx) error {
+				_, err := WriteIn(tx, p.rep, p.now(), session.Command{Space: fmt.Sprint("shop-", i), Session: "s", Do: session.OpenSession{}})
+				return err
+			})
+		},
 		"origins of the space": func(p *peer, i int) {
 			defer p.rep.Renew(p.rep.Origin())
 			p.rep.Renew(vclock.Origin(fmt.Sprintf("edge-1~%08d", i)))
@@ -80,6 +90,7 @@ func TestCostsStayFlat(t *testing.T) {
 	} {
 		costs := func(n int) map[string]*metered {
 			p := newPeer(t, "edge-1")
+			p.must("a", session.OpenSession{}) // the first of a list by name
 			p.must("s", session.OpenSession{})
 			for i := range n {
 				grow(p, i)
@@ -101,6 +112,32 @@ func TestCostsStayFlat(t *testing.T) {
 			if l := large[name]; s.records == 0 || l.records > s.records || l.bytes > s.bytes*11/10 {
 				t.Errorf("%s: %d records and %d bytes with 40 %s, %d and %d with 400", name, s.records, s.bytes, what, l.records, l.bytes)
 			}
+		}
+	}
+}
+
+// A store holds the content of a message once, and at most 400 bytes beside it, however many messages it has.
+func TestBytesOfAStoredMessage(t *testing.T) {
+	t.Parallel()
+	const content = 500
+	for _, n := range []int{40, 400} {
+		p := newPeer(t, "edge-1")
+		p.must("s", session.OpenSession{})
+		for range n {
+			p.must("s", say(strings.Repeat("x", content)))
+		}
+		stored := 0
+		p.view(func(r session.Reader) error {
+			for e, err := range r.Scan(nil, nil, false) {
+				if err != nil {
+					return err
+				}
+				stored += len(e.Key) + len(e.Value)
+			}
+			return nil
+		})
+		if each := stored / n; each < content || each > content+400 {
+			t.Errorf("%d messages of %d bytes take %d bytes each", n, content, each)
 		}
 	}
 }

@@ -4,13 +4,9 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"runtime"
 
 	badger "github.com/dgraph-io/badger/v4"
@@ -105,40 +101,22 @@ func (g *group) serve(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, `{"ok":true}`) // a client that is gone does not matter
 }
 
-// storeFile is the least that storing a file needs.
-func storeFile(w http.ResponseWriter, r *http.Request, dir string) {
-	file, err := os.CreateTemp(dir, "file-")
-	if err == nil {
-		_, err = io.Copy(file, r.Body)
-		err = errors.Join(err, file.Sync(), file.Close())
-	}
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
-	}
-	w.Header().Set("Location", "/files/"+filepath.Base(file.Name()))
-	w.WriteHeader(http.StatusCreated)
-}
-
 // serveBare is the reference process: nothing but net/http, JSON and Badger.
-func serveBare(ctx context.Context, dir string) error {
+func serveBare(ctx context.Context, dir, addr string) error {
 	db, err := badger.Open(bareOptions(dir))
 	if err != nil {
 		return err
 	}
 	g := &group{db: db, queue: make(chan bareWrite, 1024)}
 	go g.run()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", addr)
 	if err != nil {
 		return err
 	}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/", g.serve)
-	mux.HandleFunc("POST /files", func(w http.ResponseWriter, r *http.Request) { storeFile(w, r, dir) })
-	mux.Handle("GET /files/", http.StripPrefix("/files/", http.FileServer(http.Dir(dir))))
 	srv := &http.Server{Handler: mux}
 	context.AfterFunc(ctx, func() { _ = srv.Close() })
-	fmt.Printf("answers at http://%s\n", l.Addr())
 	if err := srv.Serve(l); ctx.Err() == nil {
 		return err
 	}

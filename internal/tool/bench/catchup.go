@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync"
-	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/tool/httpraw"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
@@ -18,7 +17,6 @@ import (
 )
 
 const (
-	opsPerFrame  = 64
 	partitions   = 4 // the core's default
 	catchUpOps   = 100_000
 	catchUpLimit = 60 * time.Second
@@ -61,17 +59,10 @@ type nodeStatus struct {
 		Ready    bool     `json:"ready"`
 		Attached []string `json:"attached"`
 	} `json:"core"`
-	Degraded []struct {
-		Name string `json:"name"`
-	} `json:"degraded"`
 	Spaces []struct {
-		Space   string `json:"space"`
-		Version string `json:"version"`
 		Ops     uint64 `json:"ops"`
 		Backlog uint64 `json:"backlog"`
 	} `json:"spaces"`
-	Region  string          `json:"region"`
-	Regions []region.Status `json:"regions"`
 	Crossed struct {
 		Ops uint64 `json:"ops"`
 	} `json:"crossed"`
@@ -81,17 +72,6 @@ func (p *process) status() (nodeStatus, error) {
 	var st nodeStatus
 	err := fetch(p.url+"/v1/status", &st)
 	return st, err
-}
-
-// version gives the long version of the default space; empty if the node has none.
-func (p *process) version() (string, error) {
-	st, err := p.status()
-	for _, s := range st.Spaces {
-		if s.Space == "default" {
-			return s.Version, err
-		}
-	}
-	return "", err
 }
 
 func (st nodeStatus) ops() (n uint64) {
@@ -108,12 +88,9 @@ func (st nodeStatus) backlog() (n uint64) {
 	return n
 }
 
-// catchUpLine measures how soon an edge is rid of a long outbox, with one core node and with three.
-func catchUpLine(ctx context.Context, b *bench) error {
-	if err := b.catchUp(ctx, filepath.Join(b.dir, "catch-1"), 1); err != nil {
-		return err
-	}
-	return b.catchUp(ctx, filepath.Join(b.dir, "catch-3"), 3)
+// measureCatchUp measures edges that return after a cut: one with a long outbox, and many at once.
+func measureCatchUp(ctx context.Context, b *bench) error {
+	return errors.Join(b.catchUp(ctx, filepath.Join(b.dir, "catch-1"), 1), b.catchUp(ctx, filepath.Join(b.dir, "catch-3"), 3), measureReturn(ctx, b))
 }
 
 func (b *bench) withCores(ctx context.Context, dir string, n int, do func([]*process) error) error {
@@ -146,7 +123,7 @@ func (b *bench) catchUpOn(ctx context.Context, dir string, cores []*process) err
 		return err
 	}
 	link.set(false)
-	if err := fill(edge.host(), catchUpOps); err != nil {
+	if err := fill(edge.host(), b.size(catchUpOps)); err != nil {
 		return err
 	}
 	link.set(true)
@@ -163,8 +140,8 @@ func (b *bench) catchUpOn(ctx context.Context, dir string, cores []*process) err
 	}); err != nil {
 		return fmt.Errorf("outbox does not empty: %w", err)
 	}
-	rate := catchUpOps / time.Since(began).Seconds()
-	b.add(row{what: fmt.Sprintf("catch-up of 100,000 ops, %d core", len(cores)), measured: "ops " + perSecond(rate)})
+	rate := float64(b.size(catchUpOps)) / time.Since(began).Seconds()
+	b.add(row{what: fmt.Sprintf("catch-up of %d ops, %d core", b.size(catchUpOps), len(cores)), measured: "ops " + perSecond(rate)})
 	return nil
 }
 

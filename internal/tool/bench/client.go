@@ -125,7 +125,7 @@ func open(host, prefix string, n int) error {
 }
 
 // call is a request below the path of the sessions.
-type call struct{ what, method, path, body string }
+type call struct{ method, path, body string }
 
 func (c call) do(client *httpraw.Client) error {
 	status, err := client.Do(client.Request(c.method, sessionsPath+c.path, []byte(c.body)))

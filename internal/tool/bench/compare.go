@@ -63,8 +63,7 @@ func (b *bench) runParts(ctx context.Context) error {
 		}
 		fmt.Println()
 	}
-	budgets := c.budgets()
-	if err = errors.Join(err, ctx.Err(), budgets.print(os.Stdout)); err != nil || !b.write {
+	if err = errors.Join(err, ctx.Err()); err != nil || !b.write {
 		return err
 	}
 	return writePages(text, c.curves)

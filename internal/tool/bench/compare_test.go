@@ -87,9 +87,6 @@ func TestReportSaysSlowerAndFaster(t *testing.T) {
 	if got, want := r.markdown(), "slower than Redis: 0.20<br>faster than PostgreSQL: 2.00"; !strings.Contains(got, want) {
 		t.Errorf("no %q in\n%s", want, got)
 	}
-	if rows := r.budgets().rows; len(rows) != 2 || rows[0].verdict != missed || rows[1].verdict != held {
-		t.Errorf("budgets %v, want one missed and one held", rows)
-	}
 	if text, err := headline(r.markdown()); err == nil {
 		t.Errorf("a table that lacks systems has the headline %q", text)
 	}
@@ -97,7 +94,7 @@ func TestReportSaysSlowerAndFaster(t *testing.T) {
 
 func TestBadFlagsAreRefused(t *testing.T) {
 	t.Parallel()
-	for _, args := range []string{"-only turns", "-only turn,19", "-only turn -write", "-rounds 0", "turn"} {
+	for _, args := range []string{"-only turns", "-only turn,fleet", "-only turn -write", "-rounds 0", "turn"} {
 		if _, err := parseFlags(strings.Fields(args)); err == nil {
 			t.Errorf("%q was accepted", args)
 		}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
 // nobody is the user and the group that run PostgreSQL for root, whom it refuses.
@@ -16,10 +18,9 @@ const nobody = 65534
 
 // serve starts a server and waits until try succeeds.
 func (s *stage) serve(ctx context.Context, c *exec.Cmd, as *syscall.Credential, try func() error) (*process, error) {
-	p := &process{cmd: c}
-	c.Stdout, c.Stderr = &p.errs, &p.errs
-	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Credential: as}
-	if err := c.Start(); err != nil {
+	c.SysProcAttr = &syscall.SysProcAttr{Credential: as}
+	p, err := s.start(c)
+	if err != nil {
 		return nil, err
 	}
 	s.stops = append(s.stops, p.stop)
@@ -35,7 +36,7 @@ func (s *stage) serve(ctx context.Context, c *exec.Cmd, as *syscall.Credential, 
 
 // startRedis starts a Redis that syncs every write. It is spared snapshots and rewrites of its log.
 func (s *stage) startRedis(ctx context.Context) (system, error) {
-	addr, err := freeAddress()
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
@@ -65,7 +66,7 @@ func postgresProgram(name string) string {
 // startPostgres starts a new instance of PostgreSQL with an empty table of messages.
 func (s *stage) startPostgres(ctx context.Context) (system, error) {
 	data := filepath.Join(s.dir, "postgres")
-	addr, err := freeAddress()
+	addr, err := s.ports.Address(ports.Loopback)
 	if err := errors.Join(err, os.Mkdir(data, 0o700)); err != nil {
 		return system{}, err
 	}

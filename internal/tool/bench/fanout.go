@@ -38,8 +38,8 @@ type audience struct {
 	took []time.Duration
 }
 
-// fanOutLine measures many subscribers of one edge.
-func fanOutLine(ctx context.Context, b *bench) error {
+// measureSubscribers measures many subscribers of one edge.
+func measureSubscribers(ctx context.Context, b *bench) error {
 	edge, err := b.edge(ctx, filepath.Join(b.dir, "fanout"), "")
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func fanOutLine(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	a := &audience{}
+	a := &audience{conns: make([]*wsraw.Client, b.size(fanSubscribers))}
 	defer a.close()
 	if err := a.gather(edge.url); err != nil {
 		return err
@@ -64,9 +64,9 @@ func fanOutLine(ctx context.Context, b *bench) error {
 	if err != nil {
 		return err
 	}
-	each := float64(after-before) / fanSubscribers / 1024
-	b.add(row{what: fmt.Sprintf("memory for each of %d subscribers", fanSubscribers), budget: "<= 25 KB",
-		measured: fmt.Sprintf("%.1f KB", each), verdict: judge(each <= 25)})
+	each := float64(after-before) / float64(len(a.conns)) / 1024
+	b.add(row{what: fmt.Sprintf("memory for each of %d subscribers", len(a.conns)),
+		measured: fmt.Sprintf("%.1f KB", each)})
 	if err := a.hear(ctx, b, edge, fmt.Sprintf("%d appends/s over %d sessions to all of them", fanRate, fanSessions)); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (a *audience) hear(ctx context.Context, b *bench, edge *process, what strin
 	if err != nil {
 		return err
 	}
-	all, acked, err := a.listen(ctx, edge.url)
+	all, acked, err := a.listen(ctx, edge.url, b.size(int(fanSpan.Seconds())*fanRate))
 	if err != nil {
 		return err
 	}
@@ -115,12 +115,11 @@ func (a *audience) hear(ctx context.Context, b *bench, edge *process, what strin
 
 // gather connects the subscribers: each follows one session.
 func (a *audience) gather(url string) error {
-	a.conns = make([]*wsraw.Client, fanSubscribers)
 	errs := make([]error, 16)
 	var all sync.WaitGroup
 	for w := range errs {
 		all.Go(func() {
-			for i := w; i < fanSubscribers && errs[w] == nil; i += len(errs) {
+			for i := w; i < len(a.conns) && errs[w] == nil; i += len(errs) {
 				watcher, err := watchFrom(url, fmt.Sprintf("f%d", i%fanSessions))
 				if errs[w] = err; err == nil {
 					a.conns[i] = watcher
@@ -162,11 +161,10 @@ func (a *audience) close() {
 
 // listen has the appends made, while the subscribers read, and gives what each
 // delivery took, and each append until its answer.
-func (a *audience) listen(ctx context.Context, url string) (took, acked []time.Duration, err error) {
-	writes := int(fanSpan.Seconds()) * fanRate
-	each := writes / fanSessions * fanSubscribers / fanSessions // deliveries of a session's subscribers
+func (a *audience) listen(ctx context.Context, url string, writes int) (took, acked []time.Duration, err error) {
+	each := writes / fanSessions * len(a.conns) / fanSessions // deliveries of a session's subscribers
 	a.done = make(chan struct{})
-	a.took = make([]time.Duration, 0, writes*fanSubscribers/fanSessions)
+	a.took = make([]time.Duration, 0, writes*len(a.conns)/fanSessions)
 	a.wanted.Store(int64(each * fanSessions))
 	var readers sync.WaitGroup
 	for _, c := range a.conns {

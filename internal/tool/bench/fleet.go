@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -18,13 +19,13 @@ const (
 	fleetTurns   = 3
 )
 
-// fleetLine measures a fleet at one core node: in one space, and with a space for each edge.
-func fleetLine(ctx context.Context, b *bench) error {
-	if err := b.share(ctx, fleetEdges, fleetWriters); err != nil {
+// measureFleet measures a fleet at one core node: in one space, and with a space for each edge.
+func measureFleet(ctx context.Context, b *bench) error {
+	if err := errors.Join(b.share(ctx, b.size(sharers), b.size(sharers)), b.share(ctx, b.size(fleetEdges), fleetWriters)); err != nil {
 		return err
 	}
 	own := func(i int) string { return fmt.Sprint("shop-", i) }
-	return b.withSharers(ctx, fleetEdges, own, func(ctx context.Context, cores []*process, all []*sharer) error {
+	return b.withSharers(ctx, b.size(fleetEdges), own, func(ctx context.Context, cores []*process, all []*sharer) error {
 		if err := b.attachAll(ctx, "with a space each", cores, all, nil); err != nil {
 			return err
 		}
@@ -70,9 +71,9 @@ func (b *bench) chat(ctx context.Context, cores []*process, all []*sharer) error
 // burstEdges write burstOps at once, each with one frame under way.
 const burstEdges, burstOps = 512, 60
 
-// singleFrameLine measures how many ops core nodes take when each comes in a frame of its own, as from edges that chat:
+// measureFrames measures how many ops core nodes take when each comes in a frame of its own, as from edges that chat:
 // with pack_frames, beside the same without.
-func singleFrameLine(ctx context.Context, b *bench) error {
+func measureFrames(ctx context.Context, b *bench) error {
 	for _, cores := range []int{1, 3} {
 		single, err := b.burst(ctx, cores, false)
 		if err != nil {
@@ -82,7 +83,7 @@ func singleFrameLine(ctx context.Context, b *bench) error {
 		if err != nil {
 			return err
 		}
-		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, %d core, packed", burstEdges, cores),
+		b.add(row{what: fmt.Sprintf("one op a frame, %d edges, %d core, packed", b.size(burstEdges), cores),
 			measured: packed.String(), reference: "not packed " + single.String(), ratio: ratio(packed.rate, single.rate)})
 	}
 	return nil
@@ -109,7 +110,7 @@ func (b *bench) burst(ctx context.Context, n int, packed bool) (cost burstCost, 
 	}
 	defer stopAll(cores)
 	own := func(i int) string { return fmt.Sprint("kiosk-", i) }
-	err = connectSharers(ctx, burstEdges, own, func(ctx context.Context, cores []*process, all []*sharer) error {
+	err = connectSharers(ctx, b.size(burstEdges), own, func(ctx context.Context, cores []*process, all []*sharer) error {
 		for _, s := range all {
 			if s.ops, err = makeOps(s.feed, 1+burstOps); err != nil {
 				return err

@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -43,18 +41,18 @@ func (l *way) stop() {
 	<-l.done // it was told to end
 }
 
-// footprintLine measures an edge with many sessions: memory and start.
-func footprintLine(ctx context.Context, b *bench) error {
+// measureFootprint measures an edge with many sessions: memory and start.
+func measureFootprint(ctx context.Context, b *bench) error {
 	dir := filepath.Join(b.dir, "footprint")
 	edge, err := b.edge(ctx, dir, "")
 	if err != nil {
 		return err
 	}
 	defer func() { edge.stop() }()
-	if err := open(edge.host(), "a", manySessions); err != nil {
+	if err := open(edge.host(), "a", b.size(manySessions)); err != nil {
 		return err
 	}
-	if err := fill(edge.host(), manySessions); err != nil {
+	if err := fill(edge.host(), b.size(manySessions)); err != nil {
 		return err
 	}
 	if _, err := load(edge.host(), clients, b.span, single); err != nil {
@@ -70,8 +68,8 @@ func footprintLine(ctx context.Context, b *bench) error {
 			return err
 		}
 	}
-	b.add(row{what: "edge with 10,000 sessions, memory", budget: "<= 48 MB anonymous",
-		measured: fmt.Sprintf("%d MB (%d MB just after load)", settled>>20, after>>20), verdict: judge(settled <= 48<<20)})
+	b.add(row{what: fmt.Sprintf("edge with %d sessions, memory", b.size(manySessions)),
+		measured: fmt.Sprintf("%d MB (%d MB just after load)", settled>>20, after>>20)})
 	var took []time.Duration
 	for range b.rounds {
 		edge.stop()
@@ -82,64 +80,6 @@ func footprintLine(ctx context.Context, b *bench) error {
 		took = append(took, time.Since(began))
 	}
 	start := median(took)
-	b.add(row{what: "  cold start until ready", budget: "<= 1 s", measured: millis(start),
-		verdict: judge(start <= time.Second)})
+	b.add(row{what: "  cold start until ready", measured: millis(start)})
 	return nil
-}
-
-// importLine writes recorded conversations at one edge and waits for another.
-func importLine(ctx context.Context, b *bench) error {
-	const what = "import of recorded conversations"
-	files, err := filepath.Glob(filepath.Join(b.data, "*.jsonl*"))
-	if err != nil {
-		return err
-	}
-	if b.data == "" || len(files) == 0 {
-		b.add(row{what: what, measured: "data not available"})
-		return nil
-	}
-	dir := filepath.Join(b.dir, "import")
-	return b.withCores(ctx, dir, 1, func(cores []*process) error {
-		var edges []*process
-		defer func() { stopAll(edges) }()
-		for _, name := range []string{"edge-1", "edge-2"} {
-			e, err := b.edge(ctx, filepath.Join(dir, name), cores[0].nats)
-			if err != nil {
-				return err
-			}
-			edges = append(edges, e)
-		}
-		began := time.Now()
-		out, err := exec.CommandContext(ctx, b.binary,
-			append([]string{"import", "--json", "--node", edges[0].url}, files...)...).Output()
-		if err != nil {
-			return fmt.Errorf("import: %w", err)
-		}
-		var sum struct {
-			Conversations, Turns int
-			Seconds              float64
-			Rate                 float64 `json:"turns_per_s"`
-		}
-		if err := json.Unmarshal(out, &sum); err != nil {
-			return fmt.Errorf("import says %q: %w", out, err)
-		}
-		if err := sameVersion(ctx, edges); err != nil {
-			return err
-		}
-		b.add(row{what: what, measured: fmt.Sprintf("%d turns, %s; the other edge had all after %.1f s (import %.1f s)",
-			sum.Turns, perSecond(sum.Rate), time.Since(began).Seconds(), sum.Seconds)})
-		return nil
-	})
-}
-
-// sameVersion waits until both nodes hold the same of the default space.
-func sameVersion(ctx context.Context, nodes []*process) error {
-	return until(ctx, catchUpLimit, func() (bool, error) {
-		one, err := nodes[0].version()
-		if err != nil {
-			return false, err
-		}
-		two, err := nodes[1].version()
-		return err == nil && one == two, err
-	})
 }

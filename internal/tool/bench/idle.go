@@ -17,22 +17,22 @@ const (
 	month      = 30 * 24 * time.Hour
 )
 
-// idleLine measures what edges cost while nothing happens. Its parts mostly wait, so they run side by side, each with
+// measureIdle measures what edges cost while nothing happens. Its parts mostly wait, so they run side by side, each with
 // a core node of its own.
-func idleLine(ctx context.Context, b *bench) error {
+func measureIdle(ctx context.Context, b *bench) error {
 	var usual, eager traffic
 	var few, many cost
 	if err := together(
 		func() (err error) { usual, err = b.idleTraffic(ctx, "usual"); return err },
 		func() (err error) { eager, err = b.idleTraffic(ctx, "eager", "--link-timeout", "5s"); return err },
-		func() (err error) { few, err = b.idleFleet(ctx, idleEdges); return err },
-		func() (err error) { many, err = b.idleFleet(ctx, 10*idleEdges); return err },
+		func() (err error) { few, err = b.idleFleet(ctx, b.size(idleEdges)); return err },
+		func() (err error) { many, err = b.idleFleet(ctx, 10*b.size(idleEdges)); return err },
 	); err != nil {
 		return err
 	}
 	const other = "with link_timeout 5s"
 	b.compare("an idle edge", trafficFigures(usual), other, trafficFigures(eager))
-	b.compare(fmt.Sprint(10*idleEdges, " idle edges"), fleetFigures(many), fmt.Sprint("with ", idleEdges), fleetFigures(few))
+	b.compare(fmt.Sprint(10*b.size(idleEdges), " idle edges"), fleetFigures(many), fmt.Sprint("with ", b.size(idleEdges)), fleetFigures(few))
 	return nil
 }
 

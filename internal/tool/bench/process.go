@@ -1,84 +1,65 @@
 package main
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 )
 
-// build makes the program that is measured, unless one is given.
-func (b *bench) build(ctx context.Context) error {
-	if b.binary != "" {
-		return nil
-	}
-	b.binary = filepath.Join(b.dir, "causeway")
-	c := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, "./cmd/causeway")
-	c.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("build causeway (run this in the root of the module): %w: %s", err, out)
-	}
-	return nil
-}
+// processLimit bounds the start and the stop of a server.
+const processLimit = time.Minute
 
-// process is a child that runs until it is stopped.
+// process is a server that runs until it is stopped.
 type process struct {
-	cmd  *exec.Cmd
+	*launch.Process
 	url  string // of its API
 	nats string // where edges connect, of a core node
-	errs bytes.Buffer
 }
 
-var addresses = regexp.MustCompile(`(http|nats)://[0-9.:]+`)
+// start starts a server with a log of its own.
+func (b *bench) start(cmd *exec.Cmd) (*process, error) {
+	p, err := launch.Start(cmd, filepath.Join(b.dir, fmt.Sprint(b.started.Add(1), ".log")))
+	if err != nil {
+		return nil, err
+	}
+	return &process{Process: p}, nil
+}
 
-// start starts a program that prints its addresses in its first line.
-func start(name string, args ...string) (*process, error) {
-	p := &process{cmd: exec.Command(name, args...)}
-	p.cmd.Stderr = &p.errs
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	out, err := p.cmd.StdoutPipe()
+// startNode starts a node, and waits until it has opened its ports.
+func (b *bench) startNode(ctx context.Context, n launch.Node) (*process, error) {
+	n.Log = "warn"
+	p, err := b.start(exec.Command(b.binary, n.Args()...))
 	if err != nil {
 		return nil, err
 	}
-	if err := p.cmd.Start(); err != nil {
-		return nil, err
-	}
-	first, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		return nil, fmt.Errorf("%s %v: %w: %s", name, args, errors.Join(err, p.cmd.Wait()), p.errs.String())
-	}
-	for _, a := range addresses.FindAllString(first, -1) {
-		if strings.HasPrefix(a, "http") {
-			p.url = a
-		} else {
-			p.nats = a
-		}
+	p.url, p.nats = n.URL(), "nats://"+n.NATS
+	ctx, cancel := context.WithTimeout(ctx, processLimit)
+	defer cancel()
+	if err := p.AwaitOpen(ctx); err != nil {
+		return nil, errors.Join(fmt.Errorf("start %s: %w", n.Node, err), p.Kill())
 	}
 	return p, nil
 }
 
-// stop ends the process as a service manager would, and tells how long it took.
+// stop ends the process as a service manager would.
 func (p *process) stop() {
-	if p == nil || p.cmd.ProcessState != nil {
+	if p == nil {
 		return
 	}
-	_ = p.cmd.Process.Signal(syscall.SIGTERM) // gone already: Wait tells
-	kill := time.AfterFunc(10*time.Second, func() { _ = p.cmd.Process.Kill() })
-	defer kill.Stop()
-	if err := p.cmd.Wait(); err != nil {
-		progress("%s: %v: %s", p.cmd, err, p.errs.String())
+	if err := p.Stop(processLimit); err != nil {
+		progress("process %d: %v: %s", p.PID(), err, p.Output())
 	}
 }
 
@@ -86,13 +67,9 @@ func (p *process) host() string { return strings.TrimPrefix(p.url, "http://") }
 
 // ready waits until the node takes writes.
 func (p *process) ready(ctx context.Context) error {
-	return until(ctx, 30*time.Second, func() (bool, error) {
-		res, err := http.Get(p.url + "/readyz?durability=local")
-		if err != nil {
-			return false, nil
-		}
-		return res.StatusCode == http.StatusOK, res.Body.Close()
-	})
+	ctx, cancel := context.WithTimeout(ctx, processLimit)
+	defer cancel()
+	return p.AwaitReady(ctx, p.url)
 }
 
 // anon gives the anonymous memory of the process in bytes.
@@ -106,7 +83,7 @@ func (p *process) written() (int64, error) { return p.counter("io", "write_bytes
 
 // counter reads a number from one of the kernel's files about the process.
 func (p *process) counter(file, name string) (int64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.cmd.Process.Pid, file))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.PID(), file))
 	if err != nil {
 		return 0, err
 	}
@@ -145,30 +122,20 @@ func output(c *exec.Cmd) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// until asks done again and again, often at first: asking costs the node too.
+// until is [launch.Until] with a time limit.
 func until(ctx context.Context, limit time.Duration, done func() (bool, error)) error {
-	deadline := time.Now().Add(limit)
-	for pause := time.Millisecond; ; pause = min(pause*5/4, 25*time.Millisecond) {
-		ok, err := done()
-		if ok || err != nil {
-			return err
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("did not happen within %v", limit)
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(pause):
-		}
-	}
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("did not happen within %v", limit))
+	defer cancel()
+	return launch.Until(ctx, done)
 }
 
 // edge starts an edge; core is where it connects, empty for an edge alone.
-func (b *bench) edge(ctx context.Context, dir, core string, more ...string) (*process, error) {
-	name := filepath.Base(dir)
-	args := []string{"edge", "--node", name, "--data", dir, "--api", "127.0.0.1:0", "--core", core, "--log", "warn"}
-	p, err := start(b.binary, append(args, more...)...)
+func (b *bench) edge(ctx context.Context, dir, core string, flags ...string) (*process, error) {
+	api, err := b.ports.Address(ports.Loopback)
+	if err != nil {
+		return nil, err
+	}
+	p, err := b.startNode(ctx, launch.Node{Role: "edge", Node: filepath.Base(dir), Data: dir, API: api, Core: []string{core}, Flags: flags})
 	if err != nil {
 		return nil, err
 	}
@@ -177,58 +144,26 @@ func (b *bench) edge(ctx context.Context, dir, core string, more ...string) (*pr
 
 // cores starts a cluster of n core nodes below dir, with further flags.
 func (b *bench) cores(ctx context.Context, dir string, n int, flags ...string) ([]*process, error) {
-	nodes, err := b.startCores(dir, n, flags...)
+	nodes, err := launch.Layout(&b.ports, dir, n, 0)
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range nodes {
-		if err := p.ready(ctx); err != nil {
-			stopAll(nodes)
-			return nil, fmt.Errorf("core node: %w: %s", err, p.errs.String())
+	cores := make([]*process, n)
+	if err := inParallel(n, func(i int) (err error) {
+		nodes[i].Flags = flags
+		if cores[i], err = b.startNode(ctx, nodes[i]); err != nil {
+			return err
 		}
+		return cores[i].ready(ctx)
+	}); err != nil {
+		stopAll(cores)
+		return nil, err
 	}
-	return nodes, nil
-}
-
-// startCores is cores without the wait until they are ready.
-func (b *bench) startCores(dir string, n int, flags ...string) ([]*process, error) {
-	peers := make([]string, n)
-	for i := range peers {
-		addr, err := freeAddress()
-		if err != nil {
-			return nil, err
-		}
-		peers[i] = addr
-	}
-	var nodes []*process
-	for i := range n {
-		name := fmt.Sprintf("core-%d", i+1)
-		args := []string{"core", "--node", name, "--data", filepath.Join(dir, name), "--api", "127.0.0.1:0",
-			"--nats", "127.0.0.1:0", "--log", "warn"}
-		if n > 1 {
-			args = append(args, "--cluster", peers[i], "--peers", strings.Join(peers, ","))
-		}
-		p, err := start(b.binary, append(args, flags...)...)
-		if err != nil {
-			stopAll(nodes)
-			return nil, err
-		}
-		nodes = append(nodes, p)
-	}
-	return nodes, nil
+	return cores, nil
 }
 
 func stopAll(nodes []*process) {
 	for _, p := range nodes {
 		p.stop()
 	}
-}
-
-// freeAddress gives an address that nobody listens on now.
-func freeAddress() (string, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return "", err
-	}
-	return l.Addr().String(), l.Close()
 }

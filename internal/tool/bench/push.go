@@ -13,9 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
 )
 
-// pollSamples are few, since each takes half a second.
-const pollSamples = 8
-
 // watcher is a client at one edge that is pushed to, while another writes at
 // the other edge.
 type watcher struct {
@@ -74,34 +71,8 @@ func (w *watcher) measure(writer *httpraw.Client, id string) ([]time.Duration, e
 	return took, nil
 }
 
-// polled gives the times until a poll each second sees a write.
-func (p *path) polled(id string) ([]time.Duration, error) {
-	post := p.writer.Request(http.MethodPost, sessionsPath+"/"+id+"/messages", messageBody(payloadBytes))
-	var took []time.Duration
-	for i := range pollSamples {
-		tick := time.NewTicker(time.Second)
-		time.Sleep(time.Second * time.Duration(i) / pollSamples) // at any time between two polls
-		began := time.Now()
-		if status, err := p.writer.Do(post); err != nil || status != http.StatusCreated {
-			tick.Stop()
-			return nil, errors.Join(err, fmt.Errorf("append: status %d", status))
-		}
-		for seen := false; !seen; {
-			<-tick.C
-			var err error
-			if seen, err = p.poll(id, "0s"); err != nil {
-				tick.Stop()
-				return nil, err
-			}
-		}
-		took = append(took, time.Since(began))
-		tick.Stop()
-	}
-	return took, nil
-}
-
-// pushed is what a change takes from edge to edge over each rung.
-type pushed struct{ socket, long, poll []time.Duration }
+// pushed is what a change takes from edge to edge by WebSocket and by long poll.
+type pushed struct{ socket, long []time.Duration }
 
 func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (pushed, error) {
 	var m pushed
@@ -115,10 +86,6 @@ func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (
 		edges = append(edges, e)
 	}
 	long, err := newPath(ctx, edges[0], edges[1], "long")
-	if err != nil {
-		return m, err
-	}
-	poll, err := newPath(ctx, edges[0], edges[1], "poll")
 	if err != nil {
 		return m, err
 	}
@@ -145,34 +112,25 @@ func (b *bench) measurePush(ctx context.Context, cores []*process, dir string) (
 			*take.into = append(*take.into, took...)
 		}
 	}
-	m.poll, err = poll.polled("poll")
-	return m, err
+	return m, nil
 }
 
-func pushLine(ctx context.Context, b *bench) error {
-	for _, c := range []struct {
-		name  string
-		cores int
-		goal  time.Duration
-	}{{"push-one", 1, 3 * time.Millisecond}, {"push-three", 3, 5 * time.Millisecond}} {
-		dir := filepath.Join(b.dir, c.name)
-		cores, err := b.cores(ctx, dir, c.cores)
-		if err != nil {
+// measureLatency measures the time from a write at one edge to a reader at another, with one core node and with three.
+func measureLatency(ctx context.Context, b *bench) error {
+	figures := func(took []time.Duration) []sample {
+		return []sample{duration("p50", quantile(took, 0.5)), duration("p99", quantile(took, 0.99))}
+	}
+	for _, n := range []int{1, 3} {
+		dir := filepath.Join(b.dir, fmt.Sprint("push-", n))
+		if err := b.withCores(ctx, dir, n, func(cores []*process) error {
+			m, err := b.measurePush(ctx, cores, dir)
+			if err == nil {
+				b.compare(fmt.Sprintf("edge to WebSocket at another edge, %d core", n), figures(m.socket), "long poll", figures(m.long))
+			}
+			return err
+		}); err != nil {
 			return err
 		}
-		m, err := b.measurePush(ctx, cores, dir)
-		stopAll(cores)
-		if err != nil {
-			return err
-		}
-		p50, p99 := quantile(m.socket, 0.5), quantile(m.socket, 0.99)
-		b.add(row{fmt.Sprintf("edge to WebSocket at another edge, %d core, p50", c.cores), "<= " + millis(c.goal), millis(p50),
-			"", "", judge(p50 <= c.goal)})
-		b.add(row{what: "  p99", measured: millis(p99)})
-		b.add(row{what: "  over the other rungs", measured: fmt.Sprintf("long-poll p50 %s, p99 %s",
-			millis(quantile(m.long, 0.5)), millis(quantile(m.long, 0.99))),
-			reference: fmt.Sprintf("poll each second p50 %s, p99 %s", millis(quantile(m.poll, 0.5)), millis(quantile(m.poll, 0.99))),
-			ratio:     ratio(float64(p50), float64(quantile(m.long, 0.5)))})
 	}
 	return nil
 }

@@ -67,31 +67,23 @@ func inParallel(n int, part func(i int) error) error {
 	return together(parts...)
 }
 
-// speak appends messages to a space, one op each, while more allows the next one. With a pause it keeps to that schedule
-// however long the answers take, and each message says when it was due. It returns the number of messages.
-func speak(p *process, space string, pause time.Duration, more func(n int) bool) (int, error) {
-	var next, written atomic.Int64
+// speak appends messages to a space, one op each, up to the given number. With a pause it keeps to that schedule
+// however long the answers take, and each message says when it was due.
+func speak(p *process, space string, pause time.Duration, messages int) error {
+	var next atomic.Int64
 	began, text := time.Now(), words(payloadBytes-52)
-	err := inParallel(speakers, func(int) error {
+	return inParallel(speakers, func(int) error {
 		return withSpeaker(p, space, "local", func(s speaker) error {
-			for n := next.Add(1); more(int(n)); n = next.Add(1) {
+			for n := next.Add(1); n <= int64(messages); n = next.Add(1) {
 				due := began.Add(time.Duration(n) * pause)
 				time.Sleep(time.Until(due))
 				if err := s.say(fmt.Appendf(nil, `{"role":"user","content":"due %d %s"}`, due.UnixNano(), text)); err != nil {
 					return err
 				}
-				written.Add(1)
 			}
 			return nil
 		})
 	})
-	return int(written.Load()), err
-}
-
-// speakAll is speak for a number of messages.
-func speakAll(p *process, space string, pause time.Duration, messages int) error {
-	_, err := speak(p, space, pause, func(n int) bool { return n <= messages })
-	return err
 }
 
 var dueAt = regexp.MustCompile(`"due (\d+) `)
@@ -142,6 +134,21 @@ func sameDigest(ctx context.Context, space string, a, b *process) error {
 		return ours.Digest != "" && ours == theirs, err
 	}); err != nil {
 		return fmt.Errorf("digests %q and %q of %s become equal: %w", ours.Digest, theirs.Digest, space, err)
+	}
+	return nil
+}
+
+func openSpaces(host string, from, to int) error {
+	c, err := httpraw.Dial(host)
+	if err != nil {
+		return err
+	}
+	defer c.Conn.Close()
+	for i := from; i < to; i++ {
+		status, err := c.Do(c.Request("POST", fmt.Sprintf("/v1/spaces/shop-%d/sessions", i), nil))
+		if err != nil || status != http.StatusCreated {
+			return errors.Join(err, fmt.Errorf("open a session in space %d: status %d: %s", i, status, c.Body))
+		}
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/tool/launch"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
 )
 
@@ -21,7 +22,7 @@ const (
 	// farHost is the address that core nodes advertise. A proxy listens there, so all that comes from another region is
 	// delayed. Edges are given the direct address of their own region.
 	farHost = "127.0.0.2"
-	// regionLimit ends a wait that has missed its budget by far.
+	// regionLimit bounds a wait.
 	regionLimit = 3 * time.Minute
 )
 
@@ -32,7 +33,7 @@ type regionCore struct {
 	proxy *linkproxy.Proxy
 }
 
-// federation is a founded cluster with the region eu, and perhaps us.
+// federation is a founded cluster with the regions eu and us.
 type federation struct {
 	b      *bench
 	dir    string
@@ -40,8 +41,8 @@ type federation struct {
 	ends   []func() error // of all that runs, in the order of the starts
 }
 
-// withOneRegion runs do with a cluster that has only the region eu.
-func (b *bench) withOneRegion(ctx context.Context, name string, do func(*federation) error) (err error) {
+// withRegions runs do with two regions that both hold all spaces.
+func (b *bench) withRegions(ctx context.Context, name string, do func(*federation) error) (err error) {
 	f := &federation{b: b, dir: filepath.Join(b.dir, "regions-"+name)}
 	defer func() {
 		for _, end := range slices.Backward(f.ends) {
@@ -54,37 +55,23 @@ func (b *bench) withOneRegion(ctx context.Context, name string, do func(*federat
 	if f.eu, err = f.startCore(ctx, "eu-1"); err != nil {
 		return err
 	}
+	if err := f.enroll(ctx, f.eu, "us-1", "--core", "--region", "us"); err != nil {
+		return err
+	}
+	if f.us, err = f.startCore(ctx, "us-1"); err != nil {
+		return err
+	}
+	if err := f.place(ctx, "*", "eu,us"); err != nil {
+		return err
+	}
 	return do(f)
-}
-
-// withRegions runs do with two regions, and all spaces placed in those that are listed.
-func (b *bench) withRegions(ctx context.Context, name, placed string, do func(*federation) error) error {
-	return b.withOneRegion(ctx, name, func(f *federation) (err error) {
-		if err := f.enroll(ctx, f.eu, "us-1", "--core", "--region", "us"); err != nil {
-			return err
-		}
-		if f.us, err = f.startCore(ctx, "us-1"); err != nil {
-			return err
-		}
-		if err := f.place(ctx, "*", placed); err != nil {
-			return err
-		}
-		return do(f)
-	})
 }
 
 // cluster runs causeway cluster on a data directory, and returns what it prints.
 func (f *federation) cluster(ctx context.Context, data string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, regionLimit)
 	defer cancel()
-	var said strings.Builder
-	c := exec.CommandContext(ctx, f.b.binary, slices.Concat([]string{"cluster"}, args, []string{"--data", data})...)
-	c.Stderr = &said
-	out, err := c.Output()
-	if err != nil {
-		return "", fmt.Errorf("cluster %s: %w: %s", args[0], err, &said)
-	}
-	return strings.TrimSpace(string(out)), nil
+	return output(exec.CommandContext(ctx, f.b.binary, slices.Concat([]string{"cluster"}, args, []string{"--data", data})...))
 }
 
 func (f *federation) place(ctx context.Context, pattern, regions string) error {
@@ -109,8 +96,12 @@ func (f *federation) stopLater(p *process) {
 
 func (f *federation) startCore(ctx context.Context, name string) (c *regionCore, err error) {
 	c = &regionCore{data: filepath.Join(f.dir, name)}
-	if c.process, err = start(f.b.binary, "core", "--node", name, "--data", c.data, "--api", "127.0.0.1:0",
-		"--nats", "127.0.0.1:0", "--advertise", farHost, "--log", "warn"); err != nil {
+	nodes, err := launch.Layout(&f.b.ports, f.dir, 1, 0)
+	if err != nil {
+		return nil, err
+	}
+	nodes[0].Node, nodes[0].Data, nodes[0].Flags = name, c.data, []string{"--advertise", farHost}
+	if c.process, err = f.b.startNode(ctx, nodes[0]); err != nil {
 		return nil, err
 	}
 	f.stopLater(c.process)

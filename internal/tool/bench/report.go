@@ -96,40 +96,6 @@ func (r *report) compared(title string, res result) string {
 	return strings.Join(all, "<br>")
 }
 
-// budgets judges the parts that were measured.
-func (r *report) budgets() (t table) {
-	for _, g := range []struct {
-		title, of, to string
-		least         float64
-	}{
-		{readTitle, openAIView, localRedis, 0.3},
-		{turnTitle, plainEdge, localRedis, 0.22},
-		{turnTitle, plainEdge, localPostgres, 1},
-		{sdkTitle(1), plainEdge, localRedis, 1},
-		{sdkTitle(clients), plainEdge, localRedis, 1},
-		{sdkTitle(1), aiohttpEdge, localRedis, 1},
-		{sdkTitle(clients), aiohttpEdge, localRedis, 1},
-		{appendTitle, plainEdge, bareHandler, 0.7},
-		{appendTitle, briefAppend, bareHandler, 0.7},
-		{setTitle, plainEdge, localRedis, 0.17},
-	} {
-		of, ok1 := r.find(g.title, g.of)
-		to, ok2 := r.find(g.title, g.to)
-		if ok1 && ok2 {
-			t.add(row{g.title + ": " + g.of, fmt.Sprintf(">= %.2f", g.least), perSecond(of.rate), g.to + " " + perSecond(to.rate),
-				fmt.Sprintf("%.3f", of.rate/to.rate), judge(of.rate >= g.least*to.rate)})
-		}
-	}
-	const most = 128e6
-	for _, s := range r.sections {
-		if edge, ok := r.find(s.title, plainEdge); ok && edge.peak.total > 0 {
-			t.add(row{what: s.title + ": peak memory", budget: "<= " + decimalMB(most) + " anonymous", measured: decimalMB(edge.peak.anonymous),
-				reference: "with mapped files " + decimalMB(edge.peak.total), verdict: judge(edge.peak.anonymous <= most)})
-		}
-	}
-	return t
-}
-
 // grouped gives a positive number without a fraction, with commas between thousands.
 func grouped(v float64) string {
 	s := fmt.Sprintf("%.0f", v)

@@ -171,15 +171,15 @@ func (a *absentee) publish(ctx context.Context, p protocol.Publish) protocol.Edg
 	return loop.PublishedOf(p, &frame, seq)
 }
 
-// returnLine measures many edges that come back at the same moment, each with what
+// measureReturn measures many edges that come back at the same moment, each with what
 // was written while it was away.
-func returnLine(ctx context.Context, b *bench) error {
+func measureReturn(ctx context.Context, b *bench) error {
 	return b.withCores(ctx, filepath.Join(b.dir, "return"), 3, func(cores []*process) error {
 		var servers []string
 		for _, c := range cores {
 			servers = append(servers, c.nats)
 		}
-		all := make([]*absentee, returnEdges)
+		all := make([]*absentee, b.size(returnEdges))
 		for i := range all {
 			var err error
 			if all[i], err = newAbsentee(i, slices.Concat(servers[i%3:], servers[:i%3]), returnOps, 0); err != nil {
@@ -211,9 +211,9 @@ func returnLine(ctx context.Context, b *bench) error {
 		}
 		slices.Sort(took)
 		median, slowest := took[len(took)/2], took[len(took)-1]
-		b.add(row{what: fmt.Sprintf("%d edges return at once with %d ops each: all synced", returnEdges, returnOps),
+		b.add(row{what: fmt.Sprintf("%d edges return at once with %d ops each: all synced", len(all), returnOps),
 			measured: fmt.Sprintf("%.1f s", slowest.Seconds()),
-			reference: fmt.Sprintf("%.0f ops/s; processor %.1f s, memory %d -> %d MB, of 3 core nodes", returnEdges*returnOps/slowest.Seconds(),
+			reference: fmt.Sprintf("%.0f ops/s; processor %.1f s, memory %d -> %d MB, of 3 core nodes", float64(len(all)*returnOps)/slowest.Seconds(),
 				(after.processor - cost.processor).Seconds(), cost.memory>>20, after.memory>>20)})
 		b.add(row{what: "  slowest beside the median edge", measured: fmt.Sprintf("%.1f", slowest.Seconds()/median.Seconds()),
 			reference: fmt.Sprintf("fastest %.1f s, median %.1f s", took[0].Seconds(), median.Seconds())})

@@ -128,10 +128,6 @@ func eachSharer(all []*sharer, do func(i int, s *sharer) error) error {
 	return errors.Join(errs...)
 }
 
-// sharedLine measures a space that many edges share: all attach at once and hold everything, then
-// one after another writes.
-func sharedLine(ctx context.Context, b *bench) error { return b.share(ctx, sharers, sharers) }
-
 // withSharers connects n edges to a new core node; space gives the space of each.
 func (b *bench) withSharers(ctx context.Context, n int, space func(i int) string,
 	do func(ctx context.Context, cores []*process, all []*sharer) error,
@@ -215,9 +211,9 @@ func (b *bench) attachAll(ctx context.Context, where string, cores []*process, a
 		took[i] = s.took
 	}
 	last := quantile(took, 1)
-	b.add(row{what: fmt.Sprintf("%d edges %s: all attached", len(all), where), budget: "<= 2 s",
+	b.add(row{what: fmt.Sprintf("%d edges %s: all attached", len(all), where),
 		measured:  fmt.Sprintf("%.1f s", last.Seconds()),
-		reference: fmt.Sprintf("processor of the core %.1f s", (after.processor - before.processor).Seconds()), verdict: judge(last <= 2*time.Second)})
+		reference: fmt.Sprintf("processor of the core %.1f s", (after.processor - before.processor).Seconds())})
 	return nil
 }
 

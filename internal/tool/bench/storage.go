@@ -4,14 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"time"
 )
 
-// storageLine measures what nodes write and keep, and how they start with it. A ratio of 1 is flat, 10 is linear.
+// measureStorage measures what nodes write and keep, and how fast they forget it.
 // Sizes on the disk leave out what an empty node takes.
-func storageLine(ctx context.Context, b *bench) error {
-	return errors.Join(b.storedMessages(ctx), b.storedSessions(ctx), b.storedBranches(ctx))
+func measureStorage(ctx context.Context, b *bench) error {
+	return errors.Join(b.storedMessages(ctx), b.forgetting(ctx))
 }
 
 // storedMessages has an edge send sessions of 100 messages to a core node, each session in one call.
@@ -41,12 +42,12 @@ func (b *bench) storedMessages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return b.tenfold(fmt.Sprintf("messages of %d B", payloadBytes), 40*each, func(from, to int) (figures []sample, err error) {
+	return b.tenfold(fmt.Sprintf("messages of %d B", payloadBytes), b.size(40)*each, func(from, to int) (figures []sample, err error) {
 		if err := withNodes(func(edge, core *process) error {
 			wrote, err := writtenDuring(func() error {
 				prefix, sessions := fmt.Sprintf("of%d-", to), (to-from)/each
 				if err := errors.Join(open(edge.host(), prefix, sessions), callEach(edge.host(), 0, sessions, func(i int) call {
-					return call{"", "POST", fmt.Sprintf("/%s%d/messages", prefix, i), string(batchBody(each, payloadBytes))}
+					return call{"POST", fmt.Sprintf("/%s%d/messages", prefix, i), string(batchBody(each, payloadBytes))}
 				})); err != nil {
 					return err
 				}
@@ -66,81 +67,7 @@ func (b *bench) storedMessages(ctx context.Context) error {
 			}
 			figures = append(figures, bytesEach(place.what, size-place.empty, to))
 		}
-		began := time.Now()
-		err = b.withCores(ctx, dir, 1, func(cores []*process) error {
-			figures = append(figures, duration("start of the core", time.Since(began)))
-			began = time.Now()
-			edge, err := b.edge(ctx, edgeDir, cores[0].nats)
-			defer edge.stop()
-			figures = append(figures, duration("start of the edge", time.Since(began)))
-			return err
-		})
-		return figures, err
-	})
-}
-
-// storedSessions starts an edge again with sessions that nobody uses, and searches them for what none has.
-func (b *bench) storedSessions(ctx context.Context) error {
-	dir := filepath.Join(b.dir, "resting")
-	edge, err := b.edge(ctx, dir, "")
-	if edge.stop(); err != nil {
-		return err
-	}
-	empty, err := bytesBelow(dir)
-	if err != nil {
-		return err
-	}
-	edge, err = b.edge(ctx, dir, "")
-	defer func() { edge.stop() }()
-	if err != nil {
-		return err
-	}
-	return b.tenfold("sessions at rest", 2000, func(from, to int) ([]sample, error) {
-		if err := open(edge.host(), fmt.Sprintf("of%d-", to), to-from); err != nil {
-			return nil, err
-		}
-		edge.stop()
-		size, err := bytesBelow(dir)
-		if err != nil {
-			return nil, err
-		}
-		began := time.Now()
-		if edge, err = b.edge(ctx, dir, ""); err != nil {
-			return nil, err
-		}
-		start := time.Since(began)
-		memory, unknown := edge.anon()
-		state, noState := call{"", "GET", "?state=ended", ""}.time(edge.host(), b.rounds)
-		word, noWord := call{"", "GET", "?words=absent", ""}.time(edge.host(), b.rounds)
-		return []sample{bytesEach("disk", size-empty, to), duration("start", start), megabytes("memory after the start", memory),
-			duration("list by a state that none has", state), duration("list by a word that none has", word),
-		}, errors.Join(unknown, noState, noWord)
-	})
-}
-
-// storedBranches counts what an edge writes for short appends, one at a time, to a session with many branches.
-func (b *bench) storedBranches(ctx context.Context) error {
-	const appends = 100
-	edge, err := b.edge(ctx, filepath.Join(b.dir, "branches"), "")
-	defer edge.stop()
-	if err == nil {
-		err = open(edge.host(), "a", 1)
-	}
-	if err != nil {
-		return err
-	}
-	return b.tenfold("branches", 300, func(from, to int) ([]sample, error) {
-		if err := callEach(edge.host(), from, to, newBranch); err != nil {
-			return nil, err
-		}
-		wrote, err := writtenDuring(func() error {
-			_, err := call{"", "POST", "/a0/messages", `{"role":"user","content":"hello"}`}.time(edge.host(), appends)
-			return err
-		}, edge)
-		if err != nil {
-			return nil, err
-		}
-		return []sample{bytesEach("written for a lone short append", wrote[0], appends)}, nil
+		return figures, nil
 	})
 }
 
@@ -169,4 +96,49 @@ func writtenDuring(do func() error, nodes ...*process) (wrote []int64, err error
 
 func bytesEach(what string, bytes int64, n int) sample {
 	return sample{what, float64(bytes) / float64(n), "B each"}
+}
+
+// bytesBelow is the size of the files below a directory.
+func bytesBelow(dir string) (size int64, err error) {
+	err = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		info, err := e.Info()
+		if err == nil {
+			size += info.Size()
+		}
+		return err
+	})
+	return size, err
+}
+
+// forgetting has a core node forget sessions that have all ended.
+func (b *bench) forgetting(ctx context.Context) error {
+	sessions := b.size(5000)
+	dir := filepath.Join(b.dir, "forgetting")
+	err := b.withCores(ctx, dir, 1, func(cores []*process) error {
+		host := cores[0].host()
+		return errors.Join(open(host, "s", sessions), callEach(host, 0, sessions, func(i int) call {
+			return call{"POST", fmt.Sprintf("/s%d/messages", i), string(batchBody(20, payloadBytes))}
+		}), callEach(host, 0, sessions, func(i int) call { return call{"POST", fmt.Sprintf("/s%d/transitions", i), `{"to":"ended"}`} }))
+	})
+	if err != nil {
+		return err
+	}
+	cores, err := b.cores(ctx, dir, 1, "--retention", "1s")
+	if err != nil {
+		return err
+	}
+	defer stopAll(cores)
+	began := time.Now()
+	err = until(ctx, catchUpLimit, func() (bool, error) {
+		var st struct{ Retention struct{ Forgotten int } }
+		err := fetch(cores[0].url+"/v1/status", &st)
+		return st.Retention.Forgotten >= sessions, err
+	})
+	if err == nil {
+		b.add(row{what: "ended sessions of 20 messages that are expired and forgotten", measured: perSecond(float64(sessions) / time.Since(began).Seconds())})
+	}
+	return err
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -17,7 +18,12 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/link"
+	"github.com/causeway-sync/causeway/internal/tool/launch"
+	"github.com/causeway-sync/causeway/internal/tool/launch/ports"
 	"github.com/causeway-sync/causeway/internal/tool/linkproxy"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // Names of the systems in the table.
@@ -81,7 +87,7 @@ func (s *stage) systems(ctx context.Context, names ...string) ([]system, error) 
 
 // startEdge starts an edge without a core, with default settings and the Redis endpoint.
 func (s *stage) startEdge(ctx context.Context) (system, error) {
-	addr, err := freeAddress()
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
@@ -93,16 +99,26 @@ func (s *stage) startEdge(ctx context.Context) (system, error) {
 	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true}, nil
 }
 
-func (s *stage) startBare(context.Context) (system, error) {
+func (s *stage) startBare(ctx context.Context) (system, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return system{}, err
 	}
-	p, err := start(self, bareRole, filepath.Join(s.dir, "bare"))
+	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
-	s.stops = append(s.stops, p.stop)
+	p, err := s.serve(ctx, exec.Command(self, bareRole, filepath.Join(s.dir, "bare"), addr), nil, func() error {
+		conn, err := net.Dial("tcp", addr)
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	})
+	if err != nil {
+		return system{}, err
+	}
+	p.url = "http://" + addr
 	return system{server: p, dial: apiOf(p).dial}, nil
 }
 
@@ -125,8 +141,8 @@ func (s *stage) startProduction(ctx context.Context) (system, error) {
 	if err != nil {
 		return system{}, err
 	}
-	p, err := start(s.binary, "edge", "--node", "edge-1", "--data", data, "--api", "0.0.0.0:"+portOf(api.host),
-		"--core", cores[0].nats, "--store-key", key, "--tokens.require", "always", "--log", "warn")
+	p, err := s.startNode(ctx, launch.Node{Role: "edge", Node: "edge-1", Data: data, API: "0.0.0.0:" + portOf(api.host),
+		Core: []string{cores[0].nats}, Flags: []string{"--store-key", key, "--tokens.require", "always"}})
 	if err != nil {
 		return system{}, err
 	}
@@ -155,7 +171,7 @@ func (s *stage) secureAPI(ctx context.Context, atCore string) (httpAPI, error) {
 	if !roots.AppendCertsFromPEM([]byte(root)) {
 		return httpAPI{}, fmt.Errorf("no root certificate in %q", root)
 	}
-	host, err := freeAddress()
+	host, err := s.ports.Address(ports.Loopback)
 	return httpAPI{host: host, view: viewFor("openai"), header: "Authorization: Bearer " + token + "\r\n",
 		tls: &tls.Config{RootCAs: roots, ServerName: "localhost"}}, err
 }
@@ -188,3 +204,17 @@ func (s *stage) far(ctx context.Context, addr string) (string, error) {
 }
 
 func portOf(addr string) string { return addr[strings.LastIndexByte(addr, ':')+1:] }
+
+func join(ctx context.Context, atCore, data, name string) (own *credentials.Set, err error) {
+	ask := trust.AdminAsk{Invite: &trust.Invited{Node: name, Role: peers.Edge, Uses: 1, Until: time.Now().Add(time.Hour),
+		Spaces: []trust.Grant{{Space: "default", Write: true}}}}
+	var told trust.AdminTold
+	if err := until(ctx, 30*time.Second, func() (bool, error) { // a young core node is not ready for it
+		var err error
+		told, err = link.Administer(ctx, atCore, ask)
+		return err == nil, nil
+	}); err != nil {
+		return nil, err
+	}
+	return link.Join(ctx, data, told.Invitations[0], "")
+}

@@ -15,14 +15,14 @@ import (
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
-// trustLine measures, in this process, the ledger in which each core node has a record for every edge of every region.
-func trustLine(_ context.Context, b *bench) error {
+// measureTrust measures, in this process, the ledger in which each core node has a record for every edge of every region.
+func measureTrust(_ context.Context, b *bench) error {
 	own, err := credentials.Found(filepath.Join(b.dir, "trust"), "bench", "eu-1", credentials.Settings{Begins: "eu"})
 	if err != nil {
 		return err
 	}
 	var lines [][]byte
-	return b.tenfold("edges in the trust records", 1000, func(from, to int) ([]sample, error) {
+	return b.tenfold("edges in the trust records", b.size(1000), func(from, to int) ([]sample, error) {
 		for i := from; i < to; i++ {
 			line, err := joinedRecord(own, i)
 			if err != nil {

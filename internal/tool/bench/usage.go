@@ -24,11 +24,11 @@ func processorOf(pid int) (time.Duration, error) {
 }
 
 // processor gives the processor time that the process has used.
-func (p *process) processor() (time.Duration, error) { return processorOf(p.cmd.Process.Pid) }
+func (p *process) processor() (time.Duration, error) { return processorOf(p.PID()) }
 
 // endedChildren gives the processor time of the children that have ended.
 func (p *process) endedChildren() (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.PID()))
 	if err != nil {
 		return 0, err
 	}
@@ -46,7 +46,7 @@ func (p *process) familyProcessor() (time.Duration, error) {
 	if p == nil {
 		return 0, nil
 	}
-	children, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", p.cmd.Process.Pid))
+	children, err := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", p.PID()))
 	if err != nil {
 		return 0, err
 	}
