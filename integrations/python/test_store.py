@@ -48,7 +48,7 @@ def test_like_the_one_in_memory(name: str) -> None:
             ops = [op._replace(limit=100) if isinstance(op, SearchOp) else op for op in ops]
         assert [told(one) for one in ours.batch(ops)] == [told(one) for one in theirs.batch(ops)], ops
     found = ours.list_namespaces(prefix=(name,), limit=100)
-    assert found == [one for one in theirs.list_namespaces(prefix=(name,), limit=100) if theirs.search(one, limit=1)]
+    assert found == sorted({item.namespace for item in theirs.search((name,), limit=100)})
 
 
 async def test_two_sites(name: str) -> None:
