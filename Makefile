@@ -88,9 +88,8 @@ integrations: integrations/js/node_modules integrations/python/.venv integration
 	CAUSEWAY_INTEGRATIONS=1 $(SHIPPED) $(GO) test -count=1 -timeout 20m ./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
-# The exported names of the released packages. A release remakes the file:
-# $(APIDIFF) -w $(RELEASED) MODULE && zip -d $(RELEASED) '*/internal/*'
-RELEASED := cmd/causeway/testdata/released/packages.x
+# The exported names of 0.1.0. TestGoNames in internal/testing/releases checks those of every release.
+RELEASED := internal/testing/releases/testdata/0.1.0/packages.x
 APIDIFF  := $(SHIPPED) $(GO) tool -modfile=.ci/go.mod apidiff -m
 
 lint: .ci/node_modules integrations/js/node_modules
@@ -108,7 +107,6 @@ lint: .ci/node_modules integrations/js/node_modules
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.report.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.console.json
 	.ci/node_modules/.bin/tsc -p .ci/tsconfig.assistant.json
-	.ci/node_modules/.bin/tsc -p .ci/tsconfig.released.json
 
 VULNDB := $(or $(GOVULNDB),https://vuln.go.dev)
 

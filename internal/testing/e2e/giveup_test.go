@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
@@ -21,7 +22,7 @@ import (
 )
 
 // TestLostWriteTurnsUp: an edge gives up two damaged ops, the opening of a session and a message, which only its
-// neighbour has. The core and a released edge take the stand-ins. When the neighbour is back, all nodes show the message.
+// neighbour has. The core and released edges take the stand-ins. When the neighbour is back, all nodes show the message.
 //
 // An edge waits a minute before it gives up, so the test makes that step itself while the edge is stopped.
 func TestLostWriteTurnsUp(t *testing.T) {
@@ -58,7 +59,7 @@ func TestLostWriteTurnsUp(t *testing.T) {
 		return err
 	})
 
-	shows := func(url string, want ...string) {
+	shows := func(t *testing.T, url string, want ...string) {
 		t.Helper()
 		got := e2etest.Texts(e2etest.Messages(t, url, "default", "s"))
 		for i := range got {
@@ -71,15 +72,19 @@ func TestLostWriteTurnsUp(t *testing.T) {
 	}
 	author.Cut(true)
 	c.StartSite(author)
-	old, endOld := startReleased(t, porttest.Address(t), "edge", "--node", "edge-old", "--core", "nats://"+c.NATS, "--spaces", "*")
-	e2etest.Converge(t, "default", author.URL, c.CoreURL, old)
-	shows(old, "after", "before")
-	endOld() // a released node keeps the stand-in
+	e2etest.Converge(t, "default", author.URL, c.CoreURL)
+	for i, r := range releases.All {
+		t.Run(r.Version, func(t *testing.T) { // the edge ends with the subtest, because early releases keep a stand-in
+			old := releases.NewEdge(t, fmt.Sprint("edge-old-", i), c.NATS).Start(r.Binary(t))
+			e2etest.Converge(t, "default", author.URL, c.CoreURL, old.URL)
+			shows(t, old.URL, "after", "before")
+		})
+	}
 
 	c.StartSite(neighbour)
 	e2etest.Converge(t, "default", neighbour.URL, c.CoreURL, author.URL)
 	for _, url := range c.URLs() {
-		shows(url, "after", "before", lost)
+		shows(t, url, "after", "before", lost)
 		if e2etest.StatusOf(t, url).InMode("feed_forked") {
 			t.Errorf("%s reports a fork", url)
 		}

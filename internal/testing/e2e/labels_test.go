@@ -9,7 +9,6 @@ import (
 
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
 func openFor(t *testing.T, node, id, user string) {
@@ -81,34 +80,5 @@ func TestEraseByLabel(t *testing.T) {
 	}
 	if !slices.Equal(by, []string{"core-1", "core-1"}) {
 		t.Errorf("the two late sessions were erased by %v", by)
-	}
-}
-
-// TestEraseByLabelAfterUpgrade: a released core node obeys the erasures, and applies labels and requests after its upgrade.
-func TestEraseByLabelAfterUpgrade(t *testing.T) {
-	t.Parallel()
-	nats, data := porttest.Address(t), t.TempDir()
-	args := []string{"core", "--node", "core-1", "--nats", nats, "--cluster", porttest.Address(t), "--data", data}
-	old, end := startReleased(t, porttest.Address(t), args...)
-	openFor(t, old, "unseen", "ann")
-	// The released core exits with 1 if it is stopped before it reads all its streams. It serves an edge only after that.
-	probe, endProbe := startReleased(t, porttest.Address(t), "edge", "--node", "probe", "--core", "nats://"+nats)
-	awaitOnly(t, probe, "unseen")
-	endProbe()
-	end()
-	node := startEdge(t, nats)
-	openFor(t, node, "seen", "ann")
-	eraseAnn(t, node, 1)
-	openFor(t, node, "back", "guest")
-	signInAnn(t, node, "back")
-	e2etest.Call(t, http.MethodPost, node+e2etest.Sessions, map[string]any{"id": "last"}, http.StatusCreated, nil)
-	old, end = startReleased(t, porttest.Address(t), args...)
-	awaitOnly(t, old, "back", "last", "unseen")
-	end()
-
-	upgraded := startStored(t, "core-1", data)
-	awaitOnly(t, upgraded, "back", "last")
-	if page := e2etest.Page(t, upgraded+e2etest.Sessions+"?label=user=ann"); !strings.Contains(page, `"back"`) {
-		t.Errorf("the upgraded node lists %s", page)
 	}
 }

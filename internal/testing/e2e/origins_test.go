@@ -18,7 +18,7 @@ import (
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/releases"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -216,9 +216,13 @@ func TestOriginsWithoutCheckpoints(t *testing.T) {
 // In a session of many origins, ops list only some of their dependencies. A released node merges them all the same.
 func TestManyOriginsBesideReleasedEdge(t *testing.T) {
 	t.Parallel()
-	c := e2etest.NewCluster(t, 1)
+	releases.Each(t, releases.All, manyOriginsBeside)
+}
+
+func manyOriginsBeside(t *testing.T, r releases.Release) {
+	binary, c := r.Binary(t), e2etest.NewCluster(t, 1)
 	till := c.Sites[0]
-	old, _ := startReleased(t, porttest.Address(t), "edge", "--node", "edge-old", "--core", "nats://"+c.NATS, "--spaces", "*")
+	old := releases.NewEdge(t, "edge-old", c.NATS).Start(binary).URL
 	s := e2etest.Sessions + "/s"
 	shown := func(node string) string {
 		var doc struct{ Context, Conflicts json.RawMessage }

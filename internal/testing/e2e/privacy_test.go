@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/releases"
 )
 
 const storeKey, nextStoreKey = "2nYc0Qm7c1vJk8mB5xT4aZr9LwE6sHdU", "q8Fz3Kp1Vb7Nx0Gt5Ry2Mw9Cj4Ls6DaH"
@@ -142,8 +143,8 @@ func TestConversionSurvivesKills(t *testing.T) {
 		role := []string{"edge", "core"}[round%2]
 		t.Run(role, func(t *testing.T) {
 			t.Parallel()
-			dir, name := t.TempDir(), role+"-1"
-			unpack(t, filepath.Join("testdata", secondRelease, "data.tar.gz"), dir)
+			release := releases.Numbered("0.2.0") // the last one without encryption
+			dir, name := release.Unpack(t, "dev"), role+"-1"
 			p := e2etest.NewProcess(t, e2etest.NodeConfig{Role: role, Node: name, Data: filepath.Join(dir, name),
 				API: porttest.Address(t), NATS: porttest.Address(t)})
 			texts := []string{"Where is parcel 17", "one wrote 17", "9007199254740993"}
@@ -162,7 +163,7 @@ func TestConversionSurvivesKills(t *testing.T) {
 			p.Config.Privacy.StoreKey = keyFile(t, nextStoreKey)
 			p.Start()
 			e2etest.AwaitReady(t, p.URL())
-			showsAsReleased(t, secondRelease, name, p.URL())
+			release.CheckSessions(t, p.URL(), role == "core")
 		})
 	}
 }

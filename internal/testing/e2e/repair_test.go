@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/edge"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/internal/testing/porttest"
+	"github.com/causeway-sync/causeway/internal/testing/releases"
 )
 
 // TestCoreRepairsAnEdge: a damaged message comes back from the core without a question that runs into its timeout,
@@ -49,16 +49,17 @@ func TestCoreRepairsAnEdge(t *testing.T) {
 	})
 	t.Run("released core", func(t *testing.T) {
 		t.Parallel()
-		nats := porttest.Address(t)
-		old, _ := startReleased(t, porttest.Address(t), "core", "--node", "core-1", "--nats", nats,
-			"--cluster", porttest.Address(t))
-		repairs(t, old, t.TempDir(), plain(t, nats))
+		releases.Each(t, releases.All, func(t *testing.T, r releases.Release) {
+			old := releases.NewCore(t, "core-1").Start(r.Binary(t))
+			repairs(t, old.URL, t.TempDir(), plain(t, old.NATS))
+		})
 	})
 	t.Run("released edge", func(t *testing.T) {
 		t.Parallel()
-		c := e2etest.NewCluster(t, 0)
-		repairs(t, c.CoreURL, t.TempDir(), func(dir string) (string, func()) {
-			return startReleased(t, porttest.Address(t), "edge", "--node", "till", "--core", "nats://"+c.NATS, "--data", dir)
+		releases.Each(t, releases.All, func(t *testing.T, r releases.Release) {
+			binary, c := r.Binary(t), e2etest.NewCluster(t, 0)
+			old := releases.NewEdge(t, "till", c.NATS)
+			repairs(t, c.CoreURL, old.Data, func(string) (string, func()) { return old.Start(binary).URL, old.Stop })
 		})
 	})
 }

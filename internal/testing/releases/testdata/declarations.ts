@@ -1,5 +1,5 @@
-// Checked by make lint: programs written for the released causeway.d.ts, which is beside this file, still compile.
-import * as now from "../../causeway.js";
+// Compiled by TestTypeScriptDeclarations: programs written for the causeway.d.ts of a release still compile.
+import * as now from "./today.js";
 import * as was from "./causeway.js";
 
 /** An error here names what is gone or different: each type must do where the wanted one did. */

@@ -1,124 +1,49 @@
-package main
+package releases
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/core"
-	"github.com/causeway-sync/causeway/edge"
-	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// The files of testdata/released say what the released version offers. They
-// change when a version is released, and never to make a test pass.
+// The HTTP API still has the calls, parameters, members, statuses and problem codes that a release described.
+func TestAPI(t *testing.T) {
+	t.Parallel()
+	node := NewEdge(t, "edge-1").Start(today(t)).URL
+	now, codes := value(t, []byte(e2etest.Page(t, node+"/openapi.json"))).(object), problemCodes(t, node)
+	Each(t, All, func(t *testing.T, r Release) {
+		d := differences{old: value(t, readFile(t, r.path(t, "openapi.json"))).(object), now: now, seen: map[string]bool{}}
+		d.calls()
+		for _, fault := range d.found {
+			t.Error(fault)
+		}
+		if len(d.seen) < 50 {
+			t.Errorf("%d schemas compared, want 50 or more", len(d.seen))
+		}
+		for line := range strings.Lines(string(readFile(t, r.path(t, "codes.txt")))) {
+			if code := strings.TrimSpace(line); !slices.Contains(codes, code) {
+				t.Errorf("the problem code %s is gone", code)
+			}
+		}
+	})
+}
 
-func released(t *testing.T, name string, into any) {
+// problemCodes returns the problem codes that a node documents, each after its status, as in "400 malformed_json".
+func problemCodes(t *testing.T, node string) (codes []string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", "released", name))
-	if err != nil {
-		t.Fatal(err)
+	row := regexp.MustCompile(`<td>(\d+)(?:</td>)?<td><code>(\w+)</code>`)
+	for _, m := range row.FindAllStringSubmatch(e2etest.Page(t, node+"/docs"), -1) {
+		codes = append(codes, m[1]+" "+m[2])
 	}
-	if err := json.Unmarshal(text, into); err != nil {
-		t.Fatalf("%s: %v", name, err)
+	if len(codes) == 0 {
+		t.Fatal("/docs lists no problem codes")
 	}
+	return codes
 }
-
-// TestReleasedFlags: each released command is there with each of its flags,
-// and each key of the configuration.
-func TestReleasedFlags(t *testing.T) {
-	t.Parallel()
-	var commands map[string][]string
-	released(t, "flags.json", &commands)
-	for command, flags := range commands {
-		code, out, errs := cli(t, "", append(strings.Fields(command), "--help")...)
-		if code != 0 {
-			t.Errorf("causeway %s --help: exit %d\n%s", command, code, errs)
-			continue
-		}
-		there := map[string]bool{}
-		for line := range strings.Lines(out + errs) {
-			if name, ok := strings.CutPrefix(strings.TrimSpace(line), "-"); ok {
-				there[strings.Fields(name)[0]] = true
-			}
-		}
-		for _, flag := range flags {
-			if !there[flag] {
-				t.Errorf("causeway %s: the released flag --%s is gone", command, flag)
-			}
-			if command != "edge" && command != "core" || flag == "config" {
-				continue
-			}
-			if err := readKey(command, strings.ReplaceAll(flag, "-", "_")); err != nil {
-				t.Errorf("causeway %s: a released configuration key is gone: %v", command, err)
-			}
-		}
-	}
-}
-
-// readKey reads a configuration that has a key without a value.
-func readKey(role, path string) error {
-	keys := strings.Split(path, ".")
-	text := strings.Join(keys, ": {") + ": " + strings.Repeat("}", len(keys)-1)
-	if role == "edge" {
-		cfg := edge.DefaultConfig()
-		return config.Parse("edge.yaml", []byte(text), &cfg)
-	}
-	cfg := core.DefaultConfig()
-	return config.Parse("core.yaml", []byte(text), &cfg)
-}
-
-// TestReleasedAPI: what is written against the released description of the API
-// goes on: calls, parameters, members, statuses and codes are there.
-func TestReleasedAPI(t *testing.T) {
-	t.Parallel()
-	_, url := fakeNode(t)
-	read := func(path string) []byte {
-		res, err := http.Get(url + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer res.Body.Close()
-		text, err := io.ReadAll(res.Body)
-		if err != nil || res.StatusCode != http.StatusOK {
-			t.Fatalf("GET %s: %d %v", path, res.StatusCode, err)
-		}
-		return text
-	}
-	var old, now object
-	released(t, "openapi.json", &old)
-	if err := json.Unmarshal(read("/openapi.json"), &now); err != nil {
-		t.Fatal(err)
-	}
-	d := differences{old: old, now: now, seen: map[string]bool{}}
-	d.calls()
-	for _, fault := range d.found {
-		t.Error(fault)
-	}
-	if len(d.seen) < 50 {
-		t.Errorf("%d schemas compared, want 50 or more", len(d.seen))
-	}
-	codes, err := os.ReadFile("testdata/released/codes.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page := string(read("/docs"))
-	for line := range strings.Lines(string(codes)) {
-		status, code, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if !strings.Contains(page, "<td>"+status+"</td><td><code>"+code+"</code>") {
-			t.Errorf("the released problem code %s with status %s is gone", code, status)
-		}
-	}
-}
-
-// object is a part of an OpenAPI document.
-type object = map[string]any
 
 func under(n object, name string) object {
 	child, _ := n[name].(object)

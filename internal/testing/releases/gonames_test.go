@@ -1,0 +1,135 @@
+package releases
+
+import (
+	"fmt"
+	"go/types"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
+)
+
+// A program that uses every exported Go name of a release, with its type, still compiles.
+func TestGoNames(t *testing.T) {
+	t.Parallel()
+	Each(t, All, func(t *testing.T, r Release) {
+		program := filepath.Join(t.TempDir(), "uses.go")
+		writeFile(t, program, readFile(t, r.path(t, "uses.go.txt")))
+		dependOn(t, program)
+		run(t, need.Repository(t), "go", "build", program)
+	})
+}
+
+// recordGoNames generates the program of TestGoNames from the source of a release.
+func recordGoNames(t *testing.T, r Release) []byte {
+	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedTypes, Dir: r.source(t), Env: buildEnv()}
+	listed := run(t, cfg.Dir, "go", "list", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")
+	loaded, err := packages.Load(cfg, slices.DeleteFunc(strings.Fields(string(listed)), isInternal)...)
+	must(t, err)
+	p := usesProgram{imports: map[string]string{}}
+	for _, pkg := range loaded {
+		if len(pkg.Errors) > 0 {
+			t.Fatal(pkg.Errors)
+		}
+		for _, name := range pkg.Types.Scope().Names() {
+			if o := pkg.Types.Scope().Lookup(name); o.Exported() {
+				p.use(o)
+			}
+		}
+	}
+	text := []byte("package uses\n")
+	for _, path := range slices.Sorted(maps.Keys(p.imports)) {
+		text = fmt.Appendf(text, "import %s %q\n", p.imports[path], path)
+	}
+	return append(text, p.body...)
+}
+
+func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }
+
+// usesProgram collects the imports and declarations of the generated program.
+type usesProgram struct {
+	imports map[string]string // local names by import path
+	body    []byte
+}
+
+func (p *usesProgram) line(format string, args ...any) {
+	p.body = fmt.Appendf(p.body, format+"\n", args...)
+}
+
+// qualifier imports a package and returns its local name.
+func (p *usesProgram) qualifier(pkg *types.Package) string {
+	if p.imports[pkg.Path()] == "" {
+		p.imports[pkg.Path()] = fmt.Sprint(pkg.Name(), "_", len(p.imports))
+	}
+	return p.imports[pkg.Path()]
+}
+
+// unwritable matches a type that another module cannot write down, if each package name is replaced by "@".
+var unwritable = regexp.MustCompile(`@\.[a-z_]|^untyped `)
+
+// typeName returns a type as source text, or "" if it is untyped or involves a private or internal name.
+func (p *usesProgram) typeName(typ types.Type) string {
+	internal := false
+	marked := types.TypeString(typ, func(pkg *types.Package) string {
+		internal = internal || isInternal(pkg.Path())
+		return "@"
+	})
+	if internal || unwritable.MatchString(marked) {
+		return ""
+	}
+	return types.TypeString(typ, p.qualifier)
+}
+
+// use adds the declarations that use one exported name.
+func (p *usesProgram) use(o types.Object) {
+	name, typ := p.qualifier(o.Pkg())+"."+o.Name(), o.Type()
+	if generic, ok := typ.(interface{ TypeParams() *types.TypeParamList }); ok && generic.TypeParams().Len() > 0 {
+		// The use goes into a function with the same type parameters.
+		var declared, passed []string
+		for param := range generic.TypeParams().TypeParams() {
+			passed = append(passed, param.Obj().Name())
+			declared = append(declared, param.Obj().Name()+" "+p.typeName(param.Constraint()))
+		}
+		name += "[" + strings.Join(passed, ", ") + "]"
+		if f, ok := typ.(*types.Signature); ok {
+			typ = types.NewSignatureType(nil, nil, nil, f.Params(), f.Results(), f.Variadic())
+		}
+		p.line("func _[%s]() {", strings.Join(declared, ", "))
+		defer p.line("}")
+	}
+	switch o.(type) {
+	case *types.Const:
+		p.line("const _ %s = %s", p.typeName(typ), name)
+	case *types.TypeName:
+		p.useMembers(name, typ)
+	default:
+		p.line("var _ %s = %s", p.typeName(typ), name)
+	}
+}
+
+// useMembers uses the exported fields and methods of a type. A field must also work as the key of a literal.
+func (p *usesProgram) useMembers(name string, typ types.Type) {
+	p.line("var _ = func(v %s) {", name)
+	if s, ok := typ.Underlying().(*types.Struct); ok {
+		for f := range s.Fields() {
+			if f.Exported() {
+				p.line("var _ %s = %s{%s: v.%[3]s}.%[3]s", p.typeName(f.Type()), name, f.Name())
+			}
+		}
+	}
+	if !types.IsInterface(typ) {
+		typ = types.NewPointer(typ)
+	}
+	for m := range types.NewMethodSet(typ).Methods() {
+		if m.Obj().Exported() {
+			p.line("var _ %s = v.%s", p.typeName(m.Type()), m.Obj().Name())
+		}
+	}
+	p.line("}")
+}

@@ -1,0 +1,73 @@
+// Package releases has the table of causeway's releases, and gives tests the source, the binary and the recorded data of
+// each. Its own tests check today's code against every release. README.md says how to add a release.
+package releases
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/causeway-sync/causeway/internal/testing/need"
+)
+
+// All lists the releases, oldest first.
+var All = []Release{
+	{"0.1.0", "aff21b2"},
+	{"0.2.0", "0d759e8"},
+	{"0.3.0", "dbc0990"},
+}
+
+// Release is a version number and the commit that was released under it.
+type Release struct{ Version, Commit string }
+
+// Numbered returns the release with that version number. It panics if there is none.
+func Numbered(version string) Release { return All[index(version)] }
+
+// Since returns the release with that version number and all later ones.
+func Since(version string) []Release { return All[index(version):] }
+
+// Before returns the releases before the one with that version number.
+func Before(version string) []Release { return All[:index(version)] }
+
+func index(version string) int {
+	return slices.IndexFunc(All, func(r Release) bool { return r.Version == version })
+}
+
+// Each runs a parallel subtest for each release of the list.
+func Each(t *testing.T, list []Release, test func(*testing.T, Release)) {
+	t.Helper()
+	for _, r := range list {
+		t.Run(r.Version, func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
+	}
+}
+
+// path returns the path of a file that was recorded for the release.
+func (r Release) path(t testing.TB, name string) string {
+	t.Helper()
+	return filepath.Join(need.Repository(t), "internal", "testing", "releases", "testdata", r.Version, name)
+}
+
+func readFile(t testing.TB, path string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	must(t, err)
+	return content
+}
+
+// writeFile also makes the directories of the file.
+func writeFile(t testing.TB, path string, content []byte) {
+	t.Helper()
+	must(t, os.MkdirAll(filepath.Dir(path), 0o700))
+	must(t, os.WriteFile(path, content, 0o600))
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
