@@ -73,6 +73,9 @@ func (p *usesProgram) qualifier(pkg *types.Package) string {
 // unwritable matches a type that another module cannot write down, if each package name is replaced by "@".
 var unwritable = regexp.MustCompile(`@\.[a-z_]|^untyped `)
 
+// madeUpName matches the names that the compiler gives to some unnamed results.
+var madeUpName = regexp.MustCompile(`#rv\d+`)
+
 // typeName returns a type as source text, or "" if it is untyped or involves a private or internal name.
 func (p *usesProgram) typeName(typ types.Type) string {
 	internal := false
@@ -83,7 +86,7 @@ func (p *usesProgram) typeName(typ types.Type) string {
 	if internal || unwritable.MatchString(marked) {
 		return ""
 	}
-	return types.TypeString(typ, p.qualifier)
+	return madeUpName.ReplaceAllString(types.TypeString(typ, p.qualifier), "_")
 }
 
 // use adds the declarations that use one exported name.
