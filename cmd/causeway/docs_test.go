@@ -99,6 +99,7 @@ func pages(t *testing.T) []string {
 //test:norace runs the simulator and builds programs
 func TestDocs(t *testing.T) {
 	t.Parallel()
+	need.Tool(t, "curl")
 	dir := t.TempDir()
 	base := freeBase(t)
 	defer dev(t, base, filepath.Join(dir, "data"))()

@@ -24,7 +24,8 @@ var layers = []struct {
 }{
 	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout", "internal/region",
 		"internal/sync/limits"}},
-	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run"}},
+	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run",
+		"internal/testing/need"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
 	{"assembly", []string{"internal/front", "edge", "core", "sim"}},
 	{"programs", []string{"cmd", "examples", "integrations", "sim/live", "internal/tool", "internal/testing", "protocol/drive"}},
