@@ -258,6 +258,7 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 	defer t.Stop()
 	again := time.NewTicker(reviveEvery)
 	defer again.Stop()
+	var offFor time.Duration // how long JetStream has been off
 	for {
 		select {
 		case <-ctx.Done():
@@ -265,10 +266,16 @@ func (b *Bus) Run(ctx context.Context) (err error) {
 		case <-b.lg.failed:
 			return b.lg.fatalError()
 		case <-again.C:
-			if err := b.revive(); err != nil {
-				b.log.Warn("streams not started anew", slog.Any("error", err))
+			if offFor += reviveEvery; b.srv.JetStreamEnabled() {
+				offFor = 0
 			}
-			b.noteGivenUp() // last, so that a server that is stopping JetStream by itself has until the next tick
+			// A server marks JetStream as off first, and stops its streams some seconds later.
+			if offFor == 0 || offFor > shutdownTimeout {
+				if err := b.revive(); err != nil {
+					b.log.Warn("streams not started anew", slog.Any("error", err))
+				}
+			}
+			b.noteGivenUp() // last, so that a server that is stopping a stream has until the next tick
 		case <-t.C:
 			if err := b.inspect(ctx); err != nil {
 				return err

@@ -145,14 +145,18 @@ func (l LiveLog) tryFailedWrite(ctx context.Context, srv *server.Server, nc *nat
 	if err := errors.Join(l.FailWrites(errors.New("on purpose")), nc.Publish(scratchStream, nil)); err != nil {
 		return err
 	}
-	for ; ctx.Err() == nil; time.Sleep(time.Millisecond) {
-		if healthy, writeFailed := Health(srv); writeFailed {
+	// Reports are counted, not timed, so that a pause of the machine does not look like an unfit build. A report may name
+	// other problems meanwhile, for example when the server is slow to answer.
+	const reports = 2000
+	for range reports {
+		if _, writeFailed := Health(srv); writeFailed {
 			return nil
-		} else if !healthy {
-			return errors.New("the health report has other words for a failed write")
+		}
+		if time.Sleep(2 * time.Millisecond); ctx.Err() != nil {
+			return fmt.Errorf("wait for a failed write in the health report: %w", ctx.Err())
 		}
 	}
-	return fmt.Errorf("wait for a failed write in the health report: %w", ctx.Err())
+	return errors.New("the health report does not name a failed write, or has other words for it")
 }
 
 func scratchOptions(root string, keys *keyring.Ring) *server.Options {
