@@ -19,10 +19,10 @@ func TestNamespaces(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
 	plan := &sim.Plan{
-		Name: "namespaces", Nodes: nodes(1, 2), Length: 7 * s, Settle: 40 * s,
+		Name: "namespaces", Nodes: nodes(1, 2), Length: 14 * s, Settle: 40 * s,
 		Net:      sim.Quality{Delay: 2 * time.Millisecond, Loss: sim.Chance{P: 0.05}},
 		Workload: &sim.Workload{Clients: 4, Sessions: 2, Every: 200 * time.Millisecond, Same: 0.5, Keyed: 0.3, Core: 0.5},
-		Faults:   []sim.Fault{{Kind: sim.Partition, At: s, For: 4 * s, Nodes: []string{"edge-1"}, Direction: sim.To}},
+		Faults:   []sim.Fault{{Kind: sim.Partition, At: s, For: 11 * s, Nodes: []string{"edge-1"}, Direction: sim.To}},
 	}
 	o := options(t)
 	o.Netns = true
@@ -34,7 +34,7 @@ func TestNamespaces(t *testing.T) {
 		t.Fatal(err)
 	}
 	report(t, r)
-	wantLocalDuring(t, r, "edge-1", 1500*time.Millisecond, 5*s)
+	wantLocalDuring(t, r, "edge-1", 3*s, 12*s)
 	if len(r.Rates) == 0 {
 		t.Error("Rates is empty, want the loss of each wire")
 	}
@@ -49,7 +49,7 @@ func TestNamespaces(t *testing.T) {
 }
 
 // wantLocalDuring checks that nobody at a node was told of level core while it
-// could not reach the core.
+// could not reach the core. Such a call takes the core timeout of 2 s, so the span must be several times as long.
 func wantLocalDuring(t *testing.T, r *sim.Result, node string, from, to time.Duration) {
 	t.Helper()
 	asked := 0
