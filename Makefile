@@ -85,7 +85,7 @@ python: client/python/.venv integrations/assistant/.venv
 
 integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
   integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules
-	CAUSEWAY_INTEGRATIONS=1 $(SHIPPED) $(GO) test -count=1 -timeout 20m ./integrations/...
+	CAUSEWAY_INTEGRATIONS=1 $(MAKE) test FULL=1 PACKAGES=./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
 # The exported names of 0.1.0. TestGoNames in internal/testing/releases checks those of every release.
@@ -96,6 +96,7 @@ lint: .ci/node_modules integrations/js/node_modules
 	@out=$$(gofmt -l $$(git ls-files '*.go')) || exit 1; if [ -n "$$out" ]; then echo "gofmt would change:"; echo "$$out"; exit 1; fi
 	@out=$$($(SHIPPED) $(GO) fix -diff ./... 2>&1 | grep -v '^go: downloading'); if [ -n "$$out" ]; then echo "go fix would change:"; echo "$$out"; exit 1; fi
 	$(SHIPPED) $(GO) vet ./...
+	$(SHIPPED) GOOS=windows $(GO) build ./client
 	$(SHIPPED) $(GO) tool staticcheck ./...
 	@out=$$($(APIDIFF) -incompatible -allow-internal $(RELEASED) $$($(GO) list -m)) || exit 1; \
 	out=$$(echo "$$out" | grep -vxFf .ci/moved.txt); \
@@ -189,7 +190,7 @@ cross:
 	CGO_ENABLED=0 GOOS=linux GOARCH=arm64 $(GO) build $(RELEASE) -o bin/causeway-linux-arm64 ./cmd/causeway
 	CGO_ENABLED=0 GOOS=linux GOARCH=arm GOARM=7 $(GO) build $(RELEASE) -o /dev/null ./cmd/causeway
 	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) build $(RELEASE) -o /dev/null ./cmd/causeway
-	CGO_ENABLED=0 GOOS=windows GOARCH=amd64 $(GO) build -trimpath ./client
+	$(SHIPPED) GOOS=windows GOARCH=amd64 $(GO) test -c -o bin/client-test.exe ./client
 
 # See docs/RELEASING.md. PLATFORMS=linux-amd64 makes a part of a release.
 PLATFORMS := linux-amd64 linux-arm64 linux-armv7 darwin-arm64

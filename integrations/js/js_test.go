@@ -42,7 +42,8 @@ func TestSuites(t *testing.T) {
 // TestPackage: the package can be installed in an empty directory, and a program in TypeScript uses it.
 func TestPackage(t *testing.T) {
 	t.Parallel()
-	need.Integrations(t)
+	need.Full(t)
+	need.Tool(t, "npm")
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)

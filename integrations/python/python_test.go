@@ -22,7 +22,16 @@ func TestPrograms(t *testing.T) {
 	need.Made(t, "integrations/python/.venv")
 	reads := []string{".", "../../client/python", "../../client/python/src/causeway_sync",
 		"../../client/python/src/causeway_sync/_threads"}
-	e2etest.Program(t, reads, ".venv/bin/python", "-m", "pytest", "-q", "-x", "--durations=5")
+	e2etest.Program(t, reads, ".venv/bin/python", "-m", "pytest", "-q", "-x", "--durations=5", "--deselect", typesTest)
+}
+
+// typesTest repeats the mypy run of `make python`, but also reads all packages that the frameworks import.
+const typesTest = "test_docs.py::test_types"
+
+func TestTypesWithAllImports(t *testing.T) {
+	t.Parallel()
+	need.Integrations(t)
+	e2etest.Program(t, nil, ".venv/bin/python", "-m", "pytest", "-q", typesTest)
 }
 
 func TestServesAroundMissingValues(t *testing.T) {

@@ -16,6 +16,9 @@ import (
 // apartDir names the directory of a test that runs in a process of its own.
 const apartDir = "CAUSEWAY_TEST_APART"
 
+// exitMayNotMount is the exit status of a child that got a namespace, but may not mount a disk in it.
+const exitMayNotMount = 77
+
 // Apart runs the test again in a child with namespaces of its own, where it is the user uid,
 // and gives a directory there. To the test's first process it gives nothing.
 func Apart(t testing.TB, uid int) string {
@@ -31,7 +34,8 @@ func Apart(t testing.TB, uid int) string {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: uid, HostID: os.Getgid(), Size: 1}},
 	}
 	out, err := child.CombinedOutput()
-	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.ENOSPC) {
+	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.ENOSPC) ||
+		child.ProcessState.ExitCode() == exitMayNotMount {
 		need.Missing(t, "user namespaces", "allow them, or run the tests as root ("+err.Error()+")")
 	}
 	if err != nil {
@@ -45,7 +49,9 @@ func OnSmallDisk(t testing.TB, size string) string {
 	t.Helper()
 	dir := Apart(t, 0)
 	if dir != "" {
-		if err := syscall.Mount("none", dir, "tmpfs", 0, "size="+size); err != nil {
+		if err := syscall.Mount("none", dir, "tmpfs", 0, "size="+size); errors.Is(err, os.ErrPermission) {
+			os.Exit(exitMayNotMount)
+		} else if err != nil {
 			t.Fatal(err)
 		}
 	}

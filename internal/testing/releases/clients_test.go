@@ -47,13 +47,12 @@ func TestReleasedClientsWithTodaysNodes(t *testing.T) {
 	})
 }
 
-// The tests of a release pass with today's clients, so programs that were written for the release keep working.
+// The tests of a release pass with today's clients. That finds only the breaks that those tests cover.
 func TestReleasedTestsWithTodaysClients(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
 	Each(t, All, func(t *testing.T, r Release) {
 		changed := strings.Fields(string(r.git(t, "diff", "--name-only", "--no-renames", "--diff-filter=a", r.Commit)))
-		changed = append(changed, "integrations/js/types.ts") // CI does not compile today's copy
 		for _, s := range suites {
 			s.check(t, r, todaysClients, slices.DeleteFunc(r.files(t, s.pattern), func(file string) bool {
 				same := !affected(file, string(r.git(t, "show", r.Commit+":"+file)), changed)
