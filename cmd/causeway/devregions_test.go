@@ -68,6 +68,8 @@ func crossRegions(t *testing.T, data, session string) {
 }
 
 // TestRegionsInPages: a person cuts the regions apart and takes one away in the chat, and the console shows it.
+//
+//test:norace tests pages, with the same nodes as other tests
 func TestRegionsInPages(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)

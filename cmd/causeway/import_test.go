@@ -241,6 +241,8 @@ func TestImportRefusals(t *testing.T) {
 }
 
 // TestRealConversations imports and exports recorded data, if it is there.
+//
+//test:norace imports large files
 func TestRealConversations(t *testing.T) {
 	t.Parallel()
 	dir := os.Getenv("CAUSEWAY_DATA")

@@ -43,6 +43,8 @@ const foreignElements = `[...document.body.querySelectorAll("*")].filter((e) => 
 		!/^(#|blob:|http:|console\.js$)/.test(value))).map((e) => e.outerHTML).join("\n")`
 
 // TestHostileJSONStaysText puts hostile JSON wherever a client can, and opens the console and the chat page.
+//
+//test:norace tests pages, with the same nodes as other tests
 func TestHostileJSONStaysText(t *testing.T) {
 	t.Parallel()
 	browsertest.Path(t)

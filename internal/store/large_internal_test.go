@@ -117,6 +117,8 @@ func endInLargeCommit(t *testing.T, o Options, transactions int) bool {
 
 // Badger takes a large commit in several transactions. A store that ends before any of them has the whole commit when
 // it is opened again.
+//
+//test:norace fills a large store
 func TestALargeCommitSurvivesAnEndBetweenItsTransactions(t *testing.T) {
 	t.Parallel()
 	transactions := 0

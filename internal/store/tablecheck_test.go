@@ -97,6 +97,8 @@ func scanRecords(t *testing.T, v session.Reader, reverse bool) error {
 
 // A large store opens before its tables are verified. Whoever comes to a damaged block first finds it, nothing is
 // absent in silence, and the next start refuses the store.
+//
+//test:norace fills a large store
 func TestDamagedBlockOfLargeStore(t *testing.T) {
 	t.Parallel()
 	im := largeTables(t)

@@ -95,6 +95,7 @@ func TestAFailureLeavesTheGroupAlone(t *testing.T) {
 	}
 }
 
+//test:norace fills a large store
 func TestABigWriteTakesAGroupOfItsOwn(t *testing.T) {
 	t.Parallel()
 	o := options(t)

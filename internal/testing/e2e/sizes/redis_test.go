@@ -67,6 +67,7 @@ func readReply(t *testing.T, from *bufio.Reader) string {
 
 func words(args ...string) []string { return args }
 
+//test:norace moves many megabytes
 func TestRedisKeepsLargeValues(t *testing.T) {
 	t.Parallel()
 	c, at := e2etest.NewRedis(t, 2)

@@ -44,6 +44,7 @@ func historyAt(t *testing.T, node string) string {
 	return word
 }
 
+//test:norace moves many megabytes
 func TestAKillLeavesTheOldHistoryOrTheNew(t *testing.T) {
 	t.Parallel()
 	f := e2etest.NewFleet(t, 1, 1)
@@ -90,6 +91,7 @@ func TestAKillLeavesTheOldHistoryOrTheNew(t *testing.T) {
 	}
 }
 
+//test:norace moves many megabytes
 func TestTheMostMessagesOfOneCall(t *testing.T) {
 	t.Parallel()
 	node := e2etest.NewCluster(t, 1).Sites[0].URL

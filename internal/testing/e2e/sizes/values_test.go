@@ -47,6 +47,7 @@ func shows(t *testing.T, url string, values ...any) {
 	}
 }
 
+//test:norace moves many megabytes
 func TestEveryReadGivesLargeValuesBack(t *testing.T) {
 	t.Parallel()
 	c := e2etest.NewCluster(t, 2)
@@ -116,6 +117,7 @@ func TestAFollowerAtAnotherEdgeGetsTheValue(t *testing.T) {
 	}
 }
 
+//test:norace moves many megabytes
 func TestPagesOfLargeValuesEndEarlyAndLoseNothing(t *testing.T) {
 	t.Parallel()
 	node := e2etest.NewCluster(t, 0).CoreURL
