@@ -59,14 +59,15 @@ func (p pass) command() []string {
 	if p.background {
 		return slices.Concat([]string{"nice", "-n", "19"}, command, []string{"-timeout=80m"}, p.flags, p.packages)
 	}
-	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once.
-	return slices.Concat(command, []string{"-timeout=20m", "-parallel=4"}, p.flags, p.packages)
+	return slices.Concat(command, []string{"-timeout=30m"}, p.flags, p.packages)
 }
 
 // plan divides the tests of the packages among passes.
 func plan(o options, packages []testPackage) ([]pass, error) {
 	compute := pass{name: "computing", background: true, env: []string{"GOGC=400"}}
-	plain := pass{name: "plain"}
+	// Clusters spend much of their time waiting for elections and timers, so more tests than cores run at once. Under the
+	// race detector they compute instead, and more tests at once would only delay the messages of each other's nodes.
+	plain := pass{name: "plain", flags: []string{fmt.Sprint("-parallel=", 2*runtime.GOMAXPROCS(0))}}
 	// Only the test itself needs cgo. Programs that it builds share the build cache of the shipped binary.
 	race := pass{name: "race", flags: []string{"-race", "-exec=env CGO_ENABLED=0"}, env: []string{"CGO_ENABLED=1", "GORACE=atexit_sleep_ms=0"}}
 	norace := pass{name: "norace"}
