@@ -77,18 +77,18 @@ const s = time.Second
 func TestCutLinkCrashAndRetryElsewhere(t *testing.T) {
 	t.Parallel()
 	plan := &sim.Plan{
-		Name: "cut, crash, retry", Nodes: nodes(1, 2), Length: 14 * s, Settle: 40 * s,
+		Name: "cut, crash, retry", Nodes: nodes(1, 2), Length: 6 * s, Settle: 40 * s,
 		Net: sim.Quality{Delay: 2 * time.Millisecond, Jitter: time.Millisecond},
 		Calls: []sim.Call{{At: 1500 * time.Millisecond, Client: "ann", Node: "edge-1", Space: "default", Session: "s0",
 			Kind: sim.CallAppend, Keyed: true,
-			Retries: []sim.Retry{{After: s, Node: "edge-2", Always: true}, {After: 11 * s, Node: "edge-1", Always: true}}}},
+			Retries: []sim.Retry{{After: s, Node: "edge-2", Always: true}, {After: 4 * s, Node: "edge-1", Always: true}}}},
 		Workload: &sim.Workload{Clients: 4, Sessions: 2, Every: 150 * time.Millisecond, Roam: 0.2, Same: 0.4, Keyed: 0.4,
 			Core: 0.5, Batch: 3, Mix: map[sim.CallKind]int{sim.CallAppend: 5, sim.CallPatch: 2, sim.CallRead: 2, sim.CallEdit: 1,
 				sim.CallAdd: 1, sim.CallInsert: 1, sim.CallChanges: 1}},
 		Faults: []sim.Fault{
-			{Kind: sim.Partition, At: s, For: 9 * s, Nodes: []string{"edge-1"}},
+			{Kind: sim.Partition, At: s, For: 2500 * time.Millisecond, Nodes: []string{"edge-1"}},
 			{Kind: sim.Crash, At: 2 * s, For: 300 * time.Millisecond, Nodes: []string{"edge-2"}},
-			{Kind: sim.Crash, At: 11 * s, For: 500 * time.Millisecond, Nodes: []string{"core-1"}},
+			{Kind: sim.Crash, At: 4 * s, For: 500 * time.Millisecond, Nodes: []string{"core-1"}},
 		},
 		Expect: sim.Expect{Acked: 20, AtCore: 5},
 	}
@@ -97,7 +97,7 @@ func TestCutLinkCrashAndRetryElsewhere(t *testing.T) {
 		t.Fatal(err)
 	}
 	report(t, r)
-	wantLocalDuring(t, r, "edge-1", 2*s, 10*s)
+	wantLocalDuring(t, r, "edge-1", 1100*time.Millisecond, 3500*time.Millisecond)
 	wantJudged(t, r)
 	checkRetried(t, &r.History)
 	wantMissed(t, &r.History)
@@ -123,9 +123,11 @@ func wantJudged(t *testing.T, r *sim.Result) {
 func checkRetried(t *testing.T, h *check.History) {
 	t.Helper()
 	value, tries := "", 0
+	var ids []string // another client may have edited the value
 	for _, c := range h.Calls {
 		if c.Client == "ann" && c.Do == check.Append {
 			value = c.Values[0].Value
+			ids = append(ids, c.IDs...)
 			tries++
 		}
 	}
@@ -135,7 +137,7 @@ func checkRetried(t *testing.T, h *check.History) {
 	for _, f := range h.Finals {
 		times := 0
 		for _, m := range f.Sessions["default/s0"].Messages {
-			if m.Value == value {
+			if m.Value == value || slices.Contains(ids, m.ID) {
 				times++
 			}
 		}

@@ -3,6 +3,7 @@ package live_test
 import (
 	"errors"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -56,6 +57,10 @@ func wantLocalDuring(t *testing.T, r *sim.Result, node string, from, to time.Dur
 	for _, c := range r.History.Calls {
 		if c.Node != node || !c.WantCore || c.Begin < from || c.Outcome != check.OK || c.End > to {
 			continue
+		}
+		earlier := func(o check.Call) bool { return o.Key == c.Key && o.Begin < from }
+		if c.Replayed && slices.ContainsFunc(r.History.Calls, earlier) {
+			continue // a retry of a write that the core may have got before the cut
 		}
 		asked++
 		if c.Core {

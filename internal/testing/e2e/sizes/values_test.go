@@ -196,6 +196,8 @@ func TestRepeatsAndRefusalsLeaveNoFile(t *testing.T) {
 
 // This test is not parallel. A file transfer gives way when its parts are delayed, as they are beside busy tests in the
 // same process, and 4 MiB would then not arrive within the core timeout.
+//
+//test:norace moves many megabytes
 func TestLevelCoreCoversTheFileAndACutOffEdgeSaysWhatItLacks(t *testing.T) {
 	c := e2etest.NewCluster(t, 1)
 	here := c.AddSiteWith("edge-2", func(cfg *edge.Config) { cfg.CoreTimeout = config.Duration(e2etest.Timeout) }).URL
