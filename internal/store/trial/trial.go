@@ -7,9 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/disk"
 )
@@ -70,7 +73,8 @@ func (t *Trial) runIn(place string) (conclusive bool, err error) {
 	if free, err := disk.FreeBytes(place); err == nil && free < scratchBytes {
 		return false, fmt.Errorf("%s: %w", place, syscall.ENOSPC)
 	}
-	dir, err := os.MkdirTemp(place, "causeway-trial-")
+	removeStale(place, time.Now())
+	dir, err := os.MkdirTemp(place, scratchPrefix)
 	if err != nil {
 		return false, err
 	}
@@ -86,4 +90,23 @@ func (t *Trial) runIn(place string) (conclusive bool, err error) {
 	}
 	_, refused := errors.AsType[*disk.RefusedError](disk.Refused(dir, err))
 	return !refused && !errors.Is(err, context.DeadlineExceeded), err
+}
+
+const scratchPrefix = "causeway-trial-"
+
+// staleAfter is the age at which a scratch directory cannot belong to a running trial.
+const staleAfter = time.Hour
+
+// removeStale removes the scratch directories of processes that were killed during a trial. A failure does not matter to this
+// trial, and is usual: the directories of other users cannot be removed.
+func removeStale(place string, now time.Time) {
+	entries, _ := os.ReadDir(place)
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), scratchPrefix) {
+			continue
+		}
+		if info, err := e.Info(); err == nil && now.Sub(info.ModTime()) > staleAfter {
+			_ = os.RemoveAll(filepath.Join(place, e.Name()))
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 )
 
 func TestVerdicts(t *testing.T) {
@@ -36,5 +37,22 @@ func TestVerdicts(t *testing.T) {
 		if left, err := os.ReadDir(place); err != nil || len(left) > 0 || runs != c.runs {
 			t.Errorf("%s: %d runs, want %d; left behind: %v, %v", name, runs, c.runs, left, err)
 		}
+	}
+}
+
+func TestScratchOfAKilledTrialIsRemoved(t *testing.T) {
+	t.Parallel()
+	place, old := t.TempDir(), time.Now().Add(-2*staleAfter)
+	for name, made := range map[string]time.Time{scratchPrefix + "killed": old, scratchPrefix + "running": time.Now(), "other": old} {
+		dir := filepath.Join(place, name)
+		if err := errors.Join(os.Mkdir(dir, 0o700), os.Chtimes(dir, made, made)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := (&Trial{Run: func(string) error { return nil }}).checkIn(place); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := os.ReadDir(place); err != nil || len(left) != 2 || left[0].Name() != scratchPrefix+"running" {
+		t.Errorf("left: %v, %v", left, err)
 	}
 }
