@@ -17,7 +17,7 @@ func (c *Core) openErasures() (err error) {
 		seen = c.seen.Last
 	}
 	c.erasures, err = erasures.Open(erasures.Config{Node: c.cfg.Node, Region: c.region(), Cores: c.cfg.Nodes(), Store: c.node, Bus: c.bus,
-		Map: c.placed, Members: c.members, Seen: seen, Edges: func() []service.EdgeStatus { return c.reports.Edges() },
+		Map: c.placed, Members: c.members, Replaced: c.replaced, Seen: seen, Edges: func() []service.EdgeStatus { return c.reports.Edges() },
 		Attached: c.attachedNodes, Log: c.log})
 	c.node.SurveyThrough(c.survey)
 	return err
@@ -27,6 +27,14 @@ func (c *Core) openErasures() (err error) {
 func (c *Core) members() (nodes []trust.Node) {
 	if c.ledger != nil {
 		c.ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
+	}
+	return nodes
+}
+
+// replaced lists the earlier devices of edges.
+func (c *Core) replaced() (nodes []trust.Node) {
+	if c.ledger != nil {
+		c.ledger.Read(func(b *trust.Ledger) { nodes = b.Replaced() })
 	}
 	return nodes
 }

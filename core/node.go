@@ -158,7 +158,9 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	var admits bus.Gate // nil: everybody may connect
 	if c.own != nil {
 		admits = c.gate
-		c.openRegions()
+		if err := c.openRegions(); err != nil {
+			return err
+		}
 		c.openAdministration()
 	}
 	if err := c.bus.Start(ctx, admits); err != nil {
@@ -175,6 +177,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	if err := c.openSync(); err != nil {
 		return err
 	}
+	c.noteOut()
 	if err := c.bus.AnswerProgress(c.progress); err != nil {
 		return err
 	}
@@ -335,7 +338,8 @@ func (c *Core) run(ctx context.Context, handOver func(context.Context) error) er
 	if c.own != nil {
 		parts = append(parts, lifecycle.Part{Name: "edges", Run: c.relay.Run},
 			lifecycle.Part{Name: "identities", Run: c.admin.Run}, lifecycle.Part{Name: "records", Run: c.ledger.Run},
-			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes}, lifecycle.Part{Name: "regions", Run: c.regions.Run})
+			lifecycle.Part{Name: "nodes", Run: c.admin.WatchNodes}, lifecycle.Part{Name: "regions", Run: c.regions.Run},
+			lifecycle.Part{Name: "erasures everywhere", Run: c.takeEverywhere})
 	}
 	if c.sockets != nil {
 		parts = append(parts, lifecycle.Part{Name: "websocket", Run: c.serveWebSocket})
@@ -400,7 +404,7 @@ func (c *Core) serveWebSocket(ctx context.Context) error {
 
 // admits reports whether a node's attach may be granted now.
 func (c *Core) admits(node string) bool {
-	return c.caughtUp() && c.knowsRevoked() && (!c.hasPeers() || c.sync.Admits(node))
+	return c.caughtUp() && c.knowsRevoked() && !c.out() && (!c.hasPeers() || c.sync.Admits(node))
 }
 
 // level reports whether this node has read what the streams hold now. One that is

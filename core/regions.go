@@ -14,16 +14,41 @@ import (
 )
 
 // openRegions makes the part that exchanges spaces with other regions.
-func (c *Core) openRegions() {
+func (c *Core) openRegions() error {
+	unfilled, err := c.node.Unfilled()
+	if err != nil {
+		return err
+	}
 	c.regions = regions.New(regions.Config{Own: c.own, Bus: c.bus, Ledger: c.ledger, Store: c.node, Files: c.node.Files(),
 		Watch: func() regions.Progress { return c.node.Watch() }, Leads: c.leadsFirst, Decide: c.claims.Decide, Edges: c.reports.Edges,
 		DeleteSpace: func(ctx context.Context, space string, check func(session.Reader) error) error {
 			return c.sync.DeleteSpace(ctx, space, check)
 		},
-		Erasures: c.erasures.Region, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
+		Tally: c.tally, Unfilled: unfilled, Dismissed: c.noteOut,
+		Connected: func(ctx context.Context) (map[string]bool, error) { return c.admin.Connected(ctx) },
+		Erasures:  c.erasures.Region, Through: func(addr string) string { return c.through(addr) }, Log: c.log})
 	c.claims.Abroad = c.regions.Claim
 	c.node.UseRegions(c.regions)
+	c.node.EraseThrough(abroad{c})
 	c.node.Rollouts().DecideBy(c.regions.Edges)
+	return nil
+}
+
+// out reports whether the node knows that it is no member of the cluster any more.
+func (c *Core) out() bool { return c.regions != nil && c.regions.Out() }
+
+// noteOut has a node that is out take no more writes, and end the attachments of its edges. They then look for another region.
+func (c *Core) noteOut() {
+	if !c.out() {
+		return
+	}
+	c.node.SetRevoked(true)
+	if placed := c.placed(); placed.Removed(c.region()) {
+		c.node.Degrade("region_removed", "region "+c.region()+" was removed from the cluster; its edges belong to "+placed.Owner(c.region()))
+	}
+	for name := range c.attachedNodes() {
+		c.delivery.drop(name)
+	}
 }
 
 // Through says how core nodes of other regions are reached: at the address, HOST:PORT, that f gives for the one at which

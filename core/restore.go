@@ -65,7 +65,7 @@ func (c *Core) noteHeads(a protocol.Attach) {
 
 // catchUp says how far a restored core node is from having what the other core nodes, its edges and the other regions have.
 func (c *Core) catchUp() loop.CatchUp {
-	if !c.admits("") || c.node.Behind("") {
+	if !c.admits("") || c.node.Unread() {
 		quorum := !c.cutOff.Load() && c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero()
 		return loop.CatchUp{Busy: quorum || time.Since(c.started) < quorumWait}
 	}

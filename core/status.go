@@ -89,6 +89,8 @@ func (c *Core) noQuorumSince(streams []StreamStatus, now time.Time) time.Time {
 // serves returns an error if edges cannot attach here, or what they send cannot reach level core.
 func (c *Core) serves() error {
 	switch {
+	case c.out():
+		return errors.New("the node was revoked, or its region was removed")
 	case c.diskFull():
 		return errors.New("disk full: " + diskIsFull)
 	case !c.noQuorumSince(c.bus.Streams(), time.Now()).IsZero():

@@ -15,6 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/relay"
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -56,11 +57,17 @@ func (c *Core) openGate() (err error) {
 func (c *Core) openAdministration() {
 	c.admin = admin.New(admin.Config{Own: c.own, Data: c.cfg.Data, ClusterName: c.cfg.ClusterName, Cores: c.cfg.Nodes(),
 		Bus: c.bus, Ledger: c.ledger, Seen: c.seen, Connected: c.gate.Connected, Addresses: c.addresses, RootKey: c.rootKey,
-		Regions: c.regions.Status, Unfilled: c.regions.Unfilled, Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
+		Regions: c.regions.Status, Standings: c.regions.Standings, Abroad: c.regions.Connected, Spaces: c.spaces, Edges: c.reports.Edges,
+		Degrade: c.node.Degrade, Audit: c.access.Audit(), Log: c.log})
 	c.relay = &relay.Relay{Own: c.own, Bus: c.bus, Ledger: c.ledger, Quotas: c.quotas, Edge: c.gate.Node, Regions: c.regions,
 		Revocation: c.access.Revocation, Retired: c.admin.Retired, Dropped: c.node.MessageDropped, Audit: c.access.Audit(), Log: c.log}
 	c.access.ShareRevocations(c.ledger.ShareRevocation)
 	c.access.ExchangeTrust(c.ledger)
+}
+
+func (c *Core) spaces(ctx context.Context) ([]service.SpaceStatus, error) {
+	st, err := c.node.Status(ctx)
+	return st.Spaces, err
 }
 
 // administer is for the API, which is opened before the service that answers it.
@@ -78,6 +85,7 @@ func (c *Core) recordsMoved() {
 	for _, name := range c.gate.RecordsMoved() {
 		c.delivery.drop(name)
 	}
+	c.noteOut()
 	c.regions.RecordsMoved()
 	c.access.RecordsMoved()
 	if err := c.bus.Publish(trust.NewsSubject, nil); err != nil {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -21,7 +20,6 @@ const (
 	// effect once the edge has joined again.
 	dismissalFile = "dismissal"
 
-	dismissalTimeout = 5 * time.Second
 	dismissalPause   = time.Second // between two questions; it doubles up to dismissalLongest
 	dismissalLongest = time.Minute
 )
@@ -82,21 +80,9 @@ func (e *Edge) runDismissal(ctx context.Context) error {
 }
 
 func (e *Edge) askDismissal(ctx context.Context, addr string) error {
-	ctx, cancel := context.WithTimeout(ctx, dismissalTimeout)
-	defer cancel()
-	id := trust.DismissalID(e.own.Certificate())
-	answer, err := link.Ask(ctx, link.Question{Addr: addr, TLS: e.own.ToCore(), Proxy: e.proxy,
-		Token: trust.DismissalToken, Data: []byte(trust.DismissalAsk),
-		Inbox: trust.DismissalInbox(id), Subject: func(core string) string { return trust.DismissalSubject(core, id) }})
-	if err != nil {
+	told, err := link.AskDismissal(ctx, addr, e.own, e.proxy, trust.DismissalAsk)
+	if err != nil || told.Dismissal == nil {
 		return err
-	}
-	var told trust.DismissalTold
-	if err := json.Unmarshal(answer, &told); err != nil {
-		return fmt.Errorf("answer of %s: %w", addr, err)
-	}
-	if told.Dismissal == nil {
-		return nil
 	}
 	e.news.records.Read(func(b *trust.Ledger) { err = b.CheckDismissal(*told.Dismissal, e.own.Certificate()) })
 	if err != nil {

@@ -85,6 +85,11 @@ func (e *Edge) coresOf(name string) (urls []string) {
 		}
 		urls[i] = link.URL(addr)
 	}
+	for _, url := range e.cfg.Core {
+		if is, _ := e.regions.found.Load(url); is == name && !slices.Contains(urls, url) {
+			urls = append(urls, url)
+		}
+	}
 	return urls
 }
 

@@ -207,7 +207,7 @@ func (e *Edge) openLink() error {
 	lc.Proxy = e.proxy
 	lc.OnUp, lc.OnDown = e.linkUp, e.linkDown
 	if e.own != nil {
-		lc.TLS = e.own.ToRegion(e.regions.at)
+		lc.TLS = e.own.ToRegion(e.regions.takes)
 	}
 	var err error
 	if e.link, err = link.New(lc); err != nil {

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/region"
@@ -26,8 +28,13 @@ type regions struct {
 	use   atomic.Pointer[regionInUse]
 	moved chan struct{} // has a value when the records or the edge's rights have changed; closed by nobody
 
-	chooser region.Chooser // owned by Run, as is the rest
-	told    *region.Map    // to the sync
+	// strayed says that the link has met a core node of another region than the one in use.
+	strayed atomic.Bool
+	found   sync.Map // the regions of the addresses that the edge was given, by URL
+
+	surveyed time.Time
+	chooser  region.Chooser // owned by Run, as is the rest
+	told     *region.Map    // to the sync
 }
 
 type regionInUse struct {
@@ -36,15 +43,27 @@ type regionInUse struct {
 	since      time.Time
 }
 
+// refreshEvery is the longest pause between two visits to the region of a space that the usual region does not serve.
+const refreshEvery = time.Minute
+
 func newRegions(e *Edge) *regions {
 	r := &regions{e: e, moved: make(chan struct{}, 1)}
-	r.chooser.At = r.usual()
+	r.chooser.At, r.chooser.Refresh = r.usual(), min(e.cfg.Privacy.Within()/4, refreshEvery)
 	r.use.Store(&regionInUse{name: r.chooser.At})
 	return r
 }
 
 // at returns the region in use.
 func (r *regions) at() string { return r.use.Load().name }
+
+// takes is how the link checks the region of a core node.
+func (r *regions) takes(is string) error {
+	wanted := r.at()
+	if is != wanted && wanted != "" && !r.strayed.Swap(true) {
+		r.changed()
+	}
+	return credentials.InRegion(wanted)(is)
+}
 
 func (r *regions) issuer() string { return r.e.own.Rights().Region }
 
@@ -71,6 +90,12 @@ func (r *regions) Serves(space string) error {
 }
 
 func (r *regions) Reaches(space string) bool { return r.e.own.Map().Admits(r.at(), r.issuer(), space) }
+
+// Partners is for core nodes.
+func (r *regions) Partners(string) loop.Partners { return loop.Partners{} }
+
+// Unserved is for core nodes too: nobody expects an edge to have all spaces.
+func (r *regions) Unserved() []string { return nil }
 
 func (r *regions) Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string) {
 	if len(r.e.own.Map().Partners("", ask.Space)) < 2 {
@@ -122,7 +147,7 @@ func (r *regions) follow(ctx context.Context) {
 func (r *regions) Run(ctx context.Context) error {
 	for {
 		var tick <-chan time.Time
-		if r.told != nil {
+		if r.told != nil || r.strayed.Load() {
 			tick = time.After(region.ChooseEvery)
 		}
 		select {
@@ -132,7 +157,7 @@ func (r *regions) Run(ctx context.Context) error {
 			r.follow(ctx)
 		case <-tick:
 		}
-		if r.told == nil {
+		if r.survey(ctx); r.told == nil {
 			continue
 		}
 		if asked := r.chooser.Probes(r.situation()); len(asked) > 0 {
@@ -147,6 +172,32 @@ func (r *regions) Run(ctx context.Context) error {
 			r.use.Store(&use)
 		}
 	}
+}
+
+// survey asks the addresses that the edge was given for the placement, while the edge has no core. An operator may have given it
+// the address of a region that it has never heard of.
+func (r *regions) survey(ctx context.Context) {
+	if r.e.attachedTo() != "" {
+		r.strayed.Store(false)
+		return
+	}
+	if time.Since(r.surveyed) < region.ProbeEvery || !r.strayed.Swap(false) && r.at() == r.issuer() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, region.ProbeWait)
+	defer cancel()
+	var asking sync.WaitGroup
+	for _, url := range r.e.cfg.Core {
+		asking.Go(func() {
+			note := func(is string) error { r.found.Store(url, is); return nil }
+			if _, err := r.askReady(ctx, note, url); err != nil {
+				r.e.log.Debug("a core node does not tell the placement", slog.String("address", url), slog.Any("error", err))
+			}
+		})
+	}
+	asking.Wait()
+	r.surveyed = time.Now()
+	r.e.followCores()
 }
 
 func (r *regions) situation() region.Situation {
@@ -182,7 +233,7 @@ func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
 		defer enough()
 		for _, url := range r.e.coresOf(name) {
 			asking.Go(func() {
-				yes, err := r.askReady(ctx, name, url)
+				yes, err := r.askReady(ctx, credentials.InRegion(name), url)
 				if !yes {
 					r.e.log.Debug("a core node is not ready", slog.String("region", name), slog.Any("error", err))
 					return
@@ -198,7 +249,7 @@ func (r *regions) probe(ctx context.Context, names []string) (ready []string) {
 	return ready
 }
 
-func (r *regions) askReady(ctx context.Context, name, url string) (bool, error) {
+func (r *regions) askReady(ctx context.Context, takes func(region string) error, url string) (bool, error) {
 	e := r.e
 	var ask trust.NewsAsk
 	e.news.records.Read(func(b *trust.Ledger) { ask = b.Ask() })
@@ -206,7 +257,7 @@ func (r *regions) askReady(ctx context.Context, name, url string) (bool, error) 
 	if err != nil {
 		return false, err
 	}
-	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(func() string { return name }), Proxy: e.proxy,
+	data, err = link.Ask(ctx, link.Question{Addr: url, TLS: e.own.ToRegion(takes), Proxy: e.proxy,
 		Token: trust.RegionsToken, Inbox: trust.Inbox(e.cfg.Node), Data: data,
 		Subject: func(core string) string { return trust.ViaSubject(core, e.cfg.Node, trust.ReadySubject) }})
 	e.link.Asked(url, err) // a revoked edge may reach no other region than this one
@@ -215,7 +266,7 @@ func (r *regions) askReady(ctx context.Context, name, url string) (bool, error) 
 		err = json.Unmarshal(data, &told)
 	}
 	if err == nil && told.Map != nil {
-		_, err = e.news.records.Add(*told.Map)
+		_, err = e.news.records.Add(told.Maps()...)
 		e.recordsMoved()
 	}
 	return told.Ready && err == nil, err
@@ -230,6 +281,11 @@ func (r *regions) report(st *service.Status) {
 	if st.Region = use.name; use.failedOver {
 		st.Degraded = append(st.Degraded, service.Degradation{Name: "failed_over", Since: use.since,
 			Detail: fmt.Sprintf("the edge uses region %s until %s has been ready for a minute", use.name, r.usual())})
+	}
+	if moved := slices.DeleteFunc(r.named(), func(space string) bool { return placed.Admits(r.usual(), r.issuer(), space) }); len(moved) > 0 {
+		st.Degraded = append(st.Degraded, service.Degradation{Name: "space_moved", Since: r.e.started.UTC(),
+			Detail: fmt.Sprintf("region %s does not serve %s to this edge; such a space syncs only during visits to its region, if there is one",
+				r.usual(), strings.Join(moved, ", "))})
 	}
 	for _, s := range st.Spaces {
 		if s.Backlog > 0 && s.BacklogSince != nil && !r.Reaches(s.Space) {

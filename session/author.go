@@ -82,7 +82,7 @@ func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch *ParsedPatch) (Writt
 		m = &meta{}
 	}
 	if do, erases := cmd.Do.(EraseLabel); erases {
-		return eraseLabel(tx, env, &cmd, m, do.Label)
+		return eraseLabel(tx, env, &cmd, m, do)
 	}
 	if err := admit(m, &cmd); err != nil {
 		return Written{}, err

@@ -25,7 +25,14 @@ const ErasureSession = "causeway~erasures"
 // leaves the rest to [EraseDue].
 type EraseLabel struct {
 	Label string // "key=value"
+	// AtMost, unless nil, refuses the request with [ErrTooManySessions] if more sessions have the label at this node.
+	AtMost *uint64
+	// Later leaves all sessions to [EraseDue.Arrived], because this node may lack a change of their labels.
+	Later bool
 }
+
+// ErrTooManySessions refuses an [EraseLabel] beyond its bound.
+var ErrTooManySessions = errors.New("more sessions have the label than the request allows")
 
 func (EraseLabel) isAction() {}
 
@@ -123,35 +130,48 @@ func (x LabelErasure) apply(a *applier) error {
 }
 
 // eraseLabel carries out an EraseLabel. m is the head of [ErasureSession].
-func eraseLabel(tx Tx, env Env, cmd *Command, m *meta, text string) (Written, error) {
+func eraseLabel(tx Tx, env Env, cmd *Command, m *meta, do EraseLabel) (_ Written, err error) {
 	if cmd.IfMatch != nil {
 		return Written{}, fmt.Errorf("an erasure by label takes no condition: %w", ErrInvalid)
 	}
-	op, err := newRequest(tx, env, cmd, m, text)
+	x := LabelErasure{Label: LabelHash(do.Label)}
+	x.Key, _ = cutLabel(do.Label)
+	if x.At, err = stampAfter(env, clocksync.Stamp{}); err != nil {
+		return Written{}, err
+	}
+	op, err := newRequest(tx, env, cmd, m, x)
 	if err != nil {
+		return Written{}, err
+	}
+	x = op.Body.(LabelErasure)
+	if err := x.coverHeld(tx, cmd.Space); err != nil {
+		return Written{}, err
+	}
+	if do.AtMost != nil && x.Sessions > *do.AtMost {
+		return Written{}, fmt.Errorf("%d sessions, at most %d: %w", x.Sessions, *do.AtMost, ErrTooManySessions)
+	}
+	op.Body = x
+	if err := op.fits(); err != nil {
 		return Written{}, err
 	}
 	if err := env.Emit(op); err != nil {
 		return Written{}, fmt.Errorf("write op %v: %w", op.Dot, err)
 	}
 	e := erasing{tx: tx, env: env, space: cmd.Space, left: erasureBatch, ops: []Op{op}}
-	if err := e.settle(dueNote{kind: dueAsked, label: LabelHash(text)}); err != nil {
-		return Written{}, err
+	if !do.Later {
+		if err := e.settle(dueNote{kind: dueAsked, label: x.Label}); err != nil {
+			return Written{}, err
+		}
 	}
 	return Written{Ops: e.ops, Version: op.Deps.With(op.Dot)}, nil
 }
 
-// newRequest makes the op of a request. The op depends only on the requests that it replaces and on the last one of
-// its origin, so its size does not grow with the number of requests.
-func newRequest(r Reader, env Env, cmd *Command, m *meta, text string) (op Op, err error) {
+// newRequest makes the op of a request, of which x has the label and the time. The op depends only on the requests that it
+// replaces and on the last one of its origin, so its size does not grow with the number of requests.
+func newRequest(r Reader, env Env, cmd *Command, m *meta, x LabelErasure) (op Op, err error) {
 	op = Op{
 		Dot: env.Next(), Space: cmd.Space, Session: ErasureSession, Actor: cmd.Actor, Subject: cmd.subjectBeside(cmd.Actor),
 		Key: cmd.Key, Request: cmd.Request,
-	}
-	x := LabelErasure{Label: LabelHash(text)}
-	x.Key, _ = cutLabel(text)
-	if x.At, err = stampAfter(env, clocksync.Stamp{}); err != nil {
-		return op, err
 	}
 	if op.Stamp, err = stampAfter(env, m.latest); err != nil {
 		return op, err
@@ -165,9 +185,6 @@ func newRequest(r Reader, env Env, cmd *Command, m *meta, text string) (op Op, e
 	deps := []vclock.Dot{op.Dot}
 	for _, e := range earlier {
 		x.Follows, deps = append(x.Follows, e.id), append(deps, e.dot)
-	}
-	if err := x.coverHeld(r, cmd.Space); err != nil {
-		return op, err
 	}
 	op.Deps, op.Body = restrict(m.vector, deps), x
 	return op, op.fits()

@@ -34,8 +34,9 @@ const duePrefixAll = "d/"
 
 // Kinds of notes, in the order in which they are settled.
 const (
-	dueAsked   = '1' // a client of this node made the request
-	dueArrived = '2'
+	dueAsked      = '1' // a client of this node made the request
+	dueArrived    = '2'
+	dueEverywhere = '3' // the space is to get the cluster's request; see [Everywhere]
 )
 
 // dueNote says that sessions with a label are to be checked.
@@ -56,6 +57,9 @@ func dueKey(space string, kind byte, label Digest, session string) []byte {
 func noteLabelled(tx Tx, space, session string, labels []Digest) error {
 	for _, label := range labels {
 		requests, err := tx.Get(inForceKey(space, label))
+		if requests == nil && err == nil {
+			requests, err = tx.Get(everywhereKey(label))
+		}
 		if requests != nil || errors.Is(err, ErrCorrupt) { // whoever settles the note has the record repaired
 			err = tx.Put(dueKey(space, dueArrived, label, session), nil)
 		}
@@ -153,6 +157,15 @@ type erasing struct {
 
 // settle checks the sessions of a note. It deletes the note, or stores how far it came.
 func (e *erasing) settle(note dueNote) error {
+	if note.kind != dueAsked {
+		if err := e.adopt(note); err != nil {
+			return err
+		}
+	}
+	if note.kind == dueEverywhere { // the request has left a note of its own
+		e.left--
+		return e.tx.Delete(dueKey(e.space, note.kind, note.label, ""))
+	}
 	requests, ids, err := note.read(e.tx, e.space, e.left)
 	if err != nil {
 		return err

@@ -124,6 +124,7 @@ func (n *node) keepSweeping() {
 	n.later(n.w.plan.Timing.sweep(), func() {
 		n.checkWoken()
 		n.checkVersions()
+		n.noteOtherRegions()
 		n.sweep.Do()
 		if n.half.loop != nil {
 			n.half.loop.Tick()
@@ -149,6 +150,9 @@ func (h sweepHost) Write(cmd session.Command, then func(error)) {
 }
 
 func (h sweepHost) Forget(cmd session.Command, then func(error)) {
+	if do, erases := cmd.Do.(session.EraseDue); erases && do.Arrived {
+		h.n.checkKnowledge()
+	}
 	h.n.writeAs(forSync, cmd, func(string) {}, func(_ loop.Answer, err error) { then(err) })
 }
 
@@ -179,6 +183,18 @@ func (h sweepHost) Current(space string) bool {
 		return h.Level()
 	}
 	return h.n.half.loop != nil && h.n.half.loop.CatchUp(space).Level
+}
+
+func (h sweepHost) Wholeness(space string) loop.Wholeness {
+	n := h.n
+	if n.core == nil {
+		return loop.Copy{Fetching: n.half.loop != nil && n.half.loop.Behind(space)}.Wholeness()
+	}
+	c := loop.Copy{Unread: !n.core.Admits("")}
+	if n.core.regions != nil {
+		c.Partners = n.core.regions.node.Standings().Partners(n.placed, space)
+	}
+	return c.Wholeness()
 }
 
 func (h sweepHost) Waited(string, string) {}

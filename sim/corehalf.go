@@ -22,7 +22,9 @@ type coreHalf struct {
 	wakeAt  protocol.Instant
 	alarm   alarm
 	readers []*reader
-	regions *regionHost // nil with one region
+	regions *regionHost        // nil with one region
+	abroad  []protocol.FeedSeq // see [node.noteOtherRegions]
+	idleAt  protocol.Instant   // when that was noted
 	packers [partitions]loop.Packer
 	credit  map[uint64]uint64        // by attachment: the last delivery that its node took
 	reached map[lineOf]vclock.Vector // what was read for it

@@ -42,6 +42,9 @@ func drawRegions(seed uint64, shape Shape) *Plan {
 		d.moveInCut(names, cores)
 	}
 	if seed > lastPlainRegionSeed {
+		if d.rng = split(seed, "plan", "returns"); lost == "" && d.one(2) {
+			d.removedReturns(names, cores)
+		}
 		d.shops(seed)
 	}
 	d.hardwareClocks()
@@ -133,4 +136,26 @@ func (d *drawing) moveInCut(names []string, cores map[string][]string) {
 		Call{At: at + 3*time.Second, Client: "mover", Node: node, Kind: CallAppend, Space: "depot", Session: "s0", Core: true})
 	slices.SortStableFunc(p.Calls, func(a, b Call) int { return cmp.Compare(a.At, b.At) })
 	p.Place = append(p.Place, Placement{At: at + 8*time.Second, Pattern: "depot", Regions: names[1:2]})
+}
+
+// removedReturns cuts a region off from the other regions, where it is removed. Both sides change the placement meanwhile. The
+// region is back for a while, with its edges, before its machines are switched off.
+func (d *drawing) removedReturns(names []string, cores map[string][]string) {
+	p, lost := &d.plan, names[1+d.rng.IntN(len(names)-1)]
+	p.Length = max(p.Length, 90*time.Second)
+	cut := time.Second + d.upTo(p.Length/4)
+	removed := cut + 8*time.Second + d.upTo(p.Length/8)
+	var others []string
+	for _, name := range slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == lost }) {
+		others = append(others, cores[name]...)
+	}
+	p.Faults = append(p.Faults, Fault{Kind: Partition, At: cut, For: removed - cut + time.Second + d.upTo(p.Length/4), Nodes: cores[lost], Peers: others},
+		Fault{Kind: Leave, At: p.Length - time.Second, Nodes: cores[lost]})
+	p.Place = slices.DeleteFunc(p.Place, func(q Placement) bool { return q.At > 0 && slices.Equal(q.Regions, []string{lost}) })
+	p.Place = append(p.Place, Placement{At: removed, Remove: lost}, Placement{At: removed, Pattern: "vault-*", Regions: names[:1], Pin: true})
+	rivals := []Placement{{Pattern: "vault-*"}, {Pattern: "vault-7"}, {Pattern: "store-42"}, {Pattern: "hr", Pin: true}, {Pattern: "archive"}}
+	for _, i := range d.rng.Perm(len(rivals))[:d.rng.IntN(len(rivals)+1)] {
+		rivals[i].At, rivals[i].By, rivals[i].Regions = cut+6*time.Second, lost, []string{lost}
+		p.Place = append(p.Place, rivals[i])
+	}
 }

@@ -61,6 +61,7 @@ func Facts() []string {
 		"subject_head_unreadable", "time_contested", "time_false", "time_falseticker", "time_refused", "time_set", "told_away", "unknown_op_kept", "unreachable", "version_back", "version_expanded",
 		"attach_shortened", "checkpoint_lacking", "version_started", "version_used",
 		"failed_over", "fork_overruled", "op_crossed", "op_crossed_twice", "region_changed", "region_removed", "region_step_failed",
+		"placements_merged", "removal_learned",
 		"space_deleted", "space_elsewhere", "space_not_deleted", "write_at_remote",
 		"write_came_late", "written_ahead",
 		"label_erased", "node_retired", "value_at_core", "value_read_offline", "value_stored",

@@ -29,6 +29,7 @@ func (n *node) choose(c *region.Chooser) {
 	n.later(region.ChooseEvery, func() { n.choose(c) })
 	if n.link.up {
 		n.learnFrom(n.link.server)
+		n.sendMapsBack(n.link.server)
 	}
 	asked := c.Probes(n.situation())
 	if len(asked) == 0 {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/regionlink"
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -69,7 +71,8 @@ func (n *node) writeLabelled() {
 	case kind < 7:
 		cmd.Session, cmd.Do = l.sessions[l.rng.IntN(len(l.sessions))], session.PatchLabels{Set: labels}
 	default:
-		cmd.Session, cmd.Do = session.ErasureSession, session.EraseLabel{Label: labelKey + "=" + user}
+		later := sweepHost{n}.Wholeness(cmd.Space).HoldsUp(labelPatience) != ""
+		cmd.Session, cmd.Do = session.ErasureSession, session.EraseLabel{Label: labelKey + "=" + user, Later: later}
 	}
 	host := writeHost{node: n, class: forClient, to: topic{cmd.Space, cmd.Session}, told: func(string) {}}
 	loop.Write{Host: host, Cmd: cmd, Core: l.rng.IntN(2) == 0}.Do(func(out loop.Outcome, err error) {
@@ -209,10 +212,59 @@ func (w *world) judgeLabels() {
 // eraseArrived has the sweep of a core node erase the sessions that reach the core after a request for their label.
 // Edges send no reports here, so the node learns of a backlog only from the ops that arrive.
 func (n *node) eraseArrived() {
-	n.sweep.Whole = func(space string) bool { return n.core.Admits("") && n.serves(space) }
+	n.sweep.Erases = true
 	n.sweep.Backlogs = loop.Backlogs{
 		Patience: labelPatience,
 		Wall:     func() time.Time { return time.UnixMilli(int64(n.wall())) },
 		Since:    func(string) uint64 { return 0 },
+	}
+}
+
+// erasedOnKnowledge is the promise of [node.checkKnowledge].
+const erasedOnKnowledge = "a session is erased by label only on what the other regions had"
+
+// noteOtherRegions runs before each sweep of a core node. While the node has no session to check, it notes what all stores
+// of each other region have. A later erasure must know all that, since any of it may be a change of a label.
+func (n *node) noteOtherRegions() {
+	if n.core == nil || n.placed == nil || n.w.plan.Labels == 0 {
+		return
+	}
+	idle := false
+	n.look(func(r session.Reader) error {
+		due, err := session.DueErasures(r)
+		idle = err == nil && len(due) == 0
+		return err
+	})
+	if !idle {
+		return
+	}
+	n.core.abroad, n.core.idleAt = nil, n.instant()
+	for _, name := range n.placed.Partners(n.area.name, "default") {
+		cores := n.w.areaOf(name).cores
+		for _, h := range cores[0].headsIn("default") {
+			for _, c := range cores[1:] {
+				h.Seq = min(h.Seq, n.w.headSeq(c, h.Feed))
+			}
+			n.core.abroad = append(n.core.abroad, protocol.FeedSeq{Feed: h.Feed, Seq: h.Seq})
+		}
+	}
+}
+
+// checkKnowledge is an oracle for a core node that is about to erase sessions which have arrived. It must have what the other
+// regions had before those sessions came due, unless a region was removed, or is silent and the node has waited for it.
+func (n *node) checkKnowledge() {
+	w := n.w
+	if n.core.regions == nil || len(w.thawed) > 0 || len(n.placed.Heirs) > 0 || slices.ContainsFunc(w.areas, (*area).harmed) {
+		return
+	}
+	silent := slices.ContainsFunc(n.core.regions.node.Standings()[1:], func(s regionlink.Standing) bool {
+		lag := s.Report.Lags[n.area.name]
+		return s.Away || !lag.Counting || lag.Silent >= regionlink.AwayAfter
+	})
+	excused := silent && n.instant() >= n.core.idleAt.Later(labelPatience)
+	for _, had := range n.core.abroad {
+		if has := w.headSeq(n, had.Feed); has < had.Seq && !excused {
+			w.problem(erasedOnKnowledge, n.lane, "it erases with %d of %d ops of %s", has, had.Seq, had.Origin)
+		}
 	}
 }

@@ -31,9 +31,10 @@ type node struct {
 	lane    string // unique in the world: a clone has another one than its original
 	host    string // the machine that it runs on, for faults of the network
 	who     trust.Identity
-	area    *area           // of a core node, or the one that an edge uses now
-	heldIn  *area           // the same as far as its machine has been told
-	placed  *region.Map     // the newest one that it knows
+	area    *area       // of a core node, or the one that an edge uses now
+	heldIn  *area       // the same as far as its machine has been told
+	placed  *region.Map // the one in force at this node
+	maps    mapStore
 	asked   map[string]bool // spaces that clients use there although it does not carry them
 	member  membership
 	retired bool // see [Retire]
@@ -93,6 +94,9 @@ type node struct {
 func newNode(w *world, p NodePlan, lane string) *node {
 	n := &node{w: w, plan: p, name: p.Name, lane: lane, host: lane, who: identityOf(&p)}
 	n.area, n.placed = w.areaOf(cmp.Or(p.Region, region.Main)), w.firstMap
+	if n.placed != nil {
+		n.maps.add(w, 0)
+	}
 	n.who.Region, n.heldIn = n.area.name, n.area
 	n.clock = clock{from: w.now, base: w.now, ppb: int64(p.Drift * 1000), offset: p.Offset}
 	n.disk = disk{n: n, mem: memstore.New()}

@@ -24,10 +24,11 @@ const statusEvery = time.Second
 
 // syncPoint changes whenever an edge may have learned something from other nodes, or lost something. A report that the
 // edge is in sync binds it until then, however long it is cut off and whatever its own clients write.
-type syncPoint struct{ starts, received, resets int }
+// A new placement is such news: it may have the edge serve a space again of which it has an old copy.
+type syncPoint struct{ starts, received, resets, maps int }
 
 func (n *node) syncPoint() syncPoint {
-	return syncPoint{n.starts, len(n.disk.holds.received), len(n.w.history.Resets)}
+	return syncPoint{n.starts, len(n.disk.holds.received), len(n.w.history.Resets), len(n.maps.has)}
 }
 
 // wasInSync reports whether the edge is bound by a report that it is in sync.

@@ -50,7 +50,7 @@ func (h *regionHost) tick() {
 	n.later(regionlink.TickEvery, h.tick)
 	h.ticks++
 	for _, c := range n.w.cores {
-		if c != n && n.placed.Has(c.area.name) && c.placed.Has(n.area.name) {
+		if c != n {
 			n.learnFrom(c)
 		}
 	}

@@ -90,7 +90,7 @@ func (n *node) checkLag(shared []byte) {
 	}
 	for _, a := range n.w.areas {
 		lag, told := m.Report.Lags[a.name]
-		if !told || a.harmed() || len(n.w.thawed) > 0 || n.placed != n.w.placed {
+		if !told || a.harmed() || len(n.w.thawed) > 0 || n.placed.Number != n.w.placed.Number || n.w.doomed(n.area) && len(n.w.signed) > len(n.w.maps.has) {
 			continue
 		}
 		var lacks uint64
@@ -151,7 +151,7 @@ func (w *world) unsettled() (why string) {
 		return "a placement is not finished"
 	}
 	for _, n := range w.healthy() {
-		if n.placed != w.placed {
+		if n.placed != nil && !slices.Equal(n.maps.Latest(), w.maps.Latest()) {
 			return n.lane + " lacks the newest placement"
 		}
 		if n.placed != nil && n.core == nil {

@@ -18,6 +18,9 @@ type Placement struct {
 	Regions []string
 	Pin     bool
 	Remove  string
+	// By is a region that gives the command by what it knows itself, at once and with --force. Empty: the administrator
+	// knows all maps of the regions that stay.
+	By string
 }
 
 // Regions names the regions of the plan, in the order of their first core nodes.
@@ -83,7 +86,9 @@ func (w *world) foundRegions() (err error) {
 			return fmt.Errorf("%w: %w", errPlan, err)
 		}
 	}
-	w.firstMap = w.placed
+	w.signed = []signedMap{{Map: w.placed.SignedBy("founder")}}
+	w.maps.add(w, 0)
+	w.placed, w.firstMap = w.maps.Map(), w.maps.Map()
 	if err := w.stranded(w.placed); err != nil {
 		return fmt.Errorf("%w: %w", errPlan, err)
 	}
@@ -91,7 +96,7 @@ func (w *world) foundRegions() (err error) {
 }
 
 func (p *Placement) placing() region.Placing {
-	return region.Placing{Pattern: p.Pattern, Regions: p.Regions, Pin: p.Pin, Unpin: true}
+	return region.Placing{Pattern: p.Pattern, Regions: p.Regions, Pin: p.Pin, Unpin: true, Force: p.By != ""}
 }
 
 // named lists the spaces that an edge carries by name.
@@ -117,68 +122,53 @@ func (w *world) administer() {
 		return
 	}
 	w.after(time.Second, w.administer)
-	removes := slices.IndexFunc(w.placing, func(p Placement) bool { return p.Remove != "" && p.At <= w.now })
+	urgent := slices.IndexFunc(w.placing, func(p Placement) bool { return (p.Remove != "" || p.By != "") && p.At <= w.now })
+	i := max(urgent, 0)
+	p := w.placing[i]
 	at := slices.IndexFunc(w.cores, func(c *node) bool {
-		return c.listens() && c.core.regions != nil && w.placed.Has(c.area.name) &&
-			!slices.ContainsFunc(w.placing, func(p Placement) bool { return p.Remove == c.area.name })
+		return c.listens() && c.core.regions != nil && (p.By == c.area.name || p.By == "" && !w.doomed(c.area))
 	})
-	i := max(removes, 0)
-	if at < 0 || w.placing[i].At > w.now {
+	if p.At > w.now || at < 0 && p.By == "" {
 		return
 	}
-	next, done, err := w.cores[at].place(w.placing[i])
-	if err != nil {
-		w.notes = append(w.notes, fmt.Sprintf("the placement at %v is refused: %v", w.placing[i].At, err))
-	} else if next != w.placed {
-		w.placed = next
-		w.say(Event{Kind: EvFact, Node: w.cores[at].lane, What: "placed", Detail: fmt.Sprintf("%+v", *next)})
-		w.cores[at].learnMap(next)
-	}
-	if done || err != nil {
+	if at < 0 || w.cores[at].place(p) {
 		w.placing = slices.Delete(w.placing, i, i+1)
 	}
 }
 
-// place returns the next map for a placement, and whether that is its last one.
-func (n *node) place(p Placement) (next *region.Map, done bool, err error) {
-	placed, now := n.w.placed, time.UnixMilli(int64(n.now().Wall)).UTC()
+// place takes the next step of a placement, and reports whether that was its last one.
+func (n *node) place(p Placement) (done bool) {
+	if p.By == "" {
+		n.learnMaps(n.w.maps.has...)
+	}
+	next, waits, err := n.nextMap(p)
+	if err != nil {
+		n.w.notes = append(n.w.notes, fmt.Sprintf("the placement at %v is refused: %v", p.At, err))
+	} else if next != n.placed {
+		n.sign(next, p)
+	}
+	return waits == "" || p.By != ""
+}
+
+func (n *node) nextMap(p Placement) (next *region.Map, waits string, err error) {
+	placed, now := n.placed, time.UnixMilli(int64(n.now().Wall)).UTC()
 	if p.Remove != "" {
 		n.w.facts["region_removed"]++
 		next, err = placed.Remove(p.Remove, n.area.name, now)
-		return next, true, err
+		return next, "", err
 	}
 	filling, final, err := placed.Place(p.placing(), now)
 	if err == nil {
 		err = n.w.stranded(final)
 	}
-	if err != nil || n.core.regions.node.Standings().Unfilled(filling, p.placing()) != "" {
-		return filling, false, err
+	if err != nil {
+		return nil, "", err
 	}
-	return final, true, nil
-}
-
-// learnFrom models the exchange of trust records: a node gets the map of a core node that it can reach.
-func (n *node) learnFrom(c *node) {
-	if c.listens() && n.w.net.flows(n, c) {
-		n.learnMap(c.placed)
+	// Drawn plans also place spaces in regions that are cut off, so the administrator does not heed [region.ErrOutage].
+	if waits = n.core.regions.node.Standings().Unfilled(filling, p.placing()); waits != "" {
+		return filling, waits, nil
 	}
-}
-
-func (n *node) learnMap(m *region.Map) {
-	before := n.placed
-	if m.Number <= before.Number {
-		return
-	}
-	if n.placed = m; n.core == nil {
-		n.tellRegion()
-		return
-	}
-	for _, e := range n.w.nodes { // as the gate does
-		if e.core == nil && e.link.server == n && e.who.In(before, n.area.name).Outdated(m) {
-			n.core.loop.Drop(e.name)
-			e.later(0, func() { e.link.cut("placement") })
-		}
-	}
+	return final, "", nil
 }
 
 // serves reports whether clients can use a space at the node, as far as regions go.

@@ -14,10 +14,14 @@ import (
 func TestRegionSeeds(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
-	missing := []string{"op_crossed", "failed_over", "region_changed", "region_removed", "write_at_remote", "space_deleted", "session_forgotten"}
+	missing := []string{"op_crossed", "failed_over", "region_changed", "region_removed", "write_at_remote", "space_deleted", "session_forgotten",
+		"placements_merged", "removal_learned", "label_erased"}
 	seeds := []uint64{41, 111, 141} // a cursor of a deleted space; core nodes that refill it; a guest space during a failover
 	for seed := range uint64(30) {
 		seeds = append(seeds, seed+1)
+	}
+	for seed := range uint64(12) { // later seeds draw labels, and removed regions that come back
+		seeds = append(seeds, 2_000_001+seed)
 	}
 	for _, seed := range seeds {
 		p := sim.Draw(seed, sim.Shape{Cores: 3, Edges: 5, Regions: 3})

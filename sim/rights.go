@@ -70,7 +70,7 @@ func (b *bus) pass(n, server *node, m trust.Message, what string) (trust.Message
 		return m, true
 	}
 	b.w.facts["message_forbidden"]++
-	if what != trespassing && b.w.placed == b.w.firstMap { // an oracle: the machines that ship stay within their rights, unless these have changed
+	if what != trespassing && len(b.w.signed) <= 1 { // an oracle: the machines that ship stay within their rights, unless these have changed
 		b.w.problem("what an honest edge says is passed on", n.lane, "%s: %v", what, err)
 	}
 	b.dropped(n, server, what, err.Error(), b.w.cause)

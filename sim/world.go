@@ -45,6 +45,8 @@ type world struct {
 	chance  chances
 
 	placed, firstMap *region.Map // the newest one, and that of the start; nil with one region
+	signed           []signedMap
+	maps             mapStore    // those that the regions which stay have
 	placing          []Placement // still to be carried out
 
 	limits       *limits.Set

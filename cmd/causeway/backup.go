@@ -89,6 +89,9 @@ func (l *looking) print(out io.Writer, done string, asJSON bool) error {
 	if l.Partial != "" {
 		notes = append(notes, "PARTIAL: "+l.Partial)
 	}
+	for _, what := range l.NotCovered {
+		notes = append(notes, "NOT COVERED: "+what)
+	}
 	for _, what := range l.LeftOut {
 		notes = append(notes, "LEFT OUT: "+what)
 	}

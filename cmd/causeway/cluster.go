@@ -173,6 +173,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	fs.TextVar(&within, "for", within, "how long the line holds")
 	approve := fs.Bool("approve", false, "let each node in only after causeway cluster approve")
 	at := fs.String("at", "", "addresses of core nodes for the new node, HOST:PORT or wss://HOST/PATH with commas, if not those that they listen on")
+	force := fs.Bool("force", false, "invite a name that a connected node has; that node is out when the new one joins")
 	names, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
 		return err
@@ -192,7 +193,7 @@ func clusterInvite(ctx context.Context, args []string, std streams) error {
 	}
 	for _, name := range names {
 		i.Node = name
-		told, err := administer(ctx, *data, trust.AdminAsk{Invite: &i, At: addrs})
+		told, err := administer(ctx, *data, trust.AdminAsk{Invite: &i, At: addrs, Force: *force})
 		if err != nil {
 			return err
 		}
@@ -368,15 +369,22 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 	data := bindData(fs, core.DefaultConfig().Data)
 	erase := fs.Bool("erase", false, "have the edge destroy its data, with its unsent writes, when it is next heard from")
 	unknown := fs.Bool("unknown", false, "revoke an edge that is not listed, because it joined after the backup from which the core was restored")
+	var care careFlags
+	care.bind(fs)
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}
-	told, err := administer(ctx, *data, trust.AdminAsk{Revoke: names[0], Unknown: *unknown, Erase: *erase})
+	var told trust.AdminTold
+	ask := trust.AdminAsk{Revoke: names[0], Unknown: *unknown, Erase: *erase}
+	proceed, err := care.proceed(ctx, std, administering(ctx, *data, ask))
+	if proceed {
+		told, err = administer(ctx, *data, ask)
+	}
 	if err != nil && !*unknown && strings.HasSuffix(err.Error(), trust.ErrUnknownNode.Error()) { // it comes as text
 		return fmt.Errorf("%w. If the core was restored from a backup that is older than this edge, add --unknown", err)
 	}
-	if err != nil {
+	if err != nil || !proceed {
 		return err
 	}
 	for _, n := range told.Nodes {
@@ -399,11 +407,17 @@ func clusterRevoke(ctx context.Context, args []string, std streams) error {
 func clusterRetire(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster retire", "[flags] NAME", std)
 	data := bindData(fs, core.DefaultConfig().Data)
+	var care careFlags
+	care.bind(fs)
 	names, err := parseArgs(fs, args, 1, 1)
 	if err != nil {
 		return err
 	}
-	told, err := administer(ctx, *data, trust.AdminAsk{Retire: names[0]})
+	ask := trust.AdminAsk{Retire: names[0]}
+	if proceed, err := care.proceed(ctx, std, administering(ctx, *data, ask)); !proceed {
+		return err
+	}
+	told, err := administer(ctx, *data, ask)
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ func (c *credentialFlags) client(node string) (*client.Client, error) {
 	if c.data != "" {
 		return c.administrator(node)
 	}
-	made, err := client.New(node)
+	made, err := client.New(strings.Split(node, ",")...)
 	if err != nil {
 		return nil, usageError{err}
 	}

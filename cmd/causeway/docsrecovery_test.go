@@ -79,6 +79,61 @@ func TestRecoveryOfDocs(t *testing.T) {
 	f.count("core-2", "core-4", "core-5")
 }
 
+// TestRegionRecoveryOfDocs follows the same page for a cluster with regions. The region of a pinned space is lost with its edge.
+//
+//test:norace tests pages, with the same nodes as other tests
+func TestRegionRecoveryOfDocs(t *testing.T) {
+	t.Parallel()
+	f := noMachines(t)
+	for _, step := range []string{
+		"eu-1$ causeway cluster found acme --region eu --config core.yaml",
+		"eu-1$ causeway core --config core.yaml",
+		"eu-1$ causeway cluster invite us-1 --core --region us --data data",
+		"us-1$ causeway cluster join cwi_… --data data",
+		"us-1$ causeway core --config core.yaml",
+		"eu-1$ causeway cluster place patients us --pin --data data",
+		"eu-1$ causeway cluster place '*' eu,us --data data",
+		"us-1$ causeway cluster invite clinic --spaces patients,default --data data",
+		"clinic$ causeway cluster join cwi_… --data data",
+		"clinic$ causeway edge --config edge.yaml",
+	} {
+		f.does(step)
+	}
+	node := func(host string) *regionNode { return &regionNode{t: t, url: f.url(host)} }
+	f.ready("clinic")
+	const diagnosis = "a rare diagnosis"
+	visit := node("clinic").open("patients", "visit", diagnosis)
+	scan := node("clinic").attach(visit, "a scan")
+	node("us-1").shows(visit+"/files", scan)
+	node("us-1").shows(visit+"/messages", scan)
+	var said string
+	for _, step := range stepsOf(t, recoveryPage, "safe/us-1.keys --data", 4) {
+		said += f.does(step)
+	}
+	if strings.Count(said, "NOT COVERED") != 1 || !strings.Contains(said, "NOT COVERED: patients, which is pinned to us") {
+		t.Errorf("the backups say:\n%s", said)
+	}
+	later := node("clinic").open("default", "later", "In no backup")
+	node("eu-1").shows(later+"/messages", "In no backup")
+
+	f.lose("us-1", "clinic")
+	f.follow("--keys safe/us-1.keys", 7)
+	for _, host := range []string{"us-1", "clinic"} {
+		f.ready(host)
+		node(host).shows(later+"/messages", "In no backup")
+		node(host).shows(visit+"/messages", diagnosis)
+		node(host).shows(visit+"/files/"+scan, "a scan")
+	}
+	node("eu-1").get(visit).is(421)
+	if got := f.does("us-1$ causeway cluster regions --data data"); !strings.Contains(got, "patients is pinned to us") {
+		t.Errorf("after the restore:\n%s", got)
+	}
+	f.does("eu-1$ causeway backup plain.backup --data data")
+	if all, err := os.ReadFile(filepath.Join(f.host("eu-1").dir, "plain.backup")); err != nil || bytes.Contains(all, []byte(diagnosis)) {
+		t.Errorf("the pinned text is in eu, or: %v", err)
+	}
+}
+
 // fleet is a cluster with certificates. Each machine is a directory, and each node a process.
 type fleet struct {
 	t          *testing.T
@@ -153,6 +208,9 @@ func (f *fleet) host(name string) *machine {
 		}
 		file = "core.yaml"
 		text += fmt.Sprintf("nats: %s\ncluster: %s\nnodes: 3\npeers: [%q]\n", porttest.Address(f.t), m.cluster, f.host(peer).cluster)
+	}
+	if strings.HasPrefix(name, "eu-") || strings.HasPrefix(name, "us-") {
+		file, text = "core.yaml", text+"nats: "+porttest.Address(f.t)+"\n"
 	}
 	f.must(os.Mkdir(m.dir, 0o700))
 	f.must(os.Symlink("../safe", filepath.Join(m.dir, "safe")))

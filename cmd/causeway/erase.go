@@ -6,70 +6,242 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
 
 	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/service"
 )
 
-func runErase(ctx context.Context, args []string, std streams) error {
-	var w writeFlags
-	var label string
+// erasing is one call of causeway erase.
+type erasing struct {
+	writeFlags
+	api  *client.Client
+	std  streams
+	what struct {
+		Label string `json:"label"`
+		Most  *int   `json:"max_sessions,omitempty"`
+	}
+}
+
+func runErase(ctx context.Context, args []string, std streams) (err error) {
+	e := erasing{std: std}
+	var care careFlags
 	fs := newFlags("erase", "[flags] SESSION | --label KEY=VALUE", std)
-	w.bind(fs)
+	e.bind(fs)
+	care.bind(fs)
 	fs.Func("label", "key=value: erase all sessions with this label, also those that arrive later", func(s string) error {
-		if label != "" {
+		if e.what.Label != "" {
 			return errors.New("want one label")
 		}
-		label = s
+		e.what.Label = s
 		return labels{}.set(s)
 	})
-	all := fs.Bool("all-spaces", false, "with --label: in every space of the node that the token may read")
+	fs.Func("max-sessions", "with --label: erase nothing if more than this `number` of sessions have the label", func(s string) error {
+		most, err := strconv.ParseUint(s, 10, 31)
+		e.what.Most = new(int(most))
+		return err
+	})
+	all := fs.Bool("all-spaces", false, "with --label: in all spaces and regions, also in spaces whose first data arrives later")
 	rest, err := parseArgs(fs, args, 0, 1)
 	switch {
 	case err != nil:
 		return err
-	case (label == "") == (len(rest) == 0):
+	case (e.what.Label == "") == (len(rest) == 0):
 		return usagef("erase: want either a session or --label")
-	case *all && (label == "" || given(fs, "space")):
+	case *all && (e.what.Label == "" || given(fs, "space")):
 		return usagef("erase: --all-spaces goes with --label, and without --space")
-	case label == "":
-		return w.eraseSession(ctx, std.out, rest[0])
-	case *all:
-		return w.eraseEverywhere(ctx, std.out, label)
+	case e.what.Most != nil && e.what.Label == "":
+		return usagef("erase: --max-sessions goes with --label")
 	}
-	return w.eraseLabel(ctx, std.out, w.space, label)
-}
-
-func (w *writeFlags) eraseSession(ctx context.Context, out io.Writer, name string) error {
-	call := client.Call{Method: http.MethodDelete, Path: client.Path(w.space, name, "")}
-	return w.call(ctx, out, call, func(written) string { return "erased " + name })
-}
-
-func (w *writeFlags) eraseLabel(ctx context.Context, out io.Writer, space, label string) error {
-	body, err := encodeJSON(map[string]string{"label": label})
-	if err != nil {
+	if e.api, err = e.client(); err != nil {
 		return err
 	}
-	call := client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/erasures"), Body: body}
-	return w.call(ctx, out, call, func(d written) string {
-		return fmt.Sprintf("%s: request %s, sessions erased: %d", space, d.ID, d.Sessions)
-	})
-}
-
-// eraseEverywhere goes on after a space that refuses, and returns the errors of all.
-func (w *writeFlags) eraseEverywhere(ctx context.Context, out io.Writer, label string) error {
-	c, err := w.client()
-	if err != nil {
+	show, erase := e.previewIn(ctx, e.space, url.Values{"label": {e.what.Label}}), func() error { return e.inSpace(ctx, e.space) }
+	if *all {
+		show, erase = e.previewEverywhere(ctx), func() error { return e.everywhere(ctx) }
+	} else if len(rest) == 1 {
+		show, erase = e.previewIn(ctx, e.space, url.Values{"session": rest}), func() error { return e.session(ctx, rest[0]) }
+	}
+	if !*all {
+		pointOutSpace(ctx, e.api, e.space, std.err)
+	}
+	if proceed, err := care.proceed(ctx, std, show); !proceed {
 		return err
 	}
+	return erase()
+}
+
+// pointOutSpace warns of a space of which the node has no data. That is no error: its first data may be on the way.
+func pointOutSpace(ctx context.Context, api *client.Client, space string, out io.Writer) {
+	spaces, err := spacesOf(ctx, api)
+	if err != nil || slices.Contains(spaces, space) { // the command's own call reports a fault
+		return
+	}
+	fmt.Fprintf(out, "warning: the node has no space %s", plain(space))
+	if meant := misspelt(space, spaces); meant != "" {
+		fmt.Fprintf(out, "; did you mean %s?", meant)
+	}
+	fmt.Fprintln(out)
+}
+
+func spacesOf(ctx context.Context, api *client.Client) ([]string, error) {
 	var page struct{ Spaces []string }
-	if err := c.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/spaces"}, &page); err != nil {
+	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/spaces"}, &page)
+	return page.Spaces, err
+}
+
+// seen notes the count that a person is shown, so that the request erases no more than that.
+func (e *erasing) seen(sessions int) {
+	if e.what.Most == nil || sessions < *e.what.Most {
+		e.what.Most = &sessions
+	}
+}
+
+func (e *erasing) previewIn(ctx context.Context, space string, what url.Values) preview {
+	return func(out io.Writer) (bool, error) {
+		p, err := e.count(ctx, out, space, what)
+		if p.Waits == "" {
+			e.seen(p.Sessions)
+		}
+		return true, err
+	}
+}
+
+func (e *erasing) count(ctx context.Context, out io.Writer, space string, what url.Values) (p service.ErasurePreview, _ error) {
+	err := e.api.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(space, "", "/erasures/preview?"+what.Encode())}, &p)
+	switch {
+	case client.IsCode(err, "not_found"):
+		return p, errNoPreview
+	case err != nil:
+		return p, err
+	case e.asJSON:
+		return p, printJSON(out, p)
+	}
+	fmt.Fprintf(out, "%s: this erases %s for good%s", space, plural(p.Sessions, "session"), someOf(p.Names, p.Sessions))
+	if p.Copies > 0 {
+		fmt.Fprintf(out, ", at %s", plural(p.Copies, "node"))
+	}
+	if p.Waits != "" {
+		fmt.Fprintf(out, ". The count may be wrong: %s", plain(p.Waits))
+	}
+	_, err = fmt.Fprintln(out)
+	return p, err
+}
+
+func (e *erasing) previewEverywhere(ctx context.Context) preview {
+	return func(out io.Writer) (bool, error) {
+		var count service.LabelReport
+		err := e.ask(ctx, "/v1/erasures?dry_run=true", &count)
+		if notForAllSpaces(err) {
+			return true, e.eachSpace(ctx, func(space string) error {
+				_, err := e.count(ctx, out, space, url.Values{"label": {e.what.Label}})
+				return err
+			})
+		}
+		if err != nil || e.asJSON {
+			return true, orPrint(err, out, count)
+		}
+		if len(count.NotCovered) == 0 {
+			e.seen(count.Left)
+		}
+		fmt.Fprintf(out, "this erases %s for good, in all spaces\n", plural(count.Left, "session"))
+		return true, printNotes(out, "NOT COUNTED", count.NotCovered)
+	}
+}
+
+// notForAllSpaces reports whether the node is of an earlier release, or the token is for some spaces only.
+func notForAllSpaces(err error) bool {
+	return client.IsCode(err, "not_found") || client.IsCode(err, "scope_missing")
+}
+
+// orPrint returns the error, or else prints the value as JSON.
+func orPrint(err error, out io.Writer, v any) error {
+	if err != nil {
 		return err
 	}
-	if len(page.Spaces) == 0 {
+	return printJSON(out, v)
+}
+
+func printNotes(out io.Writer, kind string, notes []string) error {
+	for _, note := range notes {
+		if _, err := fmt.Fprintf(out, "%s: %s\n", kind, plain(note)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *erasing) session(ctx context.Context, name string) error {
+	call := client.Call{Method: http.MethodDelete, Path: client.Path(e.space, name, "")}
+	return e.call(ctx, e.std.out, call, func(written) string { return "erased " + name })
+}
+
+// ask sends the label.
+func (e *erasing) ask(ctx context.Context, path string, answer any) error {
+	body, err := encodeJSON(e.what)
+	if err != nil {
+		return err
+	}
+	return e.api.Do(ctx, client.Call{Method: http.MethodPost, Path: path, Body: body, Key: e.key, Actor: e.actor, Durability: e.durability}, answer)
+}
+
+func (e *erasing) inSpace(ctx context.Context, space string) error {
+	var done service.ErasedInSpace
+	if err := e.ask(ctx, client.Path(space, "", "/erasures"), &done); err != nil {
+		return err
+	}
+	err := e.show(&done)
+	if !e.asJSON {
+		fmt.Fprintf(e.std.err, "The count is that of this node. The request goes to all nodes of %s, and covers sessions that arrive later\n", space)
+	}
+	return err
+}
+
+func (e *erasing) show(done *service.ErasedInSpace) error {
+	if e.asJSON {
+		return printJSON(e.std.out, done)
+	}
+	how := string(done.Durability)
+	if done.Degraded {
+		how += "; the core could not be reached in time"
+	}
+	if done.Waits != "" {
+		_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions to erase: %d (%s). They are erased later, because %s\n",
+			done.Space, done.ID, done.Sessions, how, plain(done.Waits))
+		return err
+	}
+	_, err := fmt.Fprintf(e.std.out, "%s: request %s, sessions erased: %d (%s)\n", done.Space, done.ID, done.Sessions, how)
+	return err
+}
+
+func (e *erasing) everywhere(ctx context.Context) error {
+	var done service.ErasedEverywhere
+	err := e.ask(ctx, "/v1/erasures", &done)
+	if notForAllSpaces(err) && e.what.Most == nil {
+		err = e.eachSpace(ctx, func(space string) error { return e.inSpace(ctx, space) })
+		return errors.Join(err, printNotes(e.std.err, "NOT COVERED", []string{"other regions, later spaces, and spaces that the token may not read. " +
+			"They need a token with erase:*, and a core node of release 0.4.0 or later"}))
+	}
+	for i := 0; i < len(done.Spaces) && err == nil; i++ {
+		err = e.show(&done.Spaces[i])
+	}
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(e.std.err, "The request %s goes to all nodes. For the proof: causeway erasures --all-spaces --label …\n", done.ID)
+	return printNotes(e.std.err, "NOT COVERED", done.NotCovered)
+}
+
+// eachSpace goes through the spaces of the node. It goes on after a space that refuses, and returns the errors of all.
+func (e *erasing) eachSpace(ctx context.Context, do func(space string) error) error {
+	spaces, err := spacesOf(ctx, e.api)
+	if err == nil && len(spaces) == 0 {
 		return errors.New("the node has no space that the token may read")
 	}
-	for _, space := range page.Spaces {
-		if failed := w.eraseLabel(ctx, out, space, label); failed != nil {
+	for _, space := range spaces {
+		if failed := do(space); failed != nil {
 			err = errors.Join(err, fmt.Errorf("space %s: %w", space, failed))
 		}
 	}

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/testing/browsertest"
@@ -28,8 +30,12 @@ func TestEraseCommand(t *testing.T) {
 		{[]string{"--label", "ann"}, "want key=value"},
 		{[]string{"--label", "user=ann", "--label", "shop=1"}, "want one label"},
 		{[]string{"--label", "user=ann", "--all-spaces", "--space", "shop"}, "without --space"},
-		{[]string{"--label", "user=ann", "--space", "shop"}, `^shop: request \S+, sessions erased: 1 \(local\)\n$`},
-		{[]string{"--label", "user=ann", "--all-spaces"}, `^default: .*: 1 .*\nshop: .*: 0 .*\nweb: .*: 1 .*\n$`},
+		{[]string{"--label", "user=ann", "--space", "shop", "--dry-run"}, `^shop: this erases 1 session for good`},
+		{[]string{"--label", "user=ann", "--space", "shop", "--max-sessions", "0"}, `1 sessions, at most 0`},
+		{[]string{"--label", "user=ann", "--space", "shpo", "--dry-run"}, `has no space shpo; did you mean shop`},
+		{[]string{"--label", "user=ann", "--space", "shop"}, `^shop: request \S+, sessions erased: 1 \(local\)\n.*goes to all nodes.*\n$`},
+		{[]string{"--label", "user=ann", "--all-spaces"}, `^default: .*: 1 .*\nshop: .*: 0 .*\nweb: .*: 1 .*\n.*\nNOT COVERED: .*ask a core node\n$`},
+		{[]string{"bob", "--dry-run"}, `1 session for good \(bob\)`},
 		{[]string{"bob"}, "^erased bob"},
 	} {
 		var out bytes.Buffer
@@ -40,6 +46,53 @@ func TestEraseCommand(t *testing.T) {
 			t.Errorf("erase %v says %q, want %s", c.args, &out, c.want)
 		}
 	}
+}
+
+// TestDestructiveCallsRefuseTheUnknown: nothing is removed by a call with a parameter or field that might mean "do not".
+func TestDestructiveCallsRefuseTheUnknown(t *testing.T) {
+	t.Parallel()
+	n := &regionNode{t: t, url: e2etest.NewCluster(t, 1).Sites[0].URL}
+	s := n.labelled("default", "s", "ann")
+	message := s + "/messages/" + n.ask("POST", s+"/messages", userSays("Hello")).is(201).field("id")
+	const erasures, ann = "/v1/spaces/default/erasures", `{"label":"user=ann"}`
+	for _, c := range []struct{ method, path, body string }{
+		{"DELETE", s, ""}, {"POST", s + "/clear", ""}, {"DELETE", message, ""}, {"DELETE", s + "/late", ""},
+		{"POST", erasures, ann}, {"POST", "/v1/erasures", ann},
+	} {
+		for _, query := range []string{"?preview=1", "?dryrun=true", "?dry_run=1", "?dry_run", "?dry_run=false&dry_run=true", "?a=1;dry_run=true"} {
+			n.ask(c.method, c.path+query, c.body).is(400, "bad_query")
+		}
+		n.ask(c.method, c.path, `{"dry_run":true}`).is(422, "dry_run")
+	}
+	n.ask("DELETE", s+"?dry_run=true", "").is(200, `"sessions":1`, `"names":["s"]`)
+	n.ask("POST", erasures+"?dry_run=true", ann).is(200, `"sessions":1`)
+	n.ask("POST", "/v1/erasures?dry_run=true", ann).is(200, `"left":1`)
+	n.ask("POST", erasures, `{"label":"user=ann","max_sessions":0}`).is(409, "too_many_sessions")
+	n.ask("POST", erasures, `{"label":"user=ann","max_sessions":-1}`).is(422, "max_sessions")
+	n.get(s+"/messages").is(200, "Hello")
+	n.get(erasures).is(200, `"erasures":[]`)
+	n.ask("POST", erasures+"?dry_run=false", `{"label":"user=ann","max_sessions":1}`).is(200)
+	n.get(s).is(410)
+}
+
+// TestExportOfAPerson exports by label and by name, and imports the erased conversation again.
+func TestExportOfAPerson(t *testing.T) {
+	t.Parallel()
+	n := &regionNode{t: t, url: e2etest.NewCluster(t, 1).Sites[0].URL}
+	anns, file := n.labelled("default", "anns", "ann"), filepath.Join(t.TempDir(), "ann.jsonl")
+	n.labelled("default", "bobs", "bob")
+	for _, filter := range [][]string{{"--label", "user=ann"}, {"--session", "anns"}} {
+		if got := ok(t, append([]string{"export", "--node", n.url}, filter...)...); !strings.Contains(got, "Said by anns") || strings.Contains(got, "bobs") {
+			t.Errorf("export %v: %s", filter, got)
+		}
+	}
+	ok(t, "export", "--node", n.url, "--label", "user=ann", "--out", file)
+	ok(t, "erase", "--node", n.url, "--label", "user=ann")
+	if code, _, errs := cli(t, "", "import", "--node", n.url, file); code != exitFailed || !strings.Contains(errs, "--reopen") {
+		t.Errorf("import of an erased session: exit %d, %s", code, errs)
+	}
+	ok(t, "import", "--node", n.url, "--reopen", file)
+	n.get(anns+"/messages").is(200, "Said by anns")
 }
 
 func TestConsoleLabelsAndErases(t *testing.T) {
@@ -63,7 +116,7 @@ func TestConsoleLabelsAndErases(t *testing.T) {
 
 	o.Eval(`location.hash = "sessions"`)
 	enter("Erase by label")
-	o.sees("This cannot be undone.", "hello")
+	o.sees("Erase 1 conversation with user=ann", "This cannot be undone.", "hello")
 	o.looksRight("erase")
 	o.presses("Erase for good")
 	o.sees("Erased 1 conversation.")

@@ -26,6 +26,7 @@ func runErasures(ctx context.Context, args []string, std streams) error {
 	node.bindSpace(fs)
 	fs.String("session", "", "only the erasures of the session with this `name`")
 	fs.String("label", "", "only the erasures of this label, `key=value`")
+	all := fs.Bool("all-spaces", false, "with --label: one report for all spaces and regions")
 	asJSON := fs.Bool("json", false, "print JSON")
 	ids, err := parseArgs(fs, args, 0, 1)
 	if err != nil {
@@ -41,9 +42,19 @@ func runErasures(ctx context.Context, args []string, std streams) error {
 	if filters > 1 {
 		return usagef("erasures: give only one of ID, --session and --label")
 	}
+	if *all && (!query.Has("label") || given(fs, "space")) {
+		return usagef("erasures: --all-spaces goes with --label, and without --space")
+	}
 	api, err := node.client()
 	if err != nil {
 		return err
+	}
+	if *all {
+		return reportLabel(ctx, api, query, *asJSON, std.out)
+	}
+	pointOutSpace(ctx, api, node.space, std.err)
+	if query.Has("label") {
+		fmt.Fprintf(std.err, "This report is about the space %s only; --all-spaces covers the cluster\n", node.space)
 	}
 	path, reports := "/v1/spaces/"+url.PathEscape(node.space)+"/erasures", make([]service.ErasureReport, 1)
 	if len(ids) == 1 {
@@ -90,47 +101,85 @@ func unfinishedErasures(reports []service.ErasureReport) error {
 	return fmt.Errorf("%s not finished at all nodes", plural(len(open), "erasure"))
 }
 
+// reportLabel shows the report on a label in all spaces. It fails unless the erasure is finished.
+func reportLabel(ctx context.Context, api *client.Client, query url.Values, asJSON bool, out io.Writer) error {
+	var r service.LabelReport
+	err := api.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/erasures?" + query.Encode()}, &r)
+	if err != nil || asJSON {
+		return cmp.Or(orPrint(err, out, r), unfinishedLabel(&r))
+	}
+	if q := r.Request; q != nil {
+		fmt.Fprintf(out, "Request %s for all spaces, label %s, by %s at %s\n", q.ID, plain(q.LabelKey), orDash(plain(q.Actor)), timeOrNothing(q.At))
+	}
+	fmt.Fprintf(out, "%s erased in %s; %d with the label now; %s still to be gone through\nFinished: %s, as of %s\n\n",
+		plural(r.Sessions, "session"), plural(r.Spaces, "space"), r.Left, plural(r.Open, "space"), yesOrNo(r.Finished), timeOrNothing(r.Checked))
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	printNodes(w, r.Regions, r.Nodes)
+	fmt.Fprintln(w)
+	return cmp.Or(w.Flush(), printNotes(out, "NOT COVERED", r.NotCovered), unfinishedLabel(&r))
+}
+
+func unfinishedLabel(r *service.LabelReport) error {
+	if r.Spaces == 0 && r.Request == nil {
+		return errors.New("the node knows of no erasure of this label")
+	}
+	return unfinishedErasures([]service.ErasureReport{{Finished: r.Finished, OnlyHere: r.OnlyHere}})
+}
+
+func printCells(w io.Writer, cells ...string) {
+	for i := range cells {
+		cells[i] = orDash(plain(cells[i]))
+	}
+	fmt.Fprintln(w, strings.Join(cells, "\t"))
+}
+
+func timeOrNothing(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Format(time.RFC3339)
+}
+
+func yesOrNo(yes bool) string {
+	if yes {
+		return "yes"
+	}
+	return "no"
+}
+
+func printNodes(w io.Writer, regions []service.ErasureRegion, nodes []service.ErasureNode) {
+	printCells(w, "NAME", "KIND", "REGION", "STATE", "LAST HEARD")
+	for _, r := range regions {
+		printCells(w, r.Region, "region", r.Region, r.State, timeOrNothing(r.Heard))
+	}
+	for _, n := range nodes {
+		if n.Key != "" {
+			n.Node += " (earlier device, key " + n.Key + ")"
+		}
+		printCells(w, n.Node, n.Role, n.Region, n.State, timeOrNothing(n.Heard))
+	}
+}
+
 func printErasures(out io.Writer, reports []service.ErasureReport, nodes bool) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	row := func(cells ...string) {
-		for i := range cells {
-			cells[i] = orDash(plain(cells[i]))
-		}
-		fmt.Fprintln(w, strings.Join(cells, "\t"))
-	}
-	when := func(t time.Time) string {
-		if t.IsZero() {
-			return ""
-		}
-		return t.Format(time.RFC3339)
-	}
-	row("ID", "ASKED", "BY", "WHAT", "FINISHED", "NODES")
+	printCells(w, "ID", "ASKED", "BY", "WHAT", "FINISHED", "NODES")
 	for _, r := range reports {
-		by, what, finished := r.Actor, "session "+r.Session, "no"
+		by, what := r.Actor, "session "+r.Session
 		if r.Subject != "" {
 			by += " (token of " + r.Subject + ")"
 		}
 		if r.Session == "" {
 			what = "label " + r.LabelKey + ", " + plural(r.Sessions, "session")
 		}
-		if r.Finished {
-			finished = "yes"
-		}
 		var states []string
 		for _, state := range slices.Sorted(maps.Keys(r.States)) {
 			states = append(states, fmt.Sprint(r.States[state], " ", state))
 		}
-		row(r.ID, when(r.At), by, what, finished, strings.Join(states, ", "))
+		printCells(w, r.ID, timeOrNothing(r.At), by, what, yesOrNo(r.Finished), strings.Join(states, ", "))
 	}
 	if nodes {
-		row()
-		row("NAME", "KIND", "REGION", "STATE", "LAST HEARD")
-		for _, r := range reports[0].Regions {
-			row(r.Region, "region", r.Region, r.State, when(r.Heard))
-		}
-		for _, n := range reports[0].Nodes {
-			row(n.Node, n.Role, n.Region, n.State, when(n.Heard))
-		}
+		printCells(w)
+		printNodes(w, reports[0].Regions, reports[0].Nodes)
 	}
 	return w.Flush()
 }

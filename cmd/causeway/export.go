@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"net/http"
 	"net/url"
 	"os"
@@ -36,14 +37,19 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	out := fs.String("out", "", "file to write, compressed if it ends in .gz (default standard output)")
 	partial := fs.Bool("partial", false, "write the sessions that are whole at the node, without waiting for others")
 	asJSON := fs.Bool("json", false, "print the summary as JSON")
+	label := fs.String("label", "", "only the sessions with this label, `key=value`")
+	name := fs.String("session", "", "only the session with this `name`")
 	if err := parseFlags(fs, args); err != nil {
 		return err
+	}
+	if given(fs, "label") && (given(fs, "session") || labels{}.set(*label) != nil) || given(fs, "session") && *name == "" {
+		return usagef("export: want either --label KEY=VALUE or --session NAME, or neither")
 	}
 	client, err := node.client()
 	if err != nil {
 		return err
 	}
-	ex := &exporter{client: client, space: node.space, partial: *partial}
+	ex := &exporter{client: client, space: node.space, partial: *partial, label: *label, name: *name}
 	if ex.once, err = node.client(); err != nil {
 		return err
 	}
@@ -51,9 +57,10 @@ func runExport(ctx context.Context, args []string, std streams) error {
 	if *out != "" {
 		ex.files = filesBeside(*out)
 	}
+	pointOutSpace(ctx, ex.once, node.space, std.err)
 	summary := std.err
 	begun := time.Now()
-	if !*partial {
+	if !*partial && *name == "" {
 		if err := ex.awaitWhole(ctx, std.err); err != nil {
 			return err
 		}
@@ -133,6 +140,7 @@ type exporter struct {
 	away                 []string        // sessions that were
 	missing              []protocol.File // attachments and large values that the node could not get
 	space                string
+	label, name          string // select sessions; empty: all
 	files                string // directory for files; empty: they are left out
 	left                 int    // files that were
 	conversations, turns int64
@@ -157,7 +165,7 @@ func (ex *exporter) awaitWhole(ctx context.Context, say io.Writer) error {
 			return err
 		}
 		if !told {
-			fmt.Fprintln(say, "a part of the space is still on its way from the core: waiting for it (--partial does not)")
+			fmt.Fprintln(say, "a part of the space is still on its way from the core or another region: waiting for it (--partial does not)")
 		}
 		select {
 		case <-time.After(wholeEvery):
@@ -203,6 +211,18 @@ func (ex *exporter) write(ctx context.Context, w io.Writer) error {
 	return buffered.Flush()
 }
 
+// selected yields the sessions to export, by name.
+func (ex *exporter) selected(ctx context.Context) iter.Seq2[session.Document, error] {
+	if ex.name == "" {
+		return ex.client.Sessions(ctx, ex.space, client.SessionFilter{Label: ex.label, ByName: true})
+	}
+	return func(yield func(session.Document, error) bool) {
+		var doc session.Document
+		err := ex.client.Do(ctx, client.Call{Method: http.MethodGet, Path: client.Path(ex.space, ex.name, "?missing=mark")}, &doc)
+		yield(doc, err)
+	}
+}
+
 // readAhead reads sessions a few at a time and gives them in the order of their names, in
 // which none moves while somebody writes. wait returns when every reader has ended.
 func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched, wait func()) {
@@ -211,7 +231,7 @@ func (ex *exporter) readAhead(ctx context.Context) (results <-chan chan fetched,
 	go func() {
 		defer close(ended)
 		defer close(queue)
-		for d, err := range ex.client.Sessions(ctx, ex.space, client.SessionFilter{ByName: true}) {
+		for d, err := range ex.selected(ctx) {
 			slot := make(chan fetched, 1)
 			select {
 			case queue <- slot:

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -28,6 +29,7 @@ type importOptions struct {
 	nodeFlags
 	workers int
 	ended   bool
+	reopen  bool
 	asJSON  bool
 }
 
@@ -82,6 +84,7 @@ func runImport(ctx context.Context, args []string, std streams) error {
 	o.bindSpace(fs)
 	fs.IntVar(&o.workers, "workers", 16, "conversations written at a time")
 	fs.BoolVar(&o.ended, "ended", false, "end every session after its last turn")
+	fs.BoolVar(&o.reopen, "reopen", false, "write a conversation whose session was erased as a new session of that name")
 	fs.BoolVar(&o.asJSON, "json", false, "print the summary as JSON")
 	files, err := parseArgs(fs, args, 1, -1)
 	if err != nil {
@@ -292,7 +295,15 @@ func (im *importer) document(ctx context.Context, j *job) error {
 	c, err := chatfile.ParseWith(j.JSON, j.unnamed(), j.beside.finder(beside))
 	grown := false
 	if err == nil {
-		grown, err = im.conversation(ctx, &c)
+		grown, err = im.conversation(ctx, &c, false)
+	}
+	if client.IsCode(err, "session_erased") {
+		if !im.reopen {
+			return fmt.Errorf("conversation %s: %w. If the erasure was a mistake, use causeway unerase, or add --reopen", c.ID, err)
+		}
+		if c.ID, err = im.nextSession(ctx, c.ID); err == nil {
+			grown, err = im.conversation(ctx, &c, false)
+		}
 	}
 	if err == nil {
 		im.missingFiles.Add(int64(c.MissingFiles + len(c.Lacks)))
@@ -319,10 +330,36 @@ func (im *importer) document(ctx context.Context, j *job) error {
 // notExported is imported in place of a value that an export lacks. A placeholder would promise that the value arrives.
 const notExported = `"[causeway: this content was missing from the export]"`
 
-// conversation writes what the session lacks, and reports whether it added messages to a session that was there.
-func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation) (grown bool, err error) {
+// nextSession returns the exact name of the first session of a name that the node does not have.
+func (im *importer) nextSession(ctx context.Context, id string) (string, error) {
+	for name, generation := session.NameOf(id); ; generation++ {
+		next := session.SessionOf(name, generation+1)
+		if _, err := im.client.Session(im.space, next).Document(ctx); client.IsCode(err, "session_not_found") {
+			return next, nil
+		} else if err != nil && !isGone(err) {
+			return id, err
+		}
+	}
+}
+
+// withoutOpening returns a part of a copy for a session that somebody else has opened.
+func withoutOpening(part []byte) ([]byte, error) {
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(part, &members); err != nil {
+		return nil, err
+	}
+	delete(members, "session")
+	return encodeJSON(members)
+}
+
+// conversation writes what the session lacks, and reports whether it added messages to a session that was there. With merge,
+// that session may be another one than the conversation's.
+func (im *importer) conversation(ctx context.Context, c *chatfile.Conversation, merge bool) (grown bool, err error) {
 	opened := false
 	for part, err := range c.Parts() {
+		if err == nil && merge {
+			part, err = withoutOpening(part)
+		}
 		if err != nil {
 			return false, err
 		}

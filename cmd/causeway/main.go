@@ -82,6 +82,7 @@ func commands() []command {
 		{"core", "run a core node", node(runCore)},
 		{"session", "create, show, list and change sessions", runSession},
 		{"erase", "erase a session, or all sessions with a label", runErase},
+		{"unerase", "undo an erasure from a backup", runUnerase},
 		{"rollout", "give a new prompt, price list or model to a share of the edges first", runRollout},
 		{"feed", "pass the changes of a space on to a webhook, NATS or Kafka", runFeed},
 		{"mcp", "give an agent the conversations of a node as tools (Model Context Protocol)", runMCP},

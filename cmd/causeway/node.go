@@ -27,7 +27,7 @@ type nodeFlags struct {
 
 func (n *nodeFlags) bind(fs *flag.FlagSet) {
 	usual := cmp.Or(os.Getenv(envNode), defaultNode)
-	fs.StringVar(&n.node, "node", usual, "address of the node's API; "+envNode+" holds another default")
+	fs.StringVar(&n.node, "node", usual, "address of the node's API, or of several with commas; "+envNode+" holds another default")
 	n.usual = usual
 	n.credentialFlags.bind(fs)
 }

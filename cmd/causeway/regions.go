@@ -24,11 +24,17 @@ func clusterPlace(ctx context.Context, args []string, std streams) error {
 	var p region.Placing
 	fs.BoolVar(&p.Pin, "pin", false, "open the spaces only to edges and tokens of these regions")
 	fs.BoolVar(&p.Unpin, "unpin", false, "allow that pinned spaces go to another region; they stay pinned only with --pin")
+	fs.BoolVar(&p.Force, "force", false, "place the spaces although a region that they need is down")
+	var care careFlags
+	care.bind(fs)
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err
 	}
 	p.Pattern, p.Regions = rest[0], strings.Split(rest[1], ",")
+	if proceed, err := care.proceed(ctx, std, administering(ctx, *data, trust.AdminAsk{Place: &p})); !proceed {
+		return err
+	}
 	ask, said, placedAt := trust.AdminAsk{Place: &p}, "", time.Now()
 	for {
 		told, err := administer(ctx, *data, ask)
@@ -79,37 +85,35 @@ func unconfirmed(told trust.AdminTold) (names []string) {
 	return names
 }
 
-func showPlaced(out io.Writer, pattern string, told trust.AdminTold) error {
-	fmt.Fprintf(out, "%s is %s. ", pattern, describeRule(told.Map, told.Map.Rule(pattern)))
-	if silent := unconfirmed(told); len(silent) > 0 {
-		_, err := fmt.Fprintf(out, "NOT confirmed by %s, where the old rule holds until a link is back\n", strings.Join(silent, ", "))
-		if told.Map.Rule(pattern).Pinned {
-			err = errors.Join(err, errors.New("the pin is not in force everywhere; run the same command again when all regions are linked"))
-		}
-		return err
+func showPlaced(out io.Writer, pattern string, told trust.AdminTold) (err error) {
+	m := told.Map
+	fmt.Fprintf(out, "%s is %s. ", pattern, m.Describe(m.Rule(pattern)))
+	if silent := unconfirmed(told); len(silent) == 0 {
+		fmt.Fprintln(out, "All regions have confirmed")
+	} else if fmt.Fprintf(out, "NOT confirmed by %s, where the old rule holds until a link is back\n", strings.Join(silent, ", ")); m.Rule(pattern).Pinned {
+		err = errors.New("the pin is not in force everywhere; run the same command again when all regions are linked")
 	}
-	_, err := fmt.Fprintln(out, "All regions have confirmed")
+	for _, r := range m.Exceptions(pattern) {
+		fmt.Fprintf(out, "EXCEPT %s, which has a rule of its own and is %s\n", r.Pattern, m.Describe(&r))
+	}
+	showUnserved(out, told)
 	return err
 }
 
-func describeRule(m *region.Map, r *region.Rule) string {
-	text := "in " + strings.Join(r.Regions, ",")
-	if r.Pinned {
-		text = "pinned to " + strings.Join(r.Regions, ",")
+// showUnserved names the edges that no region serves.
+func showUnserved(out io.Writer, told trust.AdminTold) {
+	for _, n := range told.Unserved {
+		fmt.Fprintf(out, "No region serves all spaces of %s. If a removed region invited it and the spaces are placed here, "+
+			"renew its certificate: causeway cluster grant %[1]s %s\n", n.Name, n.Spaces)
 	}
-	if !m.Has(r.Regions[0]) {
-		text += ", which was removed"
-	}
-	if len(r.Joining) > 0 {
-		text += ", and being copied to " + strings.Join(r.Joining, ",") + " until cluster place is run to its end"
-	}
-	return text
 }
 
 func clusterRegions(ctx context.Context, args []string, std streams) error {
 	fs := newFlags("cluster regions", "[flags] [remove REGION]", std)
 	data := bindData(fs, core.DefaultConfig().Data)
 	asJSON := fs.Bool("json", false, "print JSON")
+	var care careFlags
+	care.bind(fs)
 	rest, err := parseArgs(fs, args, 0, 2)
 	if err != nil {
 		return err
@@ -117,6 +121,9 @@ func clusterRegions(ctx context.Context, args []string, std streams) error {
 	ask := trust.AdminAsk{Regions: true}
 	if len(rest) == 2 && rest[0] == "remove" {
 		ask = trust.AdminAsk{RemoveRegion: rest[1]}
+		if proceed, err := care.proceed(ctx, std, administering(ctx, *data, ask)); !proceed {
+			return err
+		}
 	} else if len(rest) > 0 {
 		return usageError{errors.New("want no argument, or remove REGION")}
 	}
@@ -137,8 +144,12 @@ func clusterRegions(ctx context.Context, args []string, std streams) error {
 	}
 	for i := range told.Map.Rules {
 		r := &told.Map.Rules[i]
-		fmt.Fprintf(std.out, "%s is %s\n", r.Pattern, describeRule(told.Map, r))
+		fmt.Fprintf(std.out, "%s is %s\n", r.Pattern, told.Map.Describe(r))
 	}
+	if told.Map.Conflict != "" {
+		fmt.Fprintf(std.out, "CONFLICT: %s. The rules above are their merge; cluster place with any rule confirms it\n", told.Map.Conflict)
+	}
+	showUnserved(std.out, told)
 	return nil
 }
 
@@ -146,7 +157,7 @@ func showRemoved(out io.Writer, name string, told trust.AdminTold) {
 	fmt.Fprintf(out, "%s is removed. Its core nodes and the tokens that they made are revoked; its edges belong to %s\n", name, told.Map.Owner(name))
 	for _, r := range told.Regions {
 		if r.Name == name {
-			fmt.Fprintf(out, "It had not passed on: %s. Edges send what they have of that\n", describeLag(r.Ahead))
+			fmt.Fprintf(out, "%s. Edges send what they have of that\n", describeLoss(r))
 		}
 	}
 	for _, n := range told.Nodes {
@@ -154,6 +165,17 @@ func showRemoved(out io.Writer, name string, told trust.AdminTold) {
 			fmt.Fprintf(out, "%s is not let in. If the key is that of your edge: causeway cluster approve %s %s\n", n.Name, n.Name, n.Key)
 		}
 	}
+}
+
+// describeLoss says what a lost region had not passed on.
+func describeLoss(r region.Status) string {
+	switch {
+	case r.Ahead.Unknown:
+		return "This node does not know which of its writes had not crossed"
+	case r.Ahead.Current:
+		return fmt.Sprintf("Writes that had not crossed: %d", r.Ahead.Ops)
+	}
+	return fmt.Sprintf("Writes that had not crossed at the last count: %d, and any that it took in the %.0f s since", r.Ahead.Ops, r.Silent)
 }
 
 func showRegions(out io.Writer, regions []region.Status) error {
@@ -189,7 +211,7 @@ func describeLag(l region.Lag) string {
 		return "not known"
 	}
 	if !l.Current {
-		return fmt.Sprintf("%d ops or more, of %.0fs", l.Ops, l.Seconds)
+		return fmt.Sprintf("%d ops when last counted, up to %.0fs", l.Ops, l.Seconds)
 	}
 	return fmt.Sprintf("%d ops, %.1fs", l.Ops, l.Seconds)
 }

@@ -22,12 +22,19 @@ func TestTwoRegions(t *testing.T) {
 	t.Parallel()
 	var running sync.WaitGroup
 	defer running.Wait()
-	slots := make(chan struct{}, 4)
+	slots := make(chan struct{}, 6)
 	for _, c := range []struct {
 		name string
 		run  func(*testing.T)
 	}{
 		{"MoveSpace", regionsMoveSpace},
+		{"EraseEverywhere", regionsEraseEverywhere},
+		{"RepinOrphan", regionsRepinOrphan},
+		{"EraseWithoutRegion", regionsEraseWithoutRegion},
+		{"RemovedReturns", regionsRemovedReturns},
+		{"EraseWhenCaughtUp", regionsEraseWhenCaughtUp},
+		{"FollowMovedSpace", regionsFollowMovedSpace},
+		{"GuardOperator", regionsGuardOperator},
 		{"KeepLiveSessions", regionsKeepLiveSessions},
 		{"RestoreAndRemove", regionsRestoreAndRemove},
 		{"DecideOnce", regionsDecideOnce},
@@ -35,6 +42,8 @@ func TestTwoRegions(t *testing.T) {
 		{"ServeTravellers", regionsServeTravellers},
 		{"PinnedSpace", regionsPinnedSpace},
 		{"InterruptedMove", regionsInterruptedMove},
+		{"EdgeSleeps", regionsEdgeSleeps},
+		{"Refill", regionsRefill},
 		{"LatePin", regionsLatePin},
 		{"ReportErasures", regionsReportErasures},
 		{"RepairEachOther", regionsRepairEachOther},

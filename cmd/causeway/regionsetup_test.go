@@ -38,6 +38,17 @@ type regionCore struct {
 func twoRegions(t *testing.T, changes ...func(*core.Config)) (eu, us *regionCore) {
 	t.Helper()
 	eu, us = newRegionCore(t, "eu-1", changes), newRegionCore(t, "us-1", changes)
+	linkRegions(t, eu, us)
+	eu.admin("cluster", "found", "acme", "--region", "eu", "--name", "eu-1")
+	eu.start()
+	us.admin("cluster", "join", eu.admin("cluster", "invite", "us-1", "--core", "--region", "us"))
+	us.start()
+	return eu, us
+}
+
+// linkRegions gives each of two regions a way to the other one that can be cut.
+func linkRegions(t *testing.T, eu, us *regionCore) {
+	t.Helper()
 	for from, to := range map[*regionCore]*regionCore{eu: us, us: eu} {
 		from.abroad = linkproxy.New("127.0.0.1:0", to.cfg.NATS, 1)
 		if err := from.abroad.Listen(t.Context()); err != nil {
@@ -45,11 +56,10 @@ func twoRegions(t *testing.T, changes ...func(*core.Config)) (eu, us *regionCore
 		}
 		nodetest.Run(t, from.abroad.Run)
 	}
-	eu.admin("cluster", "found", "acme", "--region", "eu", "--name", "eu-1")
-	eu.start()
-	us.admin("cluster", "join", eu.admin("cluster", "invite", "us-1", "--core", "--region", "us"))
-	us.start()
-	return eu, us
+}
+
+func regionPlacing(pattern string, force bool, regions ...string) region.Placing {
+	return region.Placing{Pattern: pattern, Regions: regions, Force: force}
 }
 
 func newRegionCore(t *testing.T, name string, changes []func(*core.Config)) *regionCore {
@@ -63,6 +73,14 @@ func newRegionCore(t *testing.T, name string, changes []func(*core.Config)) *reg
 }
 
 func (c *regionCore) start() {
+	c.t.Helper()
+	c.launch()
+	e2etest.AwaitReady(c.t, c.url)
+	c.prints(c.cfg.Node, "cluster", "nodes")
+}
+
+// launch starts the node, and does not wait until it is ready.
+func (c *regionCore) launch() {
 	t := c.t
 	t.Helper()
 	n, err := core.Open(t.Context(), c.cfg, "test", nodetest.Log(t, c.cfg.Node))
@@ -71,8 +89,6 @@ func (c *regionCore) start() {
 	}
 	n.Through(func(string) string { return c.abroad.Addr() })
 	c.stop = nodetest.Run(t, n.Run)
-	e2etest.AwaitReady(t, c.url)
-	c.prints(c.cfg.Node, "cluster", "nodes")
 }
 
 // admin runs a command as the node's administrator.
@@ -119,10 +135,7 @@ func (c *regionCore) place(args ...string) {
 // edge invites an edge and starts it.
 func (c *regionCore) edge(name, spaces string) *regionNode {
 	c.t.Helper()
-	data := c.t.TempDir()
-	ok(c.t, "cluster", "join", c.admin("cluster", "invite", name, "--spaces", spaces), "--data", data)
-	said, stop := startNode(c.t, "edge", "--data", data, "--api", "127.0.0.1:0")
-	n := &regionNode{c.t, apiURL.FindString(said), stop}
+	n := startEdge(c.t, c.joined(name, spaces))
 	n.shows("/v1/status", `"state":"attached"`)
 	return n
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/causeway-sync/causeway/client"
@@ -246,14 +247,22 @@ func sessionPatch(ctx context.Context, args []string, std streams) error {
 }
 
 func sessionDelete(ctx context.Context, args []string, std streams) error {
-	var w writeFlags
+	e := erasing{std: std}
+	var care careFlags
 	fs := newFlags("session delete", "[flags] SESSION", std)
-	w.bind(fs)
+	e.bind(fs)
+	care.bind(fs)
 	rest, err := parseArgs(fs, args, 1, 1)
+	if err == nil {
+		e.api, err = e.client()
+	}
 	if err != nil {
 		return err
 	}
-	return w.eraseSession(ctx, std.out, rest[0])
+	if proceed, err := care.proceed(ctx, std, e.previewIn(ctx, e.space, url.Values{"session": rest})); !proceed {
+		return err
+	}
+	return e.session(ctx, rest[0])
 }
 
 func sessionList(ctx context.Context, args []string, std streams) error {

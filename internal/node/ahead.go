@@ -85,21 +85,3 @@ func (n *Node) mayHide(space string) (yes bool) {
 	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayHide(space) })
 	return yes
 }
-
-// MayLack implements [service.Host].
-func (n *Node) MayLack(space, id string) (yes bool) {
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayLack(space, id) })
-	return yes || n.coreFills()
-}
-
-// Behind implements [service.Service].
-func (n *Node) Behind(space string) (yes bool) {
-	n.unlessComplete(func(u *loop.Uplink) { yes = u.Behind(space) })
-	return yes || n.coreFills()
-}
-
-// coreFills reports whether a core node lacks what the streams or its peers have.
-func (n *Node) coreFills() bool { return n.refilling.Load() || n.incomplete != nil && n.incomplete() }
-
-// LacksWhile says when a core node has not read its streams yet. Call it before the API is served.
-func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }

@@ -21,11 +21,9 @@ func (n *Node) sweep(ctx context.Context) error {
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
 	}
-	if n.caughtUp != nil || n.cfg.Alone {
-		s.Whole = n.holdsWhole
-	}
-	if n.backlogSince != nil { // a session waits for two rounds at most
-		s.Backlogs = loop.Backlogs{Patience: n.cfg.EraseWithin / 8, Wall: n.Wall, Since: n.backlogSince}
+	s.Erases = n.caughtUp != nil || n.cfg.Alone
+	if n.backlogSince != nil {
+		s.Backlogs = loop.Backlogs{Patience: n.patience(), Wall: n.Wall, Since: n.backlogSince}
 	}
 	var err error
 	if s.Wide, err = n.wide(); err != nil {
@@ -105,8 +103,10 @@ func (h sweepHost) Current(space string) (yes bool) {
 		s.call(func(u *loop.Uplink) { yes = u.CatchUp(space).Level })
 		return yes
 	}
-	return (h.cfg.Alone || h.caughtUp != nil) && h.holdsWhole(space) && h.Level()
+	return (h.cfg.Alone || h.caughtUp != nil) && !h.Behind(space) && h.Level()
 }
+
+func (h sweepHost) Wholeness(space string) loop.Wholeness { return h.wholeness(space) }
 
 func (h sweepHost) Waited(space, id string) { h.changed(space, id) }
 

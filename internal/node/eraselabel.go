@@ -4,10 +4,56 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/session"
 )
+
+// A node that has just started, or has just got a new placement, needs some seconds to compare itself with the others.
+const (
+	compareWithin = 5 * time.Second
+	compareEvery  = 100 * time.Millisecond
+)
+
+// awaitWhole waits a moment for the node to know enough of a space to erase by label.
+func (n *Node) awaitWhole(ctx context.Context, space string) {
+	ctx, cancel := context.WithTimeout(ctx, compareWithin)
+	defer cancel()
+	for n.wholeness(space).HoldsUp(n.patience()) != "" {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(compareEvery):
+		}
+	}
+}
+
+// eraseLabel takes a client's request. A node that may lack a change of labels only stores the request.
+func (n *Node) eraseLabel(ctx context.Context, cmd session.Command, do session.EraseLabel, level service.Durability) (service.Answer, error) {
+	waits := n.wholeness(cmd.Space).HoldsUp(n.patience())
+	if err := n.mayCount(cmd.Space); do.AtMost != nil && err != nil {
+		return service.Answer{}, err
+	}
+	do.Later = waits != ""
+	cmd.Do = do
+	a, err := n.write(ctx, cmd, level)
+	if err != nil {
+		return a, err
+	}
+	a.Waits = waits
+	return a, n.finishErasures(ctx, cmd.Space)
+}
+
+// mayCount returns an error if the node has too little of a space to check a bound on the number of sessions.
+func (n *Node) mayCount(space string) error {
+	if w := n.wholeness(space); w.Lacks() {
+		return fmt.Errorf("the sessions cannot be counted, because %s: %w", w.Why, refusal.ErrUnavailable)
+	}
+	return nil
+}
 
 // finishErasures erases the sessions for which the commit of a request to erase by label had no room. If it fails, the
 // sweep goes on.
@@ -31,10 +77,8 @@ func (n *Node) finishErasures(ctx context.Context, space string) error {
 	}
 }
 
-// holdsWhole is [loop.Sweep.Whole].
-func (n *Node) holdsWhole(space string) bool {
-	return !n.coreFills() && n.regions.Serves(space) == nil && !n.gate.Closed(space)
-}
+// patience is [loop.Backlogs.Patience]. A session waits for two rounds at most, and a compaction needs half of the deadline.
+func (n *Node) patience() time.Duration { return n.cfg.EraseWithin / 8 }
 
 // BacklogsBy sets [loop.Backlogs.Since] at a core node. Call it before Run.
 func (n *Node) BacklogsBy(since func(node string) uint64) { n.backlogSince = since }

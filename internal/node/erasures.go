@@ -48,12 +48,16 @@ func (n *Node) Erasures(ctx context.Context, q service.ErasureQuery) (page servi
 	return page, nil
 }
 
+func readErasures(r session.Reader, space string) (*erasure.Log, error) {
+	if indexed, err := migrate.ErasuresIndexed(r); err != nil || !indexed {
+		return nil, cmp.Or(err, fmt.Errorf("the node is still looking for the erasures of earlier releases: %w", refusal.ErrUnavailable))
+	}
+	return erasure.Read(r, space)
+}
+
 // listErasures says what was asked for in the erasures that a query selects.
 func listErasures(r session.Reader, q service.ErasureQuery) (page service.ErasuresPage, ask erasure.Ask, err error) {
-	if indexed, err := migrate.ErasuresIndexed(r); err != nil || !indexed {
-		return page, ask, cmp.Or(err, fmt.Errorf("the node is still looking for the erasures of earlier releases: %w", refusal.ErrUnavailable))
-	}
-	log, err := erasure.Read(r, q.Space)
+	log, err := readErasures(r, q.Space)
 	if err != nil {
 		return page, ask, err
 	}
@@ -114,8 +118,8 @@ func noteStates(report *service.ErasureReport, i int, regions []erasure.Region, 
 		report.Regions = append(report.Regions, service.ErasureRegion{Region: r.Name, State: state, Heard: heardAt(r.Heard)})
 	}
 	for _, n := range nodes {
-		shown := service.ErasureNode{Node: n.Name, Role: peers.Edge, Region: n.Region, State: n.State(i), Heard: heardAt(n.Heard)}
-		if n.Core {
+		shown := service.ErasureNode{Role: peers.Edge, Region: n.Region, State: n.State(i), Heard: heardAt(n.Heard)}
+		if shown.Node, shown.Key = n.Device(); n.Core {
 			shown.Role = peers.Core
 		}
 		report.Finished = report.Finished && !erasure.Open(shown.State)

@@ -3,14 +3,12 @@ package node
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"log/slog"
 	"maps"
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 )
@@ -28,15 +26,17 @@ func (n *Node) HoldTrust(root string, records inventory.Holding) {
 // Backup implements [service.Backup]. Others read and write meanwhile.
 func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 	head := backup.Head{Node: n.cfg.Name, Role: n.cfg.Role, Cluster: n.cfg.Cluster, Root: n.root, Program: n.cfg.Version, At: n.Wall().UTC()}
-	err := n.inventory.Complete()
-	if err == nil && n.gate.Ready() != nil {
-		err = fmt.Errorf("%w: it was restored, and has yet to fetch the erasures made since", refusal.ErrIncomplete)
-	}
-	if err != nil {
+	whole := n.wholeness("")
+	if err := n.complete(); err != nil {
 		if !partial {
 			return err
 		}
 		head.Partial = err.Error()
+	} else if whole.Lacks() {
+		head.Partial = whole.Why
+	}
+	if head.NotCovered = n.regions.Unserved(); whole.Outlines {
+		head.NotCovered = append(head.NotCovered, "the contents of old messages that this edge has left at the core")
 	}
 	n.cfg.Log.Info("backup begins", slog.Time("at", head.At))
 	return backup.Write(ctx, to, head, n.cfg.Store.Keys, n.inventory.Save)
@@ -47,7 +47,10 @@ func (n *Node) Backup(ctx context.Context, to io.Writer, partial bool) error {
 func (n *Node) ServesWhile(check func() error) { n.serves = check }
 
 // Serving returns an error if the node is a core node that has no quorum, or is incomplete.
-func (n *Node) Serving() error {
+func (n *Node) Serving() error { return cmp.Or(n.Syncing(), n.complete()) }
+
+// Syncing is [Node.Serving] without what the node has yet to get from edges and other regions. It must sync to get that.
+func (n *Node) Syncing() error {
 	if n.serves != nil {
 		if err := n.serves(); err != nil {
 			return err

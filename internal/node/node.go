@@ -155,6 +155,7 @@ type Node struct {
 	coreCatchUp  func() loop.CatchUp      // nil at an edge; see [Node.CatchUpBy]
 	backlogSince func(node string) uint64 // nil at an edge
 	survey       Survey                   // nil at an edge
+	cluster      Cluster                  // nil at an edge, and without certificates
 }
 
 // Requester sends a request over NATS and returns the first answer.

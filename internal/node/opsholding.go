@@ -12,6 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store/backup"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -41,10 +42,7 @@ func (n opsHolding) Report(_ context.Context, st *service.Status) (stock service
 
 // Lacks implements [inventory.Holding].
 func (n opsHolding) Lacks() string {
-	if n.coreFills() {
-		return "the node has not read its streams yet, or has not got all that the other core nodes have"
-	}
-	return ""
+	return loop.Copy{Unread: n.Unread()}.Wholeness().Why
 }
 
 // Refill implements [inventory.Holding]. Sync needs no call: it compares feeds with each receipt of a core store, and

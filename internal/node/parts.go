@@ -27,7 +27,7 @@ func (h partHost) Notify(space, id string) { h.hub.Notify(space, id) }
 
 func (h partHost) Writable(space string) error { return h.writable(space) }
 
-func (h partHost) Filling() bool { return h.coreFills() }
+func (h partHost) Filling() bool { return h.Unread() }
 
 func (h partHost) Seen(err error) error { return h.seen(err) }
 

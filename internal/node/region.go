@@ -15,6 +15,10 @@ type Regions interface {
 	Serves(space string) error
 	// Reaches reports whether the region that the node syncs with now takes a space.
 	Reaches(space string) bool
+	// Partners tells how a core node stands with the other regions of a space; with "", of all spaces that it serves.
+	Partners(space string) loop.Partners
+	// Unserved describes the placements that a core node's region does not serve.
+	Unserved() []string
 	// Remote waits until a second region has a write. The fallback is empty if it has.
 	Remote(ctx context.Context, ask loop.RemoteAsk) (fallback string)
 	// Forgettable is [loop.SweepHost.Forgettable].
@@ -29,6 +33,10 @@ type oneRegion struct{}
 func (oneRegion) Serves(string) error { return nil }
 
 func (oneRegion) Reaches(string) bool { return true }
+
+func (oneRegion) Partners(string) loop.Partners { return loop.Partners{} }
+
+func (oneRegion) Unserved() []string { return nil }
 
 func (oneRegion) Remote(context.Context, loop.RemoteAsk) string { return loop.OneRegion }
 

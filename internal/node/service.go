@@ -77,7 +77,14 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 	if err := n.writable(cmd.Space); err != nil {
 		return a, err
 	}
-	cmd = n.usual(cmd)
+	if do, erases := cmd.Do.(session.EraseLabel); erases {
+		n.awaitWhole(ctx, cmd.Space)
+		return n.eraseLabel(ctx, cmd, do, level)
+	}
+	return n.write(ctx, n.usual(cmd), level)
+}
+
+func (n *Node) write(ctx context.Context, cmd session.Command, level service.Durability) (a service.Answer, err error) {
 	class := admission.ClassOf(cmd.Do)
 	if err := n.admission.RoomFor(class); err != nil {
 		return a, err
@@ -96,9 +103,6 @@ func (n *Node) Write(ctx context.Context, cmd session.Command, level service.Dur
 			a = service.AnswerOf(&out.Answer, service.LevelOf(&out), out.Fallback)
 		}
 	})
-	if _, erases := cmd.Do.(session.EraseLabel); erases && err == nil {
-		return a, n.finishErasures(ctx, cmd.Space)
-	}
 	err = largevalue.ExpandAnswer(ctx, n.files, cmd.Space, id, &a, err)
 	return a, err
 }

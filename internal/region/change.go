@@ -51,7 +51,8 @@ func (m *Map) CheckSigner(region string, next *Map) error {
 }
 
 func (m *Map) next() *Map {
-	return &Map{Number: m.Number + 1, Regions: slices.Clone(m.Regions), Heirs: maps.Clone(m.Heirs), Rules: slices.Clone(m.Rules)}
+	return &Map{Number: m.Number + 1, Regions: slices.Clone(m.Regions), Heirs: maps.Clone(m.Heirs), Rules: slices.Clone(m.Rules),
+		Knows: m.Knows, Presumes: m.Presumes}
 }
 
 // Add returns the map with one more region, which holds nothing yet.
@@ -59,9 +60,9 @@ func (m *Map) Add(region string) (*Map, error) {
 	switch {
 	case m.Has(region):
 		return m, nil
-	case m.Heirs[region] != "":
+	case m.Removed(region):
 		return nil, fmt.Errorf("region %s was removed, and its name cannot be used again", region)
-	case len(m.Regions) == MaxRegions:
+	case len(m.Regions) >= MaxRegions:
 		return nil, fmt.Errorf("a cluster has at most %d regions", MaxRegions)
 	}
 	next := m.next()
@@ -73,7 +74,7 @@ func (m *Map) Add(region string) (*Map, error) {
 // spaces that were nowhere else keep their rule, so no region serves them until they are placed again.
 func (m *Map) Remove(region, heir string, now time.Time) (*Map, error) {
 	switch {
-	case m.Heirs[region] != "":
+	case m.Removed(region):
 		return m, nil
 	case !m.Has(region):
 		return nil, m.unknown(region)
@@ -81,26 +82,40 @@ func (m *Map) Remove(region, heir string, now time.Time) (*Map, error) {
 		return nil, fmt.Errorf("%s is the region of this node; ask a core node of another region", region)
 	}
 	next := m.next()
-	next.Regions, next.Heirs = m.Others(region), map[string]string{region: heir}
-	for removed, its := range m.Heirs {
-		next.Heirs[removed] = next.Owner(its)
-	}
+	next.Regions = m.Others(region)
+	next.bequeath(region, heir)
 	for i := range next.Rules {
-		r := &next.Rules[i]
-		if r.holds(region) { // its edges still have the spaces
-			r.Former = append(slices.Clip(r.Former), region)
-		}
-		r.Joining = without(r.Joining, region)
-		switch left := without(r.Regions, region); {
-		case len(left) > 0:
-			r.serve(left, next.Number, now)
-		case len(r.Joining) > 0: // these have a part of the spaces
-			r.serve(r.Joining, next.Number, now)
-		case !r.Pinned:
-			r.serve([]string{heir}, next.Number, now)
-		}
+		next.dropRemoved(&next.Rules[i], now)
 	}
 	return next, nil
+}
+
+// bequeath gives the edges of a region to its heir, with the edges that the region had taken over.
+func (m *Map) bequeath(region, heir string) {
+	heirs := map[string]string{region: heir}
+	for removed, its := range m.Heirs { // in any order: each for itself
+		if heirs[removed] = its; its == region {
+			heirs[removed] = heir
+		}
+	}
+	m.Heirs = heirs
+}
+
+// dropRemoved takes the regions that were removed out of a rule.
+func (m *Map) dropRemoved(r *Rule, now time.Time) {
+	removed := without(r.Holders(), m.Regions...)
+	if len(removed) == 0 {
+		return
+	}
+	r.Former, r.Joining = union(r.Former, removed), without(r.Joining, removed...) // their edges still have the spaces
+	switch left := without(r.Regions, removed...); {
+	case len(left) > 0:
+		r.serve(left, m.Number, now)
+	case len(r.Joining) > 0: // these have a part of the spaces
+		r.serve(r.Joining, m.Number, now)
+	case !r.Pinned:
+		r.serve([]string{m.Owner(r.Regions[0])}, m.Number, now)
+	}
 }
 
 // serve replaces the regions that serve the spaces, in the map with this number.
@@ -121,7 +136,11 @@ type Placing struct {
 	Regions []string `json:"regions"`
 	Pin     bool     `json:"pin,omitempty"`
 	Unpin   bool     `json:"unpin,omitempty"` // allows a change of pinned spaces
+	Force   bool     `json:"force,omitempty"` // neither refuse nor wait because a region is away
 }
+
+// ErrOutage refuses a change that would take service away from clients.
+var ErrOutage = errors.New("that would cause an outage; --force insists")
 
 // Place returns the two maps that carry out a placing. Under filling, the regions that are new to the spaces get their
 // copies. Then final takes its place. Each is the map before it if that step has nothing to change, so a placing that was
@@ -132,13 +151,15 @@ func (m *Map) Place(p Placing, now time.Time) (filling, final *Map, err error) {
 	}
 	rule := *m.Rule(p.Pattern)
 	rule.Pattern, rule.Joining = p.Pattern, without(p.Regions, rule.Regions...)
-	rule.Pinned = rule.Pinned || p.Pin
+	if rule.Pinned = rule.Pinned || p.Pin; p.Unpin {
+		rule.Contested = nil
+	}
 	if filling = m; len(rule.Joining) > 0 {
 		filling = m.with(rule)
 	}
 	rule.Pinned = p.Pin
 	rule.serve(p.Regions, filling.Number+1, now)
-	if final = filling.with(rule); len(final.Rules) > MaxRules {
+	if final = filling.with(rule); len(final.Rules) > max(MaxRules, len(m.Rules)) { // a merge may have more
 		return nil, nil, fmt.Errorf("a cluster has at most %d placement rules; use patterns such as store-2*", MaxRules)
 	}
 	return filling, final, nil
@@ -167,20 +188,47 @@ func (m *Map) checkPlacing(p Placing) error {
 	return nil
 }
 
-// with returns the map with a rule, which is m itself if it has the rule already.
+// with returns the map with a rule. That is m itself if it has the rule already, and no conflict to settle.
 func (m *Map) with(r Rule) *Map {
 	i, found := slices.BinarySearchFunc(m.Rules, r.Pattern, func(r Rule, pattern string) int { return strings.Compare(r.Pattern, pattern) })
 	next, was := m.next(), m.Rule(r.Pattern)
-	r.Former = without(slices.Concat(was.Former, was.Holders()), r.Holders()...)
+	r.Former, r.Set = without(union(was.Past(), was.Holders()), slices.Concat(r.Holders(), r.Contested)...), Version{}
+	r.Left = without(was.Regions, r.Holders()...)
 	if !found {
 		next.Rules = slices.Insert(next.Rules, i, r)
 		return next
 	}
-	if old := m.Rules[i]; old.Pinned == r.Pinned && slices.Equal(old.Regions, r.Regions) && slices.Equal(old.Joining, r.Joining) {
+	if m.Rules[i].sameAs(&r) && m.Conflict == "" {
 		return m
 	}
 	next.Rules[i] = r
 	return next
+}
+
+// Exceptions returns the longer rules that keep a pattern's own rule from applying to some of its spaces, and differ from it.
+func (m *Map) Exceptions(pattern string) (rules []Rule) {
+	head, open := strings.CutSuffix(pattern, "*")
+	for _, r := range m.Rules {
+		if open && strings.HasPrefix(r.Pattern, head) && !r.sameAs(m.Rule(pattern)) {
+			rules = append(rules, r)
+		}
+	}
+	return rules
+}
+
+// Loses lists the regions that store a space under m, and not under next.
+func (m *Map) Loses(next *Map, space string) []string {
+	return slices.DeleteFunc(m.Rule(space).Holders(), func(name string) bool { return !m.Has(name) || next.Has(name) && next.Holds(name, space) })
+}
+
+// Affects reports whether an edge uses another region under next than under m. For an edge that roams, which may use any
+// space, it also reports whether its region stops serving a space.
+func (m *Map) Affects(next *Map, issuer string, named []string, roams bool) bool {
+	before, had := m.Usual(issuer, named)
+	after, has := next.Usual(issuer, named)
+	return before != after || had && !has || roams && slices.ContainsFunc(next.Rules, func(r Rule) bool {
+		return m.Admits(before, issuer, r.Pattern) && !next.Admits(after, issuer, r.Pattern)
+	})
 }
 
 // CheckEdge returns an error if no region admits all the spaces of an edge. An edge has one link, so it needs such a region.

@@ -25,6 +25,8 @@ type Situation struct {
 	Working bool
 	// Unsent lists the spaces in which the edge has writes that no region has taken.
 	Unsent []string
+	// Current lists those of Spaces of which the edge has all that the region in use has shown.
+	Current []string
 }
 
 // Chooser decides which region an edge uses. The edge calls [Chooser.Probes] each [ChooseEvery], asks those regions
@@ -35,20 +37,24 @@ type Situation struct {
 type Chooser struct {
 	Issuer string // the region that invited the edge
 	At     string // the region in use
+	// Refresh is how often the edge visits the region of a space that its usual region does not serve; zero: never.
+	Refresh time.Duration
 
 	failedOver bool
 	worked     time.Duration // when the region in use worked last, or was chosen
 	unready    time.Duration // when the wanted region was last not known to be ready
 	probeAt    time.Duration
+	due        map[string]time.Duration // for the next visit, by space
 }
 
 // FailedOver reports whether the edge uses its region because another one has failed.
 func (c *Chooser) FailedOver() bool { return c.failedOver }
 
-// wanted is the usual region, except while the edge has unsent writes in a space that has moved away from there.
+// wanted is the usual region, except while a space that has moved away from there has unsent writes, or is due for a visit.
 func (c *Chooser) wanted(s Situation) (region string, errand bool) {
 	usual, _ := s.Map.Usual(c.Issuer, s.Spaces)
-	for _, space := range s.Unsent {
+	stale := slices.DeleteFunc(slices.Clone(s.Spaces), func(space string) bool { return c.Refresh == 0 || s.Now < c.due[space] })
+	for _, space := range slices.Concat(s.Unsent, stale) {
 		if to, ok := s.Map.Usual(c.Issuer, []string{space}); ok && !s.Map.Admits(usual, c.Issuer, space) {
 			return to, true
 		}
@@ -60,6 +66,12 @@ func (c *Chooser) wanted(s Situation) (region string, errand bool) {
 func (c *Chooser) Probes(s Situation) []string {
 	if s.Working {
 		c.worked = s.Now
+	}
+	if c.due == nil {
+		c.due = map[string]time.Duration{}
+	}
+	for _, space := range s.Current {
+		c.due[space] = s.Now + c.Refresh
 	}
 	wanted, _ := c.wanted(s)
 	failing := s.Now-c.worked >= FailAfter || !s.Map.Has(c.At)

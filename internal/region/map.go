@@ -13,7 +13,8 @@ import (
 // Main is the name of the region whose core nodes were given none.
 const Main = "main"
 
-// Map is the placement of a cluster's spaces. A Map is never changed: each change makes one with a higher number.
+// Map is the placement of a cluster's spaces. A Map is never changed: each change makes one with a higher number. A [History]
+// merges maps that were signed without knowledge of each other.
 //
 // A cluster that never had a second region has no map. The methods that answer questions take nil for that, and then
 // say that every space is everywhere.
@@ -23,6 +24,14 @@ type Map struct {
 	// Heirs names, for each region that was removed, the region that has taken over its edges.
 	Heirs map[string]string `json:"heirs,omitempty"`
 	Rules []Rule            `json:"rules"` // ascending by pattern, so "*" is the first
+
+	// Knows has, for each signer, the number of its last map that this one is or follows; see [Version].
+	Knows map[string]int `json:"knows,omitempty"`
+	// Presumes is the number of the last map of release 0.3.0 that this one is or follows. That release does not say what
+	// it knew, so its maps count as following those with lower numbers.
+	Presumes int `json:"presumes,omitempty"`
+	// Conflict describes the maps of which this one is the merge. It is empty in a signed map.
+	Conflict string `json:"conflict,omitempty"`
 }
 
 // Rule places the spaces that match a pattern.
@@ -35,10 +44,17 @@ type Rule struct {
 	Joining []string `json:"joining,omitempty"`
 	// Former regions have held the spaces. They may still hand over what they have, and are sent nothing.
 	Former []string `json:"former,omitempty"`
+	// Left are those of Former that served the spaces until the rule was set.
+	Left []string `json:"left,omitempty"`
 	// Pinned spaces are open only to edges and tokens that one of the regions has issued.
 	Pinned bool `json:"pinned,omitempty"`
+	// Contested regions were named by a concurrent pin that has lost. They keep their copies until the spaces are unpinned,
+	// and neither serve nor send them.
+	Contested []string `json:"contested,omitempty"`
 	// Handover is the last change of the home; zero if there was none.
 	Handover Handover `json:"handover,omitzero"`
+	// Set is the map in which an administrator placed the spaces last; zero until that map is signed.
+	Set Version `json:"set,omitzero"`
 }
 
 // Handover says when a home took over.
@@ -53,6 +69,14 @@ func (r *Rule) Holders() []string { return slices.Concat(r.Regions, r.Joining) }
 
 func (r *Rule) holds(region string) bool {
 	return slices.Contains(r.Regions, region) || slices.Contains(r.Joining, region)
+}
+
+// Past lists the regions that may have a copy of the spaces, and are not to store them.
+func (r *Rule) Past() []string { return slices.Concat(r.Former, r.Contested) }
+
+func (r *Rule) sameAs(other *Rule) bool {
+	return r.Pinned == other.Pinned && slices.Equal(r.Regions, other.Regions) && slices.Equal(r.Joining, other.Joining) &&
+		slices.Equal(r.Contested, other.Contested)
 }
 
 // Rule returns the rule for a space. For a pattern it returns the rule that its spaces follow unless they have a longer one.
@@ -73,6 +97,9 @@ func (m *Map) Rule(space string) *Rule {
 // Has reports whether a region belongs to the cluster.
 func (m *Map) Has(region string) bool { return m != nil && slices.Contains(m.Regions, region) }
 
+// Removed reports whether a region was taken out of the cluster.
+func (m *Map) Removed(region string) bool { return m != nil && m.Heirs[region] != "" }
+
 // Others lists the regions beside one.
 func (m *Map) Others(region string) []string {
 	if m == nil {
@@ -83,11 +110,24 @@ func (m *Map) Others(region string) []string {
 
 // Serves reports whether clients and edges can use a space in a region.
 func (m *Map) Serves(region, space string) bool {
-	return m == nil || slices.Contains(m.Rule(space).Regions, region)
+	return m == nil || slices.Contains(m.Rule(space).Regions, region) && !m.Removed(region)
 }
 
 // Holds reports whether a region is to store a space.
 func (m *Map) Holds(region, space string) bool { return m == nil || m.Rule(space).holds(region) }
+
+// HoldsAny reports whether any rule places spaces in a region, or has done so.
+func (m *Map) HoldsAny(region string) bool {
+	return slices.ContainsFunc(m.Rules, func(r Rule) bool { return r.holds(region) || slices.Contains(r.Past(), region) })
+}
+
+// Orphans returns the rules whose spaces no region serves, because they are pinned to one that was removed.
+func (m *Map) Orphans() []Rule {
+	if m == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(m.Rules), func(r Rule) bool { return m.Has(r.Regions[0]) })
+}
 
 // Accepts reports whether ops and files of a space may go to one region from another one.
 func (m *Map) Accepts(to, from, space string) bool {
@@ -136,7 +176,7 @@ func (m *Map) Admits(region, issuer, space string) bool {
 // then give no right in that region that covers all spaces.
 func (m *Map) Guards(region, issuer string) bool {
 	return m != nil && region != issuer && slices.ContainsFunc(m.Rules, func(r Rule) bool {
-		return r.Pinned && !r.holds(issuer) && (r.holds(region) || slices.Contains(r.Former, region))
+		return r.Pinned && !r.holds(issuer) && (r.holds(region) || slices.Contains(r.Past(), region))
 	})
 }
 
@@ -147,7 +187,7 @@ func (m *Map) MayRenew(by, issuer string, spaces []string) bool {
 
 // Owner returns the region to which the edges belong that a region has invited.
 func (m *Map) Owner(issuer string) string {
-	if m != nil && m.Heirs[issuer] != "" {
+	if m.Removed(issuer) {
 		return m.Heirs[issuer]
 	}
 	return issuer

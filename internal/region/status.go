@@ -52,3 +52,21 @@ func (e *ElsewhereError) Error() string {
 	}
 	return fmt.Sprintf("space %q is not served in region %s; go to %s", e.Space, e.Here, strings.Join(where, ", or "))
 }
+
+// Describe says for people where a rule places its spaces.
+func (m *Map) Describe(r *Rule) string {
+	text := "in " + strings.Join(r.Regions, ",")
+	if r.Pinned {
+		text = "pinned to " + strings.Join(r.Regions, ",")
+	}
+	if !m.Has(r.Regions[0]) {
+		text += ", which was removed"
+	}
+	if len(r.Joining) > 0 {
+		text += ", and being copied to " + strings.Join(r.Joining, ",") + " until cluster place is run to its end"
+	}
+	if len(r.Contested) > 0 {
+		text += "; a concurrent pin keeps the copies of " + strings.Join(r.Contested, ",") + " there until cluster place is run with --unpin"
+	}
+	return text
+}

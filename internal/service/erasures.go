@@ -55,6 +55,7 @@ type ErasureRegion struct {
 // ErasureNode says how far a node is with an erasure.
 type ErasureNode struct {
 	Node   string    `json:"node"`
+	Key    string    `json:"key,omitempty" doc:"of an earlier device that had this name"`
 	Role   string    `json:"role" enum:"core,edge"`
 	Region string    `json:"region,omitempty"`
 	State  string    `json:"state" enum:"finished,no_copy,pending,not_heard,too_old,revoked"`

@@ -127,6 +127,7 @@ type Answer struct {
 	Imported   *session.Imported // for Import
 	Request    vclock.Dot        // for EraseLabel: the op of the request
 	Erased     uint64            // for EraseLabel: how many sessions had the label
+	Waits      string            // for EraseLabel: why the node has left these sessions for later; empty: they are erased
 	// Fallback says why the answer is Degraded; see [loop.Outcome].
 	Fallback string
 

@@ -12,11 +12,16 @@ const regionSeeds = 1_000_000
 // shopSeeds is added for a mistake whose name begins with "shop-". Those plans have large values, labels and retirement.
 const shopSeeds = 10_000
 
+// rivalSeeds is added for a mistake whose name begins with "rival-". Those plans have regions, labels and concurrent placements.
+const rivalSeeds = 2_000_000
+
 // seedsBefore returns what is added to the seeds that are tried for a mistake.
 func seedsBefore(mistake string) uint64 {
 	switch {
 	case strings.HasPrefix(mistake, "region-"):
 		return regionSeeds
+	case strings.HasPrefix(mistake, "rival-"):
+		return rivalSeeds
 	case strings.HasPrefix(mistake, "shop-"):
 		return shopSeeds
 	}

@@ -39,16 +39,17 @@ func (b *builder) placements(v *value) {
 	names := b.plan.Regions()
 	for _, item := range b.list(v) {
 		var p sim.Placement
-		o := b.object(item, "at", "spaces", "in", "pin", "remove")
+		o := b.object(item, "at", "spaces", "in", "pin", "remove", "by")
 		b.when(o, "at", &p.At)
 		b.text(o.at("spaces"), &p.Pattern)
 		b.texts(o.at("in"), &p.Regions)
 		b.boolean(o.at("pin"), &p.Pin)
 		b.text(o.at("remove"), &p.Remove)
+		b.text(o.at("by"), &p.By)
 		if places := p.Pattern != "" && len(p.Regions) > 0; places == (p.Remove != "") {
 			b.expect(item, "spaces with in, or remove")
 		}
-		for _, name := range append(slices.Clone(p.Regions), p.Remove) {
+		for _, name := range append(slices.Clone(p.Regions), p.Remove, p.By) {
 			if name != "" && !slices.Contains(names, name) && !b.drawn {
 				b.fail(item, "region "+name, "a region with core nodes: "+strings.Join(names, ", "))
 			}
@@ -59,5 +60,5 @@ func (b *builder) placements(v *value) {
 }
 
 func placementText(p *sim.Placement) flow {
-	return flow{}.span("at", p.At).text("spaces", p.Pattern).names("in", p.Regions).flag("pin", p.Pin).text("remove", p.Remove)
+	return flow{}.span("at", p.At).text("spaces", p.Pattern).names("in", p.Regions).flag("pin", p.Pin).text("remove", p.Remove).text("by", p.By)
 }

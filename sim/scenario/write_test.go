@@ -114,7 +114,7 @@ func (d *draw) plan() *sim.Plan {
 		p.Expect.Counts = append(p.Expect.Counts, c)
 	}
 	if d.flag("place") {
-		p.Place = []sim.Placement{{Pattern: d.word("spaces") + "*", Regions: []string{"eu", "us"}, Pin: d.flag("pin")}, {At: d.span("at"), Remove: "us"}}
+		p.Place = []sim.Placement{{Pattern: d.word("spaces") + "*", Regions: []string{"eu", "us"}, Pin: d.flag("pin"), By: "us"}, {At: d.span("at"), Remove: "us"}}
 	}
 	for range d.times("links", 2) {
 		p.Links = append(p.Links, sim.LinkPlan{

@@ -11,7 +11,7 @@ import (
 // routes are all calls, in the order of the API description.
 func (a *api) routes() []route {
 	return slices.Concat(a.sessionRoutes(), a.messageRoutes(), a.changeRoutes(), a.fileRoutes(), a.rolloutRoutes(), a.erasureReportRoutes(),
-		a.clusterRoutes(), a.nodeRoutes())
+		a.eraserRoutes(), a.clusterRoutes(), a.nodeRoutes())
 }
 
 func (a *api) sessionRoutes() []route {
@@ -25,10 +25,11 @@ func (a *api) sessionRoutes() []route {
 		{method: http.MethodGet, path: sessionPath, name: "get-session", summary: "Show a session; the entity tag is its version",
 			query: missingQuery, answer: session.Document{}, status: 200, scope: toRead, serve: a.getSession},
 		{method: http.MethodDelete, path: sessionPath, name: "erase-session", summary: "Erase a session for good, with the earlier sessions of its name",
-			answer: eraseAnswer{}, status: 200, scope: toErase, write: true, serve: a.eraseSession},
+			query: previewQuery, answer: eraseAnswer{}, status: 200, scope: toErase, write: true, serve: a.eraseSession, preview: a.erasing(a.previewSession)},
 		{method: http.MethodPost, path: spacePath + "/erasures", name: "erase-by-label",
 			summary: "Erase all sessions with a label, also those that arrive later",
-			body:    eraseLabelSchema{}, answer: eraseLabelAnswer{}, status: 200, scope: toErase, write: true, serve: a.eraseLabel},
+			query:   previewQuery, body: eraseLabelSchema{}, answer: eraseLabelAnswer{}, status: 200, scope: toErase, write: true,
+			serve: a.eraseLabel, preview: a.erasing(a.previewLabel)},
 		{method: http.MethodPatch, path: sessionPath + "/labels", name: "patch-labels",
 			summary: "Change labels by a merge patch: a string sets a label, null removes it",
 			body:    map[string]any{}, answer: documentAnswer{}, status: 200, scope: toWrite, write: true, query: briefQuery, serve: a.changing(plain(readLabels))},
@@ -183,10 +184,10 @@ func (a *api) clusterRoutes() []route {
 		{method: http.MethodPost, path: "/v1/cluster/nodes/{name}/approve", name: "approve-node", summary: "Let a node in that waits with a key; asked of a core node",
 			body: keySchema{}, answer: nodeAnswer{}, status: 200, scope: toAdmin, serve: a.approveNode},
 		{method: http.MethodPost, path: "/v1/cluster/nodes/{name}/revoke", name: "revoke-node", summary: "Take a node out of the cluster at once; asked of a core node",
-			answer: nodeAnswer{}, status: 200, scope: toAdmin, serve: a.revokeNode},
+			query: previewQuery, answer: nodeAnswer{}, status: 200, scope: toAdmin, serve: a.changingNode(revocation), preview: a.previewingNode(revocation)},
 		{method: http.MethodPost, path: "/v1/cluster/nodes/{name}/retire", name: "retire-node",
 			summary: "Take a node out of the cluster when the core has all that the node holds; asked of a core node",
-			answer:  nodeAnswer{}, status: 200, scope: toAdmin, serve: a.retireNode},
+			query:   previewQuery, answer: nodeAnswer{}, status: 200, scope: toAdmin, serve: a.changingNode(retirement), preview: a.previewingNode(retirement)},
 		{method: http.MethodDelete, path: "/v1/cluster/nodes/{name}", name: "remove-core-node",
 			summary: "Take a core node out of the cluster that is gone for good; asked of another core node",
 			answer:  removedAnswer{}, status: 200, scope: toAdmin, serve: a.removeNode},

@@ -19,9 +19,9 @@ func (a *api) erasureReportRoutes() []route {
 	}
 }
 
-func (a *api) listErasures(w http.ResponseWriter, r *http.Request) error {
-	q := newQuery(r)
-	eq := service.ErasureQuery{Session: q.str("session"), Label: q.str("label"), Limit: q.limit(), After: q.str("after")}
+// readErasureQuery reads the session or the label that a query is about.
+func readErasureQuery(q *query) service.ErasureQuery {
+	eq := service.ErasureQuery{Session: q.str("session"), Label: q.str("label")}
 	switch key, _, ok := strings.Cut(eq.Label, "="); {
 	case q.values.Has("label") && (!ok || key == ""):
 		q.fail("label", "key=value")
@@ -30,6 +30,13 @@ func (a *api) listErasures(w http.ResponseWriter, r *http.Request) error {
 	case eq.Label != "" && eq.Session != "":
 		q.fail("label", "none beside session")
 	}
+	return eq
+}
+
+func (a *api) listErasures(w http.ResponseWriter, r *http.Request) error {
+	q := newQuery(r)
+	eq := readErasureQuery(q)
+	eq.Limit, eq.After = q.limit(), q.str("after")
 	if q.err != nil {
 		return q.err
 	}

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -40,6 +41,7 @@ type api struct {
 	compacts   func(context.Context, string) (service.Compacted, error)
 	verifies   func(context.Context, service.CheckAsk) (service.Checked, error)
 	erasures   service.Erasures
+	eraser     service.Eraser
 	serves     func() error
 	files      service.FileStore
 	rollouts   service.Rollouts
@@ -160,8 +162,8 @@ func (a *api) unnamed(ctx context.Context, cmd *session.Command) string {
 }
 
 func (a *api) eraseSession(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, func([]byte, *session.Command) (session.Action, error) {
-		return session.EraseSession{Earlier: r.PathValue(exactName) == ""}, nil
+	ans, err := a.write(w, r, func(body []byte, _ *session.Command) (session.Action, error) {
+		return session.EraseSession{Earlier: r.PathValue(exactName) == ""}, withoutFields(body)
 	})
 	if err != nil {
 		return err
@@ -171,7 +173,9 @@ func (a *api) eraseSession(w http.ResponseWriter, r *http.Request) error {
 		called(r), true, version, ans.Durability, ans.Degraded, ans.Fallback})
 }
 
-func readClear([]byte, *session.Command) (session.Action, error) { return session.ClearSession{}, nil }
+func readClear(body []byte, _ *session.Command) (session.Action, error) {
+	return session.ClearSession{}, withoutFields(body)
+}
 
 func (a *api) appendMessages(w http.ResponseWriter, r *http.Request) error {
 	brief, err := briefWrite(w, r)
@@ -237,8 +241,8 @@ func (a *api) editMessage(w http.ResponseWriter, r *http.Request) error {
 
 func (a *api) redactMessage(w http.ResponseWriter, r *http.Request) error {
 	id := r.PathValue("id")
-	ans, err := a.write(w, r, func([]byte, *session.Command) (session.Action, error) {
-		return session.RedactMessage{ID: id}, checkName(id, "id")
+	ans, err := a.write(w, r, func(body []byte, _ *session.Command) (session.Action, error) {
+		return session.RedactMessage{ID: id}, cmp.Or(checkName(id, "id"), withoutFields(body))
 	})
 	if err != nil {
 		return err
@@ -454,7 +458,9 @@ func (a *api) late(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) clearLate(w http.ResponseWriter, r *http.Request) error {
-	ans, err := a.write(w, r, func([]byte, *session.Command) (session.Action, error) { return session.ClearLate{}, nil })
+	ans, err := a.write(w, r, func(body []byte, _ *session.Command) (session.Action, error) {
+		return session.ClearLate{}, withoutFields(body)
+	})
 	if err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"errors"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/service"
@@ -12,6 +13,7 @@ import (
 type (
 	eraseLabelSchema struct {
 		Label string `json:"label" doc:"key=value"`
+		Max   uint64 `json:"max_sessions,omitempty" doc:"erase nothing if more sessions have the label now"`
 	}
 	eraseLabelAnswer struct {
 		ID         string             `json:"id" doc:"names the request in its report"`
@@ -21,6 +23,7 @@ type (
 		Durability service.Durability `json:"durability" doc:"of the request"`
 		Degraded   bool               `json:"degraded,omitempty"`
 		Fallback   string             `json:"fallback,omitempty"`
+		Waits      string             `json:"waits,omitempty" doc:"why these sessions are erased later; absent: they are erased"`
 	}
 )
 
@@ -65,10 +68,17 @@ func readEraseLabel(b []byte, cmd *session.Command) (session.Action, error) {
 		return nil, err
 	}
 	err = rd.members(b, "", func(name string, v []byte) (err error) {
-		if name != "label" {
-			return unknownField(name)
+		switch name {
+		case "label":
+			do.Label, err = rd.str(v, name)
+		case "max_sessions":
+			do.AtMost = new(uint64)
+			if *do.AtMost, err = strconv.ParseUint(string(v), 10, 64); err != nil {
+				err = wrongType(name, "a whole number from 0")
+			}
+		default:
+			err = unknownField(name)
 		}
-		do.Label, err = rd.str(v, name)
 		return err
 	})
 	if err != nil {
@@ -92,5 +102,6 @@ func (a *api) eraseLabel(w http.ResponseWriter, r *http.Request) error {
 	}
 	detailsOf(r.Context()).erasure = ans.Request.String()
 	version, status := writeStatus(w, &ans, http.StatusOK)
-	return reply(w, status, &eraseLabelAnswer{ans.Request.String(), r.PathValue("space"), ans.Erased, version, ans.Durability, ans.Degraded, ans.Fallback})
+	return reply(w, status, &eraseLabelAnswer{ans.Request.String(), r.PathValue("space"), ans.Erased, version, ans.Durability, ans.Degraded, ans.Fallback,
+		ans.Waits})
 }

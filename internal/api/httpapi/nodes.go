@@ -45,6 +45,7 @@ type invitationSchema struct {
 	Uses    int    `json:"uses,omitempty" doc:"how many nodes may join; absent: 1"`
 	For     string `json:"for,omitempty" doc:"how long it holds, like 30m or 90d; absent: 1h"`
 	Approve bool   `json:"approve,omitempty" doc:"let each node in only after its key was approved"`
+	Force   bool   `json:"force,omitempty" doc:"also if a connected node has the name; that node is out when the new one joins"`
 }
 
 // invitationAnswer is a line that lets nodes join.
@@ -147,12 +148,30 @@ func readMember(w http.ResponseWriter, r *http.Request, want string) (text strin
 	return text, err
 }
 
-func (a *api) revokeNode(w http.ResponseWriter, r *http.Request) error {
-	return a.changeNode(w, r, trust.AdminAsk{Revoke: r.PathValue("name")})
+func revocation(name string) trust.AdminAsk { return trust.AdminAsk{Revoke: name} }
+
+func retirement(name string) trust.AdminAsk { return trust.AdminAsk{Retire: name} }
+
+// changingNode serves an act that needs only the name of a node.
+func (a *api) changingNode(act func(name string) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		return a.changeNode(w, r, act(r.PathValue("name")))
+	}
 }
 
-func (a *api) retireNode(w http.ResponseWriter, r *http.Request) error {
-	return a.changeNode(w, r, trust.AdminAsk{Retire: r.PathValue("name")})
+// previewingNode serves the preview of such an act.
+func (a *api) previewingNode(act func(name string) trust.AdminAsk) func(http.ResponseWriter, *http.Request) error {
+	return func(w http.ResponseWriter, r *http.Request) error {
+		do, err := a.administrator()
+		if err != nil {
+			return err
+		}
+		told, err := do(r.Context(), trust.AdminAsk{Preview: new(act(r.PathValue("name")))})
+		if err != nil {
+			return err
+		}
+		return reply(w, http.StatusOK, told.Effect)
+	}
 }
 
 // invitationLife is how long an invitation holds that names no end.
@@ -167,11 +186,11 @@ func (a *api) invite(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	i, err := readInvitation(body)
+	ask, err := readInvitation(body)
 	if err != nil {
 		return err
 	}
-	told, err := do(r.Context(), trust.AdminAsk{Invite: i})
+	told, err := do(r.Context(), *ask)
 	if err != nil {
 		return err
 	}
@@ -179,15 +198,16 @@ func (a *api) invite(w http.ResponseWriter, r *http.Request) error {
 		return fmt.Errorf("want one invitation, have %d", len(told.Invitations))
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	return reply(w, http.StatusCreated, &invitationAnswer{told.Invitations[0], i.Until.UTC()})
+	return reply(w, http.StatusCreated, &invitationAnswer{told.Invitations[0], ask.Invite.Until.UTC()})
 }
 
-func readInvitation(body []byte) (*trust.Invited, error) {
+func readInvitation(body []byte) (*trust.AdminAsk, error) {
 	rd, err := newReader(body)
 	if err != nil {
 		return nil, err
 	}
 	i := &trust.Invited{Role: peers.Edge, Uses: 1}
+	ask := &trust.AdminAsk{Invite: i}
 	spaces, life := "default", config.Duration(invitationLife)
 	err = rd.members(body, "", func(name string, v []byte) (err error) {
 		switch name {
@@ -204,6 +224,8 @@ func readInvitation(body []byte) (*trust.Invited, error) {
 			if text, err = rd.str(v, name); err == nil && (life.UnmarshalText([]byte(text)) != nil || life <= 0) {
 				err = problem("invalid_body", `for is %.40q, want a duration like "30m" or "90d"`, text).at(name)
 			}
+		case "force":
+			ask.Force, err = rd.boolean(v, name)
 		case "approve":
 			i.Approve, err = rd.boolean(v, name)
 		default:
@@ -218,5 +240,5 @@ func readInvitation(body []byte) (*trust.Invited, error) {
 		return nil, problem("invalid_body", "%v", err).at("spaces")
 	}
 	i.Until = time.Now().Add(time.Duration(life))
-	return i, nil
+	return ask, nil
 }

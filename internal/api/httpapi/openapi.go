@@ -20,7 +20,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"durability": {"string", "local: a core node is ready as soon as it takes writes at level local, also without a quorum"},
 	"partial":    {"boolean", "also copy a core node that is incomplete"},
 	"compaction": {"string", "id of a compaction that is still running, to wait for it"},
-	"dry_run":    {"boolean", "only report what is wrong"},
+	"dry_run":    {"boolean", "change nothing, and only report what is wrong or what the call would affect"},
 	"state":      {"string", "initialized, active, paused or ended"},
 	"label":      {"string", "key=value"},
 	"sort":       {"string", "activity (default), the newest first, or name"},

@@ -86,6 +86,8 @@ var kinds = []problemKind{
 	{406, "not_acceptable", "answers are JSON"},
 	{408, "too_slow", "the request came too slowly"},
 	{409, "node_needed", "core node cannot be removed now"},
+	{409, "would_cause_outage", "the change would cause an outage"},
+	{409, "too_many_sessions", "more sessions have the label than max_sessions"},
 	{409, "session_exists", "session id exists already"},
 	{409, "message_exists", "message id exists already"},
 	{409, "illegal_transition", "session cannot make this move"},
@@ -240,7 +242,9 @@ func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err 
 	p := asProblem(err)
 	if id := r.PathValue("session"); id != "" && errors.Is(err, session.ErrNoSession) {
 		p.Detail = fmt.Sprintf("%.140q in space %.140q", id, r.PathValue("space"))
-		p.Hint = "POST …/sessions opens it"
+		if p.Hint = "POST …/sessions opens it"; r.Method == http.MethodDelete {
+			p.Hint = "nothing was removed. If the session is still at a site that is cut off, erase its label, or ask again when it has arrived"
+		}
 	}
 	if p.Status == http.StatusInternalServerError {
 		log.LogAttrs(r.Context(), slog.LevelWarn, "request failed",

@@ -36,7 +36,9 @@ type route struct {
 	plain        bool // answers something else than JSON
 	file         bool // takes bytes of a file
 	visits       bool // has the space fetched if it is not here
+	destroys     bool // see [destructive]
 	serve        func(http.ResponseWriter, *http.Request) error
+	preview      func(http.ResponseWriter, *http.Request) error // serves the call with dry_run=true; may be nil
 }
 
 // stayAway are the calls that are about what is here, or that see to it themselves
@@ -52,7 +54,11 @@ func (a *api) mount() {
 			panic("httpapi: want the scope of route " + rt.name + ", have none")
 		}
 		rt.visits = strings.HasPrefix(rt.path, spacePath) && !slices.Contains(stayAway, rt.name)
-		a.mux.HandleFunc(rt.method+" "+rt.path, a.serving(rt, a.metrics.Route(rt.method, rt.path)))
+		if rt.destroys = slices.Contains(destructive, rt.name); rt.destroys && rt.body == nil && !rt.write {
+			rt.serve = bodiless(rt.serve)
+		}
+		count := a.metrics.Route(rt.method, rt.path)
+		a.mux.HandleFunc(rt.method+" "+rt.path, a.orPreview(rt, func(rt route) http.HandlerFunc { return a.serving(rt, count) }))
 	}
 	count := a.metrics.Route("", "")
 	a.mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
@@ -84,7 +90,9 @@ func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
 		if err == nil && !rt.plain {
 			err = checkAccept(r)
 		}
-		if err == nil {
+		if err == nil && rt.destroys {
+			err = checkDestructive(r, &rt)
+		} else if err == nil {
 			r, err = checkParams(w, r, rt.query)
 		}
 		if err == nil && marks {

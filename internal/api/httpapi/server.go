@@ -74,6 +74,8 @@ type Options struct {
 	Verify func(context.Context, service.CheckAsk) (service.Checked, error)
 	// Erasures reports which nodes have finished erasures; nil: the node does not.
 	Erasures service.Erasures
+	// Eraser previews erasures, and makes those for all spaces; nil: the node does not.
+	Eraser service.Eraser
 	// Compact removes erased bytes from the node's disk; nil: the node does not.
 	Compact func(context.Context, string) (service.Compacted, error)
 	// Serving returns an error if the node is a core node that has no quorum, or is incomplete. It may be nil.
@@ -128,6 +130,7 @@ func newAPI(svc service.Service, o Options) *api {
 		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
 		verifies: service.ForAdministrators(o.Verify), serves: o.Serving, metrics: metrics.NewRegistry(o.Log),
 		digesting: make(chan struct{}, 1), erasures: service.GuardErasures(o.Erasures), compacts: service.ForAdministrators(o.Compact),
+		eraser: service.GuardEraser(o.Eraser),
 	}
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
 	if o.Files == nil {

@@ -86,6 +86,7 @@ type Target struct {
 	Regions string    `json:"regions,omitempty"`
 	Pin     bool      `json:"pin,omitempty"`
 	Unpin   bool      `json:"unpin,omitempty"`
+	Force   bool      `json:"force,omitempty"`
 	Expires time.Time `json:"expires_at,omitzero"`
 }
 

@@ -21,10 +21,13 @@ func Made(id string, c *token.Claims, local bool) *Token {
 // concerns. The names are those of the routes of the API.
 func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 	switch {
+	case ask.Preview != nil:
+		call, target = Administration(ask.Preview)
+		return "preview-" + call, target
 	case ask.Invite != nil:
 		i := ask.Invite
 		return "invite-node", &Target{Name: i.Node, Role: i.Role, Spaces: trust.FormatGrants(i.Spaces), Uses: i.Uses,
-			Approve: i.Approve, Regions: i.Region, Expires: i.Until.UTC()}
+			Approve: i.Approve, Regions: i.Region, Expires: i.Until.UTC(), Force: ask.Force}
 	case ask.Approve != nil:
 		return "approve-node", &Target{Name: ask.Approve.Node, Key: ask.Approve.Key}
 	case ask.Grant != nil:
@@ -35,7 +38,7 @@ func Administration(ask *trust.AdminAsk) (call string, target *Target) {
 		return "retire-node", &Target{Name: ask.Retire}
 	case ask.Place != nil:
 		p := ask.Place
-		return "place-spaces", &Target{Spaces: p.Pattern, Regions: strings.Join(p.Regions, ","), Pin: p.Pin, Unpin: p.Unpin}
+		return "place-spaces", &Target{Spaces: p.Pattern, Regions: strings.Join(p.Regions, ","), Pin: p.Pin, Unpin: p.Unpin, Force: p.Force}
 	case ask.RemoveRegion != "":
 		return "remove-region", &Target{Regions: ask.RemoveRegion}
 	case ask.Regions:

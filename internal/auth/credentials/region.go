@@ -33,17 +33,24 @@ func (s *Set) Elsewhere(here, space string) error {
 	return e
 }
 
-// ToRegion is [Set.ToCore] for the core nodes of one region. want is asked at each handshake.
-func (s *Set) ToRegion(want func() string) *tls.Config {
+// ToRegion is [Set.ToCore] for the core nodes of some regions. takes gets the region of the other end at each handshake.
+func (s *Set) ToRegion(takes func(region string) error) *tls.Config {
 	c := s.ToCore()
 	c.VerifyConnection = func(state tls.ConnectionState) error {
 		if err := s.isCore(state); err != nil {
 			return err
 		}
-		if is, wanted := trust.RegionOf(state.PeerCertificates[1]), want(); is != wanted {
+		return takes(trust.RegionOf(state.PeerCertificates[1]))
+	}
+	return c
+}
+
+// InRegion returns the argument of [Set.ToRegion] that takes one region.
+func InRegion(wanted string) func(region string) error {
+	return func(is string) error {
+		if is != wanted {
 			return fmt.Errorf("this core node is of region %s, not of %s", is, wanted)
 		}
 		return nil
 	}
-	return c
 }

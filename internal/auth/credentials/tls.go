@@ -109,7 +109,7 @@ func (s *Set) ForEdges() *tls.Config {
 
 // AmongCores is for connections between the core nodes of a region, at both ends.
 func (s *Set) AmongCores() *tls.Config {
-	c := s.ToRegion(func() string { return s.Who.Region })
+	c := s.ToRegion(InRegion(s.Who.Region))
 	c.ClientAuth = tls.RequireAnyClientCert
 	return c
 }

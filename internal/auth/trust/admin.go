@@ -23,6 +23,10 @@ type AdminAsk struct {
 	Place        *region.Placing `json:"place,omitempty"`
 	Regions      bool            `json:"regions,omitempty"` // list them
 	RemoveRegion string          `json:"remove_region,omitempty"`
+	// Force has Invite take a name that a connected node has.
+	Force bool `json:"force,omitempty"`
+	// Preview asks what another act would affect. The act stands apart, so that an earlier release does not carry it out.
+	Preview *AdminAsk `json:"preview,omitempty"`
 	// Unseen shortens the list to nodes that nobody has seen for so long.
 	Unseen time.Duration `json:"unseen,omitempty"`
 	// By is the account that ran the command, for the audit log. Nothing proves it.
@@ -40,6 +44,20 @@ type AdminTold struct {
 	Regions []region.Status `json:"regions,omitempty"`
 	Map     *region.Map     `json:"map,omitempty"`
 	Waits   string          `json:"waits,omitempty"` // what a placing waits for
+	// Unserved are the edges for which no region serves all spaces under Map.
+	Unserved []AdminNode `json:"unserved,omitempty"`
+	Effect   *Effect     `json:"effect,omitempty"` // of a preview
+}
+
+// Effect is what an act would affect.
+type Effect struct {
+	Spaces   int      `json:"spaces" doc:"of this node that lose a copy"`
+	Sessions uint64   `json:"sessions" doc:"in these spaces, or at the edge"`
+	Copies   int      `json:"copies" doc:"of these spaces that are given up"`
+	Unsent   uint64   `json:"unsent" doc:"ops and files that the edge or region had not passed on when it was last heard"`
+	Edges    []string `json:"edges,omitempty" doc:"that are taken out, change their region, or lose spaces"`
+	Cores    []string `json:"core_nodes,omitempty" doc:"that are revoked"`
+	Losses   []string `json:"losses,omitempty" doc:"what cannot simply be taken back, for people"`
 }
 
 // Known says how many core nodes have heard of something.

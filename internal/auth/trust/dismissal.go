@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
 // An edge that is not let in cannot tell a revocation from a fault of the core node. It therefore connects with
@@ -40,6 +41,17 @@ type dismissed struct {
 // DismissalTold answers the question at [DismissalSubject].
 type DismissalTold struct {
 	Dismissal *Record `json:"dismissal,omitempty"` // nil: the core node does not know the certificate to be out
+	// Removal is for a core node whose region was removed: the first map without that region.
+	Removal *Record `json:"removal,omitempty"`
+}
+
+// Removal returns [DismissalTold.Removal] for the certificate with this id; nil if there is none.
+func (l *Ledger) Removal(id string) *Record {
+	j, _ := l.certificate(id)
+	if name := l.maps.Removal(j.Region); j.Role == peers.Core && name != "" {
+		return new(l.records[name])
+	}
+	return nil
 }
 
 // Out reports whether the certificate with this id is out for good: it was revoked, or its node has joined again with

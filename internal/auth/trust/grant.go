@@ -20,7 +20,7 @@ type Granting struct {
 }
 
 // Grant says who a node is that gets more spaces, and under which name of a record its new
-// certificate is to be kept; there is none if it has these rights already. The certificate is
+// certificate is to be kept; there is none if it has these rights already, from a region that was not removed. The certificate is
 // for the key of have. Errors are [ErrUnknownNode], [ErrRevoked], [ErrWaiting] and [ErrInvalid].
 //
 // No space can be taken away like this: what the node wrote there and has not sent would count
@@ -50,7 +50,7 @@ func (l *Ledger) Grant(g Granting) (who Identity, record string, have *x509.Cert
 			}
 		}
 	}
-	if !l.inDoubt(last) && slices.Equal(who.Spaces, last.Spaces) {
+	if !l.inDoubt(last) && !l.Map().Removed(last.Region) && slices.Equal(who.Spaces, last.Spaces) {
 		return who, "", have, nil
 	}
 	return who, grantRecord + g.Node + "." + strconv.Itoa(l.Turn(g.Node)), have, nil
@@ -85,7 +85,7 @@ func (l *Ledger) Newest(who Identity, c *x509.Certificate) (newest, issuer []byt
 	if _, known := l.certificate(hashOf(c)); !known { // c may be the newer one
 		return nil, nil
 	}
-	if !l.placed.MayRenew(last.Region, cmp.Or(who.Region, region.Main), who.Named()) {
+	if !l.Map().MayRenew(last.Region, cmp.Or(who.Region, region.Main), who.Named()) {
 		return nil, nil
 	}
 	return last.Certificate.Raw, last.issuer

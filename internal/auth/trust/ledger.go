@@ -85,12 +85,12 @@ type Ledger struct {
 	retiredBefore map[string]time.Time // likewise
 	eraseOrders   map[string][]string  // likewise: keys of revoked
 
-	order     []string // names of the records, as they were added
-	news      []string // names of those that edges may have, sorted
-	placed    *region.Map
-	mapName   string              // of its record
-	coreNames []string            // of all nodes that were ever core nodes, sorted
-	namedBy   map[string][]string // regions, by the names that they have given to nodes
+	order      []string // names of the records, as they were added
+	news       []string // names of those that edges may have, sorted
+	maps       region.History
+	everywhere []Everywhere        // as they were added
+	coreNames  []string            // of all nodes that were ever core nodes, sorted
+	namedBy    map[string][]string // regions, by the names that they have given to nodes
 }
 
 type joined struct {
@@ -149,6 +149,8 @@ func (l *Ledger) Add(r Record) (bool, error) {
 		err = l.addShown(r.Body)
 	case mapRecord:
 		err = l.addMap(r)
+	case everywhereRecord:
+		err = l.addEverywhere(r.Body)
 	case askedRecord:
 		err = take(l.asked, rest, r.Body)
 	} // what a later version writes is kept
@@ -278,6 +280,19 @@ func (l *Ledger) Nodes() []Node {
 		n.Revoked, n.Waiting = l.isRevoked(n.Certificate), l.inDoubt(last)
 		n.Retired, n.Erase = l.Retired(n.Certificate), l.Erasure(hashOf(n.Certificate))
 		list = append(list, n)
+	}
+	return list
+}
+
+// Replaced lists the certificates of the earlier devices of edges: those for another key than the one that the name has now.
+func (l *Ledger) Replaced() (list []Node) {
+	for _, records := range []map[string]joined{l.since, l.shown} {
+		for _, hash := range slices.Sorted(maps.Keys(records)) {
+			j := records[hash]
+			if last, _ := l.current(j.Name); j.Role == peers.Edge && !sameKey(last.Certificate, j.Certificate) {
+				list = append(list, j.Node)
+			}
+		}
 	}
 	return list
 }

@@ -23,10 +23,18 @@ type NewsAsk struct {
 	Sent  bool   `json:"sent,omitempty"`  // the edge was retired, and the core has all that it wrote
 	// Secured says that the edge has the [SecuredRecord]. That record is not part of Sum, which earlier versions calculate without it.
 	Secured bool `json:"secured,omitempty"`
-	// Map names the record of the newest map that the edge has. Maps are not part of Sum either.
-	Map string `json:"map,omitempty"`
+	// Map and Concurrent name the records of the maps that are in force at the edge. Maps are not part of Sum either.
+	Map        string   `json:"map,omitempty"`
+	Concurrent []string `json:"concurrent_maps,omitempty"`
 	// Records are those that the edge has and the core lacks; see [NewsTold.Wants]. The answer to them is empty.
 	Records []Record `json:"records,omitempty"`
+}
+
+func (ask NewsAsk) maps() []string {
+	if ask.Map == "" {
+		return nil
+	}
+	return append([]string{ask.Map}, ask.Concurrent...)
 }
 
 // NewsTold answers a [NewsAsk]: no record if both sides have the same.
@@ -34,7 +42,7 @@ type NewsTold struct {
 	Records []Record `json:"records,omitempty"`
 	More    bool     `json:"more,omitempty"`    // there are some with later names
 	Secured *Record  `json:"secured,omitempty"` // the [SecuredRecord], if there is one
-	Map     *Record  `json:"map,omitempty"`     // the newest map, if the edge has named another one
+	Placed
 	// Wants says that the two sides differ, and that the answers list all that the core has. The edge then sends what the core
 	// lacks: the core may have been restored from a backup.
 	Wants bool `json:"wants,omitempty"`
@@ -62,14 +70,19 @@ func (l *Ledger) Sum() []byte {
 
 // Ask returns the question with which an edge begins.
 func (l *Ledger) Ask() NewsAsk {
-	return NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord), Map: l.mapName}
+	ask := NewsAsk{Sum: l.Sum(), Secured: l.Has(SecuredRecord)}
+	if names := l.maps.Latest(); len(names) > 0 {
+		ask.Map, ask.Concurrent = names[0], names[1:]
+	}
+	return ask
 }
 
 // News answers an edge.
 func (l *Ledger) News(ask NewsAsk) (told NewsTold) {
 	secured, isSecured := l.records[SecuredRecord]
-	told.Map = l.MapBeside(ask.Map)
-	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured || ask.Map != "" && !l.Has(ask.Map)
+	told.Placed = l.Placed(ask)
+	told.Wants = ask.After != "" || string(ask.Sum) != string(l.Sum()) || ask.Secured && !isSecured ||
+		slices.ContainsFunc(ask.maps(), func(name string) bool { return !l.Has(name) })
 	if isSecured && (told.Wants || !ask.Secured) {
 		told.Secured = &secured
 	}
@@ -100,18 +113,19 @@ func firstPage(records []Record) []Record {
 
 // All returns the records in an answer.
 func (t NewsTold) All() []Record {
-	all := slices.Clone(t.Records)
-	for _, r := range []*Record{t.Secured, t.Map} {
-		if r != nil {
-			all = append(all, *r)
-		}
+	all := slices.Concat(t.Records, t.Maps())
+	if t.Secured != nil {
+		all = append(all, *t.Secured)
 	}
 	return all
 }
 
 // Lacking returns the messages with which an edge sends back its records, apart from those that the core has listed.
 func (l *Ledger) Lacking(listed map[string]bool) (asks []NewsAsk) {
-	rest := slices.DeleteFunc(l.Records(), func(r Record) bool { return listed[r.Name] || !fromEdges(r.Name) && r.Name != l.mapName })
+	latest := l.maps.Latest()
+	rest := slices.DeleteFunc(l.Records(), func(r Record) bool {
+		return listed[r.Name] || !fromEdges(r.Name) && !slices.Contains(latest, r.Name)
+	})
 	for len(rest) > 0 {
 		ask := l.Ask()
 		ask.Records = firstPage(rest)

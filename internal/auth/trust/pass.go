@@ -213,14 +213,30 @@ func (i Identity) reads(space string) error {
 	if i.Reads(space) {
 		return nil
 	}
-	return fmt.Errorf("read %.130q: %w", space, ErrSpace)
+	return fmt.Errorf("read %.130q: %w", space, i.refusal(space))
 }
 
 func (i Identity) writes(space string) error {
 	if i.Writes(space) {
 		return nil
 	}
-	return fmt.Errorf("write %.130q: %w", space, ErrSpace)
+	return fmt.Errorf("write %.130q: %w", space, i.refusal(space))
+}
+
+// ErrMoved is the [ErrSpace] of a space that the certificate names and that this region does not serve. Edges send such
+// messages until they have heard of a move.
+var ErrMoved error = movedError{}
+
+type movedError struct{}
+
+func (movedError) Error() string { return "the space is not served in this region" }
+func (movedError) Unwrap() error { return ErrSpace }
+
+func (i Identity) refusal(space string) error {
+	if !i.placed.Serves(i.at, space) && i.In(nil, "").Reads(space) {
+		return ErrMoved
+	}
+	return ErrSpace
 }
 
 // passFrame judges an upload by its subject: core nodes drop a frame that is not that of

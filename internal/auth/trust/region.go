@@ -29,8 +29,23 @@ const (
 
 // ReadyTold says whether a region can take an edge.
 type ReadyTold struct {
-	Ready bool    `json:"ready"`
-	Map   *Record `json:"map,omitempty"` // see [NewsTold.Map]; the question is a [NewsAsk]
+	Ready  bool `json:"ready"`
+	Placed      // the question is a [NewsAsk]
+}
+
+// Placed has the maps of the placement in force that an edge lacks.
+type Placed struct {
+	Map *Record `json:"map,omitempty"`
+	// Concurrent are the further ones, of which release 0.3.0 takes no notice.
+	Concurrent []Record `json:"concurrent_maps,omitempty"`
+}
+
+// Maps returns the records.
+func (p Placed) Maps() []Record {
+	if p.Map == nil {
+		return nil
+	}
+	return append([]Record{*p.Map}, p.Concurrent...)
 }
 
 // RegionOf returns the region of a core node's issuer. It stands in the subject, which earlier versions do not read.
@@ -96,21 +111,25 @@ func (l *Ledger) addMap(r Record) error {
 	if err := m.Check(); err != nil {
 		return err
 	}
-	if l.placed == nil || m.Number > l.placed.Number || m.Number == l.placed.Number && r.Name > l.mapName {
-		l.placed, l.mapName = &m, r.Name
-	}
+	l.maps.Add(r.Name, &m)
 	return nil
 }
 
-// Map returns the map with the highest number; nil if the cluster never had a second region.
-func (l *Ledger) Map() *region.Map { return l.placed }
+// Map returns the placement in force; nil if the cluster never had a second region.
+func (l *Ledger) Map() *region.Map { return l.maps.Map() }
 
-// MapBeside returns the record of the newest map, unless it has this name.
-func (l *Ledger) MapBeside(name string) *Record {
-	if l.placed == nil || name == l.mapName {
-		return nil
+// Placed returns the maps in force that the asker has not named.
+func (l *Ledger) Placed(ask NewsAsk) Placed {
+	var lacks []Record
+	for _, name := range l.maps.Latest() {
+		if !slices.Contains(ask.maps(), name) {
+			lacks = append(lacks, l.records[name])
+		}
 	}
-	return new(l.records[l.mapName])
+	if len(lacks) == 0 {
+		return Placed{}
+	}
+	return Placed{&lacks[0], lacks[1:]}
 }
 
 // CoresIn lists what the core nodes of a region have said of themselves, without those that were revoked.
@@ -130,6 +149,9 @@ func (l *Ledger) CoreNodes(in string) []string {
 		return n.Role != peers.Core || n.Region != in || l.isRevoked(n.Certificate)
 	})
 }
+
+// CoreNames names all nodes that were ever core nodes.
+func (l *Ledger) CoreNames() []string { return l.coreNames }
 
 // Addresses lists where the core nodes of a region take edges and other regions.
 func (l *Ledger) Addresses(in string) (addrs []string) {
@@ -155,19 +177,19 @@ func (l *Ledger) noteName(who Identity) {
 // has given a node the same name.
 func (l *Ledger) Visits(who Identity, at string) bool {
 	if who.Role == peers.Core {
-		return l.placed.Has(who.Region)
+		return l.Map().Has(who.Region)
 	}
 	other := func(by string) bool { return by != who.Region }
-	return l.placed != nil && (!l.placed.Guards(at, who.Region) || !slices.ContainsFunc(l.namedBy[who.Name], other))
+	return l.Map() != nil && (!l.Map().Guards(at, who.Region) || !slices.ContainsFunc(l.namedBy[who.Name], other))
 }
 
 // Welcome adds to the answer for a node that has joined, in the region here, what the node needs to find the other regions.
 func (l *Ledger) Welcome(told *JoinTold, who Identity, here string) {
-	if l.placed == nil {
+	if l.Map() == nil {
 		return
 	}
 	told.First = who.Role == peers.Core && who.Region != here && slices.Equal(l.CoreNodes(who.Region), []string{who.Name})
-	told.Records = []Record{l.records[l.mapName]}
+	told.Records = l.Placed(NewsAsk{}).Maps()
 	for _, name := range l.coreNames {
 		told.Records = append(told.Records, l.Introduction(name)...)
 	}
@@ -210,8 +232,11 @@ func (l *Ledger) Stranded(next *region.Map) error {
 	const most = 10
 	var errs []error
 	for _, n := range l.Nodes() {
-		if _, has := l.placed.Usual(n.Region, n.Named()); has && n.Role == peers.Edge && !n.Revoked {
+		if _, has := l.Map().Usual(n.Region, n.Named()); has && n.Role == peers.Edge && !n.Revoked {
 			if err := next.CheckEdge(n.Name, n.Region, n.Named()); err != nil {
+				if next.Removed(n.Region) {
+					err = fmt.Errorf("%w. Its region was removed: renew its certificate first, with cluster grant %s %s", err, n.Name, FormatGrants(n.Spaces))
+				}
 				errs = append(errs, err)
 			}
 		}

@@ -6,6 +6,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -25,6 +26,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/regionlink"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -48,25 +51,29 @@ type Config struct {
 	Connected   func() map[string]bool // see [gate.Gate.Connected]
 	Addresses   func() []string        // where edges reach this node
 	// RootKey returns the key that lets core nodes in, or [credentials.ErrNoRootKey] if this node has none.
-	RootKey  func(context.Context) (trust.Signer, error)
-	Regions  func() []region.Status
-	Unfilled func(*region.Map, region.Placing) string // see [regionlink.Standings.Unfilled]
-	Degrade  func(mode, detail string)                // shows a degraded mode in the node's status
-	Audit    *audit.Log
-	Log      *slog.Logger
+	RootKey   func(context.Context) (trust.Signer, error)
+	Regions   func() []region.Status
+	Standings func() regionlink.Standings
+	Abroad    func(context.Context) map[string]map[string]bool // [Service.Connected] of each other region that answers
+	Spaces    func(context.Context) ([]service.SpaceStatus, error)
+	Edges     func() []service.EdgeStatus
+	Degrade   func(mode, detail string) // shows a degraded mode in the node's status
+	Audit     *audit.Log
+	Log       *slog.Logger
 }
 
 // Service administers the cluster's nodes at one core node. [Service.Run] and [Service.WatchNodes] must both run.
 type Service struct {
 	cfg     Config
 	name    string      // of this node
+	signer  string      // names this process in maps; see [region.Version]
 	leaving chan string // retired nodes that have sent all; closed by nobody
 	placing sync.Mutex  // held while the map is changed
 }
 
 // New makes a service. It starts nothing.
 func New(cfg Config) *Service {
-	return &Service{cfg: cfg, name: cfg.Own.Who.Name, leaving: make(chan string, 1)}
+	return &Service{cfg: cfg, name: cfg.Own.Who.Name, signer: rand.Text()[:10], leaving: make(chan string, 1)}
 }
 
 // Run answers administrators, nodes that want to join, and the other core nodes, until ctx ends.
@@ -136,27 +143,29 @@ func (s *Service) answerAdmin(ctx context.Context, _ string, data []byte) any {
 func (s *Service) Administer(ctx context.Context, ask trust.AdminAsk) (told trust.AdminTold, err error) {
 	s.cfg.Ledger.RecordStrangers() // the question may be about one of them
 	switch {
+	case ask.Preview != nil:
+		effect, err := s.preview(ctx, *ask.Preview)
+		return trust.AdminTold{Effect: &effect}, err
 	case ask.Invite != nil:
-		told.Invitations, err = s.invite(ctx, *ask.Invite, ask.At)
+		if !ask.Force {
+			err = s.checkUnused(ctx, ask.Invite.Node)
+		}
+		if err == nil {
+			told.Invitations, err = s.invite(ctx, *ask.Invite, ask.At)
+		}
 	case ask.Approve != nil:
 		return s.approve(ctx, *ask.Approve)
 	case ask.Grant != nil:
 		told, err = s.grant(ctx, *ask.Grant)
-	case ask.Revoke != "" && ask.Erase:
-		told, err = s.dismiss(ctx, ask.Revoke, func(b *trust.Ledger) ([]string, trust.Revoked, error) {
-			return b.RevokeAndErase(ask.Revoke, time.Now(), ask.Unknown)
-		})
-		told.Erase = err == nil
-	case ask.Revoke != "":
-		return s.revoke(ctx, ask.Revoke, ask.Unknown)
-	case ask.Retire != "":
-		return s.retire(ctx, ask.Retire)
+	case ask.Revoke != "" || ask.Retire != "":
+		told, err = s.dismiss(ctx, ask)
+		told.Erase = ask.Erase && ask.Revoke != "" && err == nil
 	case ask.Place != nil:
 		return s.place(ctx, *ask.Place)
 	case ask.RemoveRegion != "":
 		return s.removeRegion(ctx, ask.RemoveRegion)
 	case ask.Regions:
-		told.Regions, told.Map = s.cfg.Regions(), s.placed()
+		s.tellPlaced(&told)
 	case ask.Secure:
 		told.Known, err = s.tellAll(ctx, []string{trust.SecuredRecord}, struct{}{})
 	default:
@@ -238,26 +247,34 @@ func (s *Service) approve(ctx context.Context, a trust.Approving) (told trust.Ad
 	return told, err
 }
 
-// revoke takes a node out of the cluster; with unknown also an edge of which there is no record.
-func (s *Service) revoke(ctx context.Context, name string, unknown bool) (trust.AdminTold, error) {
-	return s.dismiss(ctx, name, func(b *trust.Ledger) ([]string, trust.Revoked, error) { return b.Revoke(name, time.Now(), unknown) })
+// dismissal returns the records that revoke or retire a node. A retired node takes no more writes, and is revoked when it has
+// sent what it wrote before.
+func dismissal(ask trust.AdminAsk, b *trust.Ledger) ([]string, trust.Revoked, error) {
+	switch {
+	case ask.Revoke == "":
+		return b.Retire(ask.Retire, time.Now())
+	case ask.Erase:
+		return b.RevokeAndErase(ask.Revoke, time.Now(), ask.Unknown)
+	}
+	return b.Revoke(ask.Revoke, time.Now(), ask.Unknown)
 }
 
-// retire has a node take no more writes, and revokes it when it has sent what it wrote before.
-func (s *Service) retire(ctx context.Context, name string) (trust.AdminTold, error) {
-	return s.dismiss(ctx, name, func(b *trust.Ledger) ([]string, trust.Revoked, error) { return b.Retire(name, time.Now()) })
-}
-
-// dismiss writes records about all certificates of a node.
-func (s *Service) dismiss(ctx context.Context, name string, records func(*trust.Ledger) ([]string, trust.Revoked, error)) (
-	told trust.AdminTold, err error,
-) {
+func (s *Service) checkOther(name string) error {
 	if name == s.name {
-		return told, fmt.Errorf("%s is this node; ask another core node: %w", name, trust.ErrInvalid)
+		return fmt.Errorf("%s is this node; ask another core node: %w", name, trust.ErrInvalid)
+	}
+	return nil
+}
+
+// dismiss revokes or retires all certificates of a node.
+func (s *Service) dismiss(ctx context.Context, ask trust.AdminAsk) (told trust.AdminTold, err error) {
+	name := cmp.Or(ask.Revoke, ask.Retire)
+	if err := s.checkOther(name); err != nil {
+		return told, err
 	}
 	var list []string
 	var body trust.Revoked
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { list, body, err = records(b) })
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { list, body, err = dismissal(ask, b) })
 	if err != nil {
 		return told, err
 	}

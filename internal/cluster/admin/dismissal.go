@@ -11,13 +11,16 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 )
 
-// answerDismissal tells an edge that is not let in whether its certificate is out for good, and whether to erase its data.
+// answerDismissal tells a node that is not let in whether its certificate is out for good, and whether to erase its data.
 func (s *Service) answerDismissal(_ context.Context, subject string, ask []byte) any {
 	id, out := subject[strings.LastIndexByte(subject, '.')+1:], false
 	s.cfg.Ledger.RecordStrangers() // the edge was refused a moment ago, perhaps without a record
 	var name, erasure string
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { out, name, erasure = b.Out(id), b.NameOf(id), b.Erasure(id) })
-	if !out {
+	var removal *trust.Record
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		out, name, erasure, removal = b.Out(id), b.NameOf(id), b.Erasure(id), b.Removal(id)
+	})
+	if !out && removal == nil {
 		return trust.DismissalTold{}
 	}
 	dismissal, err := trust.SignDismissal(rand.Reader, s.cfg.Own.Issuer, id, time.Now(), erasure != "")
@@ -31,5 +34,5 @@ func (s *Service) answerDismissal(_ context.Context, subject string, ask []byte)
 			s.cfg.Log.Warn("delivery of an order to erase not recorded", slog.String("node", name), slog.Any("error", err))
 		}
 	}
-	return trust.DismissalTold{Dismissal: &dismissal}
+	return trust.DismissalTold{Dismissal: &dismissal, Removal: removal}
 }

@@ -35,7 +35,7 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 			s.keepSightings()
 			return ctx.Err()
 		case name := <-s.leaving:
-			_, err := s.revoke(ctx, name, false)
+			_, err := s.dismiss(ctx, trust.AdminAsk{Revoke: name})
 			s.cfg.Audit.Act(audit.Line{By: name, Via: audit.Node, Call: "revoke-node", Target: &audit.Target{Name: name},
 				Answer: audit.Answer(err)})
 			if err != nil && ctx.Err() == nil {
@@ -66,21 +66,27 @@ func (s *Service) keepSightings() {
 	}
 }
 
-// listNodes lists the nodes of the cluster; with unseen those that nobody has seen for so long,
-// and that were not revoked.
-func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.AdminNode, error) {
-	var nodes []trust.Node
-	s.cfg.Ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
+// Connected names the nodes that are connected to the core nodes of this region: true for those with a certificate.
+func (s *Service) Connected(ctx context.Context) (map[string]bool, error) {
 	answers, err := s.roll(ctx, rollAsk{}, s.everybody)
-	if err != nil {
-		return nil, err
-	}
-	here := make(map[string]bool) // true: with a certificate
+	here := make(map[string]bool)
 	for _, a := range answers {
 		here[a.Core] = true
 		for name, certified := range a.Nodes {
 			here[name] = here[name] || certified
 		}
+	}
+	return here, err
+}
+
+// listNodes lists the nodes of the cluster; with unseen those that nobody has seen for so long,
+// and that were not revoked.
+func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.AdminNode, error) {
+	var nodes []trust.Node
+	s.cfg.Ledger.Read(func(b *trust.Ledger) { nodes = b.Nodes() })
+	here, err := s.Connected(ctx)
+	if err != nil {
+		return nil, err
 	}
 	now := time.Now().UTC()
 	list := make([]trust.AdminNode, len(nodes))
@@ -89,7 +95,9 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 		delete(here, n.Name)
 		list[i] = adminNode(n)
 		list[i].Seen = s.cfg.Seen.Last(n.Name)
-		if placed := s.cfg.Own.Map(); placed != nil {
+		if placed := s.cfg.Own.Map(); placed != nil && n.Role == peers.Core {
+			list[i].Region = n.Region
+		} else if placed != nil {
 			list[i].Region = placed.Owner(n.Region)
 		}
 		switch {
@@ -98,7 +106,7 @@ func (s *Service) listNodes(ctx context.Context, unseen time.Duration) ([]trust.
 			list[i].State = "connected"
 		case connected:
 			list[i].State = "plain"
-		case s.cfg.Own.Map().Owner(n.Region) != s.cfg.Own.Who.Region:
+		case s.cfg.Own.Map().Owner(n.Region) != s.cfg.Own.Who.Region && (n.Role != peers.Core || !s.cfg.Standings().Of(n.Region).Away):
 			list[i].State = "elsewhere"
 		default:
 			list[i].State = "away"

@@ -69,7 +69,7 @@ func (s *Service) changeMap(ctx context.Context, change func(*region.Map) (*regi
 			return err
 		}
 	}
-	record, err := trust.SignMap(rand.Reader, root, next)
+	record, err := trust.SignMap(rand.Reader, root, next.SignedBy(s.signer))
 	if err != nil {
 		return err
 	}
@@ -88,55 +88,74 @@ func (s *Service) mayHaveRegions(ctx context.Context) error {
 	return err
 }
 
+// nextStep returns the map that a placing ends with, the one to sign now, and what the placing waits for after that.
+func (s *Service) nextStep(m *region.Map, p region.Placing) (final, next *region.Map, waits string, err error) {
+	filling, final, err := m.Place(p, time.Now())
+	if err == nil {
+		s.cfg.Ledger.Read(func(b *trust.Ledger) { err = b.Stranded(final) })
+	}
+	if err == nil {
+		next, waits, err = s.cfg.Standings().Step(m, filling, final, p)
+	}
+	return final, next, waits, err
+}
+
 // place takes the next step of a placing. The administrator asks again while told.Waits is set.
 func (s *Service) place(ctx context.Context, p region.Placing) (told trust.AdminTold, err error) {
-	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) {
-		filling, final, err := m.Place(p, time.Now())
-		if err == nil {
-			s.cfg.Ledger.Read(func(b *trust.Ledger) { err = b.Stranded(final) })
-		}
-		if err != nil {
-			return nil, err
-		}
-		if told.Waits = s.cfg.Unfilled(filling, p); told.Waits != "" {
-			return filling, nil
-		}
-		return final, nil
+	err = s.changeMap(ctx, func(m *region.Map) (next *region.Map, err error) {
+		_, next, told.Waits, err = s.nextStep(m, p)
+		return next, err
 	})
-	told.Regions, told.Map = s.cfg.Regions(), s.placed()
+	s.tellPlaced(&told)
 	return told, err
+}
+
+// tellPlaced adds the placement to an answer, with the edges that it leaves without a region.
+func (s *Service) tellPlaced(told *trust.AdminTold) {
+	told.Regions, told.Map = s.cfg.Regions(), s.placed()
+	s.cfg.Ledger.Read(func(b *trust.Ledger) {
+		for _, n := range b.Nodes() {
+			if _, served := told.Map.Usual(n.Region, n.Named()); !served && n.Role == peers.Edge && !n.Revoked {
+				told.Unserved = append(told.Unserved, adminNode(n))
+			}
+		}
+	})
+}
+
+// without returns the map without a region, unless that region is running and has spaces.
+func (s *Service) without(m *region.Map, name string) (*region.Map, error) {
+	for _, r := range s.cfg.Regions() {
+		if r.Name != name || r.Own || r.Away {
+			continue
+		}
+		// The count of its spaces is some seconds old, and it can take writes for as long as a rule names it.
+		if i := slices.IndexFunc(m.Rules, func(rule region.Rule) bool { return m.Holds(name, rule.Pattern) }); i >= 0 {
+			return nil, fmt.Errorf("region %s is running and holds %s; place that elsewhere first, or stop its core nodes", name, m.Rules[i].Pattern)
+		}
+		if r.Spaces > 0 {
+			return nil, fmt.Errorf("region %s is running and stores %d spaces; place them elsewhere first, or stop its core nodes", name, r.Spaces)
+		}
+	}
+	return m.Remove(name, s.cfg.Own.Who.Region, time.Now())
 }
 
 // removeRegion takes a region out of the map, and revokes its core nodes.
 func (s *Service) removeRegion(ctx context.Context, name string) (told trust.AdminTold, err error) {
-	told.Regions = s.cfg.Regions() // with what the region had not passed on
-	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) {
-		for _, r := range told.Regions {
-			if r.Name != name || r.Own || r.Away {
-				continue
-			}
-			// The count of its spaces is some seconds old, and it can take writes for as long as a rule names it.
-			if i := slices.IndexFunc(m.Rules, func(rule region.Rule) bool { return m.Holds(name, rule.Pattern) }); i >= 0 {
-				return nil, fmt.Errorf("region %s is running and holds %s; place that elsewhere first, or stop its core nodes", name, m.Rules[i].Pattern)
-			}
-			if r.Spaces > 0 {
-				return nil, fmt.Errorf("region %s is running and stores %d spaces; place them elsewhere first, or stop its core nodes", name, r.Spaces)
-			}
-		}
-		return m.Remove(name, s.cfg.Own.Who.Region, time.Now())
-	})
+	before := s.cfg.Regions() // with what the region had not passed on
+	err = s.changeMap(ctx, func(m *region.Map) (*region.Map, error) { return s.without(m, name) })
 	if err != nil {
 		return told, err
 	}
 	var cores []string
 	s.cfg.Ledger.Read(func(b *trust.Ledger) { cores = b.CoreNodes(name) })
 	for _, core := range cores {
-		revoked, err := s.revoke(ctx, core, false)
+		revoked, err := s.dismiss(ctx, trust.AdminAsk{Revoke: core})
 		if err != nil {
 			return told, err
 		}
 		told.Nodes = revoked.Nodes
 	}
-	told.Map = s.placed()
+	s.tellPlaced(&told)
+	told.Regions = before
 	return told, nil
 }

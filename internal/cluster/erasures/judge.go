@@ -21,6 +21,12 @@ func (s *Service) judge(ask erasure.Ask) (told erasure.Told, err error) {
 	s.mu.Unlock()
 	now := time.Now().UnixMilli()
 	others := s.candidates(ask.Space, edges, now)
+	placed := s.cfg.Map()
+	for _, old := range s.cfg.Replaced() {
+		if old.Reads(ask.Space) && placed.Entitles(old.Region, ask.Space) {
+			told.Nodes = append(told.Nodes, erasure.Replaced(old.Name, trust.KeyID(old.Certificate), placed.Owner(old.Region)))
+		}
+	}
 	err = s.cfg.Store.View(func(r session.Reader) error {
 		j, err := erasure.NewJudge(r, ask)
 		if err != nil {

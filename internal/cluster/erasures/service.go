@@ -37,6 +37,7 @@ type Config struct {
 	Bus          *bus.Bus
 	Map          func() *region.Map
 	Members      func() []trust.Node         // all nodes that have or had a certificate
+	Replaced     func() []trust.Node         // see [trust.Ledger.Replaced]
 	Seen         func(core string) time.Time // when it was heard last; zero: not known
 	Edges        func() []service.EdgeStatus
 	Attached     func() map[string]bool
@@ -125,7 +126,7 @@ func (s *Service) Region(ctx context.Context, ask erasure.Ask) (erasure.Told, er
 func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) erasure.Told {
 	ctx, cancel := context.WithTimeout(ctx, answerWait)
 	defer cancel()
-	told, err := erasure.Pages(ask, func(ask erasure.Ask) (told erasure.Told, _ error) {
+	page := func(ask erasure.Ask) (told erasure.Told, _ error) {
 		data, err := json.Marshal(ask)
 		if err == nil {
 			data, err = s.cfg.Bus.Request(ctx, subject(name), data)
@@ -134,13 +135,18 @@ func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) era
 			err = json.Unmarshal(data, &told)
 		}
 		return told, err
-	})
+	}
+	told, err := erasure.Pages(ask, page)
+	runs := errors.Is(err, nats.ErrNoResponders) && s.runs(ctx, name, ask.Space)
+	if runs { // it may have been starting
+		told, err = erasure.Pages(ask, page)
+	}
 	if err == nil {
 		return told
 	}
 	s.cfg.Log.Debug("core node says nothing about erasures", slog.String("node", name), slog.Any("error", err))
 	n := erasure.Node{Name: name, Core: true, Region: s.cfg.Region, Heard: max(s.cfg.Seen(name).UnixMilli(), 0), Stated: time.Now().UnixMilli()}
-	if n.Old = errors.Is(err, nats.ErrNoResponders) && s.runs(ctx, name, ask.Space); n.Old {
+	if n.Old = runs && errors.Is(err, nats.ErrNoResponders); n.Old {
 		n.Heard = n.Stated
 	}
 	return erasure.Told{Nodes: []erasure.Node{n}}

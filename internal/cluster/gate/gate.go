@@ -95,7 +95,7 @@ func (g *Gate) admit(c bus.Client, chain []*x509.Certificate) *bus.Permissions {
 		return nil
 	}
 	v := Visitor{who.In(g.own.Map(), g.own.Who.Region), chain[0], chain[1]}
-	if !g.visits(who) { // before the name is taken for this node's
+	if !g.visits(v) { // before the name is taken for this node's
 		return nil
 	}
 	if who.Role == peers.Edge {
@@ -112,12 +112,16 @@ func (g *Gate) admit(c bus.Client, chain []*x509.Certificate) *bus.Permissions {
 	return permissions(who.Publishes(me), v.Who.Subscribes())
 }
 
-// visits reports whether a node is of this region, or may visit it.
-func (g *Gate) visits(who trust.Identity) (yes bool) {
-	if who.Region == g.own.Who.Region {
+// visits reports whether a node is of this region, or may visit it. An edge is of this region too if this region has renewed its
+// certificate, and the edge has yet to fetch that.
+func (g *Gate) visits(v Visitor) (yes bool) {
+	here := g.own.Who.Region
+	if v.Who.Region == here {
 		return true
 	}
-	g.ledger.Read(func(b *trust.Ledger) { yes = b.Visits(who, g.own.Who.Region) })
+	g.ledger.Read(func(b *trust.Ledger) {
+		yes = b.Visits(v.Who, here) || v.Who.Role == peers.Edge && b.Rights(v.Who, v.Certificate).Region == here
+	})
 	return yes
 }
 
@@ -146,7 +150,7 @@ func (g *Gate) stays(v Visitor) bool {
 	if v.Certificate == nil {
 		return g.own.Settings.Plain && !g.ledger.Secured()
 	}
-	return g.ledger.InForce(v.Who, []*x509.Certificate{v.Certificate, v.issuer}) == nil && g.visits(v.Who) &&
+	return g.ledger.InForce(v.Who, []*x509.Certificate{v.Certificate, v.issuer}) == nil && g.visits(v) &&
 		!v.Who.Outdated(g.own.Map())
 }
 

@@ -87,3 +87,11 @@ func (s *Service) Edges() []service.EdgeStatus {
 	})
 	return slices.CompactFunc(all, func(a, b service.EdgeStatus) bool { return a.Node == b.Node })
 }
+
+// nodesWait is how long a region may take to ask its core nodes who is connected.
+const nodesWait = 3 * time.Second
+
+// Connected asks the other regions which nodes are connected there, and returns the answers that came, by region.
+func (s *Service) Connected(ctx context.Context) map[string]map[string]bool {
+	return askOthers[map[string]bool](ctx, s, nodesWait, nodesSubject, struct{}{})
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 )
 
@@ -19,7 +20,7 @@ func (s *Service) concerned(space string) []string {
 		return nil
 	}
 	return slices.DeleteFunc(placed.Others(""), func(name string) bool {
-		return !placed.Holds(name, space) && !slices.Contains(placed.Rule(space).Former, name)
+		return !placed.Holds(name, space) && !slices.Contains(placed.Rule(space).Past(), name)
 	})
 }
 
@@ -58,4 +59,22 @@ func (s *Service) tellErasures(to string, ask erasure.Ask) (erasure.Told, error)
 	}
 	told, err := s.cfg.Erasures(context.Background(), ask) // it has a timeout of its own
 	return told.Page(ask.After), err
+}
+
+// tallyWait is how long a region may take for a report on all its spaces.
+const tallyWait = 40 * time.Second
+
+// Tallies asks the other regions about a label, and returns the answers that came, by region.
+func (s *Service) Tallies(ctx context.Context, ask service.TallyAsk) map[string]service.LabelReport {
+	wait := tallyWait
+	if ask.Count {
+		wait = pollWait
+	}
+	return askOthers[service.LabelReport](ctx, s, wait, tallySubject, ask)
+}
+
+func (s *Service) tellTally(to string, ask service.TallyAsk) (service.LabelReport, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), tallyWait)
+	defer cancel()
+	return s.cfg.Tally(ctx, to, ask)
 }

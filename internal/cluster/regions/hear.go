@@ -1,6 +1,7 @@
 package regions
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -57,6 +59,10 @@ func (s *Service) answer(to string, m trust.Message) error {
 		return reply(s, m, func(after string) (edgesTold, error) { return s.tellEdges(to, after), nil })
 	case erasuresSubject:
 		return reply(s, m, func(ask erasure.Ask) (erasure.Told, error) { return s.tellErasures(to, ask) })
+	case tallySubject:
+		return reply(s, m, func(ask service.TallyAsk) (service.LabelReport, error) { return s.tellTally(to, ask) })
+	case nodesSubject:
+		return reply(s, m, func(struct{}) (map[string]bool, error) { return s.cfg.Connected(context.Background()) })
 	case protocol.FileSubject(protocol.AllCores):
 		return s.giveFile(to, m)
 	}

@@ -7,9 +7,11 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -43,6 +45,9 @@ func (s *Service) peer(name string) *peer {
 // connect makes the connections equal to what the trust records say.
 func (s *Service) connect(ctx context.Context) error {
 	others := s.cfg.Own.Map().Others(s.region)
+	if s.cfg.Own.Map().Removed(s.region) {
+		others = nil
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for name, p := range s.peers {
@@ -84,7 +89,7 @@ func (p *peer) followAddresses() {
 func (s *Service) dial(ctx context.Context, name string) (p *peer, err error) {
 	log := s.cfg.Log.With(slog.String("region", name))
 	lc := link.DefaultConfig()
-	lc.Node, lc.Log, lc.RetryMax, lc.TLS = s.name, log, redialWithin, s.cfg.Own.ToRegion(func() string { return name })
+	lc.Node, lc.Log, lc.RetryMax, lc.TLS = s.name, log, redialWithin, s.cfg.Own.ToRegion(credentials.InRegion(name))
 	lc.OnUp = func(server string) { log.Info("connected to another region", slog.String("core", server)) }
 	lc.OnDown = func(err error) { log.Warn("connection to another region lost", slog.Any("error", err)) }
 	p = &peer{s: s, name: name, out: make(chan trust.Message, callsWaiting)}
@@ -103,6 +108,7 @@ func (s *Service) dial(ctx context.Context, name string) (p *peer, err error) {
 	})
 	s.tasks.Go(func() { p.write(ctx) })
 	s.tasks.Go(func() { every(ctx, 2*regionlink.AwayAfter, p.leaveUnready()) })
+	s.tasks.Go(func() { every(ctx, askAgain, p.askRefusers) })
 	p.poll(ctx, "trust records", pollEvery, (&recordsPoll{peer: p}).do)
 	p.poll(ctx, "files", pollEvery, (&filesPoll{peer: p}).do)
 	p.poll(ctx, "reports of edges", edgesEvery, p.pollEdges)
@@ -159,15 +165,44 @@ func (p *peer) write(ctx context.Context) {
 }
 
 // request asks in JSON.
-func request[T any](ctx context.Context, p *peer, subject string, ask any) (told T, _ error) {
+func request[T any](ctx context.Context, p *peer, subject string, ask any) (T, error) {
+	return requestWithin[T](ctx, p, pollWait, subject, ask)
+}
+
+func requestWithin[T any](ctx context.Context, p *peer, wait time.Duration, subject string, ask any) (told T, _ error) {
 	data, err := json.Marshal(ask)
 	if err != nil {
 		return told, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, pollWait)
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	if data, err = p.link.Request(ctx, subject, data); err == nil {
 		err = json.Unmarshal(data, &told)
 	}
 	return told, err
+}
+
+// askOthers puts a question to all other regions at once, and returns the answers that came in time, by region.
+func askOthers[T any](ctx context.Context, s *Service, wait time.Duration, subject string, ask any) map[string]T {
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	answers := map[string]T{}
+	for _, name := range s.cfg.Own.Map().Others(s.region) {
+		p := s.peer(name)
+		if p == nil || !p.link.Up() {
+			continue
+		}
+		asking.Go(func() {
+			told, err := requestWithin[T](ctx, p, wait, subject, ask)
+			if err != nil {
+				s.cfg.Log.Debug("region does not answer", slog.String("region", name), slog.String("subject", subject), slog.Any("error", err))
+				return
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			answers[name] = told
+		})
+	}
+	asking.Wait()
+	return answers
 }

@@ -32,6 +32,8 @@ const (
 	filesSubject    = "cw.region.files"
 	edgesSubject    = "cw.region.edges"
 	erasuresSubject = "cw.region.erasures"
+	tallySubject    = "cw.region.tally"
+	nodesSubject    = "cw.region.nodes"
 	// sharedSubject is for the core nodes of one region; the name of the sender follows.
 	sharedSubject = "cw.region.shared."
 )
@@ -46,8 +48,10 @@ type Store interface {
 	View(read func(session.Reader) error) error
 	ViewAround(read func(session.Reader) (damage, err error)) error
 	Wall() time.Time
-	// Serving returns nil if the node is ready.
-	Serving() error
+	// Syncing returns nil if the node has what its own region has, and that region has a quorum.
+	Syncing() error
+	// Filled says that the node is no longer [regionlink.Config.Unfilled].
+	Filled(context.Context)
 }
 
 // Progress tells which feeds of the store have moved.
@@ -72,6 +76,12 @@ type Config struct {
 	Edges       func() []service.EdgeStatus // of this region
 	// Erasures asks the core nodes of this region.
 	Erasures func(context.Context, erasure.Ask) (erasure.Told, error)
+	// Tally reports to another region on a label.
+	Tally func(ctx context.Context, asker string, ask service.TallyAsk) (service.LabelReport, error)
+	// Connected tells which nodes are connected to the core nodes of this region.
+	Connected func(context.Context) (map[string]bool, error)
+	Dismissed func() // is called when another region has said that this node is out
+	Unfilled  bool   // see [regionlink.Config]
 	// Through gives the address by which a core node is reached that says it listens at addr.
 	Through func(addr string) string
 	Log     *slog.Logger
@@ -87,6 +97,7 @@ type Service struct {
 	calls        chan func()   // for the goroutine of Run; closed by nobody
 	slots        chan struct{} // holds a value for each question that is being answered
 	ready, leads atomic.Bool
+	dismissed    atomic.Bool
 	view         atomic.Pointer[view] // nil until the first tick
 	recent       recentFiles
 	stranded     sync.Map   // names of spaces
@@ -129,7 +140,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	s.ctx, s.progress = ctx, s.cfg.Watch()
-	cfg := regionlink.Config{Node: s.name, Region: s.region, Partitions: s.cfg.Bus.Partitions()}
+	cfg := regionlink.Config{Node: s.name, Region: s.region, Partitions: s.cfg.Bus.Partitions(), Unfilled: s.cfg.Unfilled}
 	if s.node, err = regionlink.New(host{s}, cfg, rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))); err != nil {
 		return fmt.Errorf("list the spaces: %w", err)
 	}
@@ -170,11 +181,15 @@ func every(ctx context.Context, pause time.Duration, do func(context.Context)) {
 }
 
 func (s *Service) tick(ctx context.Context) {
-	s.ready.Store(s.cfg.Store.Serving() == nil)
+	s.ready.Store(s.cfg.Store.Syncing() == nil)
 	s.leads.Store(s.cfg.Leads())
 	s.call(ctx, func() {
 		s.node.Tick()
-		s.view.Store(&view{s.node.Standings(), s.node.Counts()})
+		now := &view{s.node.Standings(), s.node.Counts()}
+		if s.lastView().standings[0].Unfilled && !now.standings[0].Unfilled {
+			s.tasks.Go(func() { s.cfg.Store.Filled(ctx) })
+		}
+		s.view.Store(now)
 	})
 }
 
@@ -219,6 +234,29 @@ func (s *Service) Serves(space string) error {
 		return nil
 	}
 	return s.cfg.Own.Elsewhere(s.region, space)
+}
+
+// Partners is [regionlink.Standings.Partners].
+func (s *Service) Partners(space string) loop.Partners {
+	placed := s.cfg.Own.Map()
+	if placed == nil {
+		return loop.Partners{}
+	}
+	return s.Standings().Partners(placed, space)
+}
+
+// Unserved describes the rules whose spaces this region does not serve.
+func (s *Service) Unserved() (rules []string) {
+	placed := s.cfg.Own.Map()
+	if placed == nil {
+		return nil
+	}
+	for i := range placed.Rules {
+		if r := &placed.Rules[i]; !placed.Serves(s.region, r.Pattern) {
+			rules = append(rules, r.Pattern+", which is "+placed.Describe(r))
+		}
+	}
+	return rules
 }
 
 // Reaches reports true: a core node's own writes always go to its streams.

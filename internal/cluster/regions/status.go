@@ -23,15 +23,17 @@ func (s *Service) lastView() view {
 	if v := s.view.Load(); v != nil {
 		return *v
 	}
-	return view{}
+	first := regionlink.Standings{{Region: s.region, Unfilled: s.cfg.Unfilled}}
+	for _, name := range s.cfg.Own.Map().Others(s.region) {
+		first = append(first, regionlink.Standing{Region: name, Away: true})
+	}
+	return view{standings: first}
 }
 
 func (s *Service) standing(name string) regionlink.Standing { return s.lastView().standings.Of(name) }
 
-// Unfilled is [regionlink.Standings.Unfilled].
-func (s *Service) Unfilled(placed *region.Map, p region.Placing) string {
-	return s.lastView().standings.Unfilled(placed, p)
-}
+// Standings returns what the node knew of the regions a moment ago.
+func (s *Service) Standings() regionlink.Standings { return s.lastView().standings }
 
 // Status describes the regions, in the order of the map. It is empty in a cluster without a map.
 func (s *Service) Status() (list []region.Status) {
@@ -63,6 +65,15 @@ func (s *Service) Report(st *service.Status) {
 	counts := s.lastView().counts
 	st.Region, st.Regions = s.region, s.Status()
 	st.Crossed = &service.CrossedStatus{Received: counts.Received, Twice: counts.Twice, Overruled: counts.Overruled}
+	if s.Out() {
+		return
+	}
+	if s.Partners("").Unfilled {
+		degrade(st, "region_filling", time.Since(s.born).Seconds(), "the node began with an empty disk, and fetches its spaces from the other regions")
+	}
+	if conflict := s.cfg.Own.Map().Conflict; conflict != "" {
+		degrade(st, "placement_conflict", time.Since(s.born).Seconds(), conflict+"; check causeway cluster regions, and place any rule again")
+	}
 	for _, r := range st.Regions {
 		switch {
 		case r.Away && r.Nodes > 0 && r.Silent >= regionlink.AwayAfter.Seconds():

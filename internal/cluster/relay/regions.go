@@ -40,7 +40,7 @@ func (r *Relay) tellReady(m trust.Message) error {
 		return fmt.Errorf("question whether the region is ready: %w", err)
 	}
 	told := trust.ReadyTold{Ready: r.Regions.Ready()}
-	r.Ledger.Read(func(b *trust.Ledger) { told.Map = b.MapBeside(ask.Map) })
+	r.Ledger.Read(func(b *trust.Ledger) { told.Placed = b.Placed(ask) })
 	return r.tell(m.Reply, told)
 }
 

@@ -53,8 +53,8 @@ type Relay struct {
 // through, until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
 	sub, err := r.Bus.Conn().Subscribe(trust.ViaSubjects(r.Own.Who.Name), func(m *nats.Msg) {
-		if err := r.pass(m); errors.Is(err, trust.ErrQuota) {
-			r.Log.Debug("message of an edge has to wait", slog.Any("error", err)) // and is counted
+		if err := r.pass(m); errors.Is(err, trust.ErrQuota) || errors.Is(err, trust.ErrMoved) {
+			r.Log.Debug("message of an edge has to wait", slog.Any("error", err))
 		} else if err != nil {
 			r.Dropped()
 			r.Log.Warn("message of an edge refused", slog.String("subject", m.Subject), slog.Any("error", err))

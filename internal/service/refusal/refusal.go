@@ -72,6 +72,8 @@ var (
 	ErrIncomplete = errors.New("the node is incomplete")
 	// ErrNoKind says that a node holds no such kind of data.
 	ErrNoKind = errors.New("the node holds no such kind of data")
+	// ErrNoErasure says that a node knows of no erasure with an id.
+	ErrNoErasure = errors.New("no such erasure")
 	// ErrBadCursor says that a page token was not made by this API.
 	ErrBadCursor = errors.New("bad page token")
 )
@@ -95,6 +97,7 @@ var codes = []struct {
 	{session.ErrNoCheckpoint, "version_away"},
 	{ErrIncomplete, "not_ready"},
 	{ErrNoKind, "not_found"},
+	{ErrNoErasure, "not_found"},
 	{ErrBadCursor, "bad_query"},
 	{ErrNoFile, "file_not_found"},
 	{ErrNoUpload, "upload_not_found"},
@@ -146,6 +149,8 @@ var codes = []struct {
 	{live.ErrStreamPlace, "stream_moved"},
 	{live.ErrTooMany, "too_many_signals"},
 	{live.ErrTooLong, "message_too_large"},
+	{session.ErrTooManySessions, "too_many_sessions"},
+	{region.ErrOutage, "would_cause_outage"},
 	{session.ErrBatchTooBig, "batch_too_large"},
 	{session.ErrTooBig, "too_large"},
 	{session.ErrInvalid, "invalid_body"},

@@ -26,6 +26,8 @@ type Head struct {
 	Spaces  map[string]string `json:"spaces"`            // the version of each: what the backup holds of it
 	Partial string            `json:"partial,omitempty"` // what the node lacked, if it was incomplete
 	Key     string            `json:"key,omitempty"`     // id of the key that encrypts the backup; empty: none
+	// NotCovered describes what the cluster has and this node is not meant to have.
+	NotCovered []string `json:"not_covered,omitempty"`
 }
 
 // Counts are of what came after the head.

@@ -78,9 +78,9 @@ type Access struct {
 }
 
 // Edge fills in what the record of an edge says. It reports false if the erasures do not concern the edge. An edge
-// without the grant may have had it earlier, so only its statement rules out a copy.
+// without the grant may have had it earlier, so only its statement rules out a copy. A core node makes no statements.
 func (j *Judge) Edge(n *Node, e *Edge, access Access) (concerned bool) {
-	n.Old, n.Run, n.Number, n.Stated = e.Old, e.Run, e.Number, e.Heard
+	n.Old, n.Run, n.Number, n.Stated = e.Old && !n.Core, e.Run, e.Number, e.Heard
 	var s Statement
 	if json.Unmarshal(e.Statement, &s) != nil { // there is none
 		return access.Granted || n.Heard != 0

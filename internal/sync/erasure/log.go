@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
@@ -24,6 +25,7 @@ type Entry struct {
 	Label          session.Digest // see [session.LabelHash]
 
 	chain   uint64 // of its feed, after the op
+	retry   string // the idempotency key
 	earlier bool   // see [session.Erase.Earlier]
 	waits   bool
 }
@@ -80,7 +82,7 @@ func entryAt(r session.Reader, space string, dot vclock.Dot) (*Entry, error) {
 	if err != nil || !erasureindex.Lists(&op) {
 		return nil, err
 	}
-	e := &Entry{Dot: dot, At: op.Made(), Actor: op.Actor, Subject: op.Subject, chain: short(rec.Chain), waits: rec.Slot == 0}
+	e := &Entry{Dot: dot, At: op.Made(), Actor: op.Actor, Subject: op.Subject, retry: op.Key, chain: short(rec.Chain), waits: rec.Slot == 0}
 	if x, ok := op.Body.(session.Erase); ok {
 		e.Session, e.Cause, e.earlier = op.Session, x.Cause, x.Earlier
 	} else if x, ok := op.Body.(session.LabelErasure); ok {
@@ -91,8 +93,14 @@ func entryAt(r session.Reader, space string, dot vclock.Dot) (*Entry, error) {
 
 func short(sum [32]byte) uint64 { return binary.BigEndian.Uint64(sum[:]) }
 
-// Find returns the erasure with an id, or nil.
+// EverywherePrefix begins the id of a request for all spaces.
+const EverywherePrefix = "all~"
+
+// Find returns the erasure with an id, or nil. The id of a request for all spaces finds that request in this space.
 func (l *Log) Find(id string) *Entry {
+	if i := slices.IndexFunc(l.entries, func(e *Entry) bool { return e.retry == id }); i >= 0 && strings.HasPrefix(id, EverywherePrefix) {
+		return l.entries[i]
+	}
 	dot, err := vclock.ParseDot(id)
 	if err != nil {
 		return nil
@@ -116,6 +124,21 @@ func (l *Log) Select(name, label string) []*Entry {
 	})
 	slices.SortFunc(list, func(a, b *Entry) int { return cmp.Or(b.At.Compare(a.At), b.Dot.Compare(a.Dot)) })
 	return list
+}
+
+// OfLabel returns the latest request for a label, or nil, and how many names were erased for all such requests.
+func (l *Log) OfLabel(label session.Digest) (latest *Entry, sessions int) {
+	for _, e := range l.entries {
+		if e.Session == "" && e.Label == label && (latest == nil || e.At.Compare(latest.At) > 0) {
+			latest = e
+		}
+	}
+	names := map[string]bool{}
+	for _, e := range l.caused[label] {
+		name, _ := session.NameOf(e.Session)
+		names[name] = true
+	}
+	return latest, len(names)
 }
 
 // parts returns an erasure and what it has caused. All requests for one label share their parts, because a session that

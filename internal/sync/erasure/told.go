@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -20,6 +21,23 @@ const (
 
 // Open reports whether an erasure has to wait for a node in a state.
 func Open(state string) bool { return state != Finished && state != NoCopy && state != Revoked }
+
+// CompareStates orders states by how much is left to do, the most first.
+func CompareStates(a, b string) int {
+	order := []string{TooOld, NotHeard, Pending, Revoked, Finished, NoCopy}
+	return cmp.Compare(slices.Index(order, a), slices.Index(order, b))
+}
+
+// Replaced returns the entry of an earlier device of an edge. It reports no more, so its disk may have anything.
+func Replaced(name, key, region string) Node {
+	return Node{Name: name + " " + key, Region: region, Revoked: true}
+}
+
+// Device returns the name of the node, and the key if the entry is one of [Replaced].
+func (n *Node) Device() (name, key string) {
+	name, key, _ = strings.Cut(n.Name, " ")
+	return name, key
+}
 
 // Node is what is known about one node. Times are milliseconds since 1970, by the clock of a core node.
 type Node struct {

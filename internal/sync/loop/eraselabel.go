@@ -26,7 +26,7 @@ func (s *Sweep) eraseLabelled(then func()) {
 		return !slices.ContainsFunc(due, func(d session.DueErasure) bool { return d.Space == space })
 	})
 	each(due, func(d session.DueErasure, next func()) {
-		if !d.Asked && s.Whole == nil {
+		if !d.Asked && !s.Erases {
 			s.inSteps(func(tx session.Tx) (bool, error) { return session.SkipArrived(tx, d.Space) }, next)
 			return
 		}
@@ -43,10 +43,12 @@ func (s *Sweep) eraseLabelled(then func()) {
 
 // nextErasure returns the command for a space, and whether to write it now.
 func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool) {
+	whole := s.Host.Wholeness(d.Space)
 	switch {
 	case d.Asked:
 		return do, true
-	case !s.Whole(d.Space):
+	case whole.Lacks():
+		delete(s.rounds, d.Space) // the wait for a silent region begins anew
 		return do, false
 	case s.Alone:
 		return session.EraseDue{Arrived: true}, true
@@ -56,6 +58,8 @@ func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool
 		if err == nil {
 			do = round.do
 			now, err = s.waited(r, d.Space, round)
+			since := s.Host.Ran() - round.began
+			now = now && whole.Knows(since, since >= s.Backlogs.Patience)
 		}
 		return err
 	})
@@ -68,7 +72,7 @@ func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool
 // Backlogs is what a core node needs to wait for the rest of a backlog before it erases by label. That rest may give a
 // session to another person. With the zero value the node does not wait.
 type Backlogs struct {
-	Patience time.Duration // the longest wait
+	Patience time.Duration // the longest wait for an edge, or for a region that is silent
 	Wall     func() time.Time
 	// Since says when the oldest op was written that a node has reported as not sent, in milliseconds since 1970; 0: none.
 	Since func(node string) uint64

@@ -52,13 +52,24 @@ func TestCoreErasesOnlyWhenUpToDate(t *testing.T) {
 	t.Parallel()
 	h := &labelSweeper{sweeper: &sweeper{stub: newStub(t, "core-1")}}
 	h.do(shop, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
-	s := Sweep{Host: h, Node: "core-1"}
+	s := Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour, Wall: time.Now}}
 	for _, step := range []struct {
-		ran          time.Duration
-		whole, level bool
-		want         int
-	}{{0, true, true, 0}, {time.Minute, false, true, 0}, {time.Minute, true, false, 0}, {time.Minute, true, true, 1}, {time.Hour, true, true, 1}} {
-		h.ran, h.level, s.Whole = step.ran, step.level, func(string) bool { return step.whole }
+		ran   time.Duration
+		copy  Copy
+		level bool
+		want  int
+	}{
+		{0, Copy{}, true, 0},
+		{time.Minute, Copy{}, false, 0},
+		{time.Minute, Copy{Partners: Partners{Age: 2 * time.Minute}}, true, 0},
+		{time.Minute, Copy{Partners: Partners{Unheard: true}}, true, 0},
+		{2 * time.Hour, Copy{Unread: true}, true, 0},
+		{3 * time.Hour, Copy{Partners: Partners{Short: true}}, true, 0},
+		{4 * time.Hour, Copy{Partners: Partners{Unheard: true}}, true, 0},
+		{5 * time.Hour, Copy{Partners: Partners{Unheard: true}}, true, 1},
+		{6 * time.Hour, Copy{}, true, 1},
+	} {
+		h.ran, h.level, h.copy = step.ran, step.level, step.copy
 		if s.Do(); len(h.erased) != step.want {
 			t.Errorf("after %+v the sweep has written %+v", step, h.erased)
 		}
@@ -77,7 +88,7 @@ func TestCoreWaitsForTheRestOfABacklog(t *testing.T) {
 	h.do(space, session.ErasureSession, session.EraseLabel{Label: "user=ann"})
 	core := &peer{t: t, disk: h.disk, rep: h.rep, wall: h.wall}
 	var reported uint64
-	s := Sweep{Host: h, Node: "core-1", Whole: func(string) bool { return true }, Backlogs: Backlogs{Patience: time.Hour,
+	s := Sweep{Host: h, Node: "core-1", Erases: true, Backlogs: Backlogs{Patience: time.Hour,
 		Wall: func() time.Time { return time.Unix(1<<33, 0) }, Since: func(string) uint64 { return reported }}}
 	for _, step := range []struct {
 		what     string

@@ -32,6 +32,11 @@ func (p *Placement) Shares(issuer, space string) bool {
 // Situation fills in what the uplink knows for a [region.Chooser].
 func (u *Uplink) Situation(s *region.Situation) {
 	s.Working, s.Unsent = u.machine.Working(), u.machine.Unsent()
+	for _, space := range s.Spaces {
+		if s.Working && u.CatchUp(space).Level {
+			s.Current = append(s.Current, space)
+		}
+	}
 	for _, f := range u.machine.Unconfirmed() { // only a region that holds the space can take or confirm these ops
 		if !slices.Contains(s.Unsent, f.Space) && (u.cfg.ReadOnly == nil || !u.cfg.ReadOnly(f.Space)) {
 			s.Unsent = append(s.Unsent, f.Space)

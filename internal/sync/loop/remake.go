@@ -73,6 +73,8 @@ var remakes = []struct {
 	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
 	{"n/foreign", 1, emptyAgain},   // only its presence counts
 	{"n/restored/", 1, emptyAgain}, // likewise
+	{"n/filled", 1, dropIt},        // a store with ops counts as filled
+	{"n/everywhere/", 1, dropIt},   // the trust records have the request
 	{"n/clock", 1, ownAgain},
 	{"n/origin", 1, ownAgain},
 	{"n/cluster", 1, ownAgain},

@@ -32,6 +32,8 @@ type SweepHost interface {
 	Holds(space string, d vclock.Dot) bool
 	// Stored is [Uplink.Stored]. It is called only with Settings.History.
 	Stored(space string, d vclock.Dot) bool
+	// Wholeness says whether the node has the whole of a space.
+	Wholeness(space string) Wholeness
 	// Level reports whether this node has read what the streams hold now.
 	Level() bool
 	// Current reports whether the node is connected, and has all that the core has shown of a space.
@@ -60,9 +62,9 @@ type Sweep struct {
 	Settings syncconfig.Settings
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
-	// Whole reports whether the node has all of a space, and so may decide which sessions a request to erase by label
-	// covers. It is nil at a node that leaves this to the core.
-	Whole    func(space string) bool
+	// Erases says that the node decides which sessions the requests of other nodes to erase by label cover. An edge leaves
+	// that to its core.
+	Erases   bool
 	Backlogs Backlogs
 
 	rounds map[string]*erasureRound // by space
@@ -151,6 +153,7 @@ func (s *Sweep) expire(then func()) {
 	if err != nil {
 		s.putOff(err)
 	}
+	due = slices.DeleteFunc(due, func(d session.Due) bool { return s.Host.Wholeness(d.Space).Lacks() })
 	s.took(len(due))
 	each(due, func(d session.Due, next func()) {
 		s.try(func(then func(error)) { s.expireOne(d, then) }, next)
@@ -257,7 +260,8 @@ func (s *Sweep) forget(then func()) {
 			due = nil
 		}
 		s.took(len(due))
-		s.Host.Forgettable(due, func(picked []session.Over) {
+		whole := slices.DeleteFunc(slices.Clone(due), func(o session.Over) bool { return s.Host.Wholeness(o.Space).Lacks() })
+		s.Host.Forgettable(whole, func(picked []session.Over) {
 			each(picked, func(o session.Over, next func()) {
 				s.try(func(then func(error)) { s.forgetOne(o, then) }, next)
 			}, func() { s.putBack(due, picked, ran, then) })

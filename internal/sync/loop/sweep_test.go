@@ -16,6 +16,7 @@ import (
 
 // sweeper counts what a sweep does.
 type sweeper struct {
+	copy Copy
 	*stub
 	due                               []session.Due
 	changed                           []Changed
@@ -41,6 +42,7 @@ func (s *sweeper) Idle(session.Reader) ([]session.Due, error) { return s.due, ni
 func (s *sweeper) Cutoff() uint64                             { return math.MaxUint64 }
 func (s *sweeper) Holds(string, vclock.Dot) bool              { return s.held }
 func (s *sweeper) Level() bool                                { return s.level }
+func (s *sweeper) Wholeness(string) Wholeness                 { return s.copy.Wholeness() }
 func (s *sweeper) Current(string) bool                        { return s.level }
 func (s *sweeper) Waited(string, string)                      {}
 func (s *sweeper) Ran() time.Duration                         { return s.ran }

@@ -1,12 +1,10 @@
 package regionlink
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -33,6 +31,23 @@ type Lag struct {
 	Filled int `json:"filled"`
 	// Silent is for how long the node that counts has not heard from the receiver.
 	Silent time.Duration `json:"silent"`
+	// Served leaves out the spaces that the region is still being given. Release 0.3.0 does not tell it.
+	Served *Served `json:"served,omitempty"`
+}
+
+// Served is a [Lag] in the spaces that the receiving region serves.
+type Served struct {
+	// Age bounds for how long the sender has had the ops that the region lacks. No author's clock is part of it.
+	Age   time.Duration `json:"age,omitempty"`
+	Short bool          `json:"short,omitempty"` // the region lacks ops that there were when the link began; Age says nothing of them
+	Stale bool          `json:"stale,omitempty"` // and one of those was written more than [AwayAfter] ago
+}
+
+func (l Lag) served() Served {
+	if l.Served == nil {
+		return Served{l.Age, l.Filled == 0, l.Filled == 0 && l.Age > AwayAfter}
+	}
+	return *l.Served
 }
 
 // after returns what can be said when a lag is so old.
@@ -40,6 +55,9 @@ func (l Lag) after(d time.Duration) Lag {
 	l.Counting = l.Counting && d <= 3*TickEvery
 	if l.Silent += d; l.Ops > 0 || !l.Counting {
 		l.Age += d
+	}
+	if l.Served != nil && l.Served.Age > 0 {
+		l.Served = &Served{l.Served.Age + d, l.Served.Short, l.Served.Stale}
 	}
 	return l
 }
@@ -51,11 +69,24 @@ type lack struct {
 	forked bool
 	first  vclock.Seq       // the op that made is about
 	made   protocol.Instant // when it was written
+
+	since  protocol.Instant // all that the receiver lacks beyond goal came later
+	mark   vclock.Seq       // the head at markAt
+	markAt protocol.Instant
+}
+
+// serve adds a feed of which the receiver has so much.
+func (s *sender) serve(sum *Served, l *lack, held vclock.Seq) {
+	if held >= l.mark {
+		l.since, l.mark, l.markAt = l.markAt, l.head, s.n.host.Now()
+	}
+	short := held < l.goal
+	sum.Age, sum.Short, sum.Stale = max(sum.Age, s.n.since(l.since)), sum.Short || short, sum.Stale || short && s.n.since(l.made) > AwayAfter
 }
 
 // measure works out the lag of the receiver's region.
 func (s *sender) measure(v session.Reader) {
-	lag := Lag{Counting: true, Counted: true, Filled: s.number, Silent: s.n.since(s.heard)}
+	lag := Lag{Counting: true, Counted: true, Filled: s.number, Silent: s.n.since(s.heard), Served: &Served{}}
 	for _, f := range slices.SortedFunc(maps.Keys(s.lacks), protocol.Feed.Compare) {
 		l, held := s.lacks[f], s.held[f]
 		if l.first != held+1 {
@@ -68,6 +99,9 @@ func (s *sender) measure(v session.Reader) {
 		lag.Ops, lag.Age = lag.Ops+uint64(l.head-held), max(lag.Age, s.n.since(l.made))
 		if held < l.goal {
 			lag.Filled = 0
+		}
+		if s.n.placed.Serves(s.to.name, f.Space) {
+			s.serve(lag.Served, l, held)
 		}
 	}
 	if !s.n.noteLag(s.to, lag) && s.ended { // another node of this region has the link now
@@ -105,6 +139,9 @@ func (n *Node) lagOf(p *peer) Lag { return p.lag.after(n.since(p.lagAt)) }
 // HearShared takes a message of another node of this region.
 func (n *Node) HearShared(data []byte) {
 	m, _ := n.take(n.cfg.Region, data)
+	if m.Filled != nil {
+		n.hearFilled(*m.Filled)
+	}
 	for _, p := range n.peers {
 		if m.Report != nil && m.Report.Lags[p.name].Counting {
 			n.noteLag(p, m.Report.Lags[p.name])
@@ -130,7 +167,7 @@ func (n *Node) tellReports() {
 }
 
 func (n *Node) reaches(p *peer) bool {
-	return p != nil && p.heard != 0 && n.since(p.heard) < AwayAfter
+	return p != nil && p.heard != 0 && n.since(max(p.heard, p.flowed)) < AwayAfter
 }
 
 // Standing is what a node knows of one region.
@@ -139,6 +176,9 @@ type Standing struct {
 	Report Report        // the last one; zero if none has come since the start
 	Silent time.Duration // since it came, or since the start
 	Away   bool
+	Flows  bool // its ops arrive at this node
+	// Unfilled is [Config.Unfilled] as it stands now; only of the own region.
+	Unfilled bool
 }
 
 // Standings is what a node knows of all regions.
@@ -154,32 +194,13 @@ func (list Standings) Of(region string) Standing {
 	return Standing{Region: region, Away: true}
 }
 
-// Unfilled says what the joining regions of a placing still wait for. It is empty when each of them has what the serving
-// regions had when they learned of the map.
-func (list Standings) Unfilled(placed *region.Map, p region.Placing) string {
-	rule := placed.Rule(p.Pattern)
-	for _, from := range rule.Regions {
-		for _, to := range rule.Joining {
-			switch lag := list.Of(from).Report.Lags[to]; {
-			case !placed.Has(from) || !slices.Contains(p.Regions, to) || lag.Filled == placed.Number:
-			case list.Of(from).Away || list.Of(to).Away:
-				return fmt.Sprintf("%s and %s are not both ready and connected", from, to)
-			case lag.Ops > 0:
-				return fmt.Sprintf("%s lacks %d ops of %s", to, lag.Ops, from)
-			default:
-				return fmt.Sprintf("%s compares its spaces with %s", to, from)
-			}
-		}
-	}
-	return ""
-}
-
 // Standings returns what this node knows of each region, its own first.
 func (n *Node) Standings() Standings {
 	n.Wake()
-	list := Standings{{Region: n.cfg.Region, Report: n.Report()}}
+	list := Standings{{Region: n.cfg.Region, Report: n.Report(), Unfilled: n.unfilled}}
 	for _, p := range n.peers {
-		s := Standing{Region: p.name, Report: p.report, Silent: n.since(p.heard), Away: !n.reaches(p)}
+		s := Standing{Region: p.name, Report: p.report, Silent: n.since(p.heard), Away: !n.reaches(p),
+			Flows: p.flowed != 0 && n.since(p.flowed) < AwayAfter}
 		s.Report.Lags = map[string]Lag{}
 		for _, to := range n.placed.Others(p.name) {
 			s.Report.Lags[to] = p.report.Lags[to].after(s.Silent)

@@ -18,6 +18,7 @@ type message struct {
 	Report *Report   `json:"report,omitempty"`
 	Ask    *question `json:"ask,omitempty"`
 	Answer *answer   `json:"answer,omitempty"`
+	Filled *bool     `json:"filled,omitempty"` // within a region; see [Node.checkFilled]
 
 	frames []*protocol.Frame // of Ops
 }

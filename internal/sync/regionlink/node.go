@@ -76,6 +76,8 @@ type Config struct {
 	Partitions   int
 	// Page replaces the number of heads or ops in one message; for the simulator.
 	Page int
+	// Unfilled says that the store was empty at a start, and has not been level with the other regions since.
+	Unfilled bool
 }
 
 // Node is a core node's part in the exchange with other regions.
@@ -89,6 +91,8 @@ type Node struct {
 	reads   loop.Reads
 	spaces  map[string]bool // that the store has
 	leaving leaving
+
+	unfilled bool // see [Config.Unfilled]
 
 	asked  map[uint64]*asking
 	waits  map[string][]*wait // by space
@@ -109,6 +113,7 @@ type peer struct {
 	sender   *sender   // nil: it does not pull from this node
 
 	heard  protocol.Instant // when report came; zero: never
+	flowed protocol.Instant // when ops came last. On a thin line, reports wait behind them
 	report Report
 	lag    Lag // what it lacks of this region, as known at lagAt
 	lagAt  protocol.Instant
@@ -116,7 +121,7 @@ type peer struct {
 
 // New makes the node. The host must have a map, and must have been noting the feeds that move.
 func New(host Host, cfg Config, rng *rand.Rand) (*Node, error) {
-	n := &Node{host: host, cfg: cfg, rng: rng, spaces: map[string]bool{}, asked: map[uint64]*asking{}, waits: map[string][]*wait{}}
+	n := &Node{host: host, cfg: cfg, rng: rng, unfilled: cfg.Unfilled, spaces: map[string]bool{}, asked: map[uint64]*asking{}, waits: map[string][]*wait{}}
 	for p := range cfg.Partitions {
 		n.packers = append(n.packers, loop.Packer{Host: host, Partition: p})
 	}
@@ -239,6 +244,7 @@ func (n *Node) Tick() {
 	}
 	n.tellReports()
 	if ready {
+		n.checkFilled()
 		n.leave()
 	}
 }
@@ -266,6 +272,9 @@ func (n *Node) HearReply(region string, data []byte) {
 	switch {
 	case p == nil:
 	case m.Ops != nil && p.receiver != nil:
+		if len(m.frames) > 0 {
+			p.flowed = n.host.Now()
+		}
 		p.receiver.hear(m.Ops, m.frames)
 	case m.Answer != nil:
 		n.answered(p, m.Answer)

@@ -211,7 +211,7 @@ func (s *sender) lacking(h protocol.FeedHead) *lack {
 		return nil
 	}
 	if s.lacks[h.Feed] == nil {
-		s.lacks[h.Feed] = &lack{}
+		s.lacks[h.Feed] = &lack{markAt: s.n.host.Now()}
 	}
 	l := s.lacks[h.Feed]
 	l.head = max(l.head, h.Seq)

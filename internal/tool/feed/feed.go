@@ -34,6 +34,8 @@ type Sink interface {
 
 // Feed passes changes on.
 type Feed struct {
+	served bool // a node has served the space to this feed
+
 	API   API
 	Space string
 	Name  string // each name has its own position
@@ -139,7 +141,9 @@ func (f *Feed) call(ctx context.Context, call client.Call, answer any) error {
 	for failures := 1; ; failures++ {
 		err := f.API.Do(ctx, call, answer)
 		p, answered := errors.AsType[*client.Problem](err)
-		passing := errors.Is(err, client.ErrUnreachable) || answered && (p.Status >= 500 || p.Status == http.StatusTooManyRequests)
+		passing := errors.Is(err, client.ErrUnreachable) || answered && (p.Status >= 500 || p.Status == http.StatusTooManyRequests) ||
+			f.served && client.IsCode(err, "space_elsewhere") // the space has moved, and the client goes on to its next node
+		f.served = f.served || err == nil
 		if !passing || ctx.Err() != nil {
 			return err
 		}

@@ -28,12 +28,13 @@ export function labelEditor(labels, change) {
   );
 }
 
-/** Erases by label, after a confirmation. */
+/** Erases by label, after a person has confirmed the count. */
 export class Eraser {
   #app;
   #space;
   #erased;
   #label = ""; // that waits for the confirmation
+  #preview; // of that label
   #outcome;
 
   /** erased is called after each erasure. */
@@ -46,14 +47,41 @@ export class Eraser {
     this.#app.draw();
   }
 
+  #fail(error) {
+    this.#show("", h("p", { className: "card bad", role: "alert" }, error.detail ?? error.message));
+  }
+
+  get #path() {
+    return `/v1/spaces/${encodeURIComponent(this.#space)}/erasures`;
+  }
+
+  async #count(label) {
+    this.#show("", h("p", { className: "card", role: "status" }, "Counting …"));
+    try {
+      this.#preview = await this.#app.client.call("GET", `${this.#path}/preview?${new URLSearchParams({ label })}`);
+      this.#show(label);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #question(label) {
+    const { sessions, names, waits } = this.#preview;
+    const which = names.length > 0 ? ` (${names.join(", ")}${sessions > names.length ? ", …" : ""})` : "";
+    const doubt = waits ? ` The count may be wrong: ${waits}.` : "";
+    return `Erase ${plural(sessions, "conversation")} with ${label}${which} in the space ${this.#space}, at all sites, and those that arrive later?${doubt} This cannot be undone.`;
+  }
+
   async #erase(label) {
     const status = (text) => this.#show("", h("p", { className: "card", role: "status" }, text));
     status("Erasing …");
     try {
-      const { id, sessions } = await this.#app.client.eraseLabel(label, { space: this.#space });
-      status(`Erased ${plural(sessions, "conversation")}. The request has the id ${id}.`);
+      const body = { label, max_sessions: this.#preview.waits ? undefined : this.#preview.sessions };
+      const { id, sessions, waits } = await this.#app.client.eraseLabel(label, { space: this.#space, body });
+      const done = waits ? `${plural(sessions, "conversation")} will be erased later, because ${waits}.` : `Erased ${plural(sessions, "conversation")}.`;
+      status(`${done} The request has the id ${id}.`);
     } catch (error) {
-      this.#show("", h("p", { className: "card bad", role: "alert" }, error.detail ?? error.message));
+      this.#fail(error);
       return;
     }
     await this.#erased();
@@ -65,12 +93,12 @@ export class Eraser {
       "details",
       { key: "erase", className: "labelling" },
       h("summary", {}, "Erase by label"),
-      labelForm("Erase …", (text) => this.#show(text)),
+      labelForm("Erase …", (text) => this.#count(text)),
       label &&
         h(
           "div",
           { className: "card warn", role: "alert" },
-          h("p", {}, `Erase all conversations with ${label} in the space ${this.#space}, at all sites? This cannot be undone.`),
+          h("p", {}, this.#question(label)),
           h("button", { onclick: () => this.#erase(label) }, "Erase for good"),
           " ",
           h("button", { onclick: () => this.#show("") }, "Cancel"),

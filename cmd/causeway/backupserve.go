@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"log/slog"
+	"net"
+	"net/http"
+	"path/filepath"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/edge"
+	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/store/inventory"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
+)
+
+// serveBackup restores a backup into a directory, and returns a client that reads it. The node does not run, so it neither
+// expires nor erases anything. Its address has a secret path, which keeps the other users of the machine out.
+func serveBackup(ctx context.Context, file, dir string, keys *keyring.Ring) (api *client.Client, stop func() error, _ error) {
+	look, _, err := restore([]string{file, dir}, keys, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	opts, quiet := store.DefaultOptions(dir), slog.New(slog.DiscardHandler)
+	if look.Role == "core" {
+		opts = store.CoreOptions(filepath.Join(dir, inventory.CoreStore))
+	}
+	opts.Keys, opts.Log, opts.ReserveBytes = keys, quiet, 0
+	n, err := node.Open(node.Config{Name: look.Node, Role: look.Role, Cluster: look.Cluster, Spaces: []string{node.AllSpaces}, Data: dir,
+		Store: opts, Clock: edge.DefaultConfig().Clock, Alone: true, Log: quiet})
+	if err != nil {
+		return nil, nil, err
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, nil, errors.Join(err, n.Close())
+	}
+	secret, server := "/"+rand.Text(), httpapi.NewServer(n, httpapi.Options{Files: n.Files()}).HTTP
+	server.Handler = http.StripPrefix(secret, server.Handler)
+	served := make(chan error, 1)
+	go func() { served <- server.Serve(listener) }()
+	stop = func() error {
+		err := server.Shutdown(context.WithoutCancel(ctx))
+		if ended := <-served; !errors.Is(ended, http.ErrServerClosed) {
+			err = errors.Join(err, ended)
+		}
+		return errors.Join(err, n.Close())
+	}
+	if api, err = client.New("http://" + listener.Addr().String() + secret); err != nil {
+		return nil, nil, errors.Join(err, stop())
+	}
+	api.Tries = 1
+	return api, stop, nil
+}

@@ -1,0 +1,198 @@
+package main
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/client"
+	"github.com/causeway-sync/causeway/internal/format/chatfile"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/session"
+)
+
+func runUnerase(ctx context.Context, args []string, std streams) (err error) {
+	var u unerasing
+	var storeKey storeKeyFlags
+	fs := newFlags("unerase", "[flags] ID BACKUP\n\nRestores the sessions of one erasure from a backup. causeway erasures shows the ID.", std)
+	u.bindSpace(fs)
+	storeKey.bind(fs)
+	fs.BoolVar(&u.merge, "merge", false, "add the old messages to a session whose name has been opened again")
+	rest, err := parseArgs(fs, args, 2, 2)
+	if err != nil {
+		return err
+	}
+	ring, err := storeKey.read(ctx, fs, std)
+	if err != nil {
+		return err
+	}
+	if u.importer.client, err = u.importOptions.client(); err != nil {
+		return err
+	}
+	found, err := u.ask(ctx, rest[0])
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "causeway-unerase-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	old, stop, err := serveBackup(ctx, rest[1], filepath.Join(dir, "data"), ring)
+	if err != nil {
+		return fmt.Errorf("%s: %w", rest[1], err)
+	}
+	defer func() { err = errors.Join(err, stop()) }()
+	u.std, u.old = std, exporter{client: old, once: old, files: filepath.Join(dir, "files")}
+	for _, space := range slices.Sorted(maps.Keys(found)) {
+		if err := u.inSpace(ctx, space, found[space]); err != nil {
+			return err
+		}
+	}
+	fmt.Fprintf(std.out, "restored %s, %s\n", plural(u.restored, "session"), plural(int(u.turns.Load()), "message"))
+	if u.failed > 0 {
+		return fmt.Errorf("not restored, or not as a whole: %s", plural(u.failed, "session"))
+	}
+	return nil
+}
+
+// unerasing copies sessions from a backup into the cluster.
+type unerasing struct {
+	importer
+	old              exporter
+	std              streams
+	merge            bool
+	restored, failed int
+}
+
+// ask returns the sessions of an erasure by space. A request for all spaces is looked for in each space of the node.
+func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Undoing, error) {
+	spaces, everywhere := []string{u.space}, strings.HasPrefix(id, erasure.EverywherePrefix)
+	if everywhere {
+		var err error
+		if spaces, err = spacesOf(ctx, u.importer.client); err != nil {
+			return nil, err
+		}
+	}
+	found := map[string]*service.Undoing{}
+	for _, space := range spaces {
+		var undoing service.Undoing
+		call := client.Call{Method: http.MethodPost, Path: client.Path(space, "", "/erasures/"+url.PathEscape(id)+"/undo")}
+		if err := u.importer.client.Do(ctx, call, &undoing); err == nil {
+			found[space] = &undoing
+		} else if !everywhere || !client.IsCode(err, "not_found") {
+			return nil, err
+		}
+	}
+	if len(found) == 0 {
+		return nil, fmt.Errorf("the node knows of no erasure %s", id)
+	}
+	return found, nil
+}
+
+// errOtherRequest says that a session rightly stays erased.
+var errOtherRequest = errors.New("stays erased, because another request covers it")
+
+func (u *unerasing) inSpace(ctx context.Context, space string, undoing *service.Undoing) error {
+	u.space, u.old.space = space, space
+	for _, name := range undoing.Kept {
+		fmt.Fprintf(u.std.out, "%s/%s: %v\n", space, plain(name), errOtherRequest)
+	}
+	for _, exact := range undoing.Sessions {
+		name, _ := session.NameOf(exact)
+		switch err := u.restore(ctx, exact, undoing.Labels); {
+		case err == nil:
+			u.restored++
+		case errors.Is(err, errOtherRequest):
+			fmt.Fprintf(u.std.out, "%s/%s: %v\n", space, plain(name), err)
+		case !isFault(err):
+			return fmt.Errorf("%s/%s: %w; run the same command again", space, name, err)
+		default:
+			u.failed++
+			fmt.Fprintf(u.std.err, "%s/%s: %s\n", space, plain(name), plain(err.Error()))
+		}
+	}
+	return nil
+}
+
+// restore writes an erased session as the next session of its name.
+func (u *unerasing) restore(ctx context.Context, exact string, erasedLabels map[string]time.Time) error {
+	doc, err := u.old.client.Session(u.space, exact).Document(ctx)
+	if isGone(err) {
+		return errors.New("the backup does not have the session")
+	} else if err != nil {
+		return err
+	}
+	for key, value := range doc.Labels {
+		hash := session.LabelHash(key + "=" + value)
+		if erasedLabels[hex.EncodeToString(hash[:])].After(doc.CreatedAt.Add(-time.Minute)) { // clocks differ
+			return errOtherRequest
+		}
+	}
+	read := u.old.fetch(ctx, exact)
+	if read.err != nil {
+		return read.err
+	}
+	c := &read.Conversation
+	name, generation := session.NameOf(exact)
+	c.ID = exact
+	if err := u.old.addFiles(ctx, c); err != nil {
+		return err
+	}
+	c.ID = session.SessionOf(name, generation+1)
+	switch _, err = u.conversation(ctx, c, false); {
+	case client.IsCode(err, "session_erased"):
+		return errors.New("the name was opened again, and erased or cleared since")
+	case client.IsCode(err, "session_exists") && !u.merge:
+		return errors.New("the name was opened again; if that is the same conversation, repeat the command with --merge")
+	case client.IsCode(err, "session_exists"):
+		c.ID = name
+		err = u.mergeInto(ctx, c, doc.Labels)
+	}
+	if err != nil {
+		return err
+	}
+	ids, err := filesIn(c)
+	if err == nil {
+		err = putFiles(ctx, u.importer.client.Session(u.space, c.ID), u.old.files, ids)
+	}
+	if err == nil && len(c.Lacks) > 0 {
+		err = fmt.Errorf("restored without %s that the backup lacks", plural(len(c.Lacks), "file"))
+	}
+	return err
+}
+
+// mergeInto adds a conversation to the open session of its name. That session gets the labels first, so that a later erasure
+// finds the messages.
+func (u *unerasing) mergeInto(ctx context.Context, c *chatfile.Conversation, labels map[string]string) error {
+	now, err := u.importer.client.Session(u.space, c.ID).Document(ctx)
+	if err != nil {
+		return err
+	}
+	for key, value := range labels {
+		if other, has := now.Labels[key]; has && other != value {
+			return fmt.Errorf("not merged: the open session has another value of the label %s", key)
+		}
+	}
+	if len(labels) > 0 {
+		body, err := encodeJSON(labels)
+		if err == nil {
+			err = u.importer.client.Do(ctx, client.Call{Method: http.MethodPatch, Path: client.Path(u.space, c.ID, "/labels"), Body: body}, nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	_, err = u.conversation(ctx, c, true)
+	return err
+}

@@ -1,0 +1,96 @@
+package core
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// This file carries requests to erase a label in all spaces between the trust records and the store.
+
+// everywhereEvery is the pause between two looks for new requests.
+const everywhereEvery = time.Second
+
+// abroad implements [node.Cluster].
+type abroad struct{ *Core }
+
+func (c abroad) Announce(ctx context.Context, request session.Everywhere) error {
+	q := trust.Everywhere{Everywhere: request, Regions: append(c.placed().Others(c.region()), c.region())}
+	if err := c.ledger.Announce(ctx, q.Record(), q); err != nil {
+		return err
+	}
+	return c.takeUp(ctx, &q)
+}
+
+func (c abroad) Tallies(ctx context.Context, ask service.TallyAsk) (reports []service.LabelReport) {
+	placed, told := c.placed(), c.regions.Tallies(ctx, ask)
+	for _, name := range placed.Others(c.region()) {
+		report, answered := told[name]
+		if !answered && placed.HoldsAny(name) {
+			report.Regions = []service.ErasureRegion{{Region: name, State: erasure.NotHeard}}
+			report.NotCovered = []string{"region " + name + ", which does not answer or runs a release before 0.4.0"}
+		} else if !answered {
+			continue
+		}
+		reports = append(reports, report)
+	}
+	for _, r := range placed.Orphans() {
+		reports = append(reports, service.LabelReport{NotCovered: []string{r.Pattern + ", which is " + placed.Describe(&r)}})
+	}
+	return reports
+}
+
+// tally answers another region about the spaces that it does not serve, and whose home is this region.
+func (c *Core) tally(ctx context.Context, asker string, ask service.TallyAsk) (service.LabelReport, error) {
+	placed := c.placed()
+	return c.node.Tally(ctx, ask, func(space string) bool { return placed.IsHome(c.region(), space) && !placed.Serves(asker, space) })
+}
+
+// takeEverywhere puts the requests of the trust records into the store, until ctx ends.
+func (c *Core) takeEverywhere(ctx context.Context) error {
+	tick := time.NewTicker(everywhereEvery)
+	defer tick.Stop()
+	for seen, failing := 0, false; ; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-tick.C:
+		}
+		var list []trust.Everywhere
+		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })
+		// A node that is filled knows neither all spaces, nor whether its region has taken a request up.
+		for i := 0; i < len(list) && c.admits("") && !c.node.Behind(""); i, seen = i+1, seen+1 {
+			err := c.takeUp(ctx, &list[i])
+			if err != nil && !failing && ctx.Err() == nil {
+				c.log.Warn("a request to erase in all spaces is taken up later", slog.String("id", list[i].ID), slog.Any("error", err))
+			}
+			if failing = err != nil; failing {
+				break
+			}
+		}
+	}
+}
+
+// takeUp stores a request. The first node of a region that does so has it written into all spaces, also into those that only
+// certificates name so far. Their edges then learn of the request.
+func (c *Core) takeUp(ctx context.Context, q *trust.Everywhere) error {
+	var all bool
+	var named []string
+	c.ledger.Read(func(b *trust.Ledger) {
+		if all = b.Untaken(q, c.region()); all {
+			for _, n := range b.Nodes() {
+				named = append(named, n.Named()...)
+			}
+		}
+	})
+	err := c.node.StoreEverywhere(ctx, q.Everywhere, named, all)
+	if err != nil || !all {
+		return err
+	}
+	return c.ledger.Announce(ctx, q.TakenRecord(c.region()), struct{}{})
+}

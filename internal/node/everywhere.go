@@ -1,0 +1,213 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/clocksync"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store"
+	"github.com/causeway-sync/causeway/internal/sync/erasure"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Cluster is how a core node with a certificate reaches the other core nodes and regions about erasures in all spaces.
+type Cluster interface {
+	// Announce tells all core nodes of a request. Each of them calls [Node.StoreEverywhere].
+	Announce(context.Context, session.Everywhere) error
+	// Tallies returns a report of each other region on the spaces that this region does not serve.
+	Tallies(context.Context, service.TallyAsk) []service.LabelReport
+}
+
+// EraseThrough is called before the API is served.
+func (n *Node) EraseThrough(c Cluster) { n.cluster = c }
+
+// notAtAnEdge is what a request or a report lacks that is made at an edge with a core.
+const notAtAnEdge = "the spaces that this edge does not carry; ask a core node"
+
+// EraseEverywhere implements [service.Eraser]. It goes on after a space that fails, and returns the errors of all.
+func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level service.Durability) (done service.ErasedEverywhere, err error) {
+	do := cmd.Do.(session.EraseLabel)
+	spaces, err := n.Spaces(ctx)
+	if err = cmp.Or(n.member(), err); err != nil {
+		return done, err
+	}
+	n.awaitWhole(ctx, "")
+	q := n.everywhere(&cmd, do.Label)
+	if err := n.checkBound(ctx, q.Label, do.AtMost); err != nil {
+		return done, err
+	}
+	done = service.ErasedEverywhere{ID: q.ID, Spaces: []service.ErasedInSpace{}, NotCovered: []string{}}
+	switch {
+	case n.cluster != nil:
+		err = n.cluster.Announce(ctx, q)
+	case n.survey != nil: // without certificates there is one region, and each core node gets every space
+		err = n.StoreEverywhere(ctx, q, nil, false)
+	case !n.cfg.Alone:
+		done.NotCovered = append(done.NotCovered, notAtAnEdge)
+	}
+	if err != nil {
+		return done, err
+	}
+	for _, space := range spaces {
+		if refused := n.writable(space); refused != nil {
+			done.NotCovered = append(done.NotCovered, refused.Error())
+			continue
+		}
+		a, failed := n.eraseLabel(ctx, q.Command(space), session.EraseLabel{Label: do.Label}, level)
+		if failed != nil {
+			err = errors.Join(err, fmt.Errorf("space %s: %w", space, failed))
+		}
+		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased,
+			Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits})
+	}
+	return done, err
+}
+
+// everywhere makes the request of a command. A retry under the same key gets the same id.
+func (n *Node) everywhere(cmd *session.Command, label string) session.Everywhere {
+	id, now := sha256.Sum256([]byte(cmp.Or(cmd.Key, rand.Text())+"\x00"+label)), n.clock.Now()
+	key, _, _ := strings.Cut(label, "=")
+	return session.Everywhere{ID: erasure.EverywherePrefix + hex.EncodeToString(id[:8]), Key: key, Label: session.LabelHash(label),
+		At: clocksync.Stamp{Wall: now.Wall, Trust: now.Trust}, Actor: cmd.Actor, Subject: cmd.Subject}
+}
+
+func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint64) error {
+	if most == nil {
+		return nil
+	}
+	if err := n.mayCount(""); err != nil {
+		return err
+	}
+	count, err := n.ReportLabel(ctx, service.TallyAsk{Label: label, Count: true})
+	if err == nil && uint64(count.Left) > *most {
+		err = fmt.Errorf("%d sessions, at most %d: %w", count.Left, *most, session.ErrTooManySessions)
+	}
+	return err
+}
+
+// StoreEverywhere is [session.Everywhere.Store] for the spaces that the node serves: those that it stores, and the named ones.
+func (n *Node) StoreEverywhere(ctx context.Context, q session.Everywhere, named []string, all bool) error {
+	var known *session.Everywhere
+	err := n.View(func(r session.Reader) (err error) {
+		known, err = session.EverywhereFor(r, q.Label)
+		return err
+	})
+	if err != nil || known != nil && known.At.Wall >= q.At.Wall {
+		return err
+	}
+	return n.seen(n.store.Update(ctx, store.Erase, func(tx session.Tx) error {
+		spaces, err := replica.Spaces(tx) // in the commit: a space that comes later finds the request
+		spaces = slices.DeleteFunc(append(spaces, named...), func(space string) bool { return n.regions.Serves(space) != nil })
+		return errors.Join(err, q.Store(tx, spaces, all))
+	}))
+}
+
+// ReportLabel implements [service.Eraser].
+func (n *Node) ReportLabel(ctx context.Context, ask service.TallyAsk) (service.LabelReport, error) {
+	report, err := n.Tally(ctx, ask, func(string) bool { return true })
+	if err != nil {
+		return report, err
+	}
+	if n.cluster != nil {
+		for _, other := range n.cluster.Tallies(ctx, ask) {
+			addTally(&report, &other)
+		}
+	}
+	switch report.OnlyHere = n.survey == nil && !n.cfg.Alone; {
+	case ask.Count:
+		return report, nil
+	case report.OnlyHere:
+		report.Finished, report.NotCovered = false, append(report.NotCovered, notAtAnEdge)
+	case report.Request == nil && !n.cfg.Alone:
+		report.NotCovered = append(report.NotCovered, "spaces whose first data arrives later, because nobody has asked for all spaces")
+	}
+	report.Finished = report.Finished && (report.Spaces > 0 || report.Request != nil)
+	if slices.ContainsFunc(report.Nodes, func(n service.ErasureNode) bool { return n.State == erasure.Revoked }) {
+		report.NotCovered = append(report.NotCovered, "the disks of revoked devices")
+	}
+	report.NotCovered = append(report.NotCovered, "backups, exports, and what change feeds have passed on")
+	return report, nil
+}
+
+// Tally reports on a label in some of the spaces that the node serves.
+func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(space string) bool) (service.LabelReport, error) {
+	sum := service.LabelReport{LabelHash: hex.EncodeToString(ask.Label[:]), Checked: n.Wall().UTC(), Finished: true,
+		Regions: []service.ErasureRegion{}, Nodes: []service.ErasureNode{}, NotCovered: []string{}}
+	if w := n.wholeness(""); w.Lacks() {
+		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
+	}
+	err := n.View(func(r session.Reader) error {
+		q, err := session.EverywhereFor(r, ask.Label)
+		if q != nil {
+			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
+		}
+		return err
+	})
+	spaces, failed := n.Spaces(ctx)
+	if err = errors.Join(err, failed); err != nil {
+		return sum, err
+	}
+	for _, space := range slices.DeleteFunc(spaces, func(space string) bool { return !counts(space) }) {
+		one, err := n.tallySpace(ctx, space, ask, sum.Request != nil)
+		if err != nil {
+			return sum, err
+		}
+		addTally(&sum, &one)
+	}
+	return sum, nil
+}
+
+// tallySpace reports on the latest request for a label in one space. everywhere says that the cluster has a request too.
+func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAsk, everywhere bool) (one service.LabelReport, err error) {
+	latest := erasure.Ask{Space: space}
+	err = n.read(ctx, func(r session.Reader) error {
+		ids, due, err := session.Labelled(r, space, ask.Label)
+		if one.Left = len(ids); err != nil || ask.Count {
+			return err
+		}
+		log, err := readErasures(r, space)
+		if err != nil {
+			return err
+		}
+		if e, sessions := log.OfLabel(ask.Label); e != nil {
+			one.Spaces, one.Sessions, latest.Erasures = 1, sessions, []erasure.Ref{log.Ref(e)}
+		}
+		if due || one.Spaces == 0 && one.Left > 0 && !everywhere {
+			one.Open = 1
+		}
+		return nil
+	})
+	if one.Finished = one.Open == 0; err != nil || one.Spaces == 0 {
+		return one, err
+	}
+	regions, nodes, err := n.whoFinished(ctx, latest)
+	var report service.ErasureReport
+	noteStates(&report, 0, regions, nodes, true)
+	one.Finished, one.Regions, one.Nodes = one.Finished && report.Finished, report.Regions, report.Nodes
+	return one, err
+}
+
+// addTally adds a report on other spaces to a sum. Of each node and region, the least advanced state stays.
+func addTally(sum, more *service.LabelReport) {
+	sum.Spaces, sum.Sessions, sum.Left, sum.Open = sum.Spaces+more.Spaces, sum.Sessions+more.Sessions, sum.Left+more.Left, sum.Open+more.Open
+	sum.Finished, sum.NotCovered = sum.Finished && more.Finished, append(sum.NotCovered, more.NotCovered...)
+	sum.Regions = append(sum.Regions, more.Regions...)
+	slices.SortStableFunc(sum.Regions, func(a, b service.ErasureRegion) int {
+		return cmp.Or(cmp.Compare(a.Region, b.Region), erasure.CompareStates(a.State, b.State))
+	})
+	sum.Regions = slices.CompactFunc(sum.Regions, func(a, b service.ErasureRegion) bool { return a.Region == b.Region })
+	sum.Nodes = append(sum.Nodes, more.Nodes...)
+	slices.SortStableFunc(sum.Nodes, func(a, b service.ErasureNode) int {
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Key, b.Key), erasure.CompareStates(a.State, b.State))
+	})
+	sum.Nodes = slices.CompactFunc(sum.Nodes, func(a, b service.ErasureNode) bool { return a.Node == b.Node && a.Key == b.Key })
+}

@@ -1,0 +1,86 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// wholeness says whether the node has the whole of a space; with "", of all spaces that it serves.
+func (n *Node) wholeness(space string) loop.Wholeness {
+	c := loop.Copy{Unread: n.Unread(), Outlines: n.cfg.Sync.History > 0, Partners: n.regions.Partners(space)}
+	if space == "" {
+		c.Restored = n.gate.Ready() != nil
+	} else {
+		c.Restored = n.gate.Closed(space)
+	}
+	n.unlessComplete(func(u *loop.Uplink) { c.Fetching = u.Behind(space) || space == "" && u.BehindAnywhere() })
+	return c.Wholeness()
+}
+
+// MayLack implements [service.Host]. An edge knows for each session whether it may still come.
+func (n *Node) MayLack(space, id string) (yes bool) {
+	if n.cfg.Role == "core" {
+		return n.wholeness(space).Lacks()
+	}
+	n.unlessComplete(func(u *loop.Uplink) { yes = u.MayLack(space, id) })
+	return yes
+}
+
+// Behind implements [service.Service].
+func (n *Node) Behind(space string) bool { return n.wholeness(space).Lacks() }
+
+// complete returns [refusal.ErrIncomplete] if the node has yet to get what it is meant to have stored already.
+func (n *Node) complete() error {
+	err := n.inventory.Complete()
+	if w := n.wholeness(""); err == nil && w.Extent == loop.Filling {
+		err = fmt.Errorf("%w: %s", refusal.ErrIncomplete, w.Why)
+	}
+	return err
+}
+
+// Unread is [loop.Copy.Unread].
+func (n *Node) Unread() bool { return n.refilling.Load() || n.incomplete != nil && n.incomplete() }
+
+// LacksWhile says when a core node has not read its streams yet. Call it before the API is served.
+func (n *Node) LacksWhile(incomplete func() bool) { n.incomplete = incomplete }
+
+// filledKey says whether a core node whose store was empty at a start has been level with the other regions since.
+var filledKey = []byte("n/filled")
+
+// Unfilled reports whether a core node has to be filled by other regions, and keeps that for later starts. Call it before Run.
+func (n *Node) Unfilled() (yes bool, err error) {
+	err = n.store.Prepare(func(tx session.Tx) error {
+		filled, err := tx.Get(filledKey)
+		if yes = string(filled) == "no"; filled != nil || err != nil {
+			return unlessDamage(err)
+		}
+		spaces, err := replica.Spaces(tx)
+		if yes = err == nil && len(spaces) == 0; !yes {
+			return unlessDamage(err)
+		}
+		return tx.Put(filledKey, []byte("no"))
+	})
+	return yes, err
+}
+
+// unlessDamage lets a start go on after a damaged record, which the next read of it has repaired.
+func unlessDamage(err error) error {
+	if errors.Is(err, session.ErrCorrupt) {
+		return nil
+	}
+	return err
+}
+
+// Filled ends what [Node.Unfilled] has kept.
+func (n *Node) Filled(ctx context.Context) {
+	if err := n.Update(ctx, func(tx session.Tx) error { return tx.Put(filledKey, []byte("yes")) }); err != nil && ctx.Err() == nil {
+		n.cfg.Log.Warn("the next start waits for the other regions again", slog.Any("error", err))
+	}
+}

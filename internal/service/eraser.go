@@ -1,0 +1,139 @@
+package service
+
+import (
+	"context"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Eraser is what a node offers around erasures, beside the writes that erase.
+type Eraser interface {
+	// PreviewErasure says what the erasure of the query's session or label would remove.
+	PreviewErasure(context.Context, ErasureQuery) (ErasurePreview, error)
+	// EraseEverywhere carries out a command with a [session.EraseLabel] in all spaces of the cluster.
+	EraseEverywhere(context.Context, session.Command, Durability) (ErasedEverywhere, error)
+	// ReportLabel reports on a label in all spaces of the cluster.
+	ReportLabel(context.Context, TallyAsk) (LabelReport, error)
+	// Undoing says which sessions may be restored to undo the erasure with the query's ID.
+	Undoing(context.Context, ErasureQuery) (Undoing, error)
+}
+
+// ErasurePreview is what an erasure would remove.
+type ErasurePreview struct {
+	Space    string   `json:"space"`
+	Sessions int      `json:"sessions" doc:"that this node would erase"`
+	Names    []string `json:"names" doc:"of the first ten"`
+	Copies   int      `json:"copies,omitempty" doc:"nodes that may have the space; only a core node knows that"`
+	Waits    string   `json:"waits,omitempty" doc:"why the node may lack sessions or changes of labels"`
+	Empty    bool     `json:"empty_space,omitempty" doc:"the node has no session of this space at all; is its name misspelt?"`
+}
+
+// ErasedEverywhere answers a request for the whole cluster.
+type ErasedEverywhere struct {
+	ID         string          `json:"id"`
+	Spaces     []ErasedInSpace `json:"spaces" doc:"of this node; other regions and later spaces follow by themselves"`
+	NotCovered []string        `json:"not_covered" doc:"what the request does not reach"`
+}
+
+// ErasedInSpace is the request in one space.
+type ErasedInSpace struct {
+	ID         string     `json:"id"`
+	Space      string     `json:"space"`
+	Sessions   uint64     `json:"sessions"`
+	Version    string     `json:"version"`
+	Durability Durability `json:"durability"`
+	Degraded   bool       `json:"degraded,omitempty"`
+	Fallback   string     `json:"fallback,omitempty"`
+	Waits      string     `json:"waits,omitempty"`
+}
+
+// TallyAsk asks about a label in all spaces.
+type TallyAsk struct {
+	Label session.Digest `json:"label"`
+	Count bool           `json:"count,omitempty"` // only [LabelReport.Left] is wanted
+}
+
+// LabelReport says how far the erasure of a label is in the whole cluster. It names no space, so it may cross regions.
+type LabelReport struct {
+	LabelHash string          `json:"label_hash"`
+	Request   *ClusterRequest `json:"request,omitempty" doc:"the latest request for the whole cluster"`
+	Spaces    int             `json:"spaces" doc:"that have a request for the label"`
+	Sessions  int             `json:"sessions" doc:"erased so far"`
+	Left      int             `json:"left" doc:"sessions that have the label now, also those opened after the request"`
+	Open      int             `json:"open_spaces" doc:"spaces in which sessions have yet to be erased"`
+
+	Checked    time.Time       `json:"checked"`
+	Finished   bool            `json:"finished" doc:"no node of the cluster has the erased bytes any more"`
+	OnlyHere   bool            `json:"only_here,omitempty"`
+	Regions    []ErasureRegion `json:"regions"`
+	Nodes      []ErasureNode   `json:"nodes" doc:"each with its least advanced state in any space"`
+	NotCovered []string        `json:"not_covered" doc:"what this report cannot speak for"`
+}
+
+// ClusterRequest is a request to erase a label in all spaces.
+type ClusterRequest struct {
+	ID       string    `json:"id"`
+	LabelKey string    `json:"label_key"`
+	Actor    string    `json:"actor,omitempty"`
+	Subject  string    `json:"subject,omitempty"`
+	At       time.Time `json:"at"`
+}
+
+// Undoing lists the sessions of one erasure.
+type Undoing struct {
+	Sessions []string `json:"sessions" doc:"exact names of the sessions that only this request has erased"`
+	Kept     []string `json:"stay_erased" doc:"names of those that another request has erased too"`
+	// Labels is needed because a later request does not meet a session that is erased already.
+	Labels map[string]time.Time `json:"other_labels" doc:"when each other label, by its hash, was last to be erased in the space"`
+}
+
+// EraserGuard checks the client of each call before an [Eraser] gets it.
+type EraserGuard struct{ node Eraser }
+
+// GuardEraser puts a guard before a node; nil stays nil.
+func GuardEraser(node Eraser) Eraser {
+	if node == nil {
+		return nil
+	}
+	return EraserGuard{node}
+}
+
+// PreviewErasure needs the right that the erasure itself needs.
+func (g EraserGuard) PreviewErasure(ctx context.Context, q ErasureQuery) (ErasurePreview, error) {
+	if err := Check(ctx, Reach{token.Erase, q.Space, q.Session}); err != nil {
+		return ErasurePreview{}, err
+	}
+	preview, err := g.node.PreviewErasure(ctx, q)
+	preview.Empty = preview.Empty && Check(ctx, Read{Space: q.Space}) == nil
+	return preview, err
+}
+
+// everySpace is allowed only by a right for all spaces, and by no token that a pin keeps out.
+var everySpace = []Action{Reach{Right: token.Erase, Space: "*"}, Reach{Right: token.Erase}}
+
+// EraseEverywhere needs the right to erase in all spaces.
+func (g EraserGuard) EraseEverywhere(ctx context.Context, cmd session.Command, level Durability) (ErasedEverywhere, error) {
+	cmd.Space = "*"
+	if err := Check(ctx, append([]Action{Write{&cmd}}, everySpace...)...); err != nil {
+		return ErasedEverywhere{}, err
+	}
+	return g.node.EraseEverywhere(ctx, cmd, level)
+}
+
+// ReportLabel needs the same.
+func (g EraserGuard) ReportLabel(ctx context.Context, ask TallyAsk) (LabelReport, error) {
+	if err := Check(ctx, everySpace...); err != nil {
+		return LabelReport{}, err
+	}
+	return g.node.ReportLabel(ctx, ask)
+}
+
+// Undoing is for administrators.
+func (g EraserGuard) Undoing(ctx context.Context, q ErasureQuery) (Undoing, error) {
+	if err := Check(ctx, Administer{}); err != nil {
+		return Undoing{}, err
+	}
+	return g.node.Undoing(ctx, q)
+}
