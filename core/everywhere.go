@@ -39,10 +39,30 @@ func (c abroad) Tallies(ctx context.Context, ask service.TallyAsk) (reports []se
 		}
 		reports = append(reports, report)
 	}
-	for _, r := range placed.Orphans() {
+	for _, r := range placed.OutOfReach() {
 		reports = append(reports, service.LabelReport{NotCovered: []string{r.Pattern + ", which is " + placed.Describe(&r)}})
 	}
+	if !ask.Count {
+		for _, name := range c.untaken(ask.Label) {
+			reports = append(reports, service.LabelReport{Regions: []service.ErasureRegion{{Region: name, State: erasure.NotHeard}}})
+		}
+	}
 	return reports
+}
+
+// untaken lists the regions with spaces that have yet to take up a request for a label.
+func (c *Core) untaken(label session.Digest) (regions []string) {
+	placed := c.placed()
+	c.ledger.Read(func(b *trust.Ledger) {
+		for _, q := range b.EverywhereAfter(0) {
+			for _, name := range q.Regions {
+				if q.Label == label && b.Untaken(&q, name) && placed.HoldsAny(name) {
+					regions = append(regions, name)
+				}
+			}
+		}
+	})
+	return regions
 }
 
 // tally answers another region about the spaces that it does not serve, and whose home is this region.
@@ -64,7 +84,7 @@ func (c *Core) takeEverywhere(ctx context.Context) error {
 		var list []trust.Everywhere
 		c.ledger.Read(func(b *trust.Ledger) { list = b.EverywhereAfter(seen) })
 		// A node that is filled knows neither all spaces, nor whether its region has taken a request up.
-		for i := 0; i < len(list) && c.admits("") && !c.node.Behind(""); i, seen = i+1, seen+1 {
+		for i := 0; i < len(list) && c.admits("") && !c.node.CatchesUp(); i, seen = i+1, seen+1 {
 			err := c.takeUp(ctx, &list[i])
 			if err != nil && !failing && ctx.Err() == nil {
 				c.log.Warn("a request to erase in all spaces is taken up later", slog.String("id", list[i].ID), slog.Any("error", err))

@@ -203,6 +203,7 @@ func (r *regions) survey(ctx context.Context) {
 func (r *regions) situation() region.Situation {
 	s := region.Situation{Map: r.e.own.Map(), Now: time.Since(r.e.started), Spaces: r.named(), Roams: r.e.own.Rights().Everything()}
 	r.e.sync.Situation(&s)
+	s.Unsent = append(s.Unsent, r.e.node.Files().SpacesWaiting()...)
 	return s
 }
 

@@ -22,6 +22,11 @@ func (n *node) tellRegion() { n.stepEdge(loop.InRegion(n.placed, n.area.name, n.
 func (n *node) situation() region.Situation {
 	s := region.Situation{Map: n.placed, Now: time.Duration(n.instant()), Spaces: n.plan.named(), Roams: n.who.Everything()}
 	n.half.loop.Situation(&s)
+	for _, f := range n.files.disk {
+		if f.waits {
+			s.Unsent = append(s.Unsent, f.Space)
+		}
+	}
 	return s
 }
 
@@ -38,7 +43,8 @@ func (n *node) choose(c *region.Chooser) {
 	ready := slices.DeleteFunc(asked, func(name string) bool {
 		return !slices.ContainsFunc(n.w.areaOf(name).cores, func(core *node) bool {
 			n.learnFrom(core)
-			return core.listens() && n.w.net.flows(n, core) && core.core.regions.Ready()
+			return core.listens() && n.w.net.flows(n, core) && core.core.regions.Ready() &&
+				!core.core.regions.node.Standings().Partners(core.placed, "").Fill()
 		})
 	})
 	if !c.Choose(n.situation(), ready) {

@@ -121,6 +121,7 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
 			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs and TestSoakRestoreWithOneKey run it
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
+			case e.language == "console" && e.page == "docs/MISTAKES.md": // TestMistakesOfDocs runs it
 			case e.language == "console" && e.page == "docs/REGIONS.md": // TestRegionsOfDocs runs it
 			case e.page == "docs/INSTALL.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
 			case e.notRun != "":

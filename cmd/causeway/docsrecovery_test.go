@@ -40,7 +40,7 @@ func TestRecoveryOfDocs(t *testing.T) {
 	f.write("till-1")
 	f.does("core-1$ causeway cluster revoke stolen-1 --data data")
 	f.count("core-1")
-	f.follow("cluster keys", 4)
+	f.follow("cluster keys safe/core-1.keys", 4)
 
 	f.addEdge("till-2", "core-2")
 	f.join("till-9", "core-3")

@@ -73,7 +73,7 @@ func TestSoakDisksAndRestore(t *testing.T) {
 	f.tell("after the disks", 1)
 
 	stop = f.keepWriting("till-1", "till-2")
-	f.follow("cluster keys", 4)
+	f.follow("cluster keys safe/core-1.keys", 4)
 	f.addEdge("till-3", "core-3")
 	f.write("till-3")
 	f.does("core-2$ causeway cluster revoke stolen-2 --data data")
@@ -97,7 +97,7 @@ func TestSoakRestoreWithOneKey(t *testing.T) {
 	f.addEdge("till-1", "core-2")
 	f.write("till-1")
 	f.count("core-1")
-	f.follow("cluster keys", 4)
+	f.follow("cluster keys safe/core-1.keys", 4)
 	f.addEdge("till-2", "core-2")
 	f.write("till-1", "till-2")
 	f.lose("core-1", "core-2", "core-3")

@@ -33,6 +33,8 @@ func regionsGuardOperator(t *testing.T) {
 	us.prints("till", "cluster", "nodes")
 	for _, c := range []*regionCore{eu, us} {
 		c.refuses("cluster invite till", "connected in region eu", "--force")
+		admin := "Bearer " + c.admin("token", "create", "operator", "--scope", "admin")
+		c.ask("POST", "/v1/cluster/invitations", `{"node":"till"}`, "Authorization", admin).is(409, "would_cause_outage")
 		c.says("cluster invite till --force", "cwi_")
 	}
 
@@ -98,4 +100,6 @@ func regionsEraseEverywhere(t *testing.T) {
 	us.stop()
 	eu.refuses("erasures --label user=ann --all-spaces", "not finished")
 	eu.get("/v1/erasures?label=user=ann").is(200, "region us, which does not answer")
+	eu.refuses("erase --label user=bob --all-spaces --max-sessions 1", "cannot be counted without region us")
+	eu.get(bobs).is(200)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/client"
 	"github.com/causeway-sync/causeway/internal/format/chatfile"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -28,6 +29,7 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	u.bindSpace(fs)
 	storeKey.bind(fs)
 	fs.BoolVar(&u.merge, "merge", false, "add the old messages to a session whose name has been opened again")
+	fs.BoolVar(&u.repeated, "repeated", false, "later requests for the same label were the same mistake")
 	rest, err := parseArgs(fs, args, 2, 2)
 	if err != nil {
 		return err
@@ -38,6 +40,9 @@ func runUnerase(ctx context.Context, args []string, std streams) (err error) {
 	}
 	if u.importer.client, err = u.importOptions.client(); err != nil {
 		return err
+	}
+	if err := u.checkCluster(ctx, rest[1], ring); err != nil {
+		return fmt.Errorf("%s: %w", rest[1], err)
 	}
 	found, err := u.ask(ctx, rest[0])
 	if err != nil {
@@ -71,8 +76,24 @@ type unerasing struct {
 	importer
 	old              exporter
 	std              streams
-	merge            bool
+	merge, repeated  bool
 	restored, failed int
+}
+
+// checkCluster returns an error for a backup of another cluster. Its sessions may have the same names.
+func (u *unerasing) checkCluster(ctx context.Context, backup string, ring *keyring.Ring) error {
+	head, err := headOf(backup, ring)
+	if err != nil {
+		return err
+	}
+	var st service.Status
+	if err := u.importer.client.Do(ctx, client.Call{Method: http.MethodGet, Path: "/v1/status"}, &st); err != nil {
+		return err
+	}
+	if head.Cluster != st.Cluster || head.Root != "" && st.Trust != nil && head.Root != st.Trust.Root {
+		return fmt.Errorf("the backup is of %s in another cluster than that of %s", plain(head.Node), plain(st.Node))
+	}
+	return nil
 }
 
 // ask returns the sessions of an erasure by space. A request for all spaces is looked for in each space of the node.
@@ -92,6 +113,10 @@ func (u *unerasing) ask(ctx context.Context, id string) (map[string]*service.Und
 			found[space] = &undoing
 		} else if !everywhere || !client.IsCode(err, "not_found") {
 			return nil, err
+		}
+		if len(undoing.Again) > 0 && !u.repeated {
+			return nil, fmt.Errorf("nothing is restored, because the later request %s in %s erases the same label; "+
+				"if that was the same mistake, add --repeated", plain(strings.Join(undoing.Again, ", ")), space)
 		}
 	}
 	if len(found) == 0 {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,6 +42,20 @@ func TestUnerase(t *testing.T) {
 	c.ask("POST", erasures+"/"+id+"/undo", "").is(401)
 
 	unerase := []string{"unerase", id, backup, "--space", "shop", "--data", c.cfg.Data, "--store-key", "file:" + key}
+	other := newRegionCore(t, "core-1", nil)
+	other.admin("cluster", "found", "acme", "--name", "core-1")
+	other.start()
+	other.admin("backup", backup+"-of-staging")
+	if code, _, errs := cli(t, "", "unerase", id, backup+"-of-staging", "--space", "shop", "--data", c.cfg.Data); code != exitFailed ||
+		!strings.Contains(errs, "another cluster") {
+		t.Errorf("with the backup of another cluster: exit %d: %s", code, errs)
+	}
+	again := c.ask("POST", erasures, `{"label":"store=7"}`).is(200, `"sessions":0`).field("id")
+	if code, _, errs := cli(t, "", unerase...); code != exitFailed || !containsAll(errs, []string{again, "--repeated"}) {
+		t.Errorf("after a second request: exit %d: %s", code, errs)
+	}
+	c.get(s["bob"]).is(410)
+	unerase = append(unerase, "--repeated")
 	code, out, errs := cli(t, "", unerase...)
 	if code != exitFailed || !containsAll(out, []string{"shop/ann: stays erased", "restored 2 sessions"}) ||
 		!containsAll(errs, []string{"shop/later: the backup does not have", "shop/joe: the name was opened again"}) {
@@ -63,5 +78,37 @@ func TestUnerase(t *testing.T) {
 		return containsAll(line, []string{"undo-erasure", id, string(audit.KindAct)})
 	}) {
 		t.Errorf("the audit log has no undo: %q", lines)
+	}
+}
+
+// TestMistakesOfDocs runs the examples of docs/MISTAKES.md.
+//
+//test:norace tests a page, with the same nodes as other tests
+func TestMistakesOfDocs(t *testing.T) {
+	t.Parallel()
+	f := noMachines(t)
+	for _, step := range []string{
+		"eu-1$ causeway cluster found acme --region eu --config core.yaml",
+		"eu-1$ causeway core --config core.yaml",
+		"eu-1$ causeway cluster invite us-1 --core --region us --data data",
+		"us-1$ causeway cluster join cwi_… --data data",
+		"us-1$ causeway core --config core.yaml",
+		"eu-1$ causeway session create visit --space shop --label store=7 --data data",
+		"eu-1$ causeway backup safe/eu-1.backup.gz --data data",
+	} {
+		f.does(step)
+	}
+	var said string
+	for _, step := range stepsOf(t, "MISTAKES", "--dry-run", 2) {
+		said += f.does(step)
+	}
+	var erased struct{ ID string }
+	f.must(json.Unmarshal([]byte(f.does("eu-1$ causeway erase --label store=7 --space shop --json --data data")), &erased))
+	f.does("eu-1$ causeway store compact --data data") // causeway erasures fails until the bytes are gone
+	for _, step := range stepsOf(t, "MISTAKES", "unerase", 2) {
+		said += f.does(strings.Replace(step, "eu-1~k3x9a0qz.2", erased.ID, 1))
+	}
+	if !containsAll(said, []string{"shop: this erases 1 session for good (visit)", "* loses its copy in eu", erased.ID, "restored 1 session"}) {
+		t.Errorf("the examples say:\n%s", said)
 	}
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
@@ -88,10 +89,11 @@ func (n *Node) Undoing(ctx context.Context, q service.ErasureQuery) (u service.U
 		return u, err
 	}
 	n.awaitWhole(ctx, q.Space)
-	if why := n.wholeness(q.Space).HoldsUp(n.patience()); why != "" {
+	if w := n.wholeness(q.Space); w.Lacks() || w.HoldsUp(n.patience()) != "" {
+		why := cmp.Or(w.HoldsUp(n.patience()), w.Why)
 		return u, fmt.Errorf("other erasures may be missing here, because %s: %w", why, refusal.ErrUnavailable)
 	}
-	u = service.Undoing{Sessions: []string{}, Kept: []string{}, Labels: map[string]time.Time{}}
+	u = service.Undoing{Sessions: []string{}, Kept: []string{}, Again: []string{}, Labels: map[string]time.Time{}}
 	err = n.read(ctx, func(r session.Reader) error {
 		log, err := readErasures(r, q.Space)
 		if err != nil {
@@ -107,6 +109,9 @@ func (n *Node) Undoing(ctx context.Context, q service.ErasureQuery) (u service.U
 		}
 		for label, at := range found.Labels {
 			u.Labels[hex.EncodeToString(label[:])] = at.Time().UTC()
+		}
+		for _, later := range found.Again {
+			u.Again = append(u.Again, later.Dot.String())
 		}
 		u.Kept = append(u.Kept, found.Kept...)
 		return nil

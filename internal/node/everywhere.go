@@ -11,8 +11,11 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/causeway-sync/causeway/clocksync"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/erasure"
 	"github.com/causeway-sync/causeway/protocol/replica"
@@ -46,17 +49,6 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		return done, err
 	}
 	done = service.ErasedEverywhere{ID: q.ID, Spaces: []service.ErasedInSpace{}, NotCovered: []string{}}
-	switch {
-	case n.cluster != nil:
-		err = n.cluster.Announce(ctx, q)
-	case n.survey != nil: // without certificates there is one region, and each core node gets every space
-		err = n.StoreEverywhere(ctx, q, nil, false)
-	case !n.cfg.Alone:
-		done.NotCovered = append(done.NotCovered, notAtAnEdge)
-	}
-	if err != nil {
-		return done, err
-	}
 	for _, space := range spaces {
 		if refused := n.writable(space); refused != nil {
 			done.NotCovered = append(done.NotCovered, refused.Error())
@@ -68,6 +60,14 @@ func (n *Node) EraseEverywhere(ctx context.Context, cmd session.Command, level s
 		}
 		done.Spaces = append(done.Spaces, service.ErasedInSpace{ID: a.Request.String(), Space: space, Sessions: a.Erased,
 			Version: a.Version.String(), Durability: a.Durability, Degraded: a.Degraded, Fallback: a.Fallback, Waits: a.Waits})
+	}
+	switch { // last, or a sweep would write the request into a space before this node does
+	case n.cluster != nil:
+		err = errors.Join(err, n.cluster.Announce(ctx, q))
+	case n.survey != nil: // without certificates there is one region, and each core node gets every space
+		err = errors.Join(err, n.StoreEverywhere(ctx, q, nil, false))
+	case !n.cfg.Alone:
+		done.NotCovered = append(done.NotCovered, notAtAnEdge)
 	}
 	return done, err
 }
@@ -88,13 +88,19 @@ func (n *Node) checkBound(ctx context.Context, label session.Digest, most *uint6
 		return err
 	}
 	count, err := n.ReportLabel(ctx, service.TallyAsk{Label: label, Count: true})
-	if err == nil && uint64(count.Left) > *most {
-		err = fmt.Errorf("%d sessions, at most %d: %w", count.Left, *most, session.ErrTooManySessions)
+	switch {
+	case err != nil:
+		return err
+	case uint64(count.Left) > *most:
+		return fmt.Errorf("%d sessions, at most %d: %w", count.Left, *most, session.ErrTooManySessions)
+	case len(count.NotCovered) > 0:
+		return fmt.Errorf("the sessions cannot be counted without %s: %w", strings.Join(count.NotCovered, "; "), refusal.ErrUnavailable)
 	}
-	return err
+	return nil
 }
 
-// StoreEverywhere is [session.Everywhere.Store] for the spaces that the node serves: those that it stores, and the named ones.
+// StoreEverywhere is [session.Everywhere.Store] for the spaces that the node stores, and for those of the named ones that it
+// serves. In a space that is still moving here, the work waits until the node serves it.
 func (n *Node) StoreEverywhere(ctx context.Context, q session.Everywhere, named []string, all bool) error {
 	var known *session.Everywhere
 	err := n.View(func(r session.Reader) (err error) {
@@ -106,9 +112,13 @@ func (n *Node) StoreEverywhere(ctx context.Context, q session.Everywhere, named 
 	}
 	return n.seen(n.store.Update(ctx, store.Erase, func(tx session.Tx) error {
 		spaces, err := replica.Spaces(tx) // in the commit: a space that comes later finds the request
-		spaces = slices.DeleteFunc(append(spaces, named...), func(space string) bool { return n.regions.Serves(space) != nil })
-		return errors.Join(err, q.Store(tx, spaces, all))
+		return errors.Join(err, q.Store(tx, append(spaces, n.served(named)...), all))
 	}))
+}
+
+// served returns those of the spaces that the node serves.
+func (n *Node) served(spaces []string) []string {
+	return slices.DeleteFunc(slices.Clone(spaces), func(space string) bool { return n.regions.Serves(space) != nil })
 }
 
 // ReportLabel implements [service.Eraser].
@@ -145,7 +155,11 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 	if w := n.wholeness(""); w.Lacks() {
 		sum.Finished, sum.NotCovered = false, append(sum.NotCovered, fmt.Sprintf("what %s lacks: %s", n.cfg.Name, w.Why))
 	}
-	err := n.View(func(r session.Reader) error {
+	var due []session.DueErasure
+	err := n.View(func(r session.Reader) (err error) {
+		if due, err = session.DueErasures(r); err != nil {
+			return err
+		}
 		q, err := session.EverywhereFor(r, ask.Label)
 		if q != nil {
 			sum.Request = &service.ClusterRequest{ID: q.ID, LabelKey: q.Key, Actor: q.Actor, Subject: q.Subject, At: q.At.Time().UTC()}
@@ -156,15 +170,31 @@ func (n *Node) Tally(ctx context.Context, ask service.TallyAsk, counts func(spac
 	if err = errors.Join(err, failed); err != nil {
 		return sum, err
 	}
-	for _, space := range slices.DeleteFunc(spaces, func(space string) bool { return !counts(space) }) {
-		one, err := n.tallySpace(ctx, space, ask, sum.Request != nil)
-		if err != nil {
-			return sum, err
-		}
-		addTally(&sum, &one)
+	for _, d := range due { // a space that only certificates name so far has no ops
+		spaces = append(spaces, d.Space)
+	}
+	slices.Sort(spaces)
+	spaces = slices.DeleteFunc(n.served(slices.Compact(spaces)), func(space string) bool { return !counts(space) })
+	each := make([]service.LabelReport, len(spaces))
+	tallies, ctx := errgroup.WithContext(ctx)
+	tallies.SetLimit(talliesAtOnce)
+	for i, space := range spaces {
+		tallies.Go(func() (err error) {
+			each[i], err = n.tallySpace(ctx, space, ask, sum.Request != nil)
+			return err
+		})
+	}
+	if err := tallies.Wait(); err != nil {
+		return sum, err
+	}
+	for i := range each {
+		addTally(&sum, &each[i])
 	}
 	return sum, nil
 }
+
+// talliesAtOnce is how many spaces are asked about at a time. Each question waits for the nodes of all regions.
+const talliesAtOnce = 16
 
 // tallySpace reports on the latest request for a label in one space. everywhere says that the cluster has a request too.
 func (n *Node) tallySpace(ctx context.Context, space string, ask service.TallyAsk, everywhere bool) (one service.LabelReport, err error) {

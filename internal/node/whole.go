@@ -36,6 +36,9 @@ func (n *Node) MayLack(space, id string) (yes bool) {
 // Behind implements [service.Service].
 func (n *Node) Behind(space string) bool { return n.wholeness(space).Lacks() }
 
+// CatchesUp is [loop.Wholeness.CatchesUp] for all spaces.
+func (n *Node) CatchesUp() bool { return n.wholeness("").CatchesUp() }
+
 // complete returns [refusal.ErrIncomplete] if the node has yet to get what it is meant to have stored already.
 func (n *Node) complete() error {
 	err := n.inventory.Complete()

@@ -23,7 +23,7 @@ type Situation struct {
 	Roams  bool
 	// Working says that the edge is attached to a core node that reaches a majority of its region.
 	Working bool
-	// Unsent lists the spaces in which the edge has writes that no region has taken.
+	// Unsent lists the spaces in which the edge has writes or files that no region has taken.
 	Unsent []string
 	// Current lists those of Spaces of which the edge has all that the region in use has shown.
 	Current []string

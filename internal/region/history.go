@@ -104,6 +104,9 @@ func (h *History) Latest() (names []string) {
 
 // Removal names the first map without a region that was removed; empty if there is none.
 func (h *History) Removal(region string) (name string) {
+	if !h.merged.Removed(region) { // of two regions that have removed each other, one stays
+		return ""
+	}
 	number := 0
 	for _, m := range h.all {
 		if m.Heirs[region] != "" && (name == "" || m.Number < number) {

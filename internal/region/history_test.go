@@ -199,6 +199,9 @@ func TestRegionsRemoveEachOther(t *testing.T) {
 	if m := all[2].Map(); !slices.Equal(m.Regions, []string{"us", "ap"}) || !m.Serves("us", "shop") || m.Conflict == "" {
 		t.Errorf("got %s", textOf(t, m))
 	}
+	if eu, us := all[2].Removal("eu"), all[2].Removal("us"); eu != signed[1].name || us != "" {
+		t.Errorf("the removal of eu is %q, and that of us %q", eu, us)
+	}
 }
 
 // TestMapsOfRelease030: these do not say what they knew. An unpin by a later one holds, and so does a removal by an earlier one.

@@ -121,12 +121,12 @@ func (m *Map) HoldsAny(region string) bool {
 	return slices.ContainsFunc(m.Rules, func(r Rule) bool { return r.holds(region) || slices.Contains(r.Past(), region) })
 }
 
-// Orphans returns the rules whose spaces no region serves, because they are pinned to one that was removed.
-func (m *Map) Orphans() []Rule {
+// OutOfReach returns the rules with copies that get no ops: those of a removed region's pin, and contested ones.
+func (m *Map) OutOfReach() []Rule {
 	if m == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(m.Rules), func(r Rule) bool { return m.Has(r.Regions[0]) })
+	return slices.DeleteFunc(slices.Clone(m.Rules), func(r Rule) bool { return m.Has(r.Regions[0]) && len(r.Contested) == 0 })
 }
 
 // Accepts reports whether ops and files of a space may go to one region from another one.

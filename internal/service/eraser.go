@@ -85,6 +85,7 @@ type ClusterRequest struct {
 type Undoing struct {
 	Sessions []string `json:"sessions" doc:"exact names of the sessions that only this request has erased"`
 	Kept     []string `json:"stay_erased" doc:"names of those that another request has erased too"`
+	Again    []string `json:"asked_again" doc:"later requests for the same label; they want all these sessions erased too"`
 	// Labels is needed because a later request does not meet a session that is erased already.
 	Labels map[string]time.Time `json:"other_labels" doc:"when each other label, by its hash, was last to be erased in the space"`
 }
@@ -110,7 +111,7 @@ func (g EraserGuard) PreviewErasure(ctx context.Context, q ErasureQuery) (Erasur
 	return preview, err
 }
 
-// everySpace is allowed only by a right for all spaces, and by no token that a pin keeps out.
+// everySpace is allowed only by a right for all spaces, and by no token that a pin at this node keeps out.
 var everySpace = []Action{Reach{Right: token.Erase, Space: "*"}, Reach{Right: token.Erase}}
 
 // EraseEverywhere needs the right to erase in all spaces.

@@ -136,6 +136,7 @@ var facts = [...]struct{ names, noticed string }{
 		"an op came from another region; it was there already; a region gave way in a fork; something is tried again; a write reached level `remote`"},
 	{"failed_over region_changed region_removed",
 		"an edge left a region that failed; it returned, or followed a space; the administrator removed a region"},
+	{"placements_merged removal_learned", "a node merged two concurrent placements; a core node learned that its region was removed"},
 	{"space_elsewhere space_deleted space_not_deleted",
 		"a client asked in the wrong region; a core node deleted a space that has moved, or will try again"},
 	{"read_in_fork read_of_remains excuse_unreadable books_unreadable",

@@ -15,6 +15,7 @@ import-session {"messages": []}
 move-session {"to": "active"}
 patch-labels {"user": "ann", "guest": null}
 erase-by-label {"label": "user=bob"}
+erase-everywhere {"label": "user=bob"}
 set-expiry {"in": "30m"}
 patch-context {"parcel": {"shelf": 3}}
 adjust-context {"ops": [{"op": "add", "path": "/visits", "by": 1}, {"op": "insert", "path": "/tags", "value": "new"}]}

@@ -236,6 +236,9 @@ func (s *Service) Serves(space string) error {
 	return s.cfg.Own.Elsewhere(s.region, space)
 }
 
+// TakesEdges is the answer to an edge that looks for a region.
+func (s *Service) TakesEdges() bool { return s.Ready() && !s.Partners("").Fill() }
+
 // Partners is [regionlink.Standings.Partners].
 func (s *Service) Partners(space string) loop.Partners {
 	placed := s.cfg.Own.Map()

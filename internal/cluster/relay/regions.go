@@ -13,7 +13,7 @@ import (
 type Regions interface {
 	Hear(from trust.Identity, m trust.Message) error
 	RemoteFor(ask loop.RemoteAsk, then func(fallback string))
-	Ready() bool
+	TakesEdges() bool
 }
 
 // tellRemote answers an edge when a second region has its write.
@@ -39,7 +39,7 @@ func (r *Relay) tellReady(m trust.Message) error {
 	if err := json.Unmarshal(m.Data, &ask); err != nil {
 		return fmt.Errorf("question whether the region is ready: %w", err)
 	}
-	told := trust.ReadyTold{Ready: r.Regions.Ready()}
+	told := trust.ReadyTold{Ready: r.Regions.TakesEdges()}
 	r.Ledger.Read(func(b *trust.Ledger) { told.Placed = b.Placed(ask) })
 	return r.tell(m.Reply, told)
 }

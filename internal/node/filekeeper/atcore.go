@@ -18,6 +18,18 @@ func (k *Keeper) SessionsWaiting(space string) (ids []string) {
 	return slices.Compact(ids)
 }
 
+// SpacesWaiting lists the spaces that have files on their way to the core.
+func (k *Keeper) SpacesWaiting() (spaces []string) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, f := range k.waiting {
+		if len(spaces) == 0 || spaces[len(spaces)-1] != f.Space {
+			spaces = append(spaces, f.Space)
+		}
+	}
+	return spaces
+}
+
 // Owed reports whether this node has a file that it still has to bring to the core's quorum.
 func (k *Keeper) Owed(f protocol.File) bool { return !k.AtCore(f) }
 

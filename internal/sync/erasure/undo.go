@@ -12,6 +12,7 @@ import (
 type Undoing struct {
 	Sessions []string // as they are stored; of each name the latest one that the erasure has reached
 	Kept     []string // names that another request has erased too
+	Again    []*Entry // later requests for the same label
 	// Labels says when each other label was last to be erased. Such a request does not meet a session that is erased already.
 	Labels map[session.Digest]clocksync.Stamp
 }
@@ -25,6 +26,8 @@ func (l *Log) Undo(e *Entry) Undoing {
 		switch {
 		case p.Session == "" && p.Label != l.request(e).Label && p.At.Compare(u.Labels[p.Label]) > 0:
 			u.Labels[p.Label] = p.At
+		case p.Session == "" && p.Label == l.request(e).Label && !p.repeats(l.request(e)) && p.At.Compare(l.request(e).At) >= 0:
+			u.Again = append(u.Again, p)
 		case p.Session == "":
 		case p == e || e.Session == "" && l.request(p).repeats(e):
 			latest[name] = max(latest[name], generation)
@@ -35,7 +38,8 @@ func (l *Log) Undo(e *Entry) Undoing {
 	for _, name := range slices.Sorted(maps.Keys(latest)) {
 		if slices.ContainsFunc(byName[name], func(other *Entry) bool {
 			_, generation := session.NameOf(other.Session)
-			return generation >= latest[name] && (generation == latest[name] || other.earlier) && !l.request(other).asksAs(l.request(e))
+			same := l.request(other).repeats(l.request(e)) || slices.Contains(u.Again, l.request(other))
+			return generation >= latest[name] && (generation == latest[name] || other.earlier) && !same
 		}) {
 			u.Kept = append(u.Kept, name)
 		} else {
@@ -56,9 +60,4 @@ func (l *Log) request(e *Entry) *Entry {
 // repeats reports whether two entries are one request, which several nodes may have taken.
 func (e *Entry) repeats(other *Entry) bool {
 	return e == other || e.retry != "" && e.retry == other.retry && e.Label == other.Label && e.Session == other.Session
-}
-
-// asksAs reports whether two requests want the same.
-func (e *Entry) asksAs(other *Entry) bool {
-	return e.repeats(other) || e.Session == "" && other.Session == "" && e.Label == other.Label
 }

@@ -47,7 +47,7 @@ func (s *Sweep) nextErasure(d session.DueErasure) (do session.EraseDue, now bool
 	switch {
 	case d.Asked:
 		return do, true
-	case whole.Lacks():
+	case whole.CatchesUp():
 		delete(s.rounds, d.Space) // the wait for a silent region begins anew
 		return do, false
 	case s.Alone:

@@ -76,6 +76,24 @@ func TestCoreErasesOnlyWhenUpToDate(t *testing.T) {
 	}
 }
 
+func TestSilentRegionEndsTheWaitOfAnEmptyOne(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		partners       Partners
+		erases, avoids bool // avoids: an edge that looks for a region
+	}{
+		{Partners{Unfilled: true, Silent: time.Hour}, false, true},
+		{Partners{Unfilled: true, Unheard: true, Silent: time.Second}, false, true},
+		{Partners{Unfilled: true, Unheard: true, Short: true, Silent: time.Hour}, false, false},
+		{Partners{Unfilled: true, Unheard: true, Silent: time.Hour}, true, false},
+	} {
+		w := Copy{Partners: c.partners}.Wholeness()
+		if erases := w.HoldsUp(time.Hour) == ""; erases != c.erases || c.partners.Fill() != c.avoids || !w.Lacks() {
+			t.Errorf("%+v: erases %t, avoided %t, lacks %t", c.partners, erases, c.partners.Fill(), w.Lacks())
+		}
+	}
+}
+
 func TestCoreWaitsForTheRestOfABacklog(t *testing.T) {
 	t.Parallel()
 	h, edge := &labelSweeper{sweeper: &sweeper{stub: newStub(t, "core-1"), level: true}}, newPeer(t, "edge-1")

@@ -83,7 +83,8 @@ func everyKind(t *testing.T) *peer {
 		if err := (&rollout.Own{Version: "v"}).Keep(tx, space, rollout.Prefix+"prompt"); err != nil {
 			return err
 		}
-		for _, key := range []string{"n/part", "n/core/mall\x00edge-9~a", "n/contests", "n/migrations", "n/foreign", "n/erased/edge-1"} {
+		for _, key := range []string{"n/part", "n/core/mall\x00edge-9~a", "n/contests", "n/migrations", "n/foreign", "n/erased/edge-1",
+			"n/filled", "n/everywhere/label"} {
 			if err := tx.Put([]byte(key), []byte{1}); err != nil {
 				return err
 			}

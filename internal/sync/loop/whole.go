@@ -40,6 +40,12 @@ type Partners struct {
 	Age time.Duration
 }
 
+// fillPatience is how long the other regions must be silent before a region with an empty disk invites edges.
+const fillPatience = time.Minute
+
+// Fill reports whether the other regions are filling the own one. An edge then is better off in one of those.
+func (p Partners) Fill() bool { return p.Unfilled && (!p.Unheard || p.Silent < fillPatience) }
+
 // Wholeness says whether a node has the whole of a space. Each irreversible decision asks for it first.
 type Wholeness struct {
 	Extent   Extent
@@ -47,6 +53,7 @@ type Wholeness struct {
 	Outlines bool          // the node has all ops, but not all contents
 	silent   time.Duration // see [Partners]
 	age      time.Duration // likewise
+	stalled  bool          // the node is [Filling], and only silent regions could go on with that
 }
 
 // Wholeness judges a copy.
@@ -61,6 +68,7 @@ func (c Copy) Wholeness() Wholeness {
 		w.Extent, w.Why = Filling, "the node was restored, and has yet to fetch the erasures made since"
 	case c.Partners.Unfilled:
 		w.Extent, w.Why = Filling, "the node began with an empty disk, and has not got all that the other regions have"
+		w.stalled = c.Partners.Unheard && !c.Partners.Short
 	case c.Fetching:
 		w.Extent, w.Why = Behind, "a part of the space is still on its way from the core"
 	case c.Partners.Short:
@@ -74,10 +82,13 @@ func (c Copy) Wholeness() Wholeness {
 // Lacks reports whether the node knows that it has only a part of the space.
 func (w Wholeness) Lacks() bool { return w.Extent >= Behind }
 
+// CatchesUp reports whether the node lacks a part of the space for another reason than the silence of a region.
+func (w Wholeness) CatchesUp() bool { return w.Lacks() && !w.stalled }
+
 // Knows reports whether the node may decide by what was written until some time ago. A silent region does not count if
 // the decision has waited long enough for it.
 func (w Wholeness) Knows(ago time.Duration, waited bool) bool {
-	return w.age <= ago && (w.Extent == Whole || w.Extent == Unheard && waited)
+	return w.age <= ago && (w.Extent == Whole || !w.CatchesUp() && waited)
 }
 
 // concurrentFor is how long before a client's request a write in another region counts as concurrent with the request.
