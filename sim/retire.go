@@ -64,11 +64,21 @@ func (n *node) allSent() bool {
 func (n *node) checkNothingLeft() {
 	w := n.w
 	for _, op := range slices.Concat(n.disk.holds.wrote, n.disk.holds.received) {
-		if op.write.given == nil && !w.thawed[op.Dot.Origin] && len(op.write.ops) == 1 && w.needsEdge(n, op) {
+		if op.write.given == nil && !w.thawed[op.Dot.Origin] && len(op.write.ops) == 1 && w.needsEdge(n, op) && !n.lostInCrash(op) {
 			w.problem(nothingLeftBehind, n.lane, "it says that it has sent everything, and no core node has %v of %s", op.Dot, op.Space)
 			return
 		}
 	}
+}
+
+// lostInCrash reports whether an op was in a commit that a crash has broken off. The ledger has such an op because it may survive.
+func (n *node) lostInCrash(op *loggedOp) (lost bool) {
+	err := n.view(func(r session.Reader) error {
+		_, held, err := session.RecordAt(r, op.Space, op.Dot)
+		lost = !held && len(op.write.calls) == 0
+		return err
+	})
+	return lost && err == nil
 }
 
 // retiring names an edge whose retirement has not ended.
