@@ -158,6 +158,31 @@ func TestAuthorizeChecksAllScopesBeforeItReads(t *testing.T) {
 	}
 }
 
+func TestAuthorizeSeesEarlierWritesOfABatch(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		appendsTo, stored string // stored is the role of a message with the same id
+		want              error
+	}{
+		"a new message":       {"ann", "", nil},
+		"of another session":  {"bob", "", session.ErrNoMessage},
+		"an id that is taken": {"ann", "system", token.ErrRole},
+	} {
+		find := func(*session.Command, string) (session.Message, error) {
+			if c.stored == "" {
+				return session.Message{}, session.ErrNoMessage
+			}
+			return session.Message{Role: c.stored}, nil
+		}
+		err := Authorize(claims(t, "write:shop", "memory"), find,
+			&session.Command{Space: "shop", Session: c.appendsTo, Do: session.Append{Messages: []session.Draft{{ID: "m", Role: "memory"}}}},
+			&session.Command{Space: "shop", Session: "ann", Do: session.EditMessage{ID: "m", Content: []byte("{}")}})
+		if !errors.Is(err, c.want) {
+			t.Errorf("%s: got %v, want %v", name, err, c.want)
+		}
+	}
+}
+
 func TestAuthorizeCompletesCommands(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

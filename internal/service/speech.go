@@ -1,6 +1,7 @@
 package service
 
 import (
+	"errors"
 	"cmp"
 	"fmt"
 	"iter"
@@ -193,8 +194,8 @@ func Authorize(who *token.Claims, find FindMessage, cmds ...*session.Command) er
 	if err := Permit(who, actions...); err != nil {
 		return err
 	}
-	for _, cmd := range cmds {
-		if err := mayChange(who, cmd, find); err != nil {
+	for i, cmd := range cmds {
+		if err := mayChange(who, cmd, orAppended(find, cmds[:i])); err != nil {
 			return err
 		}
 		sign(who, cmd)
@@ -218,6 +219,25 @@ func sign(who *token.Claims, cmd *session.Command) {
 		for _, said := range speakers(&do) {
 			said.Actor = cmp.Or(said.Actor, cmd.Actor)
 		}
+	}
+}
+
+// orAppended also finds the messages that earlier commands of a batch append. If the session has another message with such
+// an id by the time of the commit, the append fails, and with it the batch.
+func orAppended(find FindMessage, earlier []*session.Command) FindMessage {
+	return func(cmd *session.Command, id string) (session.Message, error) {
+		msg, err := find(cmd, id)
+		if !errors.Is(err, session.ErrNoMessage) && !errors.Is(err, session.ErrNoSession) {
+			return msg, err
+		}
+		for _, other := range earlier {
+			appends, _ := other.Do.(session.Append)
+			at := slices.IndexFunc(appends.Messages, func(d session.Draft) bool { return d.ID == id })
+			if at >= 0 && other.Space == cmd.Space && other.Session == cmd.Session {
+				return session.Message{ID: id, Role: appends.Messages[at].Role}, nil
+			}
+		}
+		return msg, err
 	}
 }
 
