@@ -1,10 +1,11 @@
 // How the items of a LangGraph store lie in a session. _store_records.py of the Python client does the same, and
 // docs/reference/memory-format.md describes the format. It is no part of what the package offers.
 
+import { isDeepStrictEqual } from "node:util";
 import { hashed } from "./names.js";
 
 export const PREFIX = "lgs:"; // of the names of sessions
-export const EARLIER_KIND = "langgraph-store"; // the label "kind" of a session that an earlier release opened
+export const EARLIER_KIND = "langgraph-store"; // the label "kind" of a session that release 0.2.0 finds
 const KIND = "langgraph-memory"; // the same of a session that has labels for its prefixes
 const ROLE = "memory";
 const LABELLED = 8; // parts of the longest prefix that gets a label
@@ -18,6 +19,8 @@ const LABELLED = 8; // parts of the longest prefix that gets a label
  * @property {string[] | false} [index]
  * @property {{ model: string, dims: number, fields: string[], vectors: string[] }} [embedding]
  * @property {string} [expires_at]
+ *
+ * @typedef {"message" | "leaf" | "both"} Form Where a write puts a record. Release 0.2.0 knows only leaves of the context.
  *
  * @typedef {object} Head What the store needs of a session's document.
  * @property {string} id
@@ -68,41 +71,114 @@ export function successor(record, before, now) {
  */
 const rank = ({ updated_at, expires_at = "" }) => updated_at + expires_at;
 
+/**
+ * Of records with equal rank, the last.
+ * @param {ItemRecord[]} records
+ */
+const latest = (records) => records.reduce((best, one) => (rank(one) >= rank(best) ? one : best));
+
+/** @type {(record: ItemRecord) => ItemRecord} */
+const deleted = ({ key, created_at, updated_at }) => ({ key, value: null, created_at, updated_at });
+
+/** @type {(key: string, number: number) => string} */
+const idOf = (key, number) => `k-${hash(key)}-${number}`;
+
+/** @type {(name: string, leaf: any[]) => ItemRecord} */
+const ofLeaf = (name, [value, created_at, updated, long]) =>
+  ({ key: long ? JSON.parse(long) : name, value, created_at, updated_at: new Date(updated).toISOString() });
+
+/**
+ * The item of a message that has a copy. Release 0.2.0 changes only the leaf, so the leaf decides.
+ * @type {(leaf: ItemRecord | undefined, written: ItemRecord[]) => ItemRecord}
+ */
+function byLeaf(leaf, written) {
+  if (!leaf) return deleted(latest(written));
+  const same = written.filter(({ updated_at, value }) => updated_at === leaf.updated_at && isDeepStrictEqual(value, leaf.value));
+  return same.length ? latest(same) : leaf;
+}
+
 /** What was read of the session of a namespace. */
 export class Contents {
   /** @type {Map<string, ItemRecord>} by key */
-  records = new Map();
-  /** @type {Map<string, [string, string]>} by key: where an earlier release put the item in the context */
-  leaves = new Map();
+  records;
+  /** @type {Set<string>} keys whose message says that the context has a copy */
+  copied = new Set();
+  /** @type {Set<string>} keys with any other message */
+  #uncopied = new Set();
+  /** @type {Map<string, ItemRecord>} by key */
+  #leaves = new Map();
+  /** @type {Map<string, [string, string][]>} by key: where its leaves are */
+  #places = new Map();
+  /** @type {ItemRecord[]} leaves that were written as the copy of a message */
+  #copies = [];
+  /** @type {Map<string, ItemRecord[]>} by key: leaves that lost against a concurrent write */
+  #displaced = new Map();
   /** @type {Map<string, boolean>} by id, for each message that was read */
   #redacted = new Map();
   #rivals;
+  #shared;
 
   /** @param {Partial<Head>} head Nothing if there is no session. */
-  constructor({ version = "", context = {}, conflicts = [] } = {}) {
+  constructor({ version = "", labels = {}, context = {}, conflicts = [] } = {}) {
     this.version = version;
     this.#rivals = new Map(conflicts.filter(({ kind }) => kind === "message").map(({ path, others }) => [path, others]));
-    for (const part of ["items", "hashed_items"]) {
-      for (const [name, [value, created_at, updated, long]] of Object.entries(context[part] ?? {})) {
-        const key = long ? JSON.parse(long) : name;
-        this.records.set(key, { key, value, created_at, updated_at: new Date(updated).toISOString() });
-        this.leaves.set(key, [part, name]);
+    for (const part of ["hashed_items", "items"]) {
+      for (const [name, leaf] of Object.entries(context[part] ?? {})) {
+        const record = ofLeaf(name, leaf);
+        this.#leaves.set(record.key, record);
+        this.#places.set(record.key, [...this.#places.get(record.key) ?? [], [part, name]]);
+        if (leaf[2].endsWith("Z")) this.#copies.push(record);
       }
     }
+    for (const { kind, path, others } of conflicts) {
+      if (kind !== "context" || !path.startsWith("/items/")) continue;
+      const key = path.slice("/items/".length).replaceAll("~1", "/").replaceAll("~0", "~");
+      this.#displaced.set(key, others.flatMap(({ value }) => (value ? ofLeaf(key, value) : [])));
+    }
+    this.records = new Map(this.#leaves);
+    this.#shared = this.#leaves.size > 0 || labels.kind === EARLIER_KIND;
   }
 
   /** @param {{ id: string, role: string, content?: any, redacted?: boolean }} message */
   add({ id, role, content, redacted = false }) {
     this.#redacted.set(id, redacted);
-    if (role !== ROLE || redacted) return;
-    for (const one of [...(this.#rivals.get(id) ?? []).map(({ value }) => value), content]) {
-      if (!one?.updated_at) continue; // a new message is empty until its first edit
-      const { key_json, ...record } = one;
-      if (key_json) record.key = JSON.parse(key_json);
-      const known = this.records.get(record.key);
-      if (!known || rank(record) >= rank(known)) this.records.set(record.key, record);
+    if (redacted) {
+      const copy = this.#copies.find((one) => this.records.get(one.key) === one && !this.copied.has(one.key) && idOf(one.key, 0) === id);
+      if (copy) this.records.set(copy.key, deleted(copy));
+    } else if (role === ROLE) {
+      // A new message is empty until its first edit.
+      const filled = [...(this.#rivals.get(id) ?? []).map(({ value }) => value), content].filter((one) => one?.updated_at);
+      if (filled.length) this.#take(filled);
     }
   }
+
+  /**
+   * Takes the concurrent contents of one message.
+   * @param {any[]} contents
+   */
+  #take(contents) {
+    const written = contents.map(({ key_json, ...record }) => (key_json ? { ...record, key: JSON.parse(key_json) } : record));
+    const { key } = written.at(-1), known = this.records.get(key);
+    if (contents.every((one) => "key" in one && "key_json" in one)) {
+      this.copied.add(key);
+      this.records.set(key, byLeaf(this.#leaves.get(key), written));
+    } else {
+      this.#uncopied.add(key);
+      this.records.set(key, latest([...this.#displaced.get(key) ?? [], ...known ? [known] : [], ...written]));
+    }
+  }
+
+  /**
+   * Whether a store of release 0.2.0 may use the keys.
+   * @param {string[]} keys
+   */
+  shares(keys) { return this.#shared || keys.some((key) => this.copied.has(key)); }
+
+  /**
+   * Whether the context has more of the key than a copy of its message.
+   * @param {string} key
+   */
+  unmoved(key) { return this.copied.has(key) ? this.records.get(key) === this.#leaves.get(key) : this.#leaves.has(key); }
 
   /**
    * The id of the message of a key. A redacted message takes no edits, so the next number stands in for it.
@@ -110,7 +186,7 @@ export class Contents {
    */
   messageOf(key) {
     for (let number = 0; ; number++) {
-      const id = `k-${hash(key)}-${number}`;
+      const id = idOf(key, number);
       if (!this.#redacted.get(id)) return id;
     }
   }
@@ -118,18 +194,35 @@ export class Contents {
   /**
    * The writes of a batch that store records: at most two for each, and one more.
    * @param {ItemRecord[]} records
+   * @param {Form} form
    * @returns {object[]}
    */
-  writes(records) {
-    const writes = [], moved = /** @type {Record<string, Record<string, null>>} */ ({});
-    for (const { key, ...rest } of records) {
-      const id = this.messageOf(key), leaf = this.leaves.get(key);
-      const named = key.isWellFormed() ? { key } : { key_json: JSON.stringify(key) }; // a node refuses half a character
-      // Two sites that append different contents under one id leave a conflict that no later write removes.
-      if (!this.#redacted.has(id)) writes.push({ type: "append", body: { id, role: ROLE, content: {} } });
-      writes.push({ type: "edit", message: id, body: { content: { ...named, ...rest } } });
-      if (leaf) moved[leaf[0]] = { ...moved[leaf[0]], [leaf[1]]: null };
+  writes(records, form) {
+    const writes = [], body = /** @type {Record<string, object>} */ ({});
+    /** @type {(part: string, name: string, leaf: unknown) => void} */
+    const set = (part, name, leaf) => { body[part] = { ...body[part], [name]: leaf }; };
+    for (const record of records) {
+      const { key, value, created_at, updated_at } = record, copied = form === "both" && key.isWellFormed();
+      if (form !== "leaf") writes.push(...this.#edits(record, copied));
+      for (const [part, name] of this.#places.get(key) ?? []) set(part, name, null);
+      if (!copied && form !== "leaf") continue;
+      // The form of the time tells a copy from a leaf that stands alone.
+      const times = [created_at, copied ? updated_at : updated_at.replace("Z", "+00:00")];
+      set("items", key, value && [value, ...times]);
+      if (form === "leaf" && !value && this.#uncopied.has(key)) set("hashed_items", hash(key), [null, ...times, JSON.stringify(key)]);
     }
-    return Object.keys(moved).length ? [...writes, { type: "patch", body: moved }] : writes;
+    const patches = Object.keys(body).length ? [{ type: "patch", body }] : [];
+    // Other nodes may get the writes one by one. A message that says it has a copy must not be there without it.
+    return form === "both" ? [...patches, ...writes] : [...writes, ...patches];
+  }
+
+  /** @type {(record: ItemRecord, copied: boolean) => object[]} */
+  #edits({ key, ...rest }, copied) {
+    const id = this.messageOf(key), whole = key.isWellFormed(); // a node refuses half a character
+    // Both members together say that there is a copy. Release 0.3.0 drops key_json when it removes the leaf.
+    const named = { ...whole && { key }, ...(copied || !whole) && { key_json: JSON.stringify(key) } };
+    const edit = { type: "edit", message: id, body: { content: { ...named, ...rest } } };
+    // Two sites that append different contents under one id leave a conflict that no later write removes.
+    return this.#redacted.has(id) ? [edit] : [{ type: "append", body: { id, role: ROLE, content: {} } }, edit];
   }
 }

@@ -9,13 +9,14 @@ import { Contents, EARLIER_KIND, PREFIX, compare, labelsOf, namespaceOf } from "
 
 /** @import { Client } from "./causeway.js" */
 /** @import { StoreOptions } from "./langgraph.js" */
-/** @import { Head, ItemRecord } from "./store-records.js" */
+/** @import { Form, Head, ItemRecord } from "./store-records.js" */
 
 const PAGE = "500";
 const LOT = { records: 31, bytes: 900_000 }; // in one commit, unless one record is larger; a batch takes 64 writes
 const READ_SHARE = 20; // reading one message by its id costs about as much as this many in a list
 const TRIES = 12; // of a write that other writers get ahead of
-const OVERTAKEN = ["message_exists", "message_redacted", "message_not_found", "version_moved", ...GONE];
+const UNFIT = ["too_large", "body_too_large", "file_too_large", "too_many_files", "invalid_body"]; // for a context
+const OVERTAKEN = ["session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", ...GONE];
 
 /** The namespaces of a client's space. */
 export class Sessions {
@@ -25,6 +26,7 @@ export class Sessions {
   #timeout;
   /** @type {Cache<Contents>} by session */
   #cache = new Cache();
+  #lacksRole = false; // whether a node has refused the role of items to the token
 
   /**
    * @param {Client} client
@@ -116,27 +118,47 @@ export class Sessions {
    * @param {boolean} upkeep Writes again what it has read, so it is only taken while nobody else has written to the session.
    */
   async write(namespace, wanted, change, upkeep = false) {
-    const left = new Set(wanted.map(({ key }) => key));
-    for (let tries = 0; left.size; await sleep(25 + 25 * Math.random())) {
+    const left = new Set(wanted.map(({ key }) => key)), unfit = new Set();
+    for (let tries = 0, most = LOT.records; left.size; await sleep(25 + 25 * Math.random())) {
       const { id, contents } = await this.read(namespace, left);
       const records = wanted.filter(({ key }) => left.has(key)).flatMap((one) => change(one, contents.records.get(one.key)) ?? []);
-      let { version } = contents;
-      if (records.length && !version) await this.#create(namespace, id);
+      let { version } = contents, form = /** @type {Form} */ ("message"), keys = /** @type {string[]} */ ([]);
       try {
-        for (const lot of lots(records)) {
+        for (const lot of lots(records, most)) {
+          keys = lot.map(({ key }) => key);
+          if (!upkeep) form = this.#form(namespace, contents, keys, unfit);
           const guard = upkeep ? { if_match: version } : {};
-          const writes = contents.writes(lot).map((write, at) => ({ session: id, ...write, ...(at === 0 && guard) }));
+          // In one commit with the first items, so that a refused token leaves no namespace of the wrong kind.
+          const opening = version ? [] : [this.#opening(namespace, id, form)];
+          const writes = [...opening, ...contents.writes(lot, form)].map((write, at) => ({ session: id, ...write, ...(at === 0 && guard) }));
           ({ version } = (await this.#call("POST", this.#path("batch"), { writes })).writes.at(-1));
-          for (const { key } of lot) left.delete(key);
+          for (const key of keys) left.delete(key);
           tries = 0;
         }
         break;
       } catch (error) {
-        if (++tries === TRIES) throw error;
-        allow(OVERTAKEN, error);
+        const code = codeOf(error);
+        if (code === "role_not_allowed" && !upkeep && form !== "leaf") {
+          this.#lacksRole = true;
+          console.warn('causeway: the token lacks the role "memory": items are stored without vectors, as release 0.2.0 does');
+        } else if (UNFIT.includes(code) && form === "both") {
+          most = 1;
+          if (keys.length > 1) continue;
+          unfit.add(keys[0]);
+          console.warn(`causeway: stores of release 0.2.0 will not see an item: ${error}`);
+        } else if (code === "session_erased" && !upkeep) {
+          throw error; // another try would open the namespace again, with what was put before the erasure
+        } else if (!OVERTAKEN.includes(code) || ++tries === TRIES) throw error;
       }
     }
     return wanted.length - left.size;
+  }
+
+  /** @type {(namespace: string[], contents: Contents, keys: string[], unfit: Set<string>) => Form} */
+  #form(namespace, contents, keys, unfit) {
+    if (this.#lacksRole) return "leaf";
+    const shared = contents.version ? contents.shares(keys) : this.#given(namespace).kind === EARLIER_KIND;
+    return shared && !keys.some((key) => unfit.has(key)) ? "both" : "message";
   }
 
   /**
@@ -149,15 +171,19 @@ export class Sessions {
     await this.#call("PATCH", this.#path("sessions", id, "labels"), Object.fromEntries(patch)).catch((error) => allow(GONE, error));
   }
 
-  /** @type {(namespace: string[], id: string) => Promise<void>} */
-  async #create(namespace, id) {
-    const text = namespace.join("."), body = { ...this.#open, id, labels: this.#wanted(namespace) };
+  /** @type {(namespace: string[], id: string, form: Form) => object} */
+  #opening(namespace, id, form) {
+    const text = namespace.join("."), body = { ...this.#open, labels: this.#wanted(namespace) };
+    if (form === "leaf" || this.#given(namespace).kind === EARLIER_KIND) body.labels.kind = EARLIER_KIND;
     if (id !== PREFIX + text) body.context = { ...body.context, id_json: JSON.stringify(text) };
-    await this.#call("POST", this.#path("sessions"), body).catch((error) => allow(["session_exists"], error));
+    return { type: "open", body };
   }
 
   /** @type {(namespace: string[]) => Record<string, string>} */
-  #wanted(namespace) { return { ...this.#open.labels, ...this.#labels(namespace), ...Object.fromEntries(labelsOf(namespace)) }; }
+  #given(namespace) { return { ...this.#open.labels, ...this.#labels(namespace) }; }
+
+  /** @type {(namespace: string[]) => Record<string, string>} */
+  #wanted(namespace) { return { ...this.#given(namespace), ...Object.fromEntries(labelsOf(namespace)) }; }
 
   /** @param {Head} head */
   #known({ id, version }) {
@@ -222,12 +248,12 @@ function allow(codes, error) {
   if (!codes.includes(codeOf(error))) throw error;
 }
 
-/** @type {(records: ItemRecord[]) => Generator<ItemRecord[]>} */
-function* lots(records) {
+/** @type {(records: ItemRecord[], most: number) => Generator<ItemRecord[]>} */
+function* lots(records, most) {
   let start = 0, size = 0;
   for (const [at, record] of records.entries()) {
     const bytes = Buffer.byteLength(JSON.stringify(record));
-    if (at - start === LOT.records || at > start && size + bytes > LOT.bytes) {
+    if (at - start === most || at > start && size + bytes > LOT.bytes) {
       yield records.slice(start, at);
       [start, size] = [at, 0];
     }

@@ -47,10 +47,14 @@ export class CausewayStore extends BaseStore {
   async migrate(prefix = []) {
     let written = 0;
     for (const { namespace, head } of await this.#sessions.under(checked(prefix, 0))) {
-      const { records, leaves } = await this.#sessions.whole(head);
-      const due = [...records.values()].filter((one) => leaves.has(one.key) || this.#index?.fits(one) === false);
-      written += await this.#sessions.write(namespace, await this.#embedded(due),
-        (wanted, stored) => (isDeepStrictEqual(stored, records.get(wanted.key)) ? wanted : undefined), true);
+      const contents = await this.#sessions.whole(head), all = [...contents.records.values()];
+      /** @type {(one: ItemRecord) => boolean} */
+      const due = (one) => contents.unmoved(one.key) || this.#index?.fits(one) === false;
+      /** @type {(records: ItemRecord[]) => Promise<number>} */
+      const renew = (records) => this.#sessions.write(namespace, records,
+        (wanted, stored) => (isDeepStrictEqual(stored, contents.records.get(wanted.key)) ? wanted : undefined), true);
+      written += await renew(await this.#embedded(all.filter(due)));
+      await renew(all.filter((one) => contents.copied.has(one.key) && !due(one))); // only removes their copies
       await this.#sessions.relabel(namespace, head);
     }
     return written;

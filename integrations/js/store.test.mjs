@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { Client } from "@causeway-sync/client";
 import { CausewayStore } from "@causeway-sync/client/langgraph";
 import { InMemoryStore } from "@langchain/langgraph-checkpoint";
+import { Contents } from "../../client/js/store-records.js";
 import { clientOf, edges, link, until } from "./cluster.mjs";
 
 const sha = (text) => createHash("sha256").update(text).digest();
@@ -117,5 +118,90 @@ test("bad input is refused, and stores nothing", async () => {
   await assert.rejects(store.put(["a"], "k", "x"), /is an object/);
   await assert.rejects(store.put(["a"], "k", {}, "text"), /want a list/);
   await assert.rejects(store.batch([{ namespace: ["a.b"], key: "k", value: {} }]), /is no namespace/);
+  assert.deepEqual(await store.listNamespaces(), []);
+});
+
+const ANN = ["memories", "ann"];
+const valuesOf = async (store) => Object.fromEntries((await store.search(ANN)).map(({ key, value }) => [key, value.n]));
+
+/** Reads and writes the namespace as the Python store of release 0.2.0 does. Its clock is behind. */
+function released(client) {
+  const path = `/v1/spaces/${client.space}/sessions/lgs:memories.ann`, at = "2020-01-02T03:04:05.678901+00:00";
+  return {
+    open: () => client.session("lgs:memories.ann").open({ labels: { kind: "langgraph-store" } }),
+    put: (namespace, key, value) => client.call("PATCH", `${path}/context`, { body: { items: { [key]: value && [value, at, at] } } }),
+    search: async () => Object.entries((await client.call("GET", path)).context.items ?? {}).map(([key, [value]]) => ({ key, value })),
+  };
+}
+
+/** A client of the same space that runs a function before each batch. */
+function watched({ space }, before) {
+  const client = new Client({ nodes: [edges[0]], space }), call = client.call.bind(client);
+  client.call = async (method, path, options) => {
+    if (path.endsWith("/batch")) await before(options.body.writes);
+    return call(method, path, options);
+  };
+  return client;
+}
+
+/** A store whose writes of messages are refused, as for a token whose say lacks "memory". */
+const withoutTheRole = (client) => new CausewayStore(watched(client, (writes) => {
+  if (writes.some(({ type }) => type === "edit")) throw Object.assign(new Error("refused"), { code: "role_not_allowed" });
+}));
+
+test("takes turns with release 0.2.0 until migrate", async (t) => {
+  t.mock.method(console, "warn", () => {});
+  for (const opener of ["release", "narrow token", "label"]) {
+    const client = fresh(), old = released(client), store = new CausewayStore(client), narrow = withoutTheRole(client);
+    if (opener === "release") await old.open();
+    await { release: old, "narrow token": narrow, label: new CausewayStore(client, { open: { labels: { kind: "langgraph-store" } } }) }[opener]
+      .put(ANN, "k", { n: -1 });
+    const head = () => client.session("lgs:memories.ann").document(), want = new Map([["k", -1]]);
+    assert.equal((await head()).labels.kind, "langgraph-store");
+    for (let n = 0; n < 30; n++) {
+      const [who, which, what] = sha(`${process.env.RAPID_SEED ?? 1} ${opener} ${n}`), key = ["k", "__proto__"][which % 2];
+      await [old, store, narrow][who % 3].put(ANN, key, what % 2 ? { n } : null);
+      if (what % 2) want.set(key, n);
+      else want.delete(key);
+      for (const one of [old, store]) assert.deepEqual(await valuesOf(one), Object.fromEntries(want));
+      assert.equal((await store.get(ANN, key))?.value.n, want.get(key));
+    }
+    await store.migrate();
+    await store.put(ANN, "k", { n: 30 });
+    assert.deepEqual([await valuesOf(store), await valuesOf(old)], [{ ...Object.fromEntries(want), k: 30 }, {}]);
+  }
+});
+
+test("a token without the role changes and deletes the items of others", async (t) => {
+  const warn = t.mock.method(console, "warn", () => {}), client = fresh(), store = new CausewayStore(client), narrow = withoutTheRole(client);
+  for (const key of ["a", "b"]) await store.put(ANN, key, { n: 0 });
+  for (const key of ["a", "b"]) await narrow.put(ANN, key, { n: 1 });
+  await narrow.delete(ANN, "b");
+  assert.deepEqual([await valuesOf(store), warn.mock.callCount()], [{ a: 1 }, 1]);
+});
+
+test("what no context takes is stored, and a redacted item does not return from its copy", async (t) => {
+  const warn = t.mock.method(console, "warn", () => {}), client = fresh(), old = released(client), store = new CausewayStore(client);
+  const long = "long".repeat(500);
+  await old.open();
+  await store.batch(["k", long, "\ud800"].map((key) => ({ namespace: ANN, key, value: { n: 1 } })));
+  assert.deepEqual([await valuesOf(old), warn.mock.callCount()], [{ k: 1 }, 1]);
+  const session = client.session("lgs:memories.ann");
+  await session.redact((await session.messages()).messages[0].id);
+  assert.deepEqual(await valuesOf(store), { [long]: 1, "\ud800": 1 });
+});
+
+test("a migration during a cut undoes no put of release 0.2.0", () => {
+  const at = (second) => `2026-01-02T03:04:0${second}.000Z`, others = [{ value: [{ n: 2 }, at(1), at(2)] }];
+  const contents = new Contents({ conflicts: [{ kind: "context", path: "/items/a~1b", others }] });
+  contents.add({ id: contents.messageOf("a/b"), role: "memory", content: { key: "a/b", value: { n: 1 }, created_at: at(1), updated_at: at(1) } });
+  assert.deepEqual(contents.records.get("a/b").value, { n: 2 });
+});
+
+test("a put that an erasure overtakes fails, and opens nothing", async () => {
+  const client = fresh(), labels = () => ({ user: "ann" }), store = new CausewayStore(client, { labels });
+  await store.put(ANN, "k", { n: 0 });
+  const late = new CausewayStore(watched(client, () => client.eraseLabel("user=ann")), { labels });
+  await assert.rejects(late.put(ANN, "k", { n: 1 }), { code: "session_erased" });
   assert.deepEqual(await store.listNamespaces(), []);
 });

@@ -64,7 +64,7 @@ class Operations:
         for namespace, document in (yield self._sessions.under(prefix)).items():
             contents: Contents = yield self._sessions.whole(document)
             keys = [key for key, record in contents.records.items() if swept(record, now)]
-            written += yield self._sessions.write(namespace, keys, lambda _, stored: swept(stored, now), upkeep=True)
+            written += yield self._sessions.write(namespace, keys, lambda _, stored: swept(stored, now), "message")
         return written
 
     def _get(self, ops: list[GetOp]) -> Plan[dict[tuple[Namespace, str], Item]]:
@@ -130,21 +130,24 @@ class Operations:
 
     def _prolong(self, namespace: Namespace, keys: list[str], now: datetime) -> Steps[None]:
         try:
-            yield from self._sessions.write(namespace, keys, lambda _, stored: refreshed(stored, now), upkeep=True)
+            yield from self._sessions.write(namespace, keys, lambda _, stored: refreshed(stored, now), "refresh")
         except Problem as problem:
-            if problem.code != "version_moved":
+            if problem.code not in ("version_moved", "role_not_allowed"):
                 raise
             # The read has its answer, and the next read tries again.
-            logging.getLogger(__package__).warning("a read did not refresh a ttl: others kept writing to the namespace")
+            logging.getLogger(__package__).warning("a read did not refresh a ttl: %s", problem)
 
     def _renew(self, namespace: Namespace, contents: Contents) -> Plan[int]:
-        """Writes the records again that lie in the context, or lack vectors that fit."""
+        """Writes the records again that lie in the context, or lack vectors that fit. Removes copies, uncounted."""
         index, old = self._index, contents.records
-        due = [one for key, one in old.items() if key in contents.leaves or (index and not index.fits(one))]
+        due = [one for key, one in old.items() if contents.unmoved(key) or (index and not index.fits(one))]
         new = {record["key"]: record for record in (yield from self._embedded(due))}
-        written: int = yield self._sessions.write(
-            namespace, new, lambda key, stored: new[key] if stored == old[key] else None, upkeep=True
-        )
+
+        def renewed(key: str, stored: Record | None) -> Record | None:
+            return new.get(key, stored) if stored == old[key] else None
+
+        written: int = yield self._sessions.write(namespace, new, renewed, "message")
+        yield self._sessions.write(namespace, sorted(contents.copied - new.keys()), renewed, "message")
         return written
 
     def _embedded(self, records: list[Record]) -> Plan[list[Record]]:

@@ -17,12 +17,14 @@ from ._store_vectors import Embedding
 
 PREFIX = "lgs:"  # of the names of sessions
 KIND = "langgraph-memory"  # the label "kind" of a session that has labels for its prefixes
-EARLIER_KIND = "langgraph-store"  # the same of a session that an earlier release opened
+EARLIER_KIND = "langgraph-store"  # the same of a session that release 0.2.0 finds
 ROLE = "memory"
 LABELLED = 8  # parts of the longest prefix that gets a label
 
 Namespace = tuple[str, ...]
 Json = dict[str, Any]
+Form = Literal["message", "leaf", "both", "refresh"]
+"""Where a write puts a record. Release 0.2.0 knows only leaves of the context. A refresh leaves a copy there alone."""
 
 
 class Record(TypedDict):
@@ -90,6 +92,10 @@ def swept(record: Record | None, now: datetime) -> Record | None:
     """What is left of a record that has expired; None for any other."""
     if record is None or record["value"] is None or alive(record, now):
         return None
+    return _deleted(record)
+
+
+def _deleted(record: Record) -> Record:
     return Record(key=record["key"], value=None, created_at=record["created_at"], updated_at=record["updated_at"])
 
 
@@ -98,54 +104,135 @@ def _rank(record: Record) -> tuple[str, str]:
     return record["updated_at"], record.get("expires_at", "")
 
 
+def _latest(records: list[Record]) -> Record:
+    """Of records with equal rank, the last."""
+    return max(reversed(records), key=_rank)
+
+
+def _of_leaf(name: str, leaf: list[Any]) -> Record:
+    value, created, updated, *long = leaf
+    key = json.loads(long[0]) if long else name
+    return Record(key=key, value=value, created_at=created, updated_at=stamp(datetime.fromisoformat(updated)))
+
+
+def _by_leaf(leaf: Record | None, written: list[Record]) -> Record:
+    """The item of a message that has a copy. Release 0.2.0 changes only the leaf, so the leaf decides."""
+    if leaf is None:
+        return _deleted(_latest(written))
+    same = [one for one in written if (one["updated_at"], one["value"]) == (leaf["updated_at"], leaf["value"])]
+    return _latest(same) if same else leaf
+
+
 class Contents:
     """What was read of the session of a namespace."""
 
     def __init__(self, document: Mapping[str, Any]) -> None:
         self.version: str = document["version"]
-        self.records: dict[str, Record] = {}  # by key
-        self.leaves: dict[str, tuple[str, str]] = {}  # by key: where an earlier release put the item in the context
+        self.copied: set[str] = set()  # keys whose message says that the context has a copy
+        self._uncopied: set[str] = set()  # keys with any other message
+        self._leaves: dict[str, Record] = {}  # by key
+        self._places: dict[str, list[tuple[str, str]]] = {}  # by key: where its leaves are
+        self._copies: list[str] = []  # keys whose leaf was written as the copy of a message
+        self._displaced: dict[str, list[Record]] = {}  # by key: leaves that lost against a concurrent write
         self._redacted: dict[str, bool] = {}  # by id, for each message that was read
         self._rivals = {one["path"]: one["others"] for one in document["conflicts"] if one["kind"] == "message"}
-        for part in ("items", "hashed_items"):
-            for name, (value, created, updated, *long) in document["context"].get(part, {}).items():
-                key = json.loads(long[0]) if long else name
-                updated = stamp(datetime.fromisoformat(updated))
-                self.records[key] = Record(key=key, value=value, created_at=created, updated_at=updated)
-                self.leaves[key] = part, name
+        for part in ("hashed_items", "items"):
+            for name, leaf in document["context"].get(part, {}).items():
+                record = _of_leaf(name, leaf)
+                self._leaves[record["key"]] = record
+                self._places.setdefault(record["key"], []).append((part, name))
+                if leaf[2].endswith("Z"):
+                    self._copies.append(record["key"])
+        for one in document["conflicts"]:
+            if one["kind"] == "context" and one["path"].startswith("/items/"):
+                key = one["path"].removeprefix("/items/").replace("~1", "/").replace("~0", "~")
+                self._displaced[key] = [_of_leaf(key, other["value"]) for other in one["others"] if other.get("value")]
+        self.records = dict(self._leaves)  # by key
+        self._shared = bool(self._leaves) or document["labels"].get("kind") == EARLIER_KIND
 
     def add(self, message: Mapping[str, Any]) -> None:
         self._redacted[message["id"]] = message.get("redacted", False)
-        if message["role"] != ROLE or message.get("redacted"):
-            return
-        for content in [*(one.get("value") for one in self._rivals.get(message["id"], ())), message.get("content")]:
-            if isinstance(content, dict) and "updated_at" in content:  # a new message is empty until its first edit
-                record: Any = dict(content)
-                if "key_json" in record:
-                    record["key"] = json.loads(record.pop("key_json"))
-                known = self.records.get(record["key"])
-                if known is None or _rank(record) >= _rank(known):
-                    self.records[record["key"]] = record
+        if message.get("redacted"):
+            for key in self._copies:
+                if self.records[key] is self._leaves[key] and key not in self.copied and _id(key, 0) == message["id"]:
+                    self.records[key] = _deleted(self._leaves[key])
+        elif message["role"] == ROLE:
+            contents = [*(one.get("value") for one in self._rivals.get(message["id"], ())), message.get("content")]
+            # A new message is empty until its first edit.
+            if filled := [one for one in contents if isinstance(one, dict) and "updated_at" in one]:
+                self._take(filled)
+
+    def _take(self, contents: list[Json]) -> None:
+        """Takes the concurrent contents of one message."""
+        written: list[Any] = [dict(content) for content in contents]
+        for record in written:
+            if "key_json" in record:
+                record["key"] = json.loads(record.pop("key_json"))
+        key = written[-1]["key"]
+        if all("key" in content and "key_json" in content for content in contents):
+            self.copied.add(key)
+            self.records[key] = _by_leaf(self._leaves.get(key), written)
+        else:
+            self._uncopied.add(key)
+            known = [self.records[key]] if key in self.records else []
+            self.records[key] = _latest([*self._displaced.get(key, ()), *known, *written])
+
+    def shares(self, keys: Iterable[str]) -> bool:
+        """Whether a store of release 0.2.0 may use the keys."""
+        return self._shared or not self.copied.isdisjoint(keys)
+
+    def unmoved(self, key: str) -> bool:
+        """Whether the context has more of the key than a copy of its message."""
+        if key in self.copied:
+            return self.records[key] is self._leaves.get(key)
+        return key in self._leaves
 
     def message_of(self, key: str) -> str:
         """The id of the message of a key. A redacted message takes no edits, so the next number stands in for it."""
-        ids = (f"k-{_hash(key)}-{number}" for number in count())
-        return next(id for id in ids if not self._redacted.get(id))
+        return next(id for id in (_id(key, number) for number in count()) if not self._redacted.get(id))
 
-    def writes(self, records: Iterable[Record]) -> list[Json]:
+    def writes(self, records: Iterable[Record], form: Form) -> list[Json]:
         """The writes of a batch that store records: at most two for each, and one more."""
         writes: list[Json] = []
-        moved: dict[str, dict[str, None]] = {}
+        patch: dict[str, Json] = {}
         for record in records:
-            key, content = record["key"], dict(record)
-            id = self.message_of(key)
-            if re.search(r"[\ud800-\udfff]", key):  # a node refuses half a character
-                content["key_json"] = json.dumps(content.pop("key"))
-            if id not in self._redacted:
-                # Two sites that append different contents under one id leave a conflict that no later write removes.
-                writes.append({"type": "append", "body": {"id": id, "role": ROLE, "content": {}}})
-            writes.append({"type": "edit", "message": id, "body": {"content": content}})
-            if key in self.leaves:
-                part, name = self.leaves[key]
-                moved.setdefault(part, {})[name] = None
-        return [*writes, {"type": "patch", "body": moved}] if moved else writes
+            key = record["key"]
+            kept = form == "refresh" and key in self.copied
+            copied = form == "both" and not _broken(key)
+            if form != "leaf":
+                writes += self._edits(record, kept or copied)
+            if not kept:
+                for part, name in self._places.get(key, ()):
+                    patch.setdefault(part, {})[name] = None
+            if copied or form == "leaf":
+                # The form of the time tells a copy from a leaf that stands alone.
+                times = [record["created_at"], record["updated_at"].replace("Z", "Z" if copied else "+00:00")]
+                patch.setdefault("items", {})[key] = None if record["value"] is None else [record["value"], *times]
+                if form == "leaf" and record["value"] is None and key in self._uncopied:
+                    patch.setdefault("hashed_items", {})[_hash(key)] = [None, *times, json.dumps(key)]
+        patches = [{"type": "patch", "body": patch}] if patch else []
+        # Other nodes may get the writes one by one. A message that says it has a copy must not be there without it.
+        return [*patches, *writes] if form == "both" else [*writes, *patches]
+
+    def _edits(self, record: Record, copied: bool) -> list[Json]:
+        key, content = record["key"], dict(record)
+        # Both members together say that there is a copy. Release 0.3.0 drops key_json when it removes the leaf.
+        if copied or _broken(key):
+            content["key_json"] = json.dumps(key)
+        if _broken(key):
+            del content["key"]
+        id = self.message_of(key)
+        edit = {"type": "edit", "message": id, "body": {"content": content}}
+        if id in self._redacted:
+            return [edit]
+        # Two sites that append different contents under one id leave a conflict that no later write removes.
+        return [{"type": "append", "body": {"id": id, "role": ROLE, "content": {}}}, edit]
+
+
+def _id(key: str, number: int) -> str:
+    return f"k-{_hash(key)}-{number}"
+
+
+def _broken(key: str) -> bool:
+    """Whether the key has half a character, which a node refuses."""
+    return bool(re.search(r"[\ud800-\udfff]", key))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
@@ -11,14 +12,26 @@ from ._errors import Problem, Unreachable
 from ._homes import ID, MISSING, Home, Homes
 from ._session import PAGE, Query, SessionCalls, path_of, sessions_call
 from ._store_cache import Cache
-from ._store_records import EARLIER_KIND, PREFIX, Contents, Json, Namespace, Record, id_of, labels_of, namespace_of
+from ._store_records import (
+    EARLIER_KIND,
+    PREFIX,
+    Contents,
+    Form,
+    Json,
+    Namespace,
+    Record,
+    id_of,
+    labels_of,
+    namespace_of,
+)
 
 LOT_RECORDS = 31  # in one commit: a batch takes 64 writes
 LOT_BYTES = 900_000  # in one commit, unless one record is larger
 READ_SHARE = 20  # reading one message by its id costs about as much as this many in a list
 TRIES = 12  # of a write that other writers get ahead of
-OVERTAKEN = ("message_exists", "message_redacted", "message_not_found", "version_moved", *MISSING)
-UNOPENED: Json = {"version": "", "context": {}, "conflicts": []}
+OVERTAKEN = ("session_exists", "message_exists", "message_redacted", "message_not_found", "version_moved", *MISSING)
+UNFIT = ("too_large", "body_too_large", "file_too_large", "too_many_files", "invalid_body")  # for a context
+UNOPENED: Json = {"version": "", "labels": {}, "context": {}, "conflicts": []}
 
 Change = Callable[[str, Record | None], Record | None]
 """Gets a key and its stored record. Gives the record to write, or None to write nothing."""
@@ -33,6 +46,7 @@ class Sessions:
         self._core, self._space, self._labels = core, space, labels
         self._homes = Homes(core, space, {}, ttl, PREFIX)
         self._cache: Cache[Contents] = Cache()
+        self._lacks_role = False  # whether a node has refused the role of items to the token
 
     def under(self, prefix: Namespace) -> Steps[dict[Namespace, Json]]:
         """The documents of the namespaces that begin with a prefix, sorted by namespace."""
@@ -94,31 +108,58 @@ class Sessions:
                 raise
             return calls, Contents(UNOPENED)
 
-    def write(self, namespace: Namespace, keys: Iterable[str], change: Change, upkeep: bool = False) -> Steps[int]:
+    def write(
+        self, namespace: Namespace, keys: Iterable[str], change: Change, upkeep: Form | None = None
+    ) -> Steps[int]:
         """Changes the records of keys, and gives how many it wrote.
 
         Upkeep writes again what it has read, so upkeep is only taken while nobody else has written to the session.
         """
         left, written, tries = dict.fromkeys(keys), 0, 0
+        most, unfit = LOT_RECORDS, set[str]()
         while left:
             calls, contents = yield from self.read(namespace, left)
             records = [record for key in left if (record := change(key, contents.records.get(key)))]
             version = contents.version
-            if records and not version:
-                calls = yield from Home(replace(self._homes, labels=self._wanted(namespace)), id_of(namespace)).open()
             try:
-                for lot in _lots(records):
-                    version = yield from self._commit(calls, contents.writes(lot), version if upkeep else "")
+                for lot in _lots(records, most):
+                    form = upkeep or self._form(namespace, contents, lot, unfit)
+                    # In one commit with the first items, so that a refused token leaves no namespace of the wrong kind.
+                    opening = [] if version else [self._opening(namespace, calls, form)]
+                    writes = [*opening, *contents.writes(lot, form)]
+                    version = yield from self._commit(calls, writes, version if upkeep else "")
                     written, tries = written + len(lot), 0
                     for record in lot:
                         del left[record["key"]]
                 break
             except Problem as problem:
-                tries += 1
-                if problem.code not in OVERTAKEN or tries == TRIES:
+                if problem.code == "role_not_allowed" and not upkeep and form != "leaf" and _lasting(lot):
+                    self._lacks_role = True
+                    _warn('the token lacks the role "memory": items are stored without vectors, as release 0.2.0 does')
+                elif problem.code in UNFIT and form == "both" and len(lot) > 1:
+                    most = 1
+                elif problem.code in UNFIT and form == "both":
+                    most, unfit = 1, unfit | {lot[0]["key"]}
+                    _warn(f"stores of release 0.2.0 will not see an item: {problem}")
+                elif problem.code == "session_erased" and not upkeep:
+                    raise  # another try would open the namespace again, with what was put before the erasure
+                elif problem.code not in OVERTAKEN or (tries := tries + 1) == TRIES:
                     raise
             yield Pause(backoff(0))
         return written
+
+    def _form(self, namespace: Namespace, contents: Contents, lot: list[Record], unfit: set[str]) -> Form:
+        keys = [record["key"] for record in lot]
+        if self._lacks_role and _lasting(lot):
+            return "leaf"
+        shared = contents.shares(keys) if contents.version else self._labels(namespace).get("kind") == EARLIER_KIND
+        return "both" if shared and unfit.isdisjoint(keys) else "message"
+
+    def _opening(self, namespace: Namespace, calls: SessionCalls, form: Form) -> Json:
+        labels = self._wanted(namespace)
+        if form == "leaf" or self._labels(namespace).get("kind") == EARLIER_KIND:
+            labels["kind"] = EARLIER_KIND
+        return {"type": "open", "body": Home(replace(self._homes, labels=labels), id_of(namespace)).opening(calls)}
 
     def relabel(self, namespace: Namespace, document: Json) -> Steps[None]:
         """Gives a session the labels that a new one would get."""
@@ -167,12 +208,21 @@ class Sessions:
         return version
 
 
-def _lots(records: list[Record]) -> Iterator[list[Record]]:
+def _lasting(records: list[Record]) -> bool:
+    """Whether no record expires. A leaf alone cannot hold a ttl."""
+    return not any("expires_at" in record for record in records)
+
+
+def _warn(text: str) -> None:
+    logging.getLogger(__package__).warning(text)
+
+
+def _lots(records: list[Record], most: int) -> Iterator[list[Record]]:
     lot: list[Record] = []
     size = 0
     for record in records:
         more = len(json.dumps(record))
-        if len(lot) == LOT_RECORDS or (lot and size + more > LOT_BYTES):
+        if len(lot) == most or (lot and size + more > LOT_BYTES):
             yield lot
             lot, size = [], 0
         lot.append(record)

@@ -1,0 +1,228 @@
+"""Today's stores take turns with those of the releases 0.2.0 and 0.3.0, and work with a token without "memory"."""
+
+from __future__ import annotations
+
+import importlib
+import json
+import os
+import random
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import httpx2
+import pytest
+from causeway_sync import Client, Problem
+from causeway_sync._store_sessions import Sessions
+from causeway_sync.langgraph import CausewayStore
+from langgraph.store.base import PutOp
+
+from conftest import EDGES, cut
+
+ANN = ("memories", "ann")
+ROOT = Path(__file__).parents[2]
+Released = Callable[..., Any]
+
+
+@pytest.fixture(scope="module")
+def released(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Released]:
+    """Makes a store of a release."""
+    folder = tmp_path_factory.mktemp("releases")
+    for version, commit in (("0_2_0", "0d759e8"), ("0_3_0", "dbc0990")):
+        command = ["git", "archive", f"--prefix=causeway_{version}/", f"{commit}:client/python/src/causeway_sync"]
+        subprocess.run(["tar", "-x"], input=subprocess.check_output(command, cwd=ROOT), cwd=folder, check=True)
+
+    def store(version: str, space: str, edge: int = 0, **options: Any) -> Any:
+        package = "causeway_" + version.replace(".", "_")
+        client = importlib.import_module(package).Client(EDGES[edge])
+        return importlib.import_module(package + ".langgraph").CausewayStore(client, space=space, **options)
+
+    sys.path.append(str(folder))
+    yield store
+    sys.path.remove(str(folder))
+
+
+def today(space: str, **options: Any) -> CausewayStore:
+    return CausewayStore(Client(EDGES[0]), space=space, **options)
+
+
+def without_the_role(space: str) -> CausewayStore:
+    """A store whose writes of messages are refused, as for a token whose say lacks "memory"."""
+    store = today(space)
+    sessions: Any = store._operations._sessions
+    commit = sessions._commit
+
+    def narrow(calls: Any, writes: Any, if_match: str) -> Any:
+        if any(write["type"] in ("append", "edit") for write in writes):
+            raise Problem(403, {"code": "role_not_allowed", "title": "refused"})
+        return commit(calls, writes, if_match)
+
+    sessions._commit = narrow
+    return store
+
+
+def values(store: Any, prefix: tuple[str, ...] = ANN) -> dict[str, Any]:
+    return {item.key: item.value for item in store.search(prefix, limit=100)}
+
+
+def document(space: str) -> Any:
+    return Client(EDGES[0]).session("lgs:memories.ann", space=space).document()
+
+
+def take_turns(stores: list[Any]) -> None:
+    """After each put or delete by any store, all of them read the same."""
+    pick: Any = random.Random(os.environ.get("RAPID_SEED", "1")).choice
+    want = values(stores[0])
+    for round in range(30):
+        key, value = pick(["k", "K/~1", ""]), pick([None, {"n": round, "none": None}])
+        pick(stores).batch([PutOp(ANN, key, value)])
+        want = {name: one for name, one in (want | {key: value}).items() if one}
+        for store in stores:
+            item = store.get(ANN, key)
+            assert (item and item.value, values(store, ("memories",))) == (value, want), round
+
+
+@pytest.mark.parametrize("opener", ["release", "narrow token", "label"])
+def test_turns_with_0_2_0(released: Released, name: str, opener: str) -> None:
+    old, narrow, new = released("0.2.0", name), without_the_role(name), today(name, labels={"kind": "langgraph-store"})
+    {"release": old, "narrow token": narrow, "label": new}[opener].put(ANN, "k", {"n": -1})
+    take_turns([old, narrow, today(name)])
+
+
+@pytest.mark.parametrize("opener", ["0.2.0", "0.3.0"])
+def test_turns_with_0_3_0(released: Released, name: str, opener: str) -> None:
+    released(opener, name).put(ANN, "k", {"n": -1})
+    take_turns([released("0.3.0", name), today(name)])
+
+
+def test_upkeep_of_0_3_0_deletes_nothing(released: Released, name: str) -> None:
+    released("0.2.0", name).put(ANN, "old", {"n": 0})
+    today(name).put(ANN, "new", {"n": 1})
+    assert released("0.3.0", name).migrate() == 2
+    assert values(today(name)) == {"old": {"n": 0}, "new": {"n": 1}}
+
+
+def test_a_namespace_is_shared_from_a_write_of_0_2_0_until_migrate(released: Released, name: str) -> None:
+    old, new = released("0.2.0", name), today(name)
+    new.put(ANN, "k", {"n": 0})
+    assert not document(name)["context"]
+    old.put(ANN, "k", {"n": 1})
+    for n in (2, 3):
+        new.put(ANN, "k", {"n": n})
+        assert old.get(ANN, "k").value == {"n": n}
+        old.delete(ANN, "k")
+        assert new.get(ANN, "k") is None
+    new.migrate()
+    assert values(released("0.3.0", name)) == {}
+    new.put(ANN, "k", {"n": 4})
+    assert not document(name)["context"].get("items")
+
+
+def test_clocks_and_refreshes_undo_nothing(released: Released, name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    old, new, keys = released("0.2.0", name), today(name), ("changed", "back", "read")
+    old.put(ANN, "back", {"n": 0})
+
+    def minute(at: int) -> None:
+        monkeypatch.setattr("causeway_sync._store_ops.clock", lambda: datetime.now(UTC) + timedelta(minutes=at))
+
+    minute(60)
+    new.batch([PutOp(ANN, key, {"n": 1}, ttl=10) for key in keys])
+    new.delete(ANN, "back")
+    old.batch([PutOp(ANN, key, {"n": 2}) for key in ("changed", "back")])
+    want = {"changed": {"n": 2}, "back": {"n": 2}}
+    for at in (69, 78):
+        minute(at)
+        assert values(without_the_role(name)) == values(new) == values(old) == want | {"read": {"n": 1}}
+    minute(99)
+    assert (values(new), new.sweep_ttl(), values(old)) == (want, 1, want)
+
+
+def test_writes_of_0_2_0_during_a_cut(released: Released, name: str) -> None:
+    where, old, new = (name,), released("0.2.0", "default", edge=1), today("default")
+    old.batch([PutOp(where, key, {"n": 0}) for key in ("a/b", "c")])
+
+    def until(want: dict[str, Any], *stores: Any) -> None:
+        end = time.monotonic() + 60
+        while (got := [values(store, where) for store in stores]) != [want] * len(stores):
+            assert time.monotonic() < end, got
+            time.sleep(0.05)
+
+    until({"a/b": {"n": 0}, "c": {"n": 0}}, new)
+    with cut("links/edge-1"):
+        new.batch([PutOp(where, key, {"n": 1}) for key in ("a/b", "c")])
+        old.delete(where, "c")
+    until({"a/b": {"n": 1}}, old, new)
+    with cut("links/edge-1"):
+        old.put(where, "a/b", {"n": 2})
+        new.migrate(where)
+    until({"a/b": {"n": 2}}, new)
+
+
+def test_a_token_without_the_role(released: Released, name: str, caplog: pytest.LogCaptureFixture) -> None:
+    new, narrow = today(name), without_the_role(name)
+    new.batch([PutOp(ANN, key, {"n": 0}) for key in "abc"])
+    narrow.batch([PutOp(ANN, key, {"n": 1}) for key in "ab"])
+    narrow.batch([PutOp(ANN, key, None) for key in "bc"])
+    narrow.put(ANN, "c", {"n": 2})
+    for store in (new, narrow, released("0.3.0", name)):
+        assert values(store) == {"a": {"n": 1}, "c": {"n": 2}}
+    assert caplog.text.count("lacks the role") == 1
+    for refused in (lambda: narrow.put(ANN, "d", {}, ttl=1), narrow.migrate):
+        with pytest.raises(Problem, match="role_not_allowed"):
+            refused()
+    new.migrate()
+    assert (values(new), any(document(name)["context"].values())) == ({"a": {"n": 1}, "c": {"n": 2}}, False)
+
+
+def test_what_no_context_takes_is_stored(released: Released, name: str, caplog: pytest.LogCaptureFixture) -> None:
+    old, new, keys = released("0.2.0", name), today(name), {"k", "long" * 500, "\ud800", "after"}
+    old.put(ANN, "k", {})
+    new.batch([PutOp(ANN, key, {"n": 1}) for key in sorted(keys)])
+    assert (values(new).keys(), values(old)) == (keys, {"k": {"n": 1}, "after": {"n": 1}})
+    assert caplog.text.count("will not see") == 1
+
+
+def test_a_redacted_item_does_not_return_from_its_copy(released: Released, name: str) -> None:
+    old, new = released("0.2.0", name), today(name)
+    old.put(ANN, "k", {"n": 0})
+    new.put(ANN, "k", {"n": 1})
+    id = Client(EDGES[0]).session("lgs:memories.ann", space=name).tail(1)[0]["id"]
+    httpx2.delete(f"{EDGES[0]}/v1/spaces/{name}/sessions/lgs:memories.ann/messages/{id}").raise_for_status()
+    assert (new.get(ANN, "k"), values(new)) == (None, {})
+    for n, store in enumerate((old, new)):
+        store.put(ANN, "k", {"again": n})
+        assert values(new) == {"k": {"again": n}}
+
+
+@pytest.mark.parametrize("late", ["put", "migrate"])
+def test_a_late_write_undoes_no_erasure(name: str, late: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    store, commit = today(name, labels={"user": "ann", "kind": "langgraph-store"}), Sessions._commit
+    store.put(ANN, "k", {"n": 0})
+
+    def overtaken(*arguments: Any) -> Any:
+        monkeypatch.undo()
+        Client(EDGES[0]).erase_label("user=ann", space=name)
+        return commit(*arguments)
+
+    monkeypatch.setattr(Sessions, "_commit", overtaken)
+    if late == "put":
+        with pytest.raises(Problem, match="session_erased"):
+            store.put(ANN, "k", {"n": 1})
+    else:
+        store.migrate()
+    assert not list(Client(EDGES[0]).sessions(name))
+
+
+def test_javascript_reads_and_writes_copies(released: Released, name: str) -> None:
+    old, new = released("0.2.0", name), today(name)
+    old.put(ANN, "old", {"text": "old"})
+    new.batch([PutOp(ANN, key, {"text": "new"}) for key in ("kept", "changed", "deleted")])
+    old.batch([PutOp(ANN, "changed", {"text": "old"}), PutOp(ANN, "deleted", None)])
+    command = ["node", "store-across.mjs", name, json.dumps([{"namespacePrefix": ANN}])]
+    (found,) = json.loads(subprocess.check_output(command, cwd=ROOT / "integrations/js", timeout=600))["results"]
+    want = {"old": {"text": "old"}, "kept": {"text": "new"}, "changed": {"text": "old"}}
+    assert {item["key"]: item["value"] for item in found} == values(released("0.3.0", name)) == want
