@@ -6,7 +6,7 @@ export interface ChatStore<Message extends UIMessage = UIMessage> {
   createChat(): Promise<string>;
   /** A chat that is not there is empty. */
   loadChat(chatId: string): Promise<Message[]>;
-  /** Appends what is new and edits what changed. */
+  /** Appends what is new and edits what changed. It throws `session_erased` for the list of a chat that was erased. */
   saveChat(chat: { chatId: string; messages: Message[] }): Promise<void>;
 }
 

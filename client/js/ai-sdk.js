@@ -2,20 +2,27 @@
 //
 // The SDK saves the whole list of messages each time. What is new is appended and what changed is edited, so that two
 // pages that are open at once do not take each other's messages away. ai-sdk-branches.js decides what is shown after an
-// answer was asked for again.
+// answer was asked for again, and ai-sdk-stale.js what is an older copy.
 
 import { GONE, batches, codeOf, digest, textsIn } from "./adapter.js";
 import { Branches } from "./ai-sdk-branches.js";
+import { Seen, callsIn, furthest, isOlder, mayLag, withCallsOf } from "./ai-sdk-stale.js";
 import { publish, replay, resume } from "./ai-sdk-stream.js";
+import { Problem } from "./causeway.js";
 import { readHistory } from "./history.js";
-import { locate, textOfId } from "./names.js";
+import { locate, namesOf, textOfId } from "./names.js";
 
 const GLANCE = 500; // ms in which a node fetches a stream from another site
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]{0,127}$/; // of messages in causeway
+const AFTER_ERASURE = "after_erasure"; // true in the context of a session that was opened under the id of an erased chat
 
-/** The functions that the guide on persistence has people write. */
+/**
+ * The functions that the guide on persistence has people write.
+ * @param {any} client
+ * @param {{ open?: import("./causeway.js").Opening }} options
+ */
 export function chatStore(client, { open = {} } = {}) {
-  const sessionOf = (chatId) => locate(client, textOfId(chatId), open);
+  const sessionOf = (chatId) => locate(client, textOfId(chatId), open), seen = new Seen();
 
   async function createChat() {
     const id = crypto.randomUUID();
@@ -23,18 +30,39 @@ export function chatStore(client, { open = {} } = {}) {
     return id;
   }
 
-  const loadChat = async (chatId) => new Branches(await read(client, await sessionOf(chatId))).shown().filter(readable).map(uiMessageOf);
+  async function loadChat(chatId) {
+    const id = textOfId(chatId), session = await sessionOf(id), all = await read(client, session);
+    const conflicts = all.some(mayLag) ? (await session.document({ missing: "mark" })).conflicts : [];
+    const messages = new Branches(all).shown().filter(readable).map((message) => uiMessageOf(furthest(message, conflicts)));
+    seen.loaded(id, messages, !all.length && await wasErased(client, id));
+    return messages;
+  }
 
   async function saveChat({ chatId, messages }) {
-    for (;;) {
-      const session = await sessionOf(chatId);
+    for (const id = textOfId(chatId); ;) {
+      const session = await sessionOf(id), all = await read(client, session);
+      await refuseErased(id, messages, all);
       try {
-        return await save(client, session, messages);
+        await save(client, session, messages, all);
+        return seen.holds(id, all.length ? all.filter(({ redacted }) => !redacted).map(uiMessageOf) : messages);
       } catch (error) {
-        if (GONE.includes(error.code)) await (await sessionOf(chatId)).open(open);
+        if (GONE.includes(error.code)) await reopen(id, messages, error.code === "session_erased");
         else if (error.code !== "message_exists") throw error; // else another page saved it meanwhile
       }
     }
+  }
+
+  /** Throws if a list belongs to a conversation that was erased. all is what the chat holds now. */
+  async function refuseErased(id, messages, all) {
+    const ids = new Set(all.map((message) => uiMessageOf(message).id));
+    if (messages.some((message) => ids.has(message.id)) || !seen.isOfEarlier(id, messages, all.length > 0)) return;
+    if (!await wasErased(client, id)) return;
+    throw new Problem({ status: 410, code: "session_erased", title: "the chat was erased", detail: "load it again, and save a new question" });
+  }
+
+  async function reopen(id, messages, erased) {
+    if (erased) await refuseErased(id, messages, []);
+    await (await sessionOf(id)).open(erased ? { ...open, context: { ...open.context, [AFTER_ERASURE]: true } } : open);
   }
 
   const streamChat = async ({ chatId, stream }) => publish(await sessionOf(chatId), stream, (id) => NAME.test(id ?? ""));
@@ -54,19 +82,29 @@ export function chatStore(client, { open = {} } = {}) {
   return { createChat, loadChat, saveChat, streamChat, resumeChat };
 }
 
+/** Whether a chat is erased, or was begun again after an erasure. */
+async function wasErased(client, id) {
+  for (const name of namesOf(id)) {
+    try {
+      if ((await client.session(name).document({ missing: "mark" })).context[AFTER_ERASURE] === true) return true;
+    } catch (error) {
+      if (codeOf(error) === "session_erased") return true;
+      if (!GONE.includes(codeOf(error))) throw error;
+    }
+  }
+  return false;
+}
+
 /** Stores a page's list. If a node refuses some messages, it stores the others and then throws the first refusal. */
-async function save(client, session, messages) {
-  const all = await read(client, session), branches = new Branches(all);
+async function save(client, session, messages, all) {
+  const branches = new Branches(all);
   const stored = new Map(all.map((message) => [message.id, message])), wanted = messagesOf(messages, stored);
   // A list that begins with a new answer is not the whole chat. At the beginning, that answer would replace others.
   const [first] = wanted, last = branches.shown().at(-1);
   if (first?.role === "assistant" && !stored.has(first.id) && last?.role === "user") first.parent = first.metadata.ui.after = last.id;
   const refusals = await appendAll(session, wanted.filter(({ id }) => !stored.has(id)), branches);
-  for (const [i, { id, content, metadata: { ui } }] of wanted.entries()) {
-    const old = stored.get(id);
-    if (!old || old.redacted || textOf(uiMessageOf(old)) === textOf(messages[i])) continue;
-    const metadata = old.metadata?.ui ? { ui: { ...old.metadata.ui, metadata: ui.metadata } } : old.metadata;
-    await session.editMessage(id, { content, ...(metadata && { metadata }) }).catch((error) => {
+  for (const message of wanted.filter(({ id }) => stored.has(id))) {
+    await edit(session, stored.get(message.id), message).catch((error) => {
       if (!aboutMessage(error)) throw error;
       refusals.push(error);
     });
@@ -79,6 +117,35 @@ async function save(client, session, messages) {
     for (const { id, content, metadata } of missing) await session.editMessage(id, { content, metadata });
   }
   if (refusals.length) throw refusals[0];
+}
+
+/** Writes what a page changed in a message. A message with tool calls is written only if nobody wrote since it was read. */
+async function edit(session, old, wanted) {
+  while (editOf(old, wanted)) {
+    let version;
+    if (callsIn(old.content).size || callsIn(wanted.content).size) {
+      const document = await session.document({ missing: "mark" });
+      [version, old] = [document.version, furthest(await session.message(old.id), document.conflicts)];
+    }
+    const body = editOf(old, wanted);
+    try {
+      if (body) await session.editMessage(old.id, body, { version });
+      return;
+    } catch (error) {
+      if (error.code === "message_redacted") return;
+      if (error.code !== "version_moved") throw error;
+    }
+  }
+}
+
+/** The edit that brings a page's message into the stored one, or nothing if the page has no news. */
+function editOf(old, { content, metadata: { ui } }) {
+  if (old.redacted) return undefined;
+  const shown = uiMessageOf(old), older = isOlder(content, shown.parts);
+  const next = older ? { ...shown, parts: withCallsOf(content, shown.parts) } : { parts: content, metadata: ui.metadata };
+  if (textOf(next) === textOf(shown)) return undefined;
+  const metadata = old.metadata?.ui ? { ui: { ...old.metadata.ui, metadata: next.metadata } } : old.metadata;
+  return { content: next.parts, ...(metadata && { metadata }) };
 }
 
 /** Appends messages and gives the refusals. What follows a refused message is put behind the last one that was stored. */
@@ -131,18 +198,22 @@ async function read(client, session) {
 /** The messages of the SDK as those of causeway. Each has the id under which it is stored, if it is. */
 function messagesOf(messages, stored) {
   const names = new Map([...stored.values()].reverse().map((message) => [uiMessageOf(message).id, message.id]));
-  const wanted = [], taken = new Set();
+  const wanted = [], taken = new Set(), redacted = [...stored.values()].filter((message) => message.redacted);
   for (const { id, role, parts, metadata } of messages) {
     const after = wanted.at(-1)?.id ?? "";
-    let name = names.get(id) ?? (typeof id === "string" && NAME.test(id) ? id : undefined);
+    // A redacted message has lost the id that a page knows. Its name shows that id, or the parts of an answer without one.
+    const isThis = (one) => one.id === madeName(id, id ? one.parent ?? "" : after, parts) || one.id === madeName("", after, parts);
+    let name = names.get(id) ?? redacted.find(isThis)?.id ?? (typeof id === "string" && NAME.test(id) ? id : undefined);
     // Answers have no id if the program gives them none. An id that a list has twice means two messages.
-    if (!name || taken.has(name)) name = `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
+    if (!name || taken.has(name)) name = madeName(id, after, parts);
     taken.add(name);
     const ui = { after, ...(metadata !== undefined && { metadata }), ...(name !== id && { id }) };
     wanted.push({ id: name, role, content: JSON.parse(JSON.stringify(parts)), parent: after, metadata: { ui } });
   }
   return wanted;
 }
+
+const madeName = (id, after, parts) => `ui-${digest(JSON.stringify([id, after, id ? "" : parts]))}`;
 
 /** Another client's message without text, such as a tool call, is left out: it would have no parts. */
 const readable = ({ content, metadata }) => metadata?.ui || textsIn(content).length;

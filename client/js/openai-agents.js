@@ -5,9 +5,10 @@
 
 import { MemorySession, UserError } from "@openai/agents-core";
 import { GONE, codeOf, digest, textsIn } from "./adapter.js";
+import { Problem } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { locate, textOfId } from "./names.js";
-import { MOST_MESSAGES, appendInBatch, ofEarlierVersion, replaceMessages } from "./replace.js";
+import { Erased, MOST_MESSAGES, appendInBatch, ofEarlierVersion, reopen, replaceMessages } from "./replace.js";
 
 const LEAST_READ = 20; // messages
 const PART = /(^|_)(text|image|file|audio)(_url)?$/; // types of the parts of a content
@@ -17,6 +18,8 @@ export class CausewaySession {
   #client;
   #id;
   #open;
+  #given = new Set(); // ids of the messages whose items getItems gave last
+  #foundErased = false; // by the last getItems, and nothing was written since
 
   constructor(client, id, { open = {} } = {}) {
     this.#client = client;
@@ -28,12 +31,17 @@ export class CausewaySession {
 
   async getSessionId() { return this.#id; }
 
-  async getItems(limit = Infinity) { return (await this.#latest(limit)).map(({ item }) => item); }
+  async getItems(limit = Infinity) {
+    let erased = false;
+    const latest = await this.#latest(limit, () => { erased = true; });
+    [this.#given, this.#foundErased] = [new Set(latest.map(({ id }) => id)), erased];
+    return latest.map(({ item }) => item);
+  }
 
   async addItems(items) {
     if (!items.length) return;
     try {
-      await this.#append(items.map(messageOf));
+      await this.#append(items.map(messageOf), this.#beginsAnew(items));
     } catch (error) { // more than the node takes at once goes in halves
       if (items.length === 1 || error.status !== 413 || error.code === "message_too_large") throw error;
       const half = items.length >> 1;
@@ -46,6 +54,7 @@ export class CausewaySession {
     for (;;) {
       const [last] = await this.#latest(1);
       if (!last) return undefined;
+      this.#given.delete(last.id);
       if (await orNothing((await this.#session()).redact(last.id))) return last.item; // else another caller was first
     }
   }
@@ -62,7 +71,9 @@ export class CausewaySession {
 
   async replaceItems(items) {
     if (!items.length) return this.clearSession();
-    const replace = (messages) => replaceMessages(this.#client, this.#id, this.#open, messages);
+    await this.#refuseRedacted();
+    const opener = (session) => reopen(session, this.#open, items.every(isQuestion));
+    const replace = (messages) => replaceMessages(this.#client, this.#id, opener, messages);
     try {
       return await replace(items.map(messageOf)).catch((error) => {
         if (!UNPAIRED.includes(error.code)) throw error;
@@ -117,23 +128,43 @@ export class CausewaySession {
       try {
         const mark = { id, role: "assistant", content: "", metadata: { operation } };
         const messages = items.map((item, i) => ({ ...messageOf(item), id: `${id}-${i}` }));
-        if (!known) await this.#append([mark, ...messages], { version });
+        if (!known) await this.#append([mark, ...messages], this.#beginsAnew(items), { version });
       } catch (error) {
         if (error.code === "version_moved" || error.code === "message_exists") continue; // somebody wrote meanwhile
         throw error;
       }
       const old = known ? known.metadata?.operation.replaces ?? [] : operation.replaces;
-      for (const one of old) await orNothing(session.redact(one));
+      for (const one of old) {
+        this.#given.delete(one);
+        await orNothing(session.redact(one));
+      }
       return;
     }
   }
 
+  /** Whether items may open an erased session. Others are the end of a run that began before the erasure, or a copy. */
+  #beginsAnew(items) {
+    return items.every(isQuestion) || this.#foundErased && !items.some(({ type }) => type === "compaction");
+  }
+
+  /** Throws if a message was redacted since getItems gave it: a history that was made from those items may hold its words. */
+  async #refuseRedacted() {
+    if (!this.#given.size) return;
+    const messages = await orNothing(readHistory(this.#client, await this.#session(), { tree: true })) ?? [];
+    if (!messages.some(({ id, redacted }) => redacted && this.#given.has(id))) return;
+    throw new Problem({ status: 409, code: "message_redacted", title: "a message was redacted since the history was read" });
+  }
+
   /** The latest items, each with the id of its message. */
-  async #latest(limit) {
+  async #latest(limit, onErased = () => {}) {
     if (!(limit >= 1)) return [];
     const session = await this.#session();
     for (let last = Math.max(Math.ceil(limit), LEAST_READ); ; last *= 4) { // some messages have no item
-      const messages = await orNothing(readHistory(this.#client, session, { last, tree: true, missing: "fail" })) ?? [];
+      const messages = await readHistory(this.#client, session, { last, tree: true, missing: "fail" }).catch((error) => {
+        if (!GONE.includes(codeOf(error))) throw error;
+        if (codeOf(error) === "session_erased") onErased();
+        return [];
+      });
       const found = [], replaced = new Set();
       for (const message of messages.reverse()) {
         for (const id of message.metadata?.operation?.replaces ?? []) replaced.add(id);
@@ -144,16 +175,19 @@ export class CausewaySession {
     }
   }
 
-  async #append(messages, options) {
+  async #append(messages, anew, options) {
+    const opener = (session) => reopen(session, this.#open, anew);
     try {
       const session = await this.#session();
-      if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, this.#open, messages);
+      if (messages.length > MOST_MESSAGES && !options) await appendInBatch(this.#client, session, opener, messages);
       else await session.append(messages, { ...options, brief: true });
+      this.#foundErased = false;
     } catch (error) {
-      if (GONE.includes(error.code)) await (await this.#session()).open(this.#open);
+      if (error instanceof Erased) throw error;
+      if (GONE.includes(error.code)) await opener(await this.#session());
       else if (UNPAIRED.includes(error.code)) messages = messages.map(asNote);
       else throw error;
-      await this.#append(messages, options);
+      await this.#append(messages, anew, options);
     }
   }
 }
@@ -170,6 +204,9 @@ export function atomicCompaction(compacting) {
   compacting.replaceUnderlyingSessionItems = ({ outputItems }) => session.replaceItems(outputItems);
   return compacting;
 }
+
+/** Whether an item is the input of a run, and not what a model or a tool gave. */
+const isQuestion = ({ role }) => ["user", "system", "developer"].includes(role);
 
 /** Has the SDK say whether a transaction is valid and fits the latest items, and what it writes. */
 async function judge(latest, operationId, transaction) {

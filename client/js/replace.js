@@ -1,15 +1,34 @@
 // Replaces all messages of a session, or appends many, in one commit. It is no part of what the package offers.
 
-import { GONE } from "./adapter.js";
+import { GONE, codeOf } from "./adapter.js";
+import { Problem } from "./causeway.js";
 import { locate, namesOf } from "./names.js";
 
 export const MOST_MESSAGES = 10_000; // in one write of a batch
 const EARLIER_LIMITS = [256, 1 << 20, 2 << 20]; // messages and bytes that nodes of earlier versions take in one call
 
-/** Replaces the messages of the session of an id. open is how the session is opened if it is not there. */
-export async function replaceMessages(client, id, open, messages) {
+/** Refuses a write that would bring back what was erased. */
+export class Erased extends Problem {
+  constructor() {
+    super({ status: 410, code: "session_erased", title: "the conversation was erased", detail: "a new one begins with a question" });
+  }
+}
+
+/** Opens a session that a write did not find. anew says that the write may begin a conversation after an erasure. */
+export async function reopen(session, open, anew) {
+  if (!anew) {
+    await session.document({ missing: "mark" }).catch((error) => {
+      if (codeOf(error) === "session_erased") throw new Erased();
+      if (!GONE.includes(codeOf(error))) throw error;
+    });
+  }
+  await session.open(open);
+}
+
+/** Replaces the messages of the session of an id. opener is called with a session that is not there. */
+export async function replaceMessages(client, id, opener, messages) {
   const present = await locate(client, id), last = client.session(namesOf(id).at(-1));
-  await appendInBatch(client, last, open, messages, [{ session: last.id, type: "clear" }]);
+  await appendInBatch(client, last, opener, messages, [{ session: last.id, type: "clear" }]);
   if (present.id === last.id) return;
   // The name is too long for a node to clear the session. The hashed name has got the messages, and is in use from the
   // moment when the present session is erased.
@@ -19,7 +38,7 @@ export async function replaceMessages(client, id, open, messages) {
 }
 
 /** Appends any number of messages in one commit, after the writes in first. */
-export async function appendInBatch(client, session, open, messages, first = []) {
+export async function appendInBatch(client, session, opener, messages, first = []) {
   const writes = [...first];
   for (let at = 0; at < messages.length; at += MOST_MESSAGES) {
     const named = messages.slice(at, at + MOST_MESSAGES).map((message) => ({ ...message, id: `m-${crypto.randomUUID()}` }));
@@ -31,11 +50,11 @@ export async function appendInBatch(client, session, open, messages, first = [])
     await batch();
   } catch (error) {
     if (!GONE.includes(error.code)) throw error;
-    await session.open(open);
+    await opener(session);
     await batch();
   }
 }
 
 /** Whether replaceMessages was refused by a node that cannot clear and append in one commit. */
-export const ofEarlierVersion = ({ code, limit }) =>
-  code === "session_erased" || ["batch_too_large", "body_too_large"].includes(code) && EARLIER_LIMITS.includes(limit);
+export const ofEarlierVersion = (error) => error.code === "session_erased" && !(error instanceof Erased) ||
+  ["batch_too_large", "body_too_large"].includes(error.code) && EARLIER_LIMITS.includes(error.limit);

@@ -151,3 +151,97 @@ test("messages of other clients that have no text are left out, so the SDK takes
     { role: "assistant", content: [{ type: "reasoning", text: "Hm." }, { type: "text", text: "There." }] }]);
   assert.deepEqual(textsOf(await validateUIMessages({ messages: await store.loadChat(chatId) })), ["There."]);
 });
+
+const newStore = () => chatStore(clientOf(edges[0]));
+const ERASED = { code: "session_erased" };
+
+test("no list brings an erased chat back, and a new conversation can begin under its id", async () => {
+  for (const chatId of [crypto.randomUUID(), crypto.randomUUID().padEnd(128, "x")]) { // the longer name cannot be used again
+    const known = await chat(newStore(), chatId), elsewhere = async (ids) => (await chat(newStore(), chatId)).save(ids);
+    await known.save("q1");
+    await clientOf(edges[0]).session(chatId).erase();
+    assert.equal(await known.load(), "");
+    for (const ids of ["q1", "q1 a1", "a1"]) await assert.rejects(known.save(ids), ERASED, ids);
+    for (const ids of ["q1 a1", "a1", "q1 a1 q2"]) await assert.rejects(elsewhere(ids), ERASED, ids);
+    assert.equal(await elsewhere("qN"), "qN");
+    assert.equal(await elsewhere("qN aN"), "qN aN");
+    for (const ids of ["q1 a1", "q1 a1 q2"]) for (const save of [known.save, elsewhere]) await assert.rejects(save(ids), ERASED, ids);
+    assert.equal(await elsewhere("qO"), "qN aN qO");
+    assert.equal(await elsewhere("aO"), "qN aN qO aO");
+  }
+});
+
+test("a route that loads the chat and saves only at the end goes on under an erased or expired id", async () => {
+  const { chatId, load, save } = await chat(), client = clientOf(edges[0]);
+  await save("q1 a1");
+  await client.session(chatId).erase();
+  assert.equal(await load(), "");
+  assert.equal(await save("qN aN"), "qN aN");
+  await client.call("POST", `/v1/spaces/default/sessions/${chatId}/expiry`, { body: { in: "1ms" } });
+  await until(async () => await load() === "");
+  assert.equal(await save("qN aN qO aO"), "qN aN qO aO");
+});
+
+const STATES = {
+  asked: { state: "approval-requested", approval: { id: "p" } },
+  refused: { state: "approval-responded", approval: { id: "p", approved: false } },
+  denied: { state: "output-denied", approval: { id: "p", approved: false } },
+  paid: { state: "output-available", output: "paid", approval: { id: "p", approved: true } },
+};
+
+/** A question, and an answer with a part for each word: a tool call in that state, or else text. @returns {any[]} */
+const refunds = (words) => [{ id: "q", role: "user", parts: [{ type: "text", text: "Refund it" }] }, { id: "a", role: "assistant",
+  parts: words.split(" ").map((text, i) => (
+    STATES[text] ? { type: "tool-refund", toolCallId: `c${i}`, input: {}, ...STATES[text] } : { type: "text", text })) }];
+
+test("an older copy of a message does not take a tool's result away", async () => {
+  for (const [stored, saved, want] of [
+    ["asked", "paid Done", "paid Done"],
+    ["paid Done", "asked", "paid Done"],
+    ["paid Done", "refused", "paid Done"],
+    ["paid Done", "denied Sorry", "paid Done"],
+    ["paid Done", "paid", "paid Done"],
+    ["Wait paid", "Wa", "Wait paid"],
+    ["paid paid", "paid Done", "paid paid"],
+    ["paid asked", "asked paid", "paid paid"],
+    ["denied Sorry", "paid Done", "paid Done"],
+    ["paid Done", "paid Corrected", "paid Corrected"],
+    ["paid Done", "Another", "Another"],
+  ]) {
+    const { saveChat, loadChat } = newStore(), chatId = crypto.randomUUID(), next = question("Hello?");
+    await saveChat({ chatId, messages: refunds(stored) });
+    await newStore().saveChat({ chatId, messages: [...refunds(saved), next] });
+    assert.deepEqual(await loadChat(chatId), [...refunds(want), next], `${saved} after ${stored}`);
+  }
+});
+
+test("a tool's result stays when a stale page saves at the same moment, or at a site that is cut off", async () => {
+  const [here, there] = edges.map((node) => chatStore(clientOf(node))), [atOnce, apart] = [crypto.randomUUID(), crypto.randomUUID()];
+  const save = (store, chatId, words, ...more) => store.saveChat({ chatId, messages: [...refunds(words), ...more] });
+  for (const chatId of [atOnce, apart]) await save(here, chatId, "asked");
+  await Promise.all([save(here, atOnce, "paid Done"), save(newStore(), atOnce, "refused")]);
+  assert.deepEqual(await here.loadChat(atOnce), refunds("paid Done"));
+
+  const next = question("Hello?");
+  await until(async () => (await there.loadChat(apart)).length === 2);
+  await link(1, false);
+  await save(here, apart, "paid Done");
+  await save(there, apart, "refused");
+  await save(there, apart, "denied Sorry", next);
+  await link(1, true);
+  await until(async () => (await here.loadChat(apart)).length === 3);
+  assert.deepEqual(await here.loadChat(apart), [...refunds("paid Done"), next]);
+  await save(here, apart, "asked", next);
+  assert.deepEqual(await here.loadChat(apart), [...refunds("paid Done"), next]);
+});
+
+test("a stale page does not bring a redacted message back, whatever its id", async () => {
+  for (const [saved, ofPage] of [["a", "a"], ["日本", "日本"], ["", "of-the-page"]]) {
+    const store = newStore(), chatId = await store.createChat(), session = clientOf(edges[0]).session(chatId);
+    const [first, secret] = refunds("secret");
+    await store.saveChat({ chatId, messages: [first, { ...secret, id: saved }] });
+    await session.redact((await session.messages()).messages[1].id);
+    await newStore().saveChat({ chatId, messages: [first, { ...secret, id: ofPage }, question("Hello?")] });
+    assert.deepEqual(textsOf(await store.loadChat(chatId)), ["Refund it", "Hello?"], ofPage);
+  }
+});

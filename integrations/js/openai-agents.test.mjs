@@ -157,3 +157,30 @@ for (const [who, replace] of Object.entries(replacements)) {
     });
   }
 }
+
+test("a run that ends after an erasure stores nothing, and the next run begins a new conversation", async () => {
+  const client = clientOf(edges[0]), id = crypto.randomUUID(), session = new CausewaySession(client, id), erased = { code: "session_erased" };
+  await turn(session, "I have asthma", assistantMessage("I see."));
+  const before = await session.getItems();
+  const erase = tool({ name: "find", description: "erases", parameters, execute: () => client.session(id).erase().then(() => "done") });
+  const model = new ScriptedModel(finds.map((answer) => [answer]));
+  await assert.rejects(new Runner().run(new Agent({ name: "shop", model, tools: [erase] }), "And hay fever", { session }), erased);
+  await assert.rejects(new CausewaySession(client, id).addItems(before), erased);
+  assert.deepEqual(await session.getItems(), []);
+  await assert.rejects(session.replaceItems(before), erased);
+  await assert.rejects(session.addItems([{ type: "compaction", encrypted_content: "asthma" }]), erased);
+  await turn(session, "Hello", assistantMessage("Hello."));
+  assert.deepEqual(textsOf(await session.getItems()), ["Hello", "Hello."]);
+});
+
+test("a replacement does not bring back what was redacted since the history was read", async () => {
+  const client = clientOf(edges[0]), id = crypto.randomUUID(), session = new CausewaySession(client, id);
+  await session.addItems(["secret", "kept", "popped"].map(said));
+  const before = await session.getItems();
+  await client.session(id).redact((await client.session(id).messages()).messages[0].id);
+  await assert.rejects(session.replaceItems(before), { code: "message_redacted" });
+  const again = await session.getItems();
+  await session.popItem();
+  await session.replaceItems(again);
+  assert.deepEqual(textsOf(await session.getItems()), ["kept", "popped"]);
+});

@@ -255,3 +255,42 @@ async def test_an_item_that_no_node_takes_is_refused(name: str) -> None:
             await session.add_items([{"role": "user", "content": "x" * 80_000_000}])
         await session.add_items(lines(1))
         assert await session.get_items() == lines(1)
+
+
+async def test_a_run_that_ends_after_an_erasure_stores_nothing(session: CausewaySession, name: str) -> None:
+    client = Client(*EDGES)
+
+    @function_tool
+    def erase() -> str:
+        client.session(name).erase()
+        return "done"
+
+    async def run(question: str, *answers: Any) -> None:
+        agent = Agent(name="shop", model=ScriptedModel([[answer] for answer in answers]), tools=[erase])
+        await Runner.run(agent, question, session=session)
+
+    await run("I have asthma", assistant_message("I see."))
+    before = await session.get_items()
+    with pytest.raises(Problem, match="session_erased"):
+        await run("And hay fever", function_call("erase", {}, call_id="c1"), assistant_message("Both noted."))
+    with pytest.raises(Problem, match="session_erased"):
+        await CausewaySession(name, client).add_items(before)
+    assert await session.get_items() == []
+    with pytest.raises(Problem, match="session_erased"):
+        await session.replace_items(before)
+    with pytest.raises(Problem, match="session_erased"):
+        await session.add_items([{"type": "compaction", "encrypted_content": "asthma"}])
+    await run("Hello", assistant_message("Hello."))
+    assert [item["role"] for item in await session.get_items()] == ["user", "assistant"]
+
+
+async def test_a_replacement_does_not_undo_a_redaction(session: CausewaySession, name: str) -> None:
+    await session.add_items([{"id": word, "role": "user", "content": word} for word in ("secret", "kept", "popped")])
+    before = await session.get_items()
+    Client(*EDGES).call("DELETE", f"/v1/spaces/default/sessions/{name}/messages/secret")
+    with pytest.raises(Problem, match="message_redacted"):
+        await session.replace_items(before)
+    again = await session.get_items()
+    await session.pop_item()
+    await session.replace_items(again)
+    assert await session.get_items() == before[1:]

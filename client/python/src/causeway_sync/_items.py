@@ -63,6 +63,11 @@ def is_further(item: Mapping[str, Any]) -> bool:
     return isinstance(kind, str) and not KNOWN.fullmatch(kind) and kind != "item_reference" and not dropped
 
 
+def is_question(item: Mapping[str, Any]) -> bool:
+    """Whether an item is the input of a run, and not what a model or a tool gave."""
+    return item.get("role") in ("user", "system", "developer")
+
+
 def to_message(item: Mapping[str, Any], how: Form, further: bool = False) -> dict[str, Any]:
     """The message that holds an item; `to_item` gives an equal one.
 

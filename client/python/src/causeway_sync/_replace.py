@@ -8,7 +8,7 @@ from typing import Any
 
 from ._core import Steps
 from ._errors import Problem
-from ._homes import MISSING, Home
+from ._homes import MISSING, Home, lack_of
 from ._session import SessionCalls, path_of
 from ._types import NewMessage
 
@@ -16,13 +16,18 @@ MOST_MESSAGES = 10_000  # in one write of a batch
 EARLIER_LIMITS = (256, 1 << 20, 2 << 20)  # messages and bytes that nodes of earlier versions take in one call
 
 
-def replace_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
+class Erased(Problem):
+    """Refuses a write that would bring back what was erased."""
+
+
+def replace_messages(home: Home, messages: Sequence[NewMessage], anew: bool) -> Steps[None]:
+    """`anew` says that the messages may begin a conversation after an erasure."""
     calls = yield from home.locate()
     if calls is home.sessions[-1]:
-        return (yield from _begin_anew(home, calls, messages))
+        return (yield from _begin_anew(home, calls, messages, anew))
     # The name is too long for a node to clear the session. The hashed name gets the messages first, and is in use from
     # the moment when the present session is erased.
-    yield from _begin_anew(home, home.sessions[-1], messages)
+    yield from _begin_anew(home, home.sessions[-1], messages, anew)
     try:
         yield from calls.ask("DELETE")
     except Problem as problem:
@@ -30,12 +35,28 @@ def replace_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
             raise
 
 
-def append_messages(home: Home, messages: Sequence[NewMessage]) -> Steps[None]:
+def append_messages(home: Home, messages: Sequence[NewMessage], anew: bool) -> Steps[None]:
     """Appends messages, all or none, also if they are more than one write takes."""
-    if len(messages) <= MOST_MESSAGES:
-        yield from home.append(messages)
-    else:
-        yield from _opening_batch(home, (yield from home.locate()), _appends(messages))
+    calls, body = (yield from home.locate()), {"messages": list(messages)}
+    if len(messages) > MOST_MESSAGES:
+        return (yield from _opening_batch(home, calls, _appends(messages), anew))
+    try:
+        return (yield from calls.append_briefly(body, opens=True))
+    except Problem as problem:
+        if problem.code not in MISSING:
+            raise
+        refusal = problem.code
+    calls = yield from home.locate()
+    yield from _reopen(home, calls, refusal, anew)
+    yield from calls.append_briefly(body)
+
+
+def _reopen(home: Home, calls: SessionCalls, refusal: str, anew: bool) -> Steps[None]:
+    # A node of an earlier version also gives this refusal to a batch that clears a live session.
+    if not anew and refusal == "session_erased" and (yield from lack_of(calls)) == refusal:
+        title, detail = "the conversation was erased", "a new one begins with a question"
+        raise Erased(410, {"code": refusal, "title": title, "detail": detail})
+    yield from calls.open(home.opening(calls))
 
 
 def _appends(messages: Sequence[NewMessage]) -> list[dict[str, Any]]:
@@ -43,17 +64,18 @@ def _appends(messages: Sequence[NewMessage]) -> list[dict[str, Any]]:
     return [{"type": "append", "body": {"messages": lot}} for lot in lots]
 
 
-def _begin_anew(home: Home, calls: SessionCalls, messages: Sequence[NewMessage]) -> Steps[None]:
-    yield from _opening_batch(home, calls, [{"type": "clear"}, *_appends(messages)])
+def _begin_anew(home: Home, calls: SessionCalls, messages: Sequence[NewMessage], anew: bool) -> Steps[None]:
+    yield from _opening_batch(home, calls, [{"type": "clear"}, *_appends(messages)], anew)
 
 
-def _opening_batch(home: Home, calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
+def _opening_batch(home: Home, calls: SessionCalls, writes: list[dict[str, Any]], anew: bool) -> Steps[None]:
     try:
         return (yield from _batch(calls, writes))
     except Problem as problem:
         if problem.code not in MISSING:
             raise
-    yield from calls.open(home.opening(calls))
+        refusal = problem.code
+    yield from _reopen(home, calls, refusal, anew)
     yield from _batch(calls, writes)
 
 
@@ -68,4 +90,4 @@ def _batch(calls: SessionCalls, writes: list[dict[str, Any]]) -> Steps[None]:
 def of_earlier_version(problem: Problem) -> bool:
     """Whether `replace_messages` was refused by a node that cannot clear and append in one commit."""
     too_much = problem.code in ("batch_too_large", "body_too_large") and problem.body.get("limit") in EARLIER_LIMITS
-    return too_much or problem.code == "session_erased"
+    return too_much or (problem.code == "session_erased" and not isinstance(problem, Erased))

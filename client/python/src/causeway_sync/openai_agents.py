@@ -15,12 +15,12 @@ from ._core import Steps, T
 from ._errors import Problem
 from ._history import View, forget, read
 from ._homes import MISSING, Home, Homes
-from ._items import Form, is_further, to_item, to_message
+from ._items import Form, is_further, is_question, to_item, to_message
 from ._replace import append_messages, of_earlier_version, replace_messages
 
 LABELS = {"kind": "openai-agents"}
-ITEMS = View(True, to_item)
 ITEMS_WITH_IDS = View(True, lambda message: [(message["id"], item) for item in to_item(message)])
+REDACTED = View(True, lambda message: [message["id"]] if message.get("redacted") else [])
 # Refusals of an item of a further type: by a node of an earlier version, for a member that has another meaning there,
 # for a role that the token lacks, or for an output whose call the node does not know.
 NOT_AS_IT_IS = ("invalid_body", "unknown_field", "role_not_allowed", "tool_call_unknown", "tool_call_answered")
@@ -54,13 +54,16 @@ class CausewaySession:
         homes = Homes(self._both.core, space, {**LABELS, **(labels or {})}, ttl, doubted=1)
         # str() of a member of a string enum is its name, not its value.
         self._home = Home(homes, str.__str__(session_id) if isinstance(session_id, str) else str(session_id))
+        self._given: set[str] = set()  # ids of the messages whose items get_items gave last
+        # Until the next write: the last get_items found the session erased; this object erased it in order to clear it.
+        self._found_erased = self._erased_here = False
 
     async def get_items(self, limit: int | None = None) -> list[TResponseInputItem]:
         """The history, or its latest items, in their order."""
         limit = resolve_session_limit(limit, self.session_settings)
         if limit is not None and limit <= 0:
             return []
-        return await self._both.run_async(self._read(ITEMS, limit))
+        return await self._both.run_async(self._get(limit))
 
     async def add_items(self, items: list[TResponseInputItem]) -> None:
         """Adds items: all or none, unless they are larger than a request to a node may be."""
@@ -84,24 +87,30 @@ class CausewaySession:
         """Deletes the history. What is written at other sites at the same time stays."""
         await self._both.run_async(self._clear())
 
-    def _read(self, view: View[T], limit: int | None) -> Steps[list[T]]:
-        """The latest items; none if there is no session."""
+    def _get(self, limit: int | None) -> Steps[list[TResponseInputItem]]:
+        found, lack = yield from self._read(ITEMS_WITH_IDS, limit)
+        self._given, self._found_erased = {id for id, _ in found}, lack == "session_erased"
+        return [item for _, item in found]
+
+    def _read(self, view: View[T], limit: int | None) -> Steps[tuple[list[T], str]]:
+        """The latest values, or none and the code that says why there is no session."""
         calls = yield from self._home.locate()
         try:
-            return (yield from read(calls, view, limit))
+            return (yield from read(calls, view, limit)), ""
         except Problem as problem:
             if problem.code in MISSING:
-                return []
+                return [], problem.code
             raise
 
     def _pop(self) -> Steps[TResponseInputItem | None]:
         while True:
-            found = yield from self._read(ITEMS_WITH_IDS, 1)
+            found, _ = yield from self._read(ITEMS_WITH_IDS, 1)
             if not found:
                 return None
             message, item = found[-1]
             calls = yield from self._home.locate()
-            forget(calls, ITEMS, ITEMS_WITH_IDS)
+            forget(calls, ITEMS_WITH_IDS)
+            self._given.discard(message)
             try:
                 yield from calls.ask("DELETE", "messages", message)
                 return item
@@ -114,6 +123,7 @@ class CausewaySession:
         for call in (("POST", "clear"), ("DELETE",)):
             try:
                 yield from calls.ask(*call)
+                self._erased_here = call == ("DELETE",)
                 return
             except Problem as problem:
                 if problem.code in MISSING:
@@ -124,8 +134,10 @@ class CausewaySession:
 
     def _add(self, items: list[dict[str, Any]]) -> Steps[None]:
         """Adds items in one commit, or in halves if they are more than the node takes at once."""
+        anew = self._begins_anew(items)
         try:
-            yield from _in_best_form(items, lambda messages: append_messages(self._home, messages))
+            yield from _in_best_form(items, lambda messages: append_messages(self._home, messages, anew))
+            self._found_erased = self._erased_here = False
             return
         except Problem as problem:
             if len(items) == 1 or problem.status != 413 or problem.code == "message_too_large":
@@ -133,15 +145,30 @@ class CausewaySession:
         yield from self._add(items[: len(items) // 2])
         yield from self._add(items[len(items) // 2 :])
 
+    def _begins_anew(self, items: list[dict[str, Any]]) -> bool:
+        """Whether items may open an erased session. Others end a run that began before the erasure, or are a copy."""
+        compacted = any(item.get("type") == "compaction" for item in items)
+        return self._erased_here or all(map(is_question, items)) or (self._found_erased and not compacted)
+
+    def _refuse_redacted(self) -> Steps[None]:
+        """Raises if a message was redacted since `get_items` gave it: a history made from that may hold its words."""
+        if self._given and self._given.intersection((yield from self._read(REDACTED, None))[0]):
+            title = "a message was redacted since the history was read"
+            raise Problem(409, {"code": "message_redacted", "title": title})
+
     def _replace(self, items: list[dict[str, Any]]) -> Steps[None]:
         if not items:
             return (yield from self._clear())
+        yield from self._refuse_redacted()
+        anew = self._erased_here or all(map(is_question, items))
         try:
-            return (yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages)))
+            yield from _in_best_form(items, lambda messages: replace_messages(self._home, messages, anew))
+            self._found_erased = self._erased_here = False
+            return
         except Problem as problem:
             if not of_earlier_version(problem):
                 raise
-        before = [dict(item) for item in (yield from self._read(ITEMS, None))]
+        before = [dict(item) for item in (yield from self._get(None))]
         yield from self._clear()
         try:
             yield from self._add(items)
