@@ -94,8 +94,7 @@ func (c *conversation) report(what string, err error) {
 func (c *conversation) served(d session.Document) bool {
 	key, want, _ := strings.Cut(c.agent.Label, "=")
 	value, has := d.Labels[key]
-	_, taken := TakenOver(d)
-	return (key == "" || has && value == want) && d.State != "ended" && !taken
+	return (key == "" || has && value == want) && d.State != "ended"
 }
 
 func (c *conversation) mine(t session.Tool) bool { return holderOf(t).by == c.agent.Name }
@@ -104,7 +103,7 @@ func (c *conversation) mine(t session.Tool) bool { return holderOf(t).by == c.ag
 func (c *conversation) look(ctx context.Context) (d session.Document, open []session.Message, err error) {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
-	if d, err = c.session.MarkedDocument(ctx); err == nil && c.served(d) {
+	if d, err = c.session.MarkedDocument(ctx); err == nil && c.served(d) && len(openTakeovers(d)) == 0 {
 		open, err = c.session.History(ctx, questionWindow)
 	}
 	open = openQuestions(open)
@@ -192,7 +191,9 @@ func (c *conversation) answer(ctx context.Context, turn *Turn, t session.Tool) (
 		c.watch(handling, holderOf(t))
 		stop()
 	})
+	c.session.answering.Store(new(turn.ID))
 	err := c.agent.handle(handling, turn)
+	c.session.answering.Store(nil)
 	stopped := handling.Err() != nil
 	stop()
 	watching.Wait()
@@ -226,7 +227,7 @@ func (c *conversation) wanted(ctx context.Context) (bool, error) {
 	if gone(err) {
 		return false, nil
 	}
-	return !question.Redacted && c.served(d), err
+	return !question.Redacted && c.served(d) && !stops(d, answerID(c.question)), err
 }
 
 // watch renews the claim. It returns when the answer is no longer wanted, or another agent has the claim.

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/session"
@@ -27,8 +28,9 @@ type Session struct {
 	// Durability of writes: "local", "core", "remote" (a second region has it too), or "" for what the node's rules say.
 	Durability string
 
-	client *Client
-	seen   seen
+	client    *Client
+	seen      seen
+	answering atomic.Pointer[string] // in the session of a turn: the id of the answer, which a takeover does not stop
 }
 
 // Session names a session; it need not exist yet.

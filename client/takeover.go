@@ -17,7 +17,8 @@ type Takeover struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until,omitzero"` // zero until the hand-back
 
-	id string
+	id     string
+	answer string // the id of the answer whose handler took over, as JSON
 }
 
 // field gives a field of a JSON object, or nil if there is no such object or field.
@@ -37,6 +38,7 @@ func takeovers(d session.Document) (list []Takeover) {
 	}
 	for id, entry := range entries {
 		if t := (Takeover{id: id}); json.Unmarshal(entry, &t) == nil && field(entry, "by") != nil && !t.From.IsZero() {
+			t.answer = string(field(entry, "answer"))
 			list = append(list, t)
 		}
 	}
@@ -46,6 +48,14 @@ func takeovers(d session.Document) (list []Takeover) {
 
 func openTakeovers(d session.Document) []Takeover {
 	return slices.DeleteFunc(takeovers(d), func(t Takeover) bool { return !t.Until.IsZero() })
+}
+
+// madeBy tells whether the handler of an answer took over. The id of a message needs no escapes in JSON.
+func (t Takeover) madeBy(answer string) bool { return t.answer == `"`+answer+`"` }
+
+// stops tells whether a takeover stops an answer. One that the answer's own handler made does not.
+func stops(d session.Document, answer string) bool {
+	return slices.ContainsFunc(openTakeovers(d), func(t Takeover) bool { return !t.madeBy(answer) })
 }
 
 // TakenOver gives the latest takeover that was not handed back, or false while agents answer.
@@ -60,33 +70,39 @@ func TakenOver(d session.Document) (Takeover, bool) {
 // MissedTakeover reports whether an agent wrote the message while a human had the conversation. It stays true after
 // the hand-back.
 func MissedTakeover(m session.Message, d session.Document) bool {
-	during := func(t Takeover) bool { return m.At.After(t.From) && (t.Until.IsZero() || m.At.Before(t.Until)) }
+	during := func(t Takeover) bool {
+		return m.At.After(t.From) && (t.Until.IsZero() || m.At.Before(t.Until)) && !t.madeBy(m.ID)
+	}
 	return m.Role == "assistant" && !m.Redacted && !byHuman(m) && slices.ContainsFunc(takeovers(d), during)
 }
 
 func byHuman(m session.Message) bool { return string(field(m.Metadata, "human")) == "true" }
 
 // TakeOver stops the agents in this conversation, in the name of Actor. Reply with the role assistant and the metadata
-// {"human": true}.
+// {"human": true}. A handler that calls it on the session of its turn goes on, and its answer is stored.
 func (s *Session) TakeOver(ctx context.Context) (session.Document, error) {
-	return s.record(ctx, []Takeover{{id: rand.Text()}}, "by", "from")
+	who := map[string]any{"by": s.Actor}
+	if answer := s.answering.Load(); answer != nil {
+		who["answer"] = *answer
+	}
+	return s.record(ctx, []Takeover{{id: rand.Text()}}, who, "from")
 }
 
 // HandBack ends all takeovers that the node knows, so that agents answer again.
 func (s *Session) HandBack(ctx context.Context) (session.Document, error) {
 	d, err := s.MarkedDocument(ctx)
 	if open := openTakeovers(d); err == nil && len(open) > 0 {
-		return s.record(ctx, open, "back_by", "until")
+		return s.record(ctx, open, map[string]any{"back_by": s.Actor}, "until")
 	}
 	return d, err
 }
 
 // record writes twice. The first write gives the time by the node's clock, which also dates the answers.
-func (s *Session) record(ctx context.Context, list []Takeover, who, when string) (d session.Document, err error) {
-	patch := func(name string, value any) error {
+func (s *Session) record(ctx context.Context, list []Takeover, who map[string]any, when string) (d session.Document, err error) {
+	patch := func(fields map[string]any) error {
 		entries := map[string]any{}
 		for _, t := range list {
-			entries[t.id] = map[string]any{name: value}
+			entries[t.id] = fields
 		}
 		call, err := s.post("/context", map[string]any{"takeovers": entries})
 		if err != nil {
@@ -95,8 +111,8 @@ func (s *Session) record(ctx context.Context, list []Takeover, who, when string)
 		call.Method = http.MethodPatch
 		return s.client.Do(ctx, call, &d)
 	}
-	if err = patch(who, s.Actor); err == nil {
-		err = patch(when, d.UpdatedAt)
+	if err = patch(who); err == nil {
+		err = patch(map[string]any{when: d.UpdatedAt})
 	}
 	return d, err
 }

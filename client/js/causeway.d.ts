@@ -364,17 +364,21 @@ export class Session {
    */
   follow(options?: FollowOptions): AsyncGenerator<Followed, void, void>;
 
-  /** Stops the agents in this conversation. Reply with the role "assistant" and `metadata: { human: true }`. Default: the client's actor. */
-  takeOver(by?: string): Promise<SessionDocument>;
+  /**
+   * Stops the agents in this conversation. Reply with the role "assistant" and `metadata: { human: true }`. Default: the client's actor.
+   * `answer` is the id of an answer that goes on; the session of a turn sets it.
+   */
+  takeOver(by?: string, options?: { answer?: string }): Promise<SessionDocument>;
   /** Ends all takeovers that the node knows, so that agents answer again. */
   handBack(by?: string): Promise<SessionDocument>;
 }
 
-/** Who has taken the conversation over, and since when; undefined while agents answer. */
-export function takenOver(document: Pick<SessionDocument, "context">): { by: string; from: string } | undefined;
+/** Who has taken the conversation over, and since when; undefined while agents answer. `except` leaves out the takeovers of one answer's handler. */
+export function takenOver(document: Pick<SessionDocument, "context">, options?: { except?: string }): { by: string; from: string } | undefined;
 
 /** Whether an agent wrote the message while a human had the conversation. It stays true after the hand-back. */
-export function missedTakeover(message: Pick<Message, "role" | "metadata" | "redacted" | "at">, document: Pick<SessionDocument, "context">): boolean;
+export function missedTakeover(message: Pick<Message, "role" | "metadata" | "redacted" | "at"> & { id?: string },
+  document: Pick<SessionDocument, "context">): boolean;
 
 /** A message in the making. */
 export interface Answer {

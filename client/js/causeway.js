@@ -495,9 +495,9 @@ export class Session {
   follow(options) { return this.#client.follow({ ...options, space: this.space, session: this.id }); }
 
   // Both write twice. The first write gives the time by the node's clock, which also dates the answers.
-  async takeOver(by = this.#client.actor) {
+  async takeOver(by = this.#client.actor, { answer = "" } = {}) {
     const id = random();
-    const { updated_at: from } = await this.patch({ takeovers: { [id]: { by } } });
+    const { updated_at: from } = await this.patch({ takeovers: { [id]: { by, ...(answer && { answer }) } } });
     return this.patch({ takeovers: { [id]: { from } } });
   }
 
@@ -518,12 +518,16 @@ function takeovers({ context }) {
     .map(([id, one]) => ({ ...one, id })).sort((a, b) => time(a.from) - time(b.from));
 }
 
-export function takenOver(document) { return takeovers(document).findLast(({ until }) => !until); }
+const madeBy = (takeover, answer) => Boolean(answer) && takeover.answer === answer;
+
+export function takenOver(document, { except = "" } = {}) {
+  return takeovers(document).findLast((one) => !one.until && !madeBy(one, except));
+}
 
 export function missedTakeover(message, document) {
-  const { role, metadata, redacted, at } = message;
+  const { id, role, metadata, redacted, at } = message;
   const during = ({ from, until }) => Date.parse(from) < Date.parse(at) && (!until || Date.parse(at) < Date.parse(until));
-  return role === "assistant" && !redacted && metadata?.human !== true && takeovers(document).some(during);
+  return role === "assistant" && !redacted && metadata?.human !== true && takeovers(document).some((one) => during(one) && !madeBy(one, id));
 }
 
 /** A message in the making, whose words are heard while they are written. */

@@ -81,9 +81,10 @@ export class Conversation {
   #tail() { return this.#agent.retry((signal) => readHistory(this.#agent.client, this.#session, { last: WINDOW, signal })); }
   #mine({ claim }) { return claim?.by === this.#settings.name; }
 
-  #served(document) {
+  /** answer is the id of a running answer. A takeover by its own handler does not stop it. */
+  #served(document, answer = "") {
     const [key, value] = this.#settings.label.split(/=(.*)/s);
-    return (!key || document.labels[key] === value) && document.state !== "ended" && !takenOver(document);
+    return (!key || document.labels[key] === value) && document.state !== "ended" && !takenOver(document, { except: answer });
   }
 
   /** Works on the next question. It returns the ms until the next step, or nothing if no question is open. */
@@ -155,6 +156,8 @@ export class Conversation {
     const stop = new AbortController(), signal = AbortSignal.any([stop.signal, this.#agent.signal]);
     const answer = this.#session.answer({ id: answerId(turn.question.id) });
     const watching = this.#watch(tool, signal).finally(() => stop.abort(new Error(`the answer ${answer.id} is no longer wanted`)));
+    const session = this.#agent.client.session(this.#session.id, { space: this.#session.space });
+    session.takeOver = (by = this.#settings.name) => this.#session.takeOver(by, { answer: answer.id });
     let written = "";
     const write = (words) => {
       signal.throwIfAborted();
@@ -163,7 +166,7 @@ export class Conversation {
       answer.write(words);
     };
     try {
-      const text = await this.#settings.handler({ ...turn, session: this.#session, id: answer.id, signal, write }) ?? written;
+      const text = await this.#settings.handler({ ...turn, session, id: answer.id, signal, write }) ?? written;
       if (typeof text !== "string") throw new TypeError(`a handler returns a string or nothing, not ${typeof text}`);
       return { text, stopped: signal.aborted };
     } catch (error) {
@@ -176,7 +179,8 @@ export class Conversation {
 
   async #wanted() {
     try {
-      return !(await this.#get(`/messages/${this.#progress.question}`)).redacted && this.#served(await this.#get());
+      const { question } = this.#progress;
+      return !(await this.#get(`/messages/${question}`)).redacted && this.#served(await this.#get(), answerId(question));
     } catch (error) {
       if (gone(error)) return false;
       throw error;

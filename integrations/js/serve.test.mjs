@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { test } from "node:test";
-import { missedTakeover } from "@causeway-sync/client";
+import { setTimeout as sleep } from "node:timers/promises";
+import { missedTakeover, takenOver } from "@causeway-sync/client";
 import { serve } from "@causeway-sync/client/serve";
 import { clientOf, edges, link } from "./cluster.mjs";
 
@@ -83,6 +84,23 @@ test("a takeover stops an answer, and marks that of an agent that was cut off", 
   await stored(there, "answer-to-q2");
   const document = await there.handBack("Ann"), { messages } = await there.messages();
   assert.deepEqual(messages.filter((message) => missedTakeover(message, document)).map(({ id }) => id), ["answer-to-q2"]);
+});
+
+test("a handler that hands over to a person keeps its answer, and does not get the question again", async (t) => {
+  const { here, agent } = await chat(t), runs = [];
+  agent(0, async ({ question, session, write }) => {
+    runs.push(question.id);
+    if (question.id === "help") await session.takeOver();
+    await sleep(300); // the helper learns of the takeover
+    write("A colleague will come.");
+  }, { patience: LONG });
+  await ask(here, "help");
+  const answer = await stored(here, "answer-to-help");
+  assert.ok(takenOver(await here.document()));
+  assert.deepEqual([answer.content, missedTakeover(answer, await here.handBack("Ann"))], ["A colleague will come.", false]);
+  await ask(here, "next");
+  await stored(here, "answer-to-next");
+  assert.deepEqual(runs, ["help", "next"]);
 });
 
 test("bad options are refused", async () => {

@@ -210,6 +210,48 @@ async def test_a_blocking_handler_is_stopped(chat: list[AsyncSession], name: str
         await chat[0].message("answer-to-q")
 
 
+@pytest.mark.parametrize("blocking", [False, True])
+async def test_a_handler_hands_over_to_a_person(chat: list[AsyncSession], name: str, blocking: bool) -> None:
+    here, stop, runs = chat[0], threading.Event(), []
+
+    async def handler(turn: AsyncTurn) -> None:
+        runs.append(asked := turn.question["id"])
+        if asked != "next":
+            await turn.session.take_over()
+            await asyncio.sleep(0.3)  # the helper learns of the takeover
+        if asked != "silent":
+            turn.write("A colleague will come.")
+
+    def in_thread(turn: Turn) -> None:
+        runs.append(asked := turn.question["id"])
+        if asked != "next":
+            turn.session.take_over()
+            time.sleep(0.3)
+        if asked != "silent":
+            turn.write("A colleague will come.")
+
+    with Client(EDGES[0]) as client:
+        async with AsyncClient(EDGES[0]) as other:
+            options: Any = {"stop": stop, "label": f"test={name}", "patience": LONG}
+            serving = asyncio.create_task(
+                asyncio.to_thread(client.serve, in_thread, **options) if blocking else other.serve(handler, **options)
+            )
+            try:
+                for count, question in enumerate(["help", "silent"], 1):
+                    await ask(here, question)
+                    await heard(here, lambda change: change.get("type") == "complete", count)
+                    assert taken_over(await here.document())
+                    document = await here.hand_back("Ann")
+                await ask(here, "next")
+                await stored(here, "answer-to-next")
+            finally:
+                stop.set()
+                await serving
+    answer = await here.message("answer-to-help")
+    assert (answer["content"], missed_takeover(answer, document)) == ("A colleague will come.", False)
+    assert runs == ["help", "silent", "next"]
+
+
 async def test_handlers_that_fail_or_store(
     chat: list[AsyncSession], name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -13,7 +13,7 @@ from ._errors import CausewayError, Problem
 from ._missing import MARK, incomplete
 from ._questions import answer_id, open_questions, parent_for
 from ._session import keyed
-from ._takeover import moment, taken_over
+from ._takeover import moment, stops, taken_over
 from ._turn import AsyncTurn
 from ._types import Document, Message, Tool
 
@@ -77,12 +77,12 @@ class Conversation:
     def served(self, document: Document) -> bool:
         key, _, value = (self.settings.label or "").partition("=")
         labelled = not key or document["labels"].get(key) == value
-        return labelled and document["state"] != "ended" and not taken_over(document)
+        return labelled and document["state"] != "ended"
 
     async def step(self) -> float | None:
         """Works on the next question. It returns the seconds until the next step, or None if nothing is open."""
         document = await self.document()
-        if not self.served(document):
+        if not self.served(document) or taken_over(document):
             return None
         oldest = time.time() - self.settings.max_age
         questions = [q for q in open_questions(await self.session.history(WINDOW)) if moment(q["at"]) > oldest]
@@ -143,6 +143,7 @@ class Conversation:
         self.progress.attempts += 1
         words = self.session.answer(id=answer_id(question["id"]))
         turn = AsyncTurn(question, document, words.id, self.progress.attempts, words.write, self.session)
+        self.session._calls.answering = turn.id
         work = asyncio.create_task(self.agent.handle(turn))
         watch = asyncio.create_task(self.watch(tool))
         try:
@@ -152,6 +153,7 @@ class Conversation:
             work.cancel()
             watch.cancel()
             result, _ = await asyncio.gather(work, watch, return_exceptions=True)
+            self.session._calls.answering = ""
             await words._hush()
         if watch in first:
             watch.result()
@@ -170,7 +172,8 @@ class Conversation:
         try:
             calls, id = self.session._calls, self.progress.question
             question: Message = await self.session._run(calls.ask("GET", "messages", id, query=MARK))
-            return not question.get("redacted") and self.served(await self.document())
+            document = await self.document()
+            return not question.get("redacted") and self.served(document) and not stops(document, answer_id(id))
         except Problem as problem:
             if gone(problem):
                 return False

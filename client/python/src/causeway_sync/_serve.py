@@ -15,7 +15,7 @@ from ._core import Call
 from ._questions import effect
 from ._session import path_of, sessions_call
 from ._takeover import moment
-from ._turn import AsyncTurn, Settings, Turn
+from ._turn import AsyncTurn, Settings, Turn, run_handler
 from ._types import Message
 
 if TYPE_CHECKING:
@@ -112,12 +112,13 @@ async def serve_threads(
 
     async def in_thread(given: AsyncTurn) -> str | None:
         session = client.session(given.session.id, space=settings.space, actor=settings.name)
+        session._calls.answering = given.id
 
         def write(words: str) -> None:
             loop.call_soon_threadsafe(given._write, words)
 
         turn = Turn(given.question, given.document, given.id, given.attempt, write, session)
-        running = loop.run_in_executor(threads, handler, turn)
+        running = loop.run_in_executor(threads, run_handler, handler, turn)
         try:
             await asyncio.wait([running])
         finally:

@@ -50,6 +50,7 @@ class SessionCalls:
             raise ValueError(f"a session cannot be called {id!r}")
         self.core, self.space, self.id, self.doubted = core, space, id, doubted
         self.seen = Seen()
+        self.answering = ""  # in the session of a turn: the id of the answer, which a takeover does not stop
         self._path = path_of(space, id)
         self.headers = {"Causeway-Actor": actor, "Causeway-Durability": durability}
 

@@ -40,6 +40,11 @@ def taken_over(document: Document) -> Mapping[str, str] | None:
     return next((one for one in reversed(takeovers(document)) if "until" not in one), None)
 
 
+def stops(document: Document, answer: str) -> bool:
+    """Whether a takeover stops the answer with this id. One that the answer's own handler made does not."""
+    return any("until" not in one and one.get("answer") != answer for one in takeovers(document))
+
+
 def by_human(message: Message) -> bool:
     metadata = message.get("metadata")
     return isinstance(metadata, dict) and metadata.get("human") is True
@@ -50,24 +55,30 @@ def missed_takeover(message: Message, document: Document) -> bool:
     if message["role"] != "assistant" or message.get("redacted") or by_human(message):
         return False
     at = moment(message["at"])
-    return any(moment(t["from"]) < at and ("until" not in t or at < moment(t["until"])) for t in takeovers(document))
+    unknown = [t for t in takeovers(document) if "answer" not in t or t["answer"] != message["id"]]
+    return any(moment(t["from"]) < at and ("until" not in t or at < moment(t["until"])) for t in unknown)
 
 
 def take_over(calls: SessionCalls, by: str | None) -> Steps[Document]:
-    return (yield from _record(calls, [secrets.token_hex(16)], "by", by, "from"))
+    own = {"answer": calls.answering} if calls.answering else {}
+    return (yield from _record(calls, [secrets.token_hex(16)], {"by": _who(calls, by), **own}, "from"))
 
 
 def hand_back(calls: SessionCalls, by: str | None) -> Steps[Document]:
     document = yield from calls.marked_document()
     ids = [one["id"] for one in takeovers(document) if "until" not in one]
-    return (yield from _record(calls, ids, "back_by", by, "until")) if ids else document
+    return (yield from _record(calls, ids, {"back_by": _who(calls, by)}, "until")) if ids else document
 
 
-def _record(calls: SessionCalls, ids: list[str], who: str, by: str | None, when: str) -> Steps[Document]:
+def _who(calls: SessionCalls, by: str | None) -> str:
+    return str(by or calls.headers["Causeway-Actor"])
+
+
+def _record(calls: SessionCalls, ids: list[str], who: dict[str, str], when: str) -> Steps[Document]:
     """Writes twice. The first write gives the time by the node's clock, which also dates the answers."""
 
     def patch(fields: dict[str, Any]) -> Steps[Document]:
         return calls.ask("PATCH", "context", body={"takeovers": dict.fromkeys(ids, fields)})
 
-    first = yield from patch({who: str(by or calls.headers["Causeway-Actor"])})
+    first = yield from patch(who)
     return (yield from patch({when: first["updated_at"]}))

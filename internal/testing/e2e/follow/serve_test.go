@@ -138,3 +138,27 @@ func TestServe(t *testing.T) {
 	there.must(there.HandBack(ctx))
 	here.answered("slow", "continues 1")
 }
+
+// TestServeHandsOver: a handler that takes over keeps its answer, and does not get the question again.
+func TestServeHandsOver(t *testing.T) {
+	t.Parallel()
+	here, ctx := newDesk(t, e2etest.NewCluster(t, 1).Sites[0].URL), t.Context()
+	here.serve(client.ServeOptions{Name: "here"}, func(ctx context.Context, turn *client.Turn) error {
+		if turn.Question.ID == "help" {
+			if _, err := turn.Session.TakeOver(ctx); err != nil {
+				return err
+			}
+		}
+		return signAnswer(ctx, turn)
+	})
+	here.ask("help")
+	answer := here.answered("help", "here 1")
+	if by, _ := client.TakenOver(here.must(here.Document(ctx))); by.By != "here" {
+		t.Errorf("taken over by %q, want here", by.By)
+	}
+	if d := here.must(here.HandBack(ctx)); client.MissedTakeover(answer, d) {
+		t.Errorf("the answer is marked: %s", d.Context)
+	}
+	here.ask("next")
+	here.answered("next", "here 1")
+}
