@@ -101,7 +101,29 @@ def test_reload_and_takeover(context: BrowserContext) -> None:
     say(one, "Count to 20.")
     say(one, "Where is parcel 5?")  # without waiting for the first answer
     expect(two.locator(ANSWERS)).to_contain_text(["this is Kim", "19 20", "Parcel 5 has not arrived."])
-    expect(two.locator("article")).to_have_count(8)  # four questions, three answers and the tool's result
+    expect(two.locator("article")).to_have_count(7)  # four questions and three answers
+
+
+def test_first_page_and_desk(context: BrowserContext) -> None:
+    page = context.new_page()
+    page.goto("/?user=lea")
+    click(page, "Remember that I avoid nuts.")
+    expect(page.locator(ANSWERS)).to_contain_text(["Saved: I avoid nuts."])
+    expect(page.locator("article")).to_have_count(2)  # without the tool's result
+    expect(page.locator("#suggestions")).to_be_hidden()
+
+    desk = opened_by(page, "Staff view")
+    expect(desk.locator("h1")).to_have_text("Chat with lea")
+    desk.evaluate("() => { window.fetch = () => Promise.reject(new DOMException('timed out', 'TimeoutError')); }")
+    expect(desk.locator("#state")).to_contain_text("does not answer")
+    expect(desk.get_by_role("button", name="Take over")).to_be_visible()  # a slow node takes nothing away
+
+    desk.reload()
+    desk.get_by_role("link", name="Back to the conversations").click()
+    rows = desk.locator(".inbox li", has_text="user lea")
+    expect(rows.locator("a")).to_have_text(["Chat with lea"])
+    desk.get_by_label("also memories of agents").check()
+    expect(rows).to_have_count(2)
 
 
 def test_the_prompt_has_the_newest_memories(context: BrowserContext, base: int) -> None:

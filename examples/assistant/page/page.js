@@ -101,7 +101,10 @@ function draw() {
     ...(human ? [] : [...drafts].map(([id, content]) => ({ id, role: "assistant", content }))),
     ...client.waiting.filter((write) => write.type === "append" && write.session === chat).map(({ body }) => body),
   ].filter(({ id }) => !messages.some((stored) => stored.id === id));
-  drawLog(erased ? [] : [...messages, ...coming].filter(({ content }) => content));
+  // Calls of tools and their results are the agent's work, and no part of the talk.
+  const said = [...messages, ...coming].filter(({ role, content }) => content && ["user", "assistant"].includes(role));
+  drawLog(erased ? [] : said);
+  $("suggestions").hidden = erased || said.length > 0;
   show("notice", erased ? "This conversation was erased." : human ? "A member of staff has taken over." : "");
   show("state", `${at} ${!client.connected ? "does not answer" : cut ? "is offline and keeps working" : "is online"}`);
   show("link", cut ? "Restore the link" : "Cut the link");
@@ -112,16 +115,27 @@ function draw() {
 
 const refused = (error) => show("error", `That did not work: ${error.message}`);
 
-$("form").onsubmit = (event) => {
-  event.preventDefault();
-  const input = /** @type {HTMLInputElement} */ ($("text")), content = input.value;
-  input.value = "";
+const input = /** @type {HTMLInputElement} */ ($("text"));
+
+function send(content) {
   show("error", "");
   session.append({ role: "user", content }).catch((error) => {
     input.value ||= content;
     refused(error);
   });
+}
+
+$("form").onsubmit = (event) => {
+  event.preventDefault();
+  send(input.value);
+  input.value = "";
 };
+for (const button of $("suggestions").querySelectorAll("button")) {
+  button.onclick = () => {
+    send(button.textContent);
+    input.focus(); // the button goes away
+  };
+}
 $("forget").onclick = () => {
   if (!confirm("Erase all your conversations and memories, at every site?")) return;
   client.eraseLabel(`user=${user}`).then(() => fail({ code: "session_erased" }), refused);

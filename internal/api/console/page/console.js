@@ -103,6 +103,9 @@ async function go() {
   await look();
 }
 
+/** Whether an error takes the view away. A busy or slow node does not; the code of a browser's timeout is a number. */
+const isRefusal = (error) => typeof error?.code === "string" && ![429, 503].includes(error.status);
+
 async function look() {
   const looking = view;
   try {
@@ -111,10 +114,11 @@ async function look() {
     trouble = undefined;
     say("");
   } catch (error) {
-    const problem = [error.problem, error, error.cause].find((one) => one?.code && one.status !== 503);
+    const problem = [error.problem, error, error.cause].find(isRefusal);
     if (problem && looking === view) trouble = problem;
     else if (!problem && !(error instanceof Unavailable)) throw error;
-    else if (error.cause?.code?.endsWith("_away")) say(`This cannot be shown now: ${error.cause.title}.`);
+    else if (/_away$/.test(error.cause?.code)) say(`This cannot be shown now: ${error.cause.title}.`);
+    else if (error.cause?.status === 429) say("The node is busy. What stands here is from before.");
     else if (!problem) say(`${app.identity.node ?? "The node"} does not answer. What stands here is from before.`);
   }
   $("where").textContent = app.identity.node ?? "causeway";

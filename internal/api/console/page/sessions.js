@@ -3,12 +3,13 @@ import { takenOver } from "./causeway.js";
 import { Eraser } from "./labels.js";
 import { unformatted } from "./markdown.js";
 import { rightsOf } from "./rights.js";
-import { disputes, h, labels, moment, plain, plural } from "./ui.js";
+import { disputes, h, labels, moment, plain, plural, titleOf } from "./ui.js";
 
 const PAGE = 30; // conversations that are fetched at a time
 const ROUNDS = 20; // calls of one search, each of which looks at a bounded part of the space
 const COSTLY_EVERY = 30000; // ms after which a search or a long list is read again
 const DAY = 86400000;
+const MEMORY = ["langgraph-memory", "langgraph-store"]; // the label "kind" of the namespaces of a LangGraph store
 const states = { "": "any state", initialized: "new", active: "active", paused: "paused", ended: "ended" };
 const periods = { "": "any time", 1: "last 24 hours", 7: "last 7 days", 30: "last 30 days" };
 const omissions = {
@@ -53,7 +54,7 @@ export class Sessions {
   }
 
   async #page(after) {
-    const { words, state, days, until, conflicts, pending } = this.#asked;
+    const { words, state, days, until, conflicts, pending, memories } = this.#asked;
     const day = (time) => new Date(time).toISOString();
     const page = await this.#app.ask(`spaces/${encodeURIComponent(this.#space)}/sessions`, {
       limit: PAGE,
@@ -67,7 +68,9 @@ export class Sessions {
       until: until && day(Date.parse(until) + DAY), // the day itself counts
     });
     const of = (list, { id }) => list?.find(({ session }) => session === id);
-    const sessions = page.sessions.map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
+    const sessions = page.sessions
+      .filter((one) => memories || !MEMORY.includes(one.labels.kind))
+      .map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
     return { sessions, next: page.next };
   }
 
@@ -165,6 +168,7 @@ export class Sessions {
       ),
       box("conflicts", "in conflict"),
       box("pending", "not at the core yet"),
+      box("memories", "also memories of agents"),
     );
   }
 
@@ -202,7 +206,7 @@ function row(about) {
   return h(
     "li",
     { key: id },
-    h("a", { href: found ? `${to}?at=${encodeURIComponent(found.message)}` : to }, h("b", {}, id)),
+    h("a", { href: found ? `${to}?at=${encodeURIComponent(found.message)}` : to }, h("b", {}, titleOf(about))),
     " ",
     labels(marks),
     conflicts.length > 0 && h("span", { className: "label warn" }, plural(conflicts.length, "conflict")),
@@ -215,6 +219,7 @@ function row(about) {
       ` · ${plural(count, "message")}`,
       state !== "initialized" && ` · ${state}`,
       owner && ` · at ${owner.node}`,
+      titleOf(about) !== id && ` · ${id}`,
     ),
   );
 }

@@ -6,7 +6,7 @@ import { dropUnsent, isErased } from "./erased.js";
 import { fork } from "./forks.js";
 import { labelEditor } from "./labels.js";
 import { rightsOf } from "./rights.js";
-import { disputes, h, labels, moment, plain, plural, since, span } from "./ui.js";
+import { disputes, h, labels, moment, plain, plural, since, span, titleOf } from "./ui.js";
 
 const PAGE = 60; // messages that are fetched at a time
 const MOST = 500; // that are fetched again after a change
@@ -237,7 +237,7 @@ export class Talk {
       "div",
       { key: "bar", className: "bar" },
       h("a", { href, ariaLabel: "Back to the conversations" }, "← Back"),
-      h("h1", { title: id }, id),
+      h("h1", { title: id }, this.about ? titleOf(this.about) : id),
       more,
     );
   }
@@ -279,6 +279,7 @@ export class Talk {
         `${plural(about.message_count, "message")} · ${state} · since `,
         moment(about.created_at),
         about.owner && ` · the person is at ${about.owner.node}`,
+        titleOf(about) !== about.id && ` · ${about.id}`,
         " ",
         labels(about.labels),
       ),

@@ -116,5 +116,13 @@ export const nodeOf = (origin) => origin?.split("~")[0];
 export const labels = (all) =>
   Object.entries(all).map(([name, value]) => h("span", { className: "label" }, `${name} ${value}`));
 
+const UUID = /^(lg:)?[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+/** What people call a conversation: its label "title", or else its name, unless that is a UUID. */
+export function titleOf({ id, labels: { title, user }, created_at: begun }) {
+  if (title || !UUID.test(id)) return title || id;
+  return user ? `Chat with ${user}` : `Chat of ${new Date(begun).toLocaleString([], { dateStyle: "medium", timeStyle: "short" })}`;
+}
+
 /** The conflicts of a session that people should see. The clients handle those in takeovers and in checkpoints. */
 export const disputes = ({ conflicts }) => conflicts.filter(({ path }) => !/^\/(takeovers|langgraph)\//.test(path));
