@@ -28,7 +28,7 @@ func (m *Message) FilesIn() (ids []string) {
 func (m *Message) FilesShown() []string { return modelapi.FilesIn(m.Content) }
 
 // FilesNamed gives the files that the messages, the context, the conflicts and the results of tools in a session name as
-// they stand. gone says that the session was erased or forgotten: then only the large values of late writes are named.
+// they stand, and those of [Op.KeptFiles]. gone says that the session was erased or forgotten: then only the large values of late writes are named.
 func FilesNamed(r Reader, space, session string) (named map[string]bool, gone bool, err error) {
 	doc, err := View(r, space, session)
 	switch {
@@ -47,7 +47,7 @@ func FilesNamed(r Reader, space, session string) (named map[string]bool, gone bo
 			nameFiles(named, v.Value)
 		}
 	}
-	if err := resultFiles(r, space, session, named); err != nil {
+	if err := errors.Join(resultFiles(r, space, session, named), keptFiles(r, space, session, doc.Context, named)); err != nil {
 		return nil, false, err
 	}
 	for after := ""; ; {

@@ -1,9 +1,11 @@
+import type { BaseMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { BaseCheckpointSaver, BaseStore } from "@langchain/langgraph-checkpoint";
 import type { IndexConfig, Operation, OperationResults } from "@langchain/langgraph-checkpoint";
 import type { ChannelVersions, Checkpoint, CheckpointListOptions, CheckpointMetadata, CheckpointTuple, PendingWrite,
   SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import type { Client, Opening } from "./causeway.js";
+import type { Turn } from "./serve.js";
 
 /** Two branches of a thread changed one channel, and its reducer cannot combine the changes. */
 export interface Conflict {
@@ -27,6 +29,8 @@ export interface SaverOptions {
   channels?: Record<string, unknown>;
   /** Gives the value of a channel that its reducer cannot merge. It must give the same value at each site and each call. */
   onConflict?: (conflict: Conflict) => unknown;
+  /** Whether a new message goes into the conversation now. It gets the nodes that run next. Default: published. */
+  publish?: (message: BaseMessage, upcoming: string[]) => boolean;
   /** Signs checkpoints, so that others who may write to the session cannot make any. */
   secret?: string;
   /** How the sessions of new threads are opened: a ttl, labels. */
@@ -53,6 +57,39 @@ export declare class CausewaySaver extends BaseCheckpointSaver {
    */
   branches(config: RunnableConfig): Promise<CheckpointTuple[]>;
 }
+
+/** The default of the option publish: no summaries, and an answer only after the nodes that check it. */
+export declare function published(message: BaseMessage, upcoming: string[]): boolean;
+
+/** A thread waits for decisions in several branches, and a resume did not name one. Nothing has run. */
+export declare class AmbiguousResume extends Error {
+  constructor(threadId: string, checkpointIds: string[]);
+  threadId: string;
+  checkpointIds: string[];
+}
+
+export interface HandlerOptions {
+  /** Gives the run's context for a turn. */
+  context?: (turn: Turn) => unknown;
+  /** Is added to the run's config. */
+  config?: RunnableConfig;
+  /** Whether the words of a node's model are streamed. By default not in nodes for tools and summaries, nor if a node checks answers. */
+  streams?: (node: string) => boolean;
+}
+
+/** A handler for serve that answers with a compiled graph or an agent. Its checkpointer must be a CausewaySaver. */
+export declare function graphHandler(graph: any, options?: HandlerOptions): (turn: Turn) => Promise<string>;
+
+export interface ClaimOptions {
+  /** The tools to claim. Default: all. */
+  tools?: string[];
+  /** Whether a call may run while the core is away. Default: true. */
+  offline?: boolean;
+}
+
+/** Middleware that claims a tool call before it runs. A call that was begun before, at any site, does not run again. */
+export declare function toolClaims(saver: CausewaySaver, options?: ClaimOptions):
+  { name: string; wrapToolCall(request: any, run: (request: any) => any): Promise<any> };
 
 export interface StoreOptions {
   /** Has the store search by meaning. */

@@ -1,16 +1,35 @@
 // A checkpointer of LangGraph.js that keeps each thread as a conversation in causeway: see client/js/langgraph.md.
 
-import { BaseCheckpointSaver, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { BaseCheckpointSaver, RESUME, copyCheckpoint, getCheckpointId } from "@langchain/langgraph-checkpoint";
+import { INSIDE } from "./graph-handler.js";
 import { textOfId } from "./names.js";
 import { Foreign, place } from "./threads/archive.js";
+import { deltaHistory } from "./threads/deltas.js";
 import { Link } from "./threads/link.js";
 import { giveIds } from "./threads/messages.js";
-import { BEGINNING, Reader, START } from "./threads/reader.js";
+import { START, published } from "./threads/publishing.js";
+import { BEGINNING, Reader } from "./threads/reader.js";
+import { runOf } from "./threads/run.js";
 import { Writer } from "./threads/writer.js";
 
+export { graphHandler } from "./graph-handler.js";
 export { CausewayStore } from "./store.js";
+export { toolClaims } from "./tool-claims.js";
+export { published };
 
 const REMEMBERED = 100; // threads
+
+export class AmbiguousResume extends Error {
+  name = "AmbiguousResume";
+
+  /** @param {string} threadId @param {string[]} checkpointIds */
+  constructor(threadId, checkpointIds) {
+    super(`the thread ${threadId} went on at several sites, so the decision may be meant for another call. These checkpoints wait for one: ` +
+      `${checkpointIds.join(", ")}. Put one of them into the config as checkpoint_id, show its interrupt, and resume with that config`);
+    this.threadId = threadId;
+    this.checkpointIds = checkpointIds;
+  }
+}
 
 export class CausewaySaver extends BaseCheckpointSaver {
   /** @type {import("./threads/link.js").Setup} */
@@ -21,11 +40,13 @@ export class CausewaySaver extends BaseCheckpointSaver {
   #links = new Map();
 
   /** @param {import("./causeway.js").Client} client @param {import("./langgraph.js").SaverOptions} options */
-  constructor(client, { open, labels, timeout = 60_000, serde, prefix = "lg:", messages = serde ? null : "messages", channels = {}, onConflict, secret = "" } = {}) {
+  constructor(client, { open, labels, timeout = 60_000, serde, prefix = "lg:", messages = serde ? null : "messages", channels = {}, onConflict, secret = "",
+    publish = published } = {}) {
     super(serde);
     const opening = (id) => ({ ...open, labels: { ...open?.labels, ...labels?.(id), kind: "langgraph" } });
     this.#setup = { client, prefix, opening, timeout, secret, serde: this.serde, plain: !serde };
-    this.#rules = { messages, channels, onConflict };
+    this.#rules = { messages, channels, onConflict, publish };
+    this[INSIDE] = { prefix, channel: messages, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
   }
 
   /** Two nodes that are apart may both write the fifth version of a channel: the fraction tells them apart. */
@@ -37,9 +58,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
     return this.#with(thread_id, async (link) => {
       await link.refresh();
       const latest = !ns && (!id || id === this.#reader(link).heads()[0]?.id), entry = !latest && await find(link, config);
-      const found = await link.reading(() => (latest ? this.#latest(link) : entry && this.#reader(link).stored(entry)));
+      const found = await link.reading(() => (latest ? this.#latest(link, Boolean(id), runOf(config)) : entry && this.#reader(link).stored(entry)));
       if (!found) return undefined;
-      if (latest || link.thread.heads("").includes(entry)) link.thread.visited.delete(found.checkpoint.id);
+      const unmerged = () => [...link.thread.heads(""), ...this.#reader(link).waiting()];
+      if (latest || (await link.reading(unmerged)).includes(entry)) link.thread.visited.delete(found.checkpoint.id);
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel
       link.handed.add(found.checkpoint.id);
       link.erased.delete(found.checkpoint.id);
@@ -47,10 +69,10 @@ export class CausewaySaver extends BaseCheckpointSaver {
     });
   }
 
-  /** @param {Link} link */
-  async #latest(link) {
+  /** @param {Link} link @param {boolean} hasId @param {import("./threads/run.js").Run} run */
+  async #latest(link, hasId, { note, hasInput }) {
     if (link.thread.version && !link.thread.conversation.ordered && this.#reader(link).unseen().length) await link.relist();
-    return this.#reader(link).latest();
+    return this.#reader(link).latest(hasId && !note.waiting, hasInput);
   }
 
   async *list(config, { limit = Infinity, before = undefined, filter = {} } = {}) {
@@ -85,7 +107,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   async put(config, given, metadata, newVersions) {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: parent } = needed(config, "thread_id");
-    const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages;
+    const checkpoint = copyCheckpoint(given), { id, channel_values: values } = checkpoint, channel = this.#rules.messages, run = runOf(config);
     if (channel && !ns) for (const update of [values[channel], values[START]?.[channel]]) giveIds(update);
     await this.#with(thread_id, async (link) => {
       const copies = !ns && metadata.source === "fork" && link.thread.archive.continued.has(place(ns, parent));
@@ -96,7 +118,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       await link.persist(async (manner) => {
         if (parent && !parent.startsWith(BEGINNING)) await lookFor(link, ns, parent);
         await link.commit(async (draft) => {
-          const writer = new Writer(link, channel, draft);
+          const writer = new Writer(link, this.#rules, run, draft);
           await writer.checkpoint(ns, parent, checkpoint, metadata, newVersions, fork);
           for (const task of tasks) await writer.task(ns, id, task, true);
         }, continues, manner);
@@ -110,7 +132,8 @@ export class CausewaySaver extends BaseCheckpointSaver {
 
   async putWrites(config, writes, taskId, path = "") {
     const { thread_id, checkpoint_ns: ns = "", checkpoint_id: id } = needed(config, "thread_id", "checkpoint_id");
-    const task = { task: taskId, path, writes: [...writes] };
+    const task = { task: taskId, path, writes: [...writes] }, run = runOf(config);
+    if (run.note.waiting && writes.some(([channel]) => channel === RESUME)) throw new AmbiguousResume(textOfId(thread_id), run.note.waiting);
     for (const [channel, update] of writes) if (channel === this.#rules.messages && !ns) giveIds(update);
     await this.#with(thread_id, (link) => link.persist(async (manner) => {
       const entry = await lookFor(link, ns, id);
@@ -121,7 +144,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
         return;
       }
       await link.commit(async (draft) => {
-        const writer = new Writer(link, this.#rules.messages, draft);
+        const writer = new Writer(link, this.#rules, run, draft);
         writer.resume(entry);
         await writer.task(ns, id, task, !entry.legacy && link.thread.heads(ns).includes(entry));
       }, id, manner);
@@ -131,7 +154,13 @@ export class CausewaySaver extends BaseCheckpointSaver {
   async deleteThread(id) { await this.#with(id, (link) => link.erase()); }
 
   async getDeltaChannelHistory({ config, channels }) {
-    return this.#withHistory(needed(config, "thread_id").thread_id, async (link) => this.#reader(link).deltas(await find(link, config), channels));
+    return this.#withHistory(needed(config, "thread_id").thread_id, async (link) => {
+      const found = await find(link, config), { note } = runOf(config);
+      // With a note, the state is that of a checkpoint which the next run will store.
+      const entry = found && note.of ? { ...found, id: "", parent: found.id, reading: true, merged: note.merged, woven: note.woven } : found;
+      const of = async (channel) => [channel, entry ? await deltaHistory(link.values, entry, channel, this.#rules.messages) : { writes: [] }];
+      return Object.fromEntries(await Promise.all(channels.map(of)));
+    });
   }
 
   /** @param {Link} link */

@@ -5,10 +5,11 @@ import { GONE, codeOf } from "./adapter.js";
 import { incomplete, takenOver } from "./causeway.js";
 import { readHistory } from "./history.js";
 import { answerId, openQuestions, parentFor } from "./questions.js";
+import { runHandler } from "./serve-turn.js";
 
 const TOOL = "causeway.answer";
 const WINDOW = 100; // messages at the end of a conversation in which questions are looked for
-const ATTEMPTS = 3;
+export const ATTEMPTS = 3;
 export const RETRY_PAUSE = 1_000; // ms
 
 const gone = (error) => [...GONE, "session_ended", "message_not_found"].includes(codeOf(error));
@@ -166,7 +167,7 @@ export class Conversation {
       answer.write(words);
     };
     try {
-      const text = await this.#settings.handler({ ...turn, session, id: answer.id, signal, write }) ?? written;
+      const text = await runHandler(this.#settings.handler, { ...turn, session, id: answer.id, signal, write }) ?? written;
       if (typeof text !== "string") throw new TypeError(`a handler returns a string or nothing, not ${typeof text}`);
       return { text, stopped: signal.aborted };
     } catch (error) {

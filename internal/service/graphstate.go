@@ -12,7 +12,7 @@ import (
 // The LangGraph adapters keep a thread's checkpoints in one member of the context. A checkpoint decides what a model is
 // told, so a token with say needs a role to write there.
 const (
-	graphMember = "langgraph"
+	graphMember = session.GraphMember
 	graphRole   = "checkpoint"
 )
 

@@ -6,12 +6,13 @@
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { deflateSync, inflateSync } from "node:zlib";
-import { compareWritesSortKeys, writesSortKey } from "@langchain/langgraph-checkpoint";
+import { ERROR, INTERRUPT, RESUME, compareWritesSortKeys, writesSortKey } from "@langchain/langgraph-checkpoint";
 
 /** @typedef {Record<string, any>} Entry */
 
 export const KEY = "langgraph"; // in the context
-export const PIECE = 180_000; // characters; a node moves a longer value to a file, which it removes when the value is overwritten
+export const KEPT = "k"; // begins the keys whose large values a node keeps after they have left the context
+export const PIECE = 180_000; // characters; a node moves a longer value to a file, and one before 0.4.0 removes that file too early
 const MOST_SPLIT = 2 << 20; // characters; a longer entry goes into a file all the same, as a context has at most 8 MiB
 const FORMAT = "js1";
 const HEADER = new RegExp(`^${FORMAT}:([\\w-]{16}):(\\d{1,2}):(\\d{1,2}):`);
@@ -165,14 +166,25 @@ export class Archive {
   }
 
   /**
+   * Whether a task of a checkpoint waits at an interrupt, and no run has gone on from the checkpoint.
+   * @param {Entry} entry
+   */
+  waits(entry) {
+    const writes = this.writes(placeOf(entry));
+    const done = new Set(writes.filter(({ channel }) => ![INTERRUPT, RESUME, ERROR].includes(channel)).map(({ task }) => task));
+    return writes.some(({ task, channel }) => channel === INTERRUPT && !done.has(task)) &&
+      ![...this.checkpoints.values()].some(({ parent }) => parent === entry.id);
+  }
+
+  /**
    * The long values that some entries need, and then these entries.
    * @param {string[]} names
    */
   withValues(names) {
     const found = new Set(names);
     for (const name of names) {
-      const { left, values = {}, writes = [] } = this.entries.get(name);
-      for (const value of [left, ...Object.values(values), ...writes.map((write) => write[2])]) {
+      const { left, woven, values = {}, writes = [] } = this.entries.get(name);
+      for (const value of [left, woven, ...Object.values(values), ...writes.map((write) => write[2])]) {
         for (let ref = value?.ref; ref && !found.has(ref); ref = this.entry(ref).base) found.add(ref);
       }
     }

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { Lacking } from "./archive.js";
-import { CLASSES, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
+import { CLASSES, SEVERAL, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
 
 /** @typedef {import("./messages.js").Stored} Stored */
 
@@ -49,6 +49,7 @@ export class Line {
    */
   standsFor(message) {
     if (!this.shown) return Boolean(this.stored.redacted);
+    if (message.type === "tool" && String(message.content).startsWith(SEVERAL)) return true;
     const fields = fieldsOf(message);
     if (!extrasOf(this.stored)) for (const key of STATISTICS) delete fields[key]; // a streamed answer, stored before its node returned
     if (isDeepStrictEqual(fields, this.#fields ??= fieldsOf(fromStored(this.stored)))) return true;
@@ -76,7 +77,9 @@ export class Conversation {
   relist(listed) {
     const known = this.lines;
     [this.lines, this.ordered] = [new Map(), true];
-    for (const stored of listed) {
+    const first = new Map(); // a message may be there beside its copy
+    for (const stored of listed) if (!first.has(stored.id) || !stored.held) first.set(stored.id, stored);
+    for (const stored of first.values()) {
       known.get(stored.id)?.revise(stored);
       this.lines.set(stored.id, known.get(stored.id) ?? new Line(stored));
       known.delete(stored.id);
@@ -96,6 +99,16 @@ export class Conversation {
 
   /** @param {string | undefined} name @returns {string | undefined} */
   #role(name) { return this.lines.get(name)?.stored.role; }
+
+  /**
+   * The message before a tool's result and the results beside it.
+   * @param {string | undefined} result
+   */
+  caller(result) {
+    let name = result;
+    while (this.#role(name) === "tool") name = this.parent(name);
+    return name;
+  }
 
   /**
    * A chain of replies.
@@ -145,8 +158,10 @@ export class Conversation {
    * together with one result, nothing comes between the two, and questions without an answer come last.
    * @param {(string | undefined)[]} state has undefined for an item that the session lacks
    * @param {string[]} unseen
+   * @param {number} first nothing goes before this index
+   * @param {boolean} closed the calls at the end get no result; otherwise new messages go before them
    */
-  weave(state, unseen) {
+  weave(state, unseen, first, closed) {
     const index = new Map(state.flatMap((name, at) => (name ? [[name, at]] : []))), fresh = new Set(unseen), following = new Map();
     /** @type {string[][]} */
     const placed = Array.from({ length: state.length + 1 }, () => []);
@@ -161,13 +176,13 @@ export class Conversation {
       if (index.has(caller)) {
         const at = past(index.get(caller) + 1, "tool");
         placed[at].push(...found);
-        if (found.length < unanswered.length && at === state.length) end = index.get(caller); // the run will append the results
+        if (found.length < unanswered.length && at === state.length && !closed) end = index.get(caller); // the run will append the results
       } else if (found.length === calls.size) following.set(caller, found);
       else fresh.delete(caller);
     }
     const answered = new Set(), questions = [];
     for (const name of [...this.lines.keys()].reverse()) if (answered.has(name) || this.#role(name) !== "user") answered.add(this.parent(name));
-    let at = 0, ahead = index.size;
+    let at = first, ahead = index.size;
     for (const [name, { stored: { role } }] of this.lines) {
       if (index.has(name)) [at, ahead] = [Math.max(at, index.get(name) + 1), ahead - 1];
       else if (!fresh.has(name) || role === "tool") continue;

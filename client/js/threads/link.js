@@ -6,8 +6,8 @@ import { Problem, Unavailable } from "../causeway.js";
 import { locate } from "../names.js";
 import { KEY, Lacking } from "./archive.js";
 import { Line } from "./conversation.js";
-import { isLegacy, legacyEntries } from "./legacy.js";
-import { isObject } from "./messages.js";
+import { EXPECTED, isLegacy, legacyEntries } from "./legacy.js";
+import { asFirstNamed, isObject } from "./messages.js";
 import { Draft, Thread, lots } from "./thread.js";
 import { Values } from "./values.js";
 
@@ -45,6 +45,7 @@ export class Link {
   erased = new Set();
   #setup;
   #inline = false; // see Manner
+  #mirrors = true; // the token may write them
   #calls = 0;
   /** @type {Promise<unknown>} */
   #last = Promise.resolve();
@@ -80,6 +81,12 @@ export class Link {
   }
 
   async #get(rest = "") { return this.#call("GET", `sessions/${encodeURIComponent((await this.#session()).id)}${rest}`); }
+
+  /** The thread's session. It is opened if it never was, because LangGraph stores its checkpoints in the background. */
+  async opened() {
+    if (!this.thread.version && !this.erased.size) await this.#open();
+    return this.#session();
+  }
 
   async erase() {
     try {
@@ -120,7 +127,8 @@ export class Link {
       }
       // Only the node knows what stands after concurrent changes, so such parts are read anew.
       let patched = false, revised = false;
-      for (const { type, context, message } of page.changes) {
+      for (const { type, context, message: given } of page.changes) {
+        const message = given && asFirstNamed(given);
         patched ||= KEY in (context ?? {});
         take(context, thread);
         if (!message) continue;
@@ -171,7 +179,7 @@ export class Link {
     const messages = [];
     for (let after = ""; after !== undefined;) {
       const page = await this.#get(`/messages?${PAGE}${after && `&after=${encodeURIComponent(after)}`}`);
-      messages.push(...page.messages);
+      messages.push(...page.messages.map(asFirstNamed));
       after = page.next;
     }
     return messages;
@@ -185,6 +193,8 @@ export class Link {
     if (old.length && this.#setup.secret) throw new Error("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids");
     thread.unsentMessages = thread.conversation.relist(messages.filter((one) => !isLegacy(one)));
     thread.legacy = await legacyEntries(old, (one) => values.decode(one));
+    const written = old.filter(({ id }) => thread.legacy.has(id)).reduce((last, { at }) => Math.max(last, Date.parse(at)), 0);
+    [thread.legacyUntil, thread.legacyValues] = [written + EXPECTED, new Set()];
     for (const [name, entry] of thread.legacy) thread.archive.index(name, entry);
   }
 
@@ -201,7 +211,8 @@ export class Link {
     const names = [], lines = new Map();
     for (let since = "", more = true; more;) {
       const { changes, next } = await this.#get(`/changes?${PAGE}&since=${since}`);
-      for (const { type, context, message } of changes) {
+      for (const { type, context, message: given } of changes) {
+        const message = given && asFirstNamed(given);
         names.push(...take(context, thread).map(([, name]) => name));
         const line = lines.get(message?.id);
         if (type === "message" && !line) lines.set(message.id, new Line(message));
@@ -237,14 +248,19 @@ export class Link {
    */
   async persist(write) {
     const end = Date.now() + this.#setup.timeout;
-    for (let tries = 0, cautious = false, inline = this.#inline; ; tries++) {
+    for (let tries = 0, cautious = false, inline = this.#inline, bulk = false, mirrors = false; ; tries++) {
       try {
         if (tries || !this.thread.version) await this.refresh();
-        return await this.reading(() => write({ cautious, inline }));
+        mirrors = this.#mirrors && Date.now() < this.thread.legacyUntil;
+        return await this.reading(() => write({ cautious, inline, bulk, mirrors }));
       } catch (error) {
         const away = error instanceof Unavailable;
         if (REFUSED.includes(error.code) && !cautious) cautious = true;
         else if (error.code === "role_not_allowed" && !inline) inline = true;
+        else if (error.code === "role_not_allowed" && mirrors) {
+          [this.#mirrors, cautious, inline] = [false, false, this.#inline];
+          console.warn(`causeway: workers of 0.2.0 do not see this worker's checkpoints in ${this.id}: ${error.message}`);
+        } else if (error.code === "too_large" && !bulk) bulk = true;
         else if (error instanceof Erased || !away && !MOVED.includes(error.code) || Date.now() > end) throw error;
         if (tries > 1) await sleep(away ? Math.min(5 * 2 ** tries, 2_000) : 50 * Math.random());
       }
@@ -264,7 +280,7 @@ export class Link {
     try {
       await plan(draft);
       const live = thread.liveAfter(draft.entries);
-      const { patches, slots } = thread.contextWrites(live, [...thread.unsentEntries, ...thread.archive.withValues(draft.entries)]);
+      const { patches, slots } = thread.contextWrites(live, [...thread.unsentEntries, ...thread.archive.withValues(draft.entries)], manner.bulk);
       let { version } = thread;
       for (const lot of lots([...thread.messageWrites(draft), ...patches], BATCH.writes, BATCH.bytes)) {
         const writes = lot.map((write, i) => ({ session, ...write, ...(!i && { if_match: version }) }));
@@ -273,6 +289,7 @@ export class Link {
       Object.assign(thread, { version, slots, live, unsentEntries: new Set(), unsentMessages: new Set() });
     } catch (error) {
       thread.undo(draft); // the next read finds what the node has taken
+      thread.legacyValues = new Set();
       throw error;
     }
     for (const name of draft.entries) thread.archive.index(name, thread.archive.entry(name));

@@ -1,8 +1,9 @@
 // Merges the channels of branches that were written at the same time. It does no IO.
 
 import { isDeepStrictEqual as same } from "node:util";
-import { INTERRUPT, isDeltaSnapshot } from "@langchain/langgraph-checkpoint";
+import { isDeltaSnapshot } from "@langchain/langgraph-checkpoint";
 import { before, latestFirst, place, placeOf } from "./archive.js";
+import { isMessage } from "./messages.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
 /**
@@ -10,14 +11,21 @@ import { before, latestFirst, place, placeOf } from "./archive.js";
  * @property {string | null} messages
  * @property {Record<string, any>} channels
  * @property {(conflict: import("../langgraph.js").Conflict) => unknown} [onConflict]
+ * @property {(message: import("./messages.js").Message, upcoming: string[]) => boolean} publish
  */
 
-const CONTROL = /^(__|branch:|join:|start:)/; // the channels by which LangGraph decides what runs next
+export const CONTROL = /^(__|branch:|join:|start:)/; // the channels by which LangGraph decides what runs next
 
 /** A three-way merge. Every site that has the same checkpoints gets the same result. */
 export class Merge {
   /** @type {Set<string>} */
   conflicts = new Set();
+  /** @type {Set<string>} the DeltaChannels, which deltaHistory merges */
+  deltas = new Set();
+  /** @type {Set<string>} */
+  #removed = new Set();
+  /** @type {Set<string>} */
+  #removedInVain = new Set();
 
   /** @param {string} threadId @param {import("./values.js").Values} values @param {Rules} rules */
   constructor(threadId, values, rules) {
@@ -25,6 +33,9 @@ export class Merge {
     this.values = values;
     this.rules = rules;
   }
+
+  /** The messages that a branch has removed in vain. */
+  get kept() { return new Set([...this.#removedInVain].filter((name) => !this.#removed.has(name))); }
 
   /**
    * The values of the application's channels, except for the conversation.
@@ -39,11 +50,16 @@ export class Merge {
       const older = new Set(common.flatMap(before)), bases = common.filter((one) => !older.has(placeOf(one)));
       const base = await new Merge(this.threadId, this.values, this.rules).of(bases);
       const branches = [[...ours].filter((one) => !theirs.has(one)), [...theirs].filter((one) => !ours.has(one))];
+      const lost = [[], []];
       for (const [channel, later] of await this.#decoded(heads[at])) {
         const sides = { threadId: this.threadId, channel, base: base.get(channel), earlier: merged.get(channel), later };
-        merged.set(channel, await this.#channel(sides, branches));
+        const combined = await this.#combined(sides, branches);
+        merged.set(channel, combined ? combined.value : await this.#chosen(sides));
+        for (const [i, side] of [sides.earlier, later].entries()) if (!combined && !same(side, merged.get(channel))) lost[i].push(channel);
       }
-      await this.#noteLosses(heads[at - 1], bases);
+      this.#noteRemovals(branches[0], lost[0], false);
+      this.#noteRemovals(branches[1], lost[1], true);
+      await this.#checkDeltas(branches);
     }
     return merged;
   }
@@ -51,43 +67,72 @@ export class Merge {
   /** @param {Entry | undefined} entry */
   async #decoded(entry) {
     const found = new Map();
-    for (const [channel, encoded] of Object.entries(entry?.values ?? {})) {
-      if (CONTROL.test(channel) || channel === this.rules.messages && this.values.isConversation(encoded)) continue;
+    if (!entry) return found;
+    for (const channel of Object.keys((await this.values.decode(entry.metadata)).counters_since_delta_snapshot ?? {})) this.deltas.add(channel);
+    for (const [channel, encoded] of Object.entries(entry.values)) {
+      const talks = channel === this.rules.messages;
+      if (CONTROL.test(channel) || talks && this.values.isConversation(encoded)) continue;
       const value = await this.values.decode(encoded);
-      if (isDeltaSnapshot(value)) this.conflicts.add(channel);
-      else found.set(channel, value);
+      if (isDeltaSnapshot(value)) this.deltas.add(channel);
+      else if (!(talks && entry.legacy && Array.isArray(value) && value.every(isMessage))) found.set(channel, value);
     }
     return found;
   }
 
   /**
-   * Notes what only the latest branch can keep: interrupts and DeltaChannels.
-   * @param {Entry} head
-   * @param {Entry[]} bases
+   * A removal does not count if its step wrote something which the merge drops, such as a summary.
+   * @param {string[]} branch
+   * @param {string[]} lost the channels whose values of this branch are dropped
+   * @param {boolean} asidesStay
    */
-  async #noteLosses(head, bases) {
-    if (this.values.archive.writes(placeOf(head)).some(({ channel }) => channel === INTERRUPT)) this.conflicts.add(INTERRUPT);
-    for (const channel of Object.keys((await this.values.decode(head.metadata)).counters_since_delta_snapshot ?? {})) {
-      if (![undefined, ...bases.map(({ versions }) => versions[channel])].includes(head.versions[channel])) this.conflicts.add(channel);
+  #noteRemovals(branch, lost, asidesStay) {
+    const { values } = this, { checkpoints } = values.archive, asides = (entry) => values.asides(entry.values[this.rules.messages]);
+    for (const entry of branch.map((one) => checkpoints.get(one))) {
+      const parent = checkpoints.get(place(entry.ns, entry.parent));
+      if (!parent || same(entry.left, parent.left)) continue;
+      const had = asides(parent), left = new Set(values.names(parent.left));
+      const counts = lost.every((one) => entry.versions[one] === parent.versions[one]) && (asidesStay || [...asides(entry)].every((one) => had.has(one)));
+      for (const name of values.names(entry.left)) if (!left.has(name)) (counts ? this.#removed : this.#removedInVain).add(name);
     }
   }
 
-  /** @param {import("../langgraph.js").Conflict} sides @param {string[][]} branches */
-  async #channel(sides, branches) {
-    const { channel: name, base, earlier, later } = sides, channel = this.rules.channels[name];
-    if (earlier === undefined || same(earlier, base)) return later;
-    if (same(later, base)) return earlier;
+  /**
+   * The writes of both branches are applied in turn. That loses some if one replaces all, or a task ran twice.
+   * @param {string[][]} branches
+   */
+  async #checkDeltas(branches) {
+    for (const channel of this.deltas) {
+      const [first, second] = await Promise.all(branches.map((branch) => this.#updates(channel, branch)));
+      const later = await Promise.all([...second.values()].flat().map((one) => this.values.decode(one)));
+      if (first.size && later.some(overwrites) || [...first.keys()].some((task) => second.has(task))) this.conflicts.add(channel);
+    }
+  }
+
+  /**
+   * The value that has the changes of both sides; nothing in a conflict.
+   * @param {import("../langgraph.js").Conflict} sides
+   * @param {string[][]} branches
+   */
+  async #combined({ channel: name, base, earlier, later }, branches) {
+    const channel = this.rules.channels[name];
+    if (earlier === undefined || same(earlier, base)) return { value: later };
+    if (same(later, base)) return { value: earlier };
     if (channel?.operator) {
       const [first, second] = await Promise.all(branches.map((branch) => this.#updates(name, branch)));
       // The reducer is sound if no task counts twice, and each side is the result of its updates alone.
       const apart = ![...first.keys()].some((task) => second.has(task));
       if (apart && same(await this.#reduce(channel, base, first), earlier) && same(await this.#reduce(channel, base, second), later)) {
-        return this.#reduce(channel, earlier, second);
+        return { value: await this.#reduce(channel, earlier, second) };
       }
-    } else if (channel && same(earlier, later)) return later;
+    } else if (channel && same(earlier, later)) return { value: later };
+    return undefined;
+  }
+
+  /** @param {import("../langgraph.js").Conflict} sides */
+  #chosen(sides) {
     if (this.rules.onConflict) return this.rules.onConflict(sides);
-    this.conflicts.add(name);
-    return later;
+    this.conflicts.add(sides.channel);
+    return sides.later;
   }
 
   /**
@@ -116,9 +161,18 @@ export class Merge {
     const { values } = this, state = channel.fromCheckpoint(value === undefined ? value : await values.decode(await values.dump(value)));
     for (const encoded of [...updates.values()].flat()) {
       const update = await values.decode(encoded);
-      if ("__overwrite__" in Object(update) || update?.type === "__overwrite__") return undefined;
+      if (overwrites(update)) return undefined;
       state.update([update]);
     }
     return state.isAvailable() ? state.get() : undefined;
   }
+}
+
+/**
+ * Whether an update replaces the whole value.
+ * @param {any} update
+ */
+function overwrites(update) {
+  if (Array.isArray(update)) return update.some((one) => one?.type === "remove" && one.id === "__remove_all__");
+  return "__overwrite__" in Object(update) || update?.type === "__overwrite__";
 }

@@ -17,6 +17,8 @@ const DEEPEST = 48; // levels of JSON; a request has at most 64
 const ROLES = { human: "user", ai: "assistant", tool: "tool", system: "system" };
 export const CLASSES = { user: HumanMessage, assistant: AIMessage, tool: ToolMessage, system: SystemMessage, developer: SystemMessage };
 export const STATISTICS = ["response_metadata", "usage_metadata"];
+export const SEVERAL = "This call was answered at several sites, which did not know of each other. All these results happened:";
+const GIVEN = /^(k~.*|.*~.*\.\d+)$/; // the ids that only a node may give
 const EXTRAS = ["name", "tool_call_id", "additional_kwargs", "invalid_tool_calls", "artifact", "status", "metadata", ...STATISTICS];
 
 /**
@@ -24,6 +26,25 @@ const EXTRAS = ["name", "tool_call_id", "additional_kwargs", "invalid_tool_calls
  * @param {string} id
  */
 export const nameOf = (id) => (NAME.test(id) ? id : `lc-${digest(id)}`);
+
+/**
+ * The id under which a node takes a message that it lacks. An import writes the same.
+ * @param {string} name
+ */
+export const idOfCopy = (name) => (GIVEN.test(name) ? `was:${name}:` : name);
+
+/** @param {string | undefined} id */
+const firstNamed = (id) => (id?.startsWith("was:") && idOfCopy(id.slice(4, -1)) === id ? id.slice(4, -1) : id);
+
+/**
+ * Gives a copy and its parent the ids that checkpoints know. held is the id of a copy in the session.
+ * @param {Stored} stored
+ * @returns {Stored}
+ */
+export function asFirstNamed(stored) {
+  const id = firstNamed(stored.id), parent = firstNamed(stored.parent);
+  return { ...stored, id, ...(parent && { parent }), ...(id !== stored.id && { held: stored.id }) };
+}
 
 /**
  * Whether a value is part of a conversation. A RemoveMessage is not.

@@ -1,20 +1,26 @@
 // Builds LangGraph's checkpoints from a thread. It does no IO.
 
-import { TASKS, maxChannelVersion } from "@langchain/langgraph-checkpoint";
+import { inspect } from "node:util";
+import { INTERRUPT, TASKS, isDeltaSnapshot, maxChannelVersion } from "@langchain/langgraph-checkpoint";
 import { digest } from "../adapter.js";
 import { Lacking, place, placeOf } from "./archive.js";
-import { Merge } from "./merge.js";
-import { fromStored } from "./messages.js";
+import { openCaller, paired, withRivals } from "./calls.js";
+import { lineage } from "./deltas.js";
+import { CONTROL, Merge } from "./merge.js";
+import { fromStored, isMessage } from "./messages.js";
+import { START } from "./publishing.js";
+import { SEEN } from "./run.js";
 import { mapValues } from "./values.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
 /** @typedef {import("@langchain/langgraph-checkpoint").CheckpointTuple} Tuple */
 
-export const START = "__start__";
 export const BEGINNING = "00000000-0000-6000-8000-"; // of the id of a state that has messages and no checkpoint yet
 // Begins a key of channel_versions that says what the reader has merged into a state. LangGraph hands the key on to the
 // next checkpoint, so the writer learns what this very run has seen, whatever has arrived since.
 export const NOTE = "__causeway__";
+const UNIQUE = 16; // characters of an id that no other text has by chance
+const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null };
 
 export class Reader {
   /** @param {import("./link.js").Link} link @param {import("./merge.js").Rules} rules */
@@ -42,7 +48,9 @@ export class Reader {
     /** @type {Tuple["pendingWrites"]} */
     const pendingWrites = [];
     for (const { task, channel, value } of this.thread.archive.writes(placeOf(entry))) pendingWrites.push([task, channel, await decode(value)]);
-    return { config: config(id), checkpoint, metadata: await decode(entry.metadata), pendingWrites, ...(parent && { parentConfig: config(parent) }) };
+    const metadata = await decode(entry.metadata);
+    for (const name of ["unresolved", "turn"]) if (name in entry) metadata[name] = entry[name];
+    return { config: config(id), checkpoint, metadata, pendingWrites, ...(parent && { parentConfig: config(parent) }) };
   }
 
   /**
@@ -61,76 +69,152 @@ export class Reader {
   /** @returns {import("./thread.js").Visit} */
   visit() { return { heads: this.thread.heads("").map(({ id }) => id), seen: this.values.encodeNames(this.thread.conversation.lines.keys()) }; }
 
-  /** The messages that the latest checkpoint lacks, and that no branch has dropped. */
-  unseen() {
+  /**
+   * The messages that the latest checkpoint lacks, and that no branch has dropped.
+   * @param {Set<string>} kept those whose removal does not count
+   */
+  unseen(kept = new Set()) {
     const heads = this.heads(), { values, thread } = this;
     if (!this.rules.messages || !heads.length) return [];
-    const seen = new Set(values.names([heads[0].values[this.rules.messages], heads.map(({ left }) => left)]));
+    const dropped = values.names(heads.map(({ left }) => left)).filter((name) => !kept.has(name));
+    const seen = new Set([...values.names(heads[0].values[this.rules.messages]), ...dropped]);
     const unseen = [...thread.conversation.lines].filter(([name, { shown }]) => shown && !seen.has(name)).map(([name]) => name);
     const pending = new Set(values.names([heads[0].values[START], thread.archive.writes(placeOf(heads[0])).map(({ value }) => value)]));
     return unseen.every((name) => pending.has(name)) ? [] : unseen; // LangGraph applies those itself when the run goes on
   }
 
-  /** The latest checkpoint, with what other sites and other programs have added to the thread. */
-  async latest() {
-    const heads = this.heads(), note = {};
+  /** The checkpoints of other branches that wait at an interrupt. The latest state does not have their tasks. */
+  waiting() {
+    const { archive } = this.thread, heads = this.heads(), listed = heads.flatMap(({ unresolved }) => unresolved?.[INTERRUPT] ?? []);
+    if (listed.length) this.#needHistory();
+    return [...new Set([...heads.slice(1), ...listed.flatMap((id) => archive.checkpoints.get(place("", id)) ?? [])])].filter((one) => archive.waits(one));
+  }
+
+  #needHistory() {
+    if (this.thread.version && !this.thread.whole) throw new Lacking("the earlier checkpoints are not read");
+  }
+
+  /**
+   * The latest checkpoint, with what other sites and other programs have added to the thread.
+   * @param {boolean} named the caller has asked for this very checkpoint, and not for the latest one
+   * @param {boolean} hasInput
+   */
+  async latest(named, hasInput) {
+    const heads = this.heads(), note = {}, merge = new Merge(this.id, this.values, this.rules);
     if (!heads.length) return undefined;
     const found = await this.stored(heads[0], true), { channel_values: values, channel_versions: versions } = found.checkpoint;
     if (heads.length > 1) {
-      const merge = new Merge(this.id, this.values, this.rules), ids = heads.map(({ id }) => id);
       for (const [channel, value] of await merge.of(heads)) {
         values[channel] = value;
         versions[channel] ??= 0;
       }
-      Object.assign(note, { of: ids[0], merged: ids.slice(1) });
-      if (merge.conflicts.size) {
-        note.conflicts = Object.fromEntries([...merge.conflicts].sort().map((channel) => [channel, ids]));
-        Object.assign(found.metadata, { conflicts: note.conflicts });
+      for (const channel of [...merge.deltas].filter((name) => heads.some((head) => name in head.versions))) {
+        delete values[channel]; // LangGraph then asks for the writes of all branches
+        versions[channel] ??= 0;
       }
+      note.merged = heads.slice(1).map(({ id }) => id);
     }
-    const seen = this.rules.messages ? this.#weave(heads, values) : [];
-    if (seen.length) {
-      note.seen = this.values.encodeNames(seen);
-      versions[this.rules.messages] ??= 0;
+    if (this.rules.messages) await this.#weave(heads, values, merge, note, hasInput);
+    if (note.seen) versions[this.rules.messages] ??= 0;
+    const waiting = this.waiting();
+    if (heads.length > 1 || heads[0].unresolved) this.#listConflicts(found.metadata, heads, merge.conflicts, waiting, note);
+    if (waiting.length && !named) this.#guard(found, heads[0], waiting, note);
+    if (Object.keys(note).length) versions[NOTE + JSON.stringify({ of: heads[0].id, ...note })] = 0;
+    if (note.merged || note.woven || note.waiting) {
+      found.config.configurable[SEEN] = JSON.stringify({ of: heads[0].id, merged: note.merged, woven: note.woven, waiting: note.waiting });
     }
-    if (Object.keys(note).length) versions[NOTE + JSON.stringify(note)] = 0;
     return found;
   }
 
+  /** @param {Record<string, any>} metadata @param {Entry[]} heads @param {Set<string>} found @param {Entry[]} waiting @param {Record<string, any>} note */
+  #listConflicts(metadata, heads, found, waiting, note) {
+    const names = heads.length > 1 ? [...found, ...this.thread.splitSubgraphs(), ...waiting.length ? [INTERRUPT] : []] : [];
+    if (names.length) metadata.conflicts = note.conflicts = Object.fromEntries(names.sort().map((name) => [name, heads.map(({ id }) => id)]));
+    const all = new Map();
+    for (const [name, sides] of [...heads.map(({ unresolved }) => unresolved), note.conflicts].flatMap((listed) => Object.entries(listed ?? {}))) {
+      all.set(name, [...new Set([...all.get(name) ?? [], ...sides])].sort().reverse());
+    }
+    all.set(INTERRUPT, waiting.map(({ id }) => id));
+    note.unresolved = Object.fromEntries([...all.keys()].sort().filter((name) => all.get(name).length).map((name) => [name, all.get(name)]));
+    delete metadata.unresolved;
+    if (Object.keys(note.unresolved).length) metadata.unresolved = { ...note.unresolved };
+  }
+
   /**
-   * Completes the conversation in the values. Returns the messages that were added, or that other heads dropped.
-   * @param {Entry[]} heads
+   * Keeps a decision that names no checkpoint from reaching a task. It may be meant for another branch.
+   * @param {any} found @param {Entry} head @param {Entry[]} waiting @param {Record<string, any>} note
+   */
+  #guard({ checkpoint: { channel_values: values }, metadata }, head, waiting, note) {
+    note.waiting = metadata.unresolved[INTERRUPT] = [...this.thread.archive.waits(head) ? [head] : [], ...waiting].map(({ id }) => id);
+    for (const channel of Object.keys(values)) if (CONTROL.test(channel)) delete values[channel];
+  }
+
+  /**
+   * Completes the conversation in the values. The note gets the messages that were added, or that other heads dropped.
+   * @param {Entry[]} heads @param {Record<string, any>} values @param {Merge} merge @param {Record<string, any>} note @param {boolean} fresh
+   */
+  async #weave(heads, values, merge, note, fresh) {
+    const channel = this.rules.messages, { conversation } = this.thread, [head, ...others] = heads;
+    if (merge.deltas.has(channel) || (channel in values ? isDeltaSnapshot(values[channel]) : channel in head.versions)) {
+      this.#weaveDelta(heads, values, note, fresh);
+      return;
+    }
+    if (channel in values && !Array.isArray(values[channel])) return;
+    const { kept } = merge, dropped = new Set(this.values.names(others.map(({ left }) => left)).filter((name) => !kept.has(name)));
+    let messages = (values[channel] ?? []).filter((one) => !dropped.has(this.values.name(one)));
+    const names = messages.map((one) => this.values.name(one)), present = new Set(names), caller = openCaller(messages);
+    const closed = new Set([...heads.flatMap((one) => one.closed ?? []), ...fresh && caller ? [caller] : []]);
+    const unseen = this.unseen(kept).filter((name) => !present.has(name)), seen = new Set(dropped);
+    if (unseen.length) {
+      const state = messages, placed = conversation.weave(names, unseen, others.length ? this.#fixed(names, values) : 0, closed.has(caller));
+      messages = placed.flatMap((some, at) => [...some.map((name) => fromStored(conversation.line(name).stored)), ...state.slice(at, at + 1)]);
+      for (const name of placed.flat()) seen.add(name);
+      const unplaced = new Set(unseen.filter((name) => !seen.has(name)));
+      for (const id of unplaced.size ? withRivals(messages, conversation, unplaced) : []) merge.conflicts.add(`call:${id}`);
+    }
+    if (!caller) messages.push(...await this.#saidInLegacy(others, messages));
+    if (messages.length || channel in values) values[channel] = paired(messages, conversation, closed);
+    if (seen.size) note.seen = this.values.encodeNames(seen);
+    if (seen.size && !(channel in head.values)) note.woven = note.seen; // the channel may turn out to be a DeltaChannel
+  }
+
+  /**
+   * How many messages at the beginning take no others between them. These are a summary, and all up to a message that
+   * another channel names, such as the last summarized one.
+   * @param {(string | undefined)[]} names
    * @param {Record<string, any>} values
    */
-  #weave([head, ...others], values) {
-    const channel = this.rules.messages, { conversation } = this.thread;
-    if (channel in values ? !Array.isArray(values[channel]) : channel in head.versions) return []; // a DeltaChannel, for example
-    const dropped = new Set(this.values.names(others.map(({ left }) => left))), unseen = this.unseen();
-    if (!dropped.size && !unseen.length) return [];
-    const state = (values[channel] ?? []).filter((one) => !dropped.has(this.values.name(one)));
-    const placed = conversation.weave(state.map((one) => this.values.name(one)), unseen);
-    values[channel] = placed.flatMap((names, at) => [...names.map((name) => fromStored(conversation.line(name).stored)), ...state.slice(at, at + 1)]);
-    return [...dropped, ...placed.flat()];
+  #fixed(names, values) {
+    const others = inspect(Object.entries(values).filter(([name]) => name !== this.rules.messages && !CONTROL.test(name)), WHOLE);
+    const first = names.findIndex(Boolean);
+    return Math.max(first < 0 ? names.length : first, names.findLastIndex((name) => name?.length >= UNIQUE && others.includes(name)) + 1);
   }
 
   /**
-   * What DeltaChannels are built of: the last stored value, and the writes since, the oldest first.
-   * @param {Entry | undefined} last
-   * @param {string[]} channels
+   * The messages that workers of release 0.2.0 have added in other branches. The session does not have those.
+   * @param {Entry[]} others
+   * @param {any[]} state
    */
-  async deltas(last, channels) {
-    const { archive } = this.thread, missing = new Set(channels);
-    /** @type {Record<string, { writes: Tuple["pendingWrites"], seed?: unknown }>} */
-    const found = Object.fromEntries(channels.map((channel) => [channel, { writes: [] }]));
-    for (let entry = last; missing.size && entry?.parent;) {
-      const at = place(entry.ns, entry.parent), { versions } = entry;
-      entry = archive.checkpoints.get(at);
-      if (!entry && [...missing].some((channel) => channel in versions)) throw new Lacking("a DeltaChannel needs earlier checkpoints, which the session does not have");
-      for (const { task, channel, value } of archive.writes(at).reverse()) {
-        if (missing.has(channel)) found[channel].writes.unshift([task, channel, await this.values.decode(value)]);
-      }
-      for (const [channel, value] of Object.entries(entry?.values ?? {})) if (missing.delete(channel)) found[channel].seed = await this.values.decode(value);
-    }
-    return found;
+  async #saidInLegacy(others, state) {
+    const lists = await Promise.all(others.filter(({ legacy }) => legacy).map(({ values }) => this.values.decode(values[this.rules.messages] ?? [])));
+    return lists.flat().filter((one) => isMessage(one) && !this.values.name(one) && !state.some((known) => known?.id === one.id));
+  }
+
+  /**
+   * Notes the messages that no task has written. They are added at the end; see deltaHistory.
+   * @param {Entry[]} heads @param {Record<string, any>} values @param {Record<string, any>} note @param {boolean} fresh
+   */
+  #weaveDelta(heads, values, note, fresh) {
+    this.#needHistory();
+    const { archive, conversation } = this.thread, channel = this.rules.messages, visited = new Set(), all = [...conversation.lines.keys()];
+    const writes = heads.flatMap((head) => [...lineage(archive, head, visited)]).flatMap((entry) => archive.writes(placeOf(entry)));
+    const written = writes.filter((write) => write.channel === channel).map(({ value }) => value);
+    const known = new Set(this.values.names([written, heads.map((head) => [head.left, head.values[START]])]));
+    const unseen = all.filter((name) => !known.has(name) && conversation.line(name).shown);
+    const lastCalls = conversation.results().get(conversation.caller(all.findLast((name) => known.has(name))));
+    const names = fresh || [...lastCalls?.values() ?? []].every((results) => results.length) ? conversation.weave([], unseen, 0, true)[0] : [];
+    if (!names.length) return;
+    Object.assign(note, { seen: this.values.encodeNames(names), woven: names.map((name) => ({ span: [name, name] })) });
+    delete values[channel];
   }
 }

@@ -2,18 +2,22 @@
 
 import { randomBytes } from "node:crypto";
 import { batches } from "../adapter.js";
-import { Archive, KEY, PIECE, before, latestFirst, place, placeOf } from "./archive.js";
+import { Archive, KEPT, KEY, PIECE, before, latestFirst, place, placeOf } from "./archive.js";
 import { Conversation } from "./conversation.js";
+import { idOfCopy } from "./messages.js";
 
 /** @typedef {{ heads: string[], seen: any[] }} Visit the heads and the encoded messages that a fork would replace */
 /**
  * @typedef {object} Manner how messages are written after a node has refused them
  * @property {boolean} cautious write them so that they close no call, and replace or edit nothing
  * @property {boolean} inline the token may not append them: keep new ones inside the entries
+ * @property {boolean} bulk the context is full: write the whole state in large patches, which a node keeps in files
+ * @property {boolean} mirrors write the same checkpoints for workers of release 0.2.0 too
  */
 
 const MOST_VALUES = 256; // in one patch
-const newWriter = () => randomBytes(4).toString("hex");
+const BULK = 32 << 20; // bytes of a patch that is meant to go into a file
+const newWriter = () => KEPT + randomBytes(4).toString("hex");
 
 /** What one call adds to a thread. The messages are in the conversation already; Thread.undo takes them out. */
 export class Draft {
@@ -25,9 +29,11 @@ export class Draft {
   edited = new Map();
 
   /** @param {Manner} manner */
-  constructor({ cautious, inline }) {
+  constructor({ cautious, inline, mirrors }) {
     this.cautious = cautious;
     this.inline = inline;
+    /** @type {import("./messages.js").Stored[] | undefined} */
+    this.mirrors = mirrors ? [] : undefined;
   }
 }
 
@@ -42,6 +48,9 @@ export class Thread {
   live = [];
   /** @type {Map<string, import("./archive.js").Entry>} */
   legacy = new Map();
+  /** @type {Set<string>} the values that this copy has mirrored, by namespace, channel and version */
+  legacyValues = new Set();
+  legacyUntil = 0; // until when workers of release 0.2.0 are expected, in ms since 1970
   /** @type {Set<string>} known from another node */
   unsentMessages = new Set();
   /** @type {Set<string>} */
@@ -71,6 +80,11 @@ export class Thread {
     const latest = [...live, ...this.legacy.values()].filter(own).sort(latestFirst).slice(0, 1);
     return [...new Set([...live, ...latest].map(placeOf))].filter((at) => !archive.continued.has(at))
       .map((at) => archive.checkpoints.get(at)).sort(latestFirst);
+  }
+
+  /** The subgraphs with a memory of their own that have several branches. Those are not merged. */
+  splitSubgraphs() {
+    return [...new Set(this.live.map((name) => this.archive.entry(name).ns))].filter((ns) => ns && !ns.includes(":") && this.heads(ns).length > 1);
   }
 
   /** Prepares for a node that lacks some of what is known. */
@@ -114,11 +128,16 @@ export class Thread {
       for (let up = name; this.unsentMessages.has(up) && !names.has(up); up = conversation.parent(up)) chain.unshift(up);
       for (const one of chain) names.add(one);
     }
-    const bodies = [...names, ...draft.appended].map(stored).map(({ id, role, content = "", name, tool_calls, tool_call_id, parent, metadata }) =>
-      ({ id, role, content, name, tool_calls, tool_call_id, metadata, ...(conversation.lines.has(parent) && { parent }) }));
-    for (const messages of batches(bodies)) yield { type: "append", body: { messages } };
-    for (const { id, content, metadata } of [...draft.edited.keys()].map(stored)) yield { type: "edit", message: id, body: { content, metadata } };
-    for (const message of names) if (stored(message).redacted) yield { type: "redact", message };
+    const held = (name) => stored(name).held ?? name;
+    const bodies = [...names, ...draft.appended].map(stored).map((one) => {
+      const { role, content = "", name, tool_calls, tool_call_id, parent } = one, id = idOfCopy(one.id);
+      if (id !== one.id) one.held = id;
+      const metadata = one.metadata ?? (one.held && { langchain: {} }); // the mark keeps a copy from being a new question
+      return { id, role, content, name, tool_calls, tool_call_id, metadata, ...(conversation.lines.has(parent) && { parent: held(parent) }) };
+    });
+    for (const messages of batches([...bodies, ...draft.mirrors ?? []])) yield { type: "append", body: { messages } };
+    for (const { id, content, metadata } of [...draft.edited.keys()].map(stored)) yield { type: "edit", message: held(id), body: { content, metadata } };
+    for (const name of names) if (stored(name).redacted) yield { type: "redact", message: held(name) };
   }
 
   /**
@@ -128,8 +147,9 @@ export class Thread {
    * because a node keeps a record of each key that was removed. An entry that is only for the history passes through a key with "-".
    * @param {string[]} live
    * @param {string[]} added
+   * @param {boolean} bulk see Manner
    */
-  contextWrites(live, added) {
+  contextWrites(live, added, bulk) {
     const pieces = (names) => new Set(names.flatMap((name) => this.archive.pieces(name)));
     const held = new Set(this.slots.values()), wanted = pieces(live), fresh = [];
     let n = 0;
@@ -142,9 +162,9 @@ export class Thread {
     const unwanted = [...this.slots].filter(([, piece]) => !wanted.has(piece));
     const gone = [...new Map([...passing.flat(), ...unwanted].map(([key]) => [key, null]))];
     // To remove a key that is not shown does nothing, so a conflict is first settled by a write.
-    const settled = unwanted.filter(([, piece]) => !piece), stages = settled.length ? [[...fresh, ...settled], gone] : [[...fresh, ...gone]];
-    const patches = [...passing, ...stages.flatMap((stage) => [...lots(stage, MOST_VALUES, PIECE)])];
-    const slots = new Map([...this.slots].filter(([, piece]) => wanted.has(piece)));
+    const settled = unwanted.filter(([, piece]) => !piece), slots = new Map([...this.slots].filter(([, piece]) => wanted.has(piece)));
+    const written = [...bulk ? slots : [], ...fresh], stages = settled.length ? [[...written, ...settled], gone] : [[...written, ...gone]];
+    const patches = [...passing, ...stages.flatMap((stage) => [...lots(stage, MOST_VALUES, bulk ? BULK : PIECE)])];
     for (const [key, piece] of fresh) slots.set(key, piece);
     return { patches: patches.map((patch) => ({ type: "patch", body: { [KEY]: Object.fromEntries(patch) } })), slots };
   }

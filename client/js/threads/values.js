@@ -5,6 +5,7 @@
 //   bytes    what the serializer gave
 //   span     the first and last id of a chain of the session's messages; in a list it stands for all of them
 //   message  a message of the session, with the state's own value of it
+//   aside    beside bytes or json: the id of a message that is kept out of the session
 //   dict     an object that has messages in it
 //   ref      an entry with a long value, or with a list: a part of the list base, then the items add
 
@@ -62,6 +63,29 @@ export class Values {
       return this.#joined(await Promise.all(Array.from(value, (one) => this.encode(one, depth + 1))));
     }
     return nested ? { dict: await mapValues(unsent(value), (one) => this.encode(one, depth + 1)) } : this.dump(value);
+  }
+
+  /**
+   * Encodes the list of a conversation.
+   * @param {any[]} messages
+   * @param {Set<string>} aside those that are kept out of the session
+   */
+  async encodeConversation(messages, aside) {
+    if (!aside.size) return this.encode(messages);
+    return this.#joined(await Promise.all(messages.map(async (one) => {
+      const name = isMessage(one) && nameOf(one.id);
+      return aside.has(name) ? { ...await this.dump(one), aside: name } : this.encode(one, 1);
+    })));
+  }
+
+  /**
+   * The messages of a list that are kept out of the session.
+   * @param {any} encoded
+   * @returns {Set<string>}
+   */
+  asides(encoded) {
+    const items = this.resolve(encoded ?? []);
+    return new Set(Array.isArray(items) ? items.flatMap(({ aside }) => aside ?? []) : []);
   }
 
   /**
@@ -141,12 +165,12 @@ export class Values {
   }
 
   /**
-   * Whether a value is a list of nothing but the session's messages.
+   * Whether a value is a list of nothing but the session's messages, and messages that are kept out of it.
    * @param {any} encoded
    */
   isConversation(encoded) {
     const items = this.resolve(encoded);
-    return Array.isArray(items) && items.every((item) => item.span || item.message);
+    return Array.isArray(items) && items.every((item) => item.span || item.message || item.aside);
   }
 
   /**

@@ -1,11 +1,16 @@
 // Turns checkpoints and the writes of tasks into messages and entries. It does no IO.
 
 import { isDeepStrictEqual } from "node:util";
-import { WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
+import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place, placeOf } from "./archive.js";
+import { isStandIn, openCaller } from "./calls.js";
+import { mirror } from "./legacy.js";
+import { CONTROL } from "./merge.js";
 import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored } from "./messages.js";
-import { BEGINNING, NOTE, START } from "./reader.js";
+import { START, atRest, isAnswer, upcoming } from "./publishing.js";
+import { BEGINNING, NOTE } from "./reader.js";
+import { mapValues } from "./values.js";
 
 /** @typedef {{ task: string, path: string, writes: [string, unknown][] }} Task what a task wrote */
 /** @typedef {import("./archive.js").Entry} Entry */
@@ -18,16 +23,21 @@ export class Writer {
   #state = [];
   /** @type {Set<string>} the messages that the state has dropped */
   #left = new Set();
+  /** @type {Set<string>} the messages of the state that stay out of the session */
+  #aside = new Set();
 
   /**
    * @param {import("./link.js").Link} link
-   * @param {string | null} channel of the conversation
+   * @param {import("./merge.js").Rules} rules
+   * @param {import("./run.js").Run} run
    * @param {import("./thread.js").Draft} draft
    */
-  constructor({ thread, values }, channel, draft) {
+  constructor({ thread, values }, rules, run, draft) {
     this.thread = thread;
     this.values = values;
-    this.channel = channel;
+    this.rules = rules;
+    this.channel = rules.messages;
+    this.run = run;
     this.draft = draft;
   }
 
@@ -42,23 +52,49 @@ export class Writer {
    */
   async checkpoint(ns, parentId, checkpoint, metadata, changed, fork) {
     const { thread, values } = this, parent = thread.archive.checkpoints.get(place(ns, parentId));
-    const { note, versions, rest } = split(checkpoint), merges = note.merged && note.of === parentId;
+    const { note, versions, rest } = split(checkpoint), read = note.of === parentId ? note : {}; // what the reader has added to the parent
+    const unresolved = this.#unresolved(read.unresolved ?? parent?.unresolved ?? {}, metadata, changed), given = checkpoint.channel_values;
     const over = (ns || !parentId ? thread.heads(ns).map(({ id }) => id) : fork?.heads ?? []).filter((id) => id !== parentId && id !== checkpoint.id);
     /** @type {Entry} */
     const entry = {
       kind: "checkpoint", ns, id: checkpoint.id, at: thread.tick(), parent: parentId?.startsWith(BEGINNING) ? undefined : parentId,
       checkpoint: await values.dump(rest), versions, values: {},
-      metadata: await values.dump(merges && note.conflicts ? { ...metadata, conflicts: note.conflicts } : metadata),
-      ...(merges && { merged: note.merged }), ...(over.length && { over }), ...(ns.includes(":") && { root: metadata.parents?.[""] }),
+      metadata: await values.dump(read.conflicts ? { ...metadata, conflicts: read.conflicts } : metadata), merged: read.merged, turn: this.run.turn,
+      ...(unresolved.length && { unresolved: Object.fromEntries(unresolved) }),
+      ...(over.length && { over }), ...(ns.includes(":") && { root: metadata.parents?.[""] }),
     };
-    const speaks = this.channel && !ns;
-    if (speaks) this.#conversation(entry, checkpoint.channel_values, parent, [...note.seen ?? [], ...fork?.seen ?? []]);
-    for (const [channel, value] of Object.entries(checkpoint.channel_values)) {
-      if (value === undefined || !parentId && !(channel in changed)) continue;
-      const former = parent?.values[channel], stays = former && !(channel in changed || merges || parent.legacy || speaks && channel === this.channel);
-      entry.values[channel] = stays ? former : values.shorten(await values.encode(value), former);
+    const stored = (channel) => given[channel] !== undefined && (parentId || channel in changed || metadata.source === "fork");
+    if (this.channel && !ns) {
+      await this.#conversation(entry, given, parent, [...note.seen ?? [], ...fork?.seen ?? []]);
+      if (!stored(this.channel)) delete entry.values[this.channel];
+      if (read.woven && !entry.values[this.channel]) entry.woven = values.shorten(read.woven);
+    }
+    for (const channel of Object.keys(given).filter((one) => stored(one) && !entry.values[one])) {
+      const former = parent?.values[channel], stays = former && !(channel in changed) && parent.versions[channel] === versions[channel];
+      entry.values[channel] = stays && !read.merged && !parent.legacy ? former : values.shorten(await values.encode(given[channel]), former);
     }
     this.draft.entries.push(thread.archive.pack(entry));
+    if (this.draft.mirrors) await this.#mirror(entry, { ...rest, channel_versions: versions }, metadata, given, read.of ? given : changed);
+  }
+
+  /**
+   * New input ends all interrupts, as with other checkpointers. updateState settles the channels that it writes.
+   * @param {Entry} listed @param {Record<string, any>} metadata @param {Record<string, unknown>} changed
+   */
+  #unresolved(listed, { source }, changed) {
+    const settled = [this.run.resolved, ...{ input: [INTERRUPT], update: Object.keys(changed) }[source] ?? []];
+    return Object.entries(listed).filter(([name]) => !settled.includes(name));
+  }
+
+  /** @param {Entry} entry @param {object} rest @param {object} metadata @param {Record<string, any>} given @param {object} renewed */
+  async #mirror({ ns, id, parent, at, versions }, rest, metadata, given, renewed) {
+    const known = this.thread.legacyValues, keyOf = (channel) => JSON.stringify([ns, channel, versions[channel]]);
+    const fresh = Object.keys(versions).filter((channel) => given[channel] !== undefined && (channel in renewed || !known.has(keyOf(channel))));
+    this.draft.mirrors.push(...await mirror("checkpoint", this.values.serde, async (keep) => ({
+      ns, id, parent, at, checkpoint: await keep(rest), metadata: await keep(metadata),
+      values: await Promise.all(fresh.map(async (channel) => [channel, versions[channel], await keep(given[channel])])),
+    })));
+    for (const channel of fresh) known.add(keyOf(channel));
   }
 
   /**
@@ -68,21 +104,86 @@ export class Writer {
    * @param {Entry | undefined} parent
    * @param {any[]} seen
    */
-  #conversation(entry, given, parent, seen) {
-    const { values, channel } = this, { lines } = this.thread.conversation;
-    const known = [parent?.left, seen.filter(({ span }) => lines.has(span[1]))];
+  async #conversation(entry, given, parent, seen) {
+    const { values, channel } = this, { lines } = this.thread.conversation, former = parent?.values[channel];
+    const known = [parent?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
     // New input discards the writes of an unfinished step, but their messages were said.
-    if (parent && Array.isArray(given[channel])) known.push(parent.values[channel], given[START] ? [] : this.#written(parent));
-    const messages = Array.isArray(given[channel]) ? given[channel].filter(isMessage) : [];
+    if (parent && isList) known.push(former, given[START] ? [] : this.#written(parent));
+    const list = isList ? given[channel].filter((one) => !isStandIn(one)) : [];
+    if (list.length && atRest(given)) list.push(this.#asAnswer(list.pop()));
+    const messages = list.filter(isMessage);
     this.#state = messages.flatMap((one) => values.name(one) ?? []);
     this.#left = new Set(values.names(known));
     for (const name of this.#state) this.#left.delete(name);
-    for (const message of messages) {
-      if (values.name(message)) this.#replace(message, entry.id);
+    this.#store(messages, values.asides(former), upcoming(Object.keys(given)), entry.id);
+    if (isList) {
+      entry.values[channel] = values.shorten(await values.encodeConversation(list, this.#aside), former);
+      const closed = [...new Set([...parent?.closed ?? [], await this.#cutShort(list, given, parent)])].filter((name) => name && this.#state.includes(name));
+      if (closed.length) entry.closed = closed;
+    } else if (channel in entry.versions && atRest(given)) await this.#release(parent);
+    this.#publish(given[START]?.[channel], [], false);
+    if (this.#left.size) entry.left = values.shorten(values.encodeNames(this.#left), parent?.left);
+  }
+
+  /**
+   * Appends and edits messages. A message that was left out is asked about again until the next question.
+   * @param {Message[]} messages @param {Set<string>} wasAside @param {string[]} nodes @param {string} checkpoint
+   */
+  #store(messages, wasAside, nodes, checkpoint) {
+    const question = Math.max(messages.findLastIndex(({ type }) => type === "human"), 0);
+    for (const [at, message] of messages.entries()) {
+      if (this.values.name(message)) this.#replace(message, checkpoint);
+      else if (wasAside.has(nameOf(message.id)) && at < question || !this.#shows(message, nodes, at > question)) this.#aside.add(nameOf(message.id));
       else this.#append(message);
     }
-    this.#publish(given[START]?.[channel]);
-    if (this.#left.size) entry.left = values.shorten(values.encodeNames(this.#left), parent?.left);
+  }
+
+  /**
+   * A run that answers a turn holds its answers back, and gives only the last one the turn's id.
+   * @param {Message} message @param {string[]} nodes @param {boolean} holds
+   */
+  #shows(message, nodes, holds) {
+    return !(holds && this.run.turn && isAnswer(message) && message.id !== this.run.turn) && this.rules.publish(message, nodes);
+  }
+
+  /**
+   * The last message of a run, under the id of the run's turn if it is a new answer.
+   * @param {any} value
+   */
+  #asAnswer(value) {
+    const { turn: id } = this.run;
+    if (!id || this.thread.conversation.lines.has(id) || !isMessage(value) || !isAnswer(value) || this.values.name(value)) return value;
+    return Object.assign(Object.create(Object.getPrototypeOf(value)), value, { id, lc_kwargs: { ...value.lc_kwargs, id } });
+  }
+
+  /**
+   * Publishes the answer that was held back in a DeltaChannel, whose checkpoints have no list of messages.
+   * @param {Entry | undefined} parent
+   */
+  async #release(parent) {
+    const removed = new Set();
+    for (let entry = parent; entry && !(START in entry.values); entry = this.thread.archive.checkpoints.get(place("", entry.parent))) {
+      for (const value of (await Promise.all(this.#written(entry).map((one) => this.values.decode(one)))).flat().reverse()) {
+        if (value?.type === "remove") removed.add(value.id);
+        if (!isMessage(value) || removed.has(value.id)) continue;
+        const answer = this.#asAnswer(value);
+        if (this.values.name(answer) || !this.#shows(answer, [], true)) return;
+        this.#append(answer);
+        this.#left.add(nameOf(answer.id)); // the state has its own copy
+        return;
+      }
+    }
+  }
+
+  /**
+   * The message whose calls new input leaves without a result.
+   * @param {any[]} messages @param {Record<string, any>} given @param {Entry | undefined} parent
+   */
+  async #cutShort(messages, given, parent) {
+    const caller = START in given && parent && openCaller(messages);
+    if (!caller) return undefined;
+    const control = Object.fromEntries(Object.entries(parent.values).filter(([channel]) => CONTROL.test(channel)));
+    return atRest(await mapValues(control, (one) => this.values.decode(one))) ? undefined : caller;
   }
 
   /** @param {Entry} checkpoint */
@@ -97,31 +198,48 @@ export class Writer {
   resume(checkpoint) {
     this.#state = this.values.names([checkpoint.values[this.channel], checkpoint.values[START], this.#written(checkpoint)]);
     this.#left = new Set(this.values.names(checkpoint.left));
+    this.#aside = this.values.asides(checkpoint.values[this.channel]);
   }
 
   /** @param {string} ns @param {string} id @param {Task} given @param {boolean} publish */
   async task(ns, id, { task, path, writes: given }, publish) {
-    const writes = [];
+    const writes = [], nodes = upcoming(given.map(([channel]) => channel)), at = this.thread.tick();
     for (const [i, [channel, value]] of given.entries()) {
-      if (publish && channel === this.channel && !ns) this.#publish(value);
+      if (publish && !ns && channel === this.channel) this.#publish(value, nodes, true);
+      if (publish && !ns && channel === INTERRUPT && this.run.turn) await this.#showBeforeInterrupt(this.thread.archive.checkpoints.get(place(ns, id)));
       writes.push([WRITES_IDX_MAP[channel] ?? i, channel, this.values.shorten(await this.values.encode(value))]);
     }
-    this.draft.entries.push(this.thread.archive.pack({ kind: "writes", ns, id, at: this.thread.tick(), task, path, writes }));
+    this.draft.entries.push(this.thread.archive.pack({ kind: "writes", ns, id, at, task, path, writes }));
+    this.draft.mirrors?.push(...await mirror("writes", this.values.serde, async (keep) => ({
+      ns, checkpoint: id, task, path, at, writes: await Promise.all(given.map(async ([channel, value]) => [channel, await keep(value)])),
+    })));
+  }
+
+  /**
+   * A run that stops to wait for a person holds back no longer what it has said last.
+   * @param {Entry | undefined} checkpoint
+   */
+  async #showBeforeInterrupt(checkpoint) {
+    const last = [this.values.resolve(checkpoint?.values[this.channel] ?? [])].flat().at(-1);
+    if (!last?.aside) return;
+    this.#aside.delete(last.aside);
+    this.#publish(await this.values.decode(last), upcoming(Object.keys(checkpoint.values)), false);
   }
 
   /**
    * Appends the new messages of an update, up to the first one that the reducer has yet to complete.
-   * @param {any} update
+   * @param {any} update @param {string[]} nodes @param {boolean} holds
    */
-  #publish(update) {
-    for (const value of [update].flat().filter((one) => one?.type !== "remove")) {
+  #publish(update, nodes, holds) {
+    for (const value of [update].flat().filter((one) => one?.type !== "remove" && !isStandIn(one))) {
       if (!isMessage(value) || isChunk(value)) return;
-      if (!this.values.name(value)) this.#append(value);
+      if (!this.values.name(value) && !this.#aside.has(nameOf(value.id)) && this.#shows(value, nodes, holds)) this.#append(value);
     }
   }
 
   /** @param {Message} message */
   #append(message) {
+    if (this.run.stopped && isAnswer(message)) throw new Error("the answer is no longer wanted");
     if (this.draft.inline) return;
     const stored = toStored(message), { conversation } = this.thread, { cautious } = this.draft, call = stored.tool_call_id;
     // A node refuses a second result, as after time travel, and one without a call.

@@ -144,7 +144,7 @@ func (s *needSearch) shows(op *session.Op, id string) (shown bool, err error) {
 	names := func(texts ...[]byte) bool {
 		return slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(text, []byte(id)) })
 	}
-	if _, completes := op.Body.(session.Complete); completes {
+	if _, completes := op.Body.(session.Complete); completes || slices.Contains(op.KeptFiles(), id) {
 		if s.named == nil {
 			var gone bool
 			if s.named, gone, err = session.FilesNamed(s.r, s.space, s.id); gone {

@@ -22,6 +22,18 @@ class Stopped(CausewayError):
     """An answer is no longer wanted, for example because a human has taken over. Let it end the handler."""
 
 
+class AmbiguousResume(CausewayError):
+    """A LangGraph thread waits for decisions in several branches, and a resume did not name one. Nothing has run."""
+
+    def __init__(self, thread_id: str, checkpoint_ids: list[str]) -> None:
+        self.thread_id, self.checkpoint_ids = thread_id, checkpoint_ids
+        super().__init__(
+            f"the thread {thread_id!r} went on at several sites, so the decision may be meant for another call. "
+            f"These checkpoints wait for one: {', '.join(checkpoint_ids)}. "
+            "Put one of them into the config as checkpoint_id, show its interrupt, and resume with that config"
+        )
+
+
 class Problem(CausewayError):
     """An error answer of a node. Go by ``code``; docs/API.md lists them."""
 

@@ -20,15 +20,19 @@ from langgraph.checkpoint.base import (
 from langgraph.checkpoint.serde.base import SerializerProtocol
 
 from ._core import Steps
-from ._errors import Problem
+from ._errors import AmbiguousResume, Problem
 from ._homes import MISSING
-from ._threads.archive import Entry, Foreign, Place, place_of
+from ._threads import deltas
+from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
 from ._threads.link import Link
 from ._threads.merge import Rules
 from ._threads.reader import BEGINNING, Reader, config_of
+from ._threads.run import Run, run_of
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
 from ._threads.writer import Task, Writer
+
+NO_TASK = "00000000-0000-0000-0000-000000000000"  # LangGraph's id for the writes of a Command
 
 
 class SaverSteps:
@@ -57,12 +61,12 @@ class SaverSteps:
         ns, id = _place(config)
         yield from self.link.refresh()
         if not ns and (not id or id in [head["id"] for head in self.reader.heads()[:1]]):
-            found = yield from self._latest()
+            found = yield from self._latest(bool(id), run_of(config))
             self.thread.visited.pop(found.checkpoint["id"] if found else "", None)
         elif entry := (yield from self._find(config)):
             found = yield from self.link.reading(lambda: self.reader.stored(entry))
-            if not ns and entry not in self.thread.heads(""):  # what continues this one is a fork by time travel
-                self.thread.visited[entry["id"]] = self.reader.visit()
+            if not ns and entry not in (*self.thread.heads(""), *(yield from self.link.reading(self._waiting))):
+                self.thread.visited[entry["id"]] = self.reader.visit()  # what continues it is a fork by time travel
         else:
             return None
         if found:
@@ -70,11 +74,15 @@ class SaverSteps:
             self.link.erased.discard(found.checkpoint["id"])
         return found
 
-    def _latest(self) -> Steps[CheckpointTuple | None]:
+    def _waiting(self) -> list[Entry]:
+        return self.reader.waiting()
+
+    def _latest(self, has_id: bool, run: Run) -> Steps[CheckpointTuple | None]:
         stale = self.thread.version and not self.thread.conversation.ordered
         if stale and (yield from self.link.reading(lambda: self.reader.unseen())):
             yield from self.link.relist()
-        return (yield from self.link.reading(lambda: self.reader.latest()))
+        named = has_id and "waiting" not in run.note
+        return (yield from self.link.reading(lambda: self.reader.latest(named, run.has_input)))
 
     def _find(self, config: RunnableConfig) -> Steps[Entry | None]:
         ns, id = _place(config)
@@ -90,8 +98,13 @@ class SaverSteps:
 
     def history(self, config: RunnableConfig, channels: Sequence[str]) -> Steps[dict[str, DeltaChannelHistory]]:
         yield from self._read_all()
-        entry = yield from self._find(config)
-        return self.reader.deltas(entry, channels)
+        entry, note = (yield from self._find(config)), run_of(config).note
+        if not entry:
+            return {channel: {"writes": []} for channel in channels}
+        if note:  # the state is that of a checkpoint which the next run will store
+            entry = {**entry, **note, "id": "", "parent": entry["id"], "reading": True}
+            entry.update(merged=note.get("merged", []), woven=note.get("woven", []))
+        return {channel: deltas.history(self.values, entry, channel, self.rules.messages) for channel in channels}
 
     def branches(self, config: RunnableConfig) -> Steps[list[CheckpointTuple]]:
         yield from self._read_all()
@@ -136,7 +149,7 @@ class SaverSteps:
         tasks = link.early.pop((ns, id), [])
 
         def plan(draft: Draft) -> None:
-            writer = Writer(self.thread, self.values, self.rules.messages, draft)
+            writer = Writer(self.thread, self.values, self.rules, run_of(config), draft)
             writer.checkpoint((ns, parent), checkpoint, get_checkpoint_metadata(config, metadata), changed, fork)
             for task in tasks:
                 writer.task((ns, id), task, publish=True)
@@ -163,6 +176,9 @@ class SaverSteps:
         ns, id = _place(config)
         if not id:
             raise ValueError("config has no checkpoint_id")
+        waiting, written = run_of(config).note.get("waiting"), {channel for channel, _ in task.writes}
+        if waiting and (written == {INTERRUPT} or (RESUME in written and task.id == NO_TASK)):
+            raise AmbiguousResume(self.link.home.id, waiting)
         entry = yield from self._look_for((ns, id))
         if not entry and id not in self.link.erased:
             # LangGraph stores in the background, so writes can overtake their checkpoint. Nothing can read them without
@@ -172,7 +188,7 @@ class SaverSteps:
             return
 
         def plan(draft: Draft) -> None:
-            writer = Writer(self.thread, self.values, self.rules.messages, draft)
+            writer = Writer(self.thread, self.values, self.rules, run_of(config), draft)
             if entry:
                 writer.resume(entry)
             current = any(head["id"] == id and not head.get("legacy") for head in self.thread.heads(ns))

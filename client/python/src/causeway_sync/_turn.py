@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TypedDict
 
@@ -80,3 +81,20 @@ class AsyncTurn(_Turn):
     """A question that this agent is to answer."""
 
     session: AsyncSession
+
+
+_running: ContextVar[list[Turn]] = ContextVar("turn")  # emptied when the handler ends
+
+
+def run_handler(handler: Callable[[Turn], str | None], turn: Turn) -> str | None:
+    """Calls a handler that cannot be cancelled, so that the adapters in it can ask `is_stopped`."""
+    _running.set(turns := [turn])
+    try:
+        return handler(turn)
+    finally:
+        turns.clear()
+
+
+def is_stopped() -> bool:
+    """Whether the caller works for a handler whose answer is no longer wanted."""
+    return any(turn.stopped for turn in _running.get([]))

@@ -8,6 +8,7 @@ from dataclasses import replace
 from types import EllipsisType
 from typing import Any, Concatenate, ParamSpec, TypeAlias
 
+from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import (
     BaseCheckpointSaver,
@@ -23,16 +24,20 @@ from ._async_client import AsyncClient
 from ._both import Both
 from ._client import Client
 from ._core import Steps, T
+from ._errors import AmbiguousResume
+from ._graph_handler import GraphHandler
 from ._homes import Home, Homes
 from ._saver import SaverSteps
 from ._store import CausewayStore as CausewayStore
 from ._threads.link import Link
 from ._threads.merge import Conflict, Rules
 from ._threads.pool import Pool
+from ._threads.publishing import published
 from ._threads.values import is_plain
 from ._threads.writer import Task
+from ._tool_claims import ToolClaims
 
-__all__ = ["CausewaySaver", "CausewayStore", "Conflict"]
+__all__ = ["AmbiguousResume", "CausewaySaver", "CausewayStore", "Conflict", "GraphHandler", "ToolClaims", "published"]
 
 P = ParamSpec("P")
 Method: TypeAlias = Callable[Concatenate[SaverSteps, P], Steps[T]]
@@ -51,7 +56,8 @@ class CausewaySaver(BaseCheckpointSaver[str]):
     The channel named by ``messages`` is the session's conversation. By default that is "messages", but with a ``serde``
     of another class, which may encrypt, it is none. After a cut, other channels merge by the reducers in ``channels``
     (give ``builder.channels``), or else get the value that ``on_conflict`` returns. With a ``secret``, checkpoints are
-    signed, so that others who may write to the session cannot make any.
+    signed, so that others who may write to the session cannot make any. ``publish`` gets a new message and the nodes
+    that run next, and says whether the message goes into the conversation now.
     """
 
     def __init__(
@@ -67,11 +73,12 @@ class CausewaySaver(BaseCheckpointSaver[str]):
         channels: Mapping[str, Any] | None = None,
         on_conflict: Callable[[Conflict], Any] | None = None,
         secret: str = "",
+        publish: Callable[[BaseMessage, Sequence[str]], bool] = published,
     ) -> None:
         super().__init__(serde=serde)
         if isinstance(messages, EllipsisType):
             messages = "messages" if is_plain(self.serde) else None
-        self._rules = Rules(messages, {} if channels is None else channels, on_conflict)
+        self._rules = Rules(messages, {} if channels is None else channels, on_conflict, publish)
         self._both = Both(client)
         self._homes = homes = Homes(self._both.core, space, {"kind": "langgraph"}, ttl, prefix, doubted=1)
 

@@ -23,7 +23,9 @@ Place: TypeAlias = tuple[str, str]  # namespace and id of a checkpoint
 
 KEY = "langgraph"  # in the context
 FORMAT = "py1"
-PIECE = 180_000  # characters; a node moves a longer value to a file, which it removes when the value is overwritten
+INTERRUPT, RESUME = "__interrupt__", "__resume__"
+KEPT = "k"  # begins the keys whose large values a node keeps after they have left the context
+PIECE = 180_000  # characters; a node moves a longer value to a file, and one before 0.4.0 removes that file too early
 MOST_SPLIT = 2 << 20  # characters; a longer entry goes into a file all the same, as a context has at most 8 MiB
 HEADER = re.compile(FORMAT + r":([\w-]{16}):(\d{1,2}):(\d{1,2}):")
 
@@ -154,6 +156,14 @@ class Archive:
                     found[one["task"], index] = writes_sort_key(one["path"], one["task"], index), channel, value
         return [(key[1], channel, value) for key, channel, value in sorted(found.values(), key=lambda one: one[0])]
 
+    def waits(self, entry: Entry) -> bool:
+        """Whether a task of a checkpoint waits at an interrupt, and no run has gone on from the checkpoint."""
+        writes = self.writes(place_of(entry))
+        done = {task for task, channel, _ in writes if channel not in (INTERRUPT, RESUME, "__error__")}
+        if not any(channel == INTERRUPT and task not in done for task, channel, _ in writes):
+            return False
+        return not any(one["parent"] == entry["id"] for one in self.checkpoints.values())
+
     def with_values(self, names: Iterable[str]) -> list[str]:
         """The long values that some entries need, and then these entries."""
         found = dict.fromkeys(names)
@@ -174,5 +184,6 @@ def before(checkpoint: Entry) -> list[Place]:
 
 def _values(entry: Entry) -> Iterator[Any]:
     yield entry.get("left")
+    yield entry.get("woven")
     yield from entry.get("values", {}).values()
     yield from (value for _, _, value in entry.get("writes", ()))

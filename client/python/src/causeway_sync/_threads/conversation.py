@@ -8,7 +8,7 @@ from collections.abc import Set as AbstractSet
 from langchain_core.messages import BaseMessage
 
 from .archive import Lacking
-from .messages import CLASSES, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
+from .messages import CLASSES, SEVERAL, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
 
 
 def _edited_by(stored: Stored) -> str:
@@ -47,7 +47,7 @@ class Line:
         if not self.shown:
             return bool(self.stored.get("redacted"))
         self._object = self._object or from_stored(self.stored)
-        if equal(self._object, message):
+        if equal(self._object, message) or (message.type == "tool" and str(message.content).startswith(SEVERAL)):
             return True
         if extras_of(self.stored) is None:  # a streamed answer, stored before the graph's node returned it
             bare = {key: value for key, value in vars(self._object).items() if key in STATISTICS}
@@ -74,7 +74,11 @@ class Conversation:
     def relist(self, listed: Iterable[Stored]) -> set[str]:
         """Takes all messages of a node. It keeps the known ones that the node lacks, and returns their ids."""
         known, self.lines, self.size = self.lines, {}, 0
-        for stored in listed:
+        first: dict[str, Stored] = {}
+        for stored in listed:  # a message may be there beside its copy
+            if stored["id"] not in first or "held" not in stored:
+                first[stored["id"]] = stored
+        for stored in first.values():
             self.add(stored)
             if line := known.pop(stored["id"], None):
                 line.revise(stored)
@@ -93,6 +97,12 @@ class Conversation:
 
     def role(self, name: str | None) -> str:
         return self.lines[name].stored["role"] if name else ""
+
+    def caller(self, name: str | None) -> str | None:
+        """The message before a tool's result and the results beside it."""
+        while name in self.lines and self.role(name) == "tool":
+            name = self.parent(name)
+        return name
 
     def span(self, first: str, last: str) -> list[str]:
         """A chain of replies."""
@@ -129,11 +139,12 @@ class Conversation:
             after = last_reply.pop(after)
         return after
 
-    def weave(self, state: Sequence[str | None], new: Sequence[str]) -> dict[int, list[str]]:
+    def weave(self, state: Sequence[str | None], new: Sequence[str], first: int, closed: bool) -> dict[int, list[str]]:
         """Says which new messages go before which index of the state. None is an item that the session lacks.
 
         The order is the session's. But a tool call comes only together with one result, nothing comes between the two,
-        and questions without an answer come last.
+        and questions without an answer come last. Nothing goes before the index ``first``. Unless the calls at the end
+        are ``closed``, new messages go before those.
         """
         index = {name: at for at, name in enumerate(state) if name}
         results, fresh = self.results(), set(new)
@@ -146,7 +157,7 @@ class Conversation:
             if caller in index:
                 at = self._past(state, index[caller] + 1, ("tool",))
                 placed.setdefault(at, []).extend(found)
-                if len(found) < len(unanswered) and at == len(state):
+                if len(found) < len(unanswered) and at == len(state) and not closed:
                     end = index[caller]  # the run will append the results when it goes on
             elif len(found) == len(calls):
                 following[caller] = found
@@ -156,7 +167,7 @@ class Conversation:
         for name in reversed(self.lines):
             if name in answered or self.role(name) != "user":
                 answered.add(self.parent(name))
-        at, ahead, questions = 0, len(index), []
+        at, ahead, questions = first, len(index), []
         for name in self.lines:
             if name in index:
                 at, ahead = max(at, index[name] + 1), ahead - 1

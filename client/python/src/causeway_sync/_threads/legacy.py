@@ -1,16 +1,36 @@
-"""Reads the threads of earlier releases, which kept checkpoints as messages. It does no IO."""
+"""Reads and writes checkpoints in the form of release 0.2.0, which kept them as messages. It does no IO."""
 
 from __future__ import annotations
 
 import base64
 import json
+import secrets
 import zlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .archive import Entry, Foreign
+from .archive import PIECE, Entry, Foreign
+from .messages import Stored
 
 ROLES = ("checkpoint", "writes", "part")
+MIRROR = "mirror-"  # begins the id of a message that repeats a checkpoint of today's form for workers of 0.2.0
+EXPECTED = 30 * 86400  # seconds after their last write to a thread for which such workers get mirrors
+
+
+def pack(typed: tuple[str, bytes]) -> dict[str, str]:
+    return {"type": typed[0], "zlib": base64.b64encode(zlib.compress(typed[1])).decode()}
+
+
+def mirror(role: str, content: Entry) -> list[Stored]:
+    """The messages that hold a checkpoint or the writes of a task."""
+    id, text = MIRROR + secrets.token_hex(12), json.dumps(content)
+    if len(text) <= PIECE:
+        return [{"id": id, "role": role, "content": content}]
+    parts = [
+        {"id": f"{id}-{n}", "role": "part", "content": {"of": id, "at": n, "text": text[at : at + PIECE]}}
+        for n, at in enumerate(range(0, len(text), PIECE))
+    ]
+    return [*parts, {"id": id, "role": role, "content": {"ns": content["ns"], "id": content["id"], "parts": id}}]
 
 
 def unpack(blob: Mapping[str, str]) -> tuple[str, bytes]:
@@ -20,7 +40,7 @@ def unpack(blob: Mapping[str, str]) -> tuple[str, bytes]:
 
 
 def entries(messages: Sequence[Mapping[str, Any]]) -> dict[str, Entry]:
-    """The checkpoints and writes in some messages, by the id of the message."""
+    """The checkpoints and writes in some messages, by the id of the message. Mirrors only lend their values."""
     parts: dict[str, dict[int, str]] = {}
     for message in messages:
         content = message["content"]
@@ -44,4 +64,4 @@ def entries(messages: Sequence[Mapping[str, Any]]) -> dict[str, Entry]:
         if entry["kind"] == "checkpoint":
             keys = ((entry["ns"], *item) for item in entry["versions"].items())
             entry["values"] = {key[1]: values[key] for key in keys if key in values}
-    return found
+    return {id: entry for id, entry in found.items() if not id.startswith(MIRROR)}

@@ -13,10 +13,11 @@ from .._core import Pause, Steps, T, backoff
 from .._errors import CausewayError, Problem
 from .._homes import MISSING, Home
 from .._session import SessionCalls, path_of
+from .._takeover import moment
 from . import legacy
 from .archive import KEY, Lacking, Place
 from .conversation import Line
-from .messages import Stored
+from .messages import Stored, as_first_named
 from .thread import Draft, Thread, Write, lots
 from .writer import Task
 
@@ -26,10 +27,12 @@ MOVED = ("version_moved", "session_away", *MISSING)
 REFUSED = ("tool_call_unknown", "tool_call_answered", "scope_missing", "role_not_allowed")
 CONTESTED = 60.0  # seconds for which a write is tried while others keep writing
 
+log = logging.getLogger("causeway_sync")
+
 
 @cache
 def _warn_once() -> None:
-    logging.getLogger("causeway_sync").warning(
+    log.warning(
         "the token lacks the role of a message, so new messages of such threads stay inside their checkpoints. "
         "Give the token the roles checkpoint, user, assistant, tool and system"
     )
@@ -45,6 +48,7 @@ class Link:
         self.handed: set[str] = set()  # the checkpoints from which runs may be going on
         self.erased: set[str] = set()  # those of them that belong to an erased session
         self.inline = False  # see `Draft`
+        self.mirrors = True  # the token may write them
 
     def forget(self) -> None:
         """The session is gone. Runs that are under way must not bring it back."""
@@ -88,7 +92,7 @@ class Link:
             for change in page["changes"]:
                 patched |= KEY in (change.get("context") or {})
                 self._take(change.get("context"))
-                if message := change.get("message"):
+                if message := as_first_named(change.get("message") or {}):
                     known = message["id"] in thread.conversation.lines or message["role"] in legacy.ROLES
                     revised |= known or change["type"] != "message"
                     if not revised:
@@ -143,7 +147,7 @@ class Link:
         after = None
         while True:
             page, after = yield from calls.messages({**PAGE, "after": after})
-            messages += page
+            messages += [as_first_named(dict(one)) for one in page]
             if not after:
                 return messages
 
@@ -157,6 +161,8 @@ class Link:
             raise CausewayError("the thread has unsigned checkpoints of release 0.2.0, which a secret forbids")
         thread.unsent_messages = thread.conversation.relist(one for one in messages if one["role"] not in legacy.ROLES)
         thread.legacy, thread.legacy_messages = legacy.entries(old), [one["id"] for one in old]
+        written = (moment(one["at"]) for one in old if one["id"] in thread.legacy)
+        thread.legacy_until, thread.legacy_values = max(written, default=0) + legacy.EXPECTED, set()
         thread.conversation.size += sum(len(str(one["content"])) for one in old)
         for name, entry in thread.legacy.items():
             thread.archive.index(name, entry)
@@ -178,7 +184,7 @@ class Link:
             since, more = page["next"], bool(page["changes"])
             for change in page["changes"]:
                 names.update(self._take(change.get("context"), thread).values())
-                message = change.get("message", {})
+                message = as_first_named(change.get("message", {}))
                 if change["type"] == "message":
                     lines.setdefault(message["id"], Line(message))
                 elif change["type"] == "edit" and (line := lines.get(message["id"])):
@@ -201,15 +207,16 @@ class Link:
         """Stores what ``plan`` drafts. If the session has changed, it is read, and ``plan`` is called again."""
         if not self.thread.version:
             yield from self.refresh()
-        cautious, inline, tries, end = False, self.inline, 0, time.monotonic() + CONTESTED
+        cautious, inline, bulk, tries, end = False, self.inline, False, 0, time.monotonic() + CONTESTED
         while True:
             if continues in self.erased:
                 raise Problem(410, {"code": "session_erased", "title": "the thread was erased during the run"})
             if not self.thread.version:
                 yield from self._open()
                 continue
+            mirrors = self.mirrors and time.time() < self.thread.legacy_until
             try:
-                return (yield from self._try(plan, Draft(cautious, inline)))
+                return (yield from self._try(plan, Draft(cautious, inline, bulk, [] if mirrors else None)))
             except Lacking:
                 if self.thread.whole:
                     raise
@@ -219,6 +226,13 @@ class Link:
                     cautious = True
                 elif problem.code == "role_not_allowed" and not inline:
                     inline = True
+                elif problem.code == "role_not_allowed" and mirrors:
+                    self.mirrors, cautious, inline = False, False, self.inline
+                    log.warning(
+                        "workers of 0.2.0 do not see this worker's checkpoints in %s: %s", self.home.id, problem
+                    )
+                elif problem.code == "too_large" and not bulk:
+                    bulk = True
                 elif problem.code not in MOVED or time.monotonic() > end:
                     raise
                 if (tries := tries + 1) > 3:
@@ -239,17 +253,19 @@ class Link:
             plan(draft)
             live = thread.live_after(draft.entries)
             added = [*thread.unsent_entries, *thread.archive.with_values(draft.entries)]
-            patches, slots = thread.context_writes(live, dict.fromkeys(added))
+            patches, slots = thread.context_writes(live, dict.fromkeys(added), draft.bulk)
             version = thread.version
             for lot in lots([*thread.message_writes(draft), *patches], *BATCH):
                 version = yield from self._batch(lot, version)
         except BaseException:
             thread.undo(draft)  # the next read finds what the node has taken
+            thread.legacy_values = set()
             raise
         thread.version, thread.slots, thread.live = version, slots, set(live)
         thread.unsent_entries, thread.unsent_messages = set(), set()
         for name in draft.entries:
             thread.archive.index(name, thread.archive.entries[name])
+        thread.legacy_messages += [one["id"] for one in draft.mirrors or ()]
         if draft.inline:
             self.inline = True
             _warn_once()

@@ -8,11 +8,12 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import Any
 
-from .archive import Entry, Place, before, place_of
-from .values import Values
+from langchain_core.messages import BaseMessage
+
+from .archive import Entry, Place, before
+from .values import Values, as_message
 
 CONTROL = ("__", "branch:", "join:", "start:")  # begin the channels by which LangGraph decides what runs next
-INTERRUPT = "__interrupt__"
 ABSENT: Any = object()
 
 
@@ -36,6 +37,7 @@ class Rules:
     messages: str | None
     channels: Mapping[str, Any]
     on_conflict: Callable[[Conflict], Any] | None
+    publish: Callable[[BaseMessage, Sequence[str]], bool]
 
 
 class Merge:
@@ -44,6 +46,13 @@ class Merge:
     def __init__(self, thread_id: str, values: Values, rules: Rules) -> None:
         self.thread_id, self.values, self.rules, self.archive = thread_id, values, rules, values.archive
         self.conflicts: set[str] = set()
+        self.deltas: set[str] = set()  # the DeltaChannels, which `deltas.history` merges
+        self._removed: dict[bool, set[str]] = {True: set(), False: set()}  # by whether the removal counts
+
+    @property
+    def kept(self) -> set[str]:
+        """The messages that a branch has removed in vain."""
+        return self._removed[False] - self._removed[True]
 
     def of(self, heads: Sequence[Entry]) -> dict[str, Any]:
         """The values of the application's channels, except for the conversation."""
@@ -55,41 +64,61 @@ class Merge:
             last = common - {place for one in common for place in before(self.archive.checkpoints[one])}
             bases = [self.archive.checkpoints[one] for one in last]
             base = Merge(self.thread_id, self.values, self.rules).of(bases)
+            branches = ours - common, theirs - common
+            lost: tuple[set[str], set[str]] = set(), set()
             for channel, later in self._decoded(head).items():
                 sides = base.get(channel, ABSENT), merged.get(channel, ABSENT), later
-                merged[channel] = self._channel(channel, sides, ours - common, theirs - common)
-            self._note_losses(heads[at - 1], bases)
+                merged[channel], chosen = self._channel(channel, sides, *branches)
+                for side, channels in zip(sides[1:], lost, strict=True):
+                    if chosen and not self._same(side, merged[channel]):
+                        channels.add(channel)
+            self._note_removals(branches[0], lost[0], asides_stay=False)
+            self._note_removals(branches[1], lost[1], asides_stay=True)
+            self._check_deltas(*branches)
         return merged
-
-    def _deltas(self, entry: Entry) -> set[str]:
-        """The DeltaChannels, which LangGraph builds from the writes of one branch."""
-        counted = self.values.decode(entry["metadata"]).get("counters_since_delta_snapshot", ())
-        return {*counted, *(name for name, one in self.rules.channels.items() if type(one).__name__ == "DeltaChannel")}
 
     def _decoded(self, entry: Entry) -> dict[str, Any]:
         found = {}
+        self.deltas.update(self.values.decode(entry["metadata"]).get("counters_since_delta_snapshot", ()))
         for channel, encoded in entry["values"].items():
-            woven = channel == self.rules.messages and self.values.is_conversation(encoded)
-            if not woven and not channel.startswith(CONTROL):
-                found[channel] = self.values.decode(encoded)
-        snapshots = {channel for channel, value in found.items() if type(value).__name__ == "_DeltaSnapshot"}
-        self.conflicts |= snapshots
-        return {channel: value for channel, value in found.items() if channel not in snapshots}
+            talks = channel == self.rules.messages
+            if channel.startswith(CONTROL) or (talks and self.values.is_conversation(encoded)):
+                continue
+            value = self.values.decode(encoded)
+            if type(value).__name__ == "_DeltaSnapshot":
+                self.deltas.add(channel)
+            elif not (talks and entry.get("legacy") and type(value) is list and all(map(as_message, value))):
+                found[channel] = value
+        return found
 
-    def _note_losses(self, head: Entry, bases: Sequence[Entry]) -> None:
-        """Notes what only the latest branch can keep."""
-        if any(channel == INTERRUPT for _, channel, _ in self.archive.writes(place_of(head))):
-            self.conflicts.add(INTERRUPT)
-        for channel in self._deltas(head):
-            if head["versions"].get(channel) not in (None, *(base["versions"].get(channel) for base in bases)):
+    def _note_removals(self, branch: AbstractSet[Place], lost: AbstractSet[str], asides_stay: bool) -> None:
+        """A removal does not count if its step wrote something which the merge drops, such as a summary."""
+        names, asides, channel = self.values.names, self.values.asides, self.rules.messages
+        for entry in (self.archive.checkpoints[place] for place in branch):
+            parent = self.archive.checkpoints.get((entry["ns"], entry["parent"]))
+            if not parent or entry.get("left") == parent.get("left"):
+                continue
+            added = asides(entry["values"].get(channel, [])) - asides(parent["values"].get(channel, []))
+            counts = all(entry["versions"].get(one) == parent["versions"].get(one) for one in lost)
+            removed = set(names(entry.get("left", []))) - set(names(parent.get("left", [])))
+            self._removed[counts and (asides_stay or not added)].update(removed)
+
+    def _check_deltas(self, ours: AbstractSet[Place], theirs: AbstractSet[Place]) -> None:
+        """The writes of both branches are applied in turn. That loses some if one replaces all, or a task ran twice."""
+        for channel in self.deltas:
+            first, second = self._updates(channel, ours), self._updates(channel, theirs)
+            if (first and any(_overwrites(one) for some in second.values() for one in some)) or first.keys() & second:
                 self.conflicts.add(channel)
 
-    def _channel(self, name: str, sides: tuple[Any, ...], ours: AbstractSet[Place], theirs: AbstractSet[Place]) -> Any:
+    def _channel(
+        self, name: str, sides: tuple[Any, ...], ours: AbstractSet[Place], theirs: AbstractSet[Place]
+    ) -> tuple[Any, bool]:
+        """The merged value, and whether it was chosen in a conflict."""
         base, earlier, later = sides
         if earlier is ABSENT or self._same(earlier, base):
-            return later
+            return later, False
         if self._same(later, base):
-            return earlier
+            return earlier, False
         channel = self.rules.channels.get(name)
         if hasattr(channel, "operator"):
             first, second = self._updates(name, ours), self._updates(name, theirs)
@@ -98,13 +127,14 @@ class Merge:
                 self._same(_reduce(channel, base, updates), side)
                 for updates, side in ((first, earlier), (second, later))
             ):
-                return _reduce(channel, earlier, second)
+                return _reduce(channel, earlier, second), False
         elif channel is not None and self._same(earlier, later):
-            return later
+            return later, False
         if self.rules.on_conflict:
-            return self.rules.on_conflict(Conflict(self.thread_id, name, None if base is ABSENT else base, *sides[1:]))
+            conflict = Conflict(self.thread_id, name, None if base is ABSENT else base, earlier, later)
+            return self.rules.on_conflict(conflict), True
         self.conflicts.add(name)
-        return later
+        return later, True
 
     def _updates(self, channel: str, branch: AbstractSet[Place]) -> dict[str, list[Any]]:
         """What the tasks of a branch wrote to a channel, in their order."""
@@ -126,13 +156,20 @@ class Merge:
             return self.values.dump(one) == self.values.dump(other)
 
 
+def _overwrites(update: Any) -> bool:
+    """Whether an update replaces the whole value."""
+    if type(update) is list:
+        return any(isinstance(one, BaseMessage) and one.id == "__remove_all__" for one in update)
+    return type(update).__name__ == "Overwrite" or (isinstance(update, dict) and "__overwrite__" in update)
+
+
 def _reduce(channel: Any, value: Any, updates: Mapping[str, Sequence[Any]]) -> Any:
     """Applies updates as the graph does. The result is ABSENT if one of them goes around the reducer."""
     state = (
         type(channel)(channel.typ, channel.operator) if value is ABSENT else channel.from_checkpoint(deepcopy(value))
     )
     for update in (one for some in updates.values() for one in some):
-        if type(update).__name__ == "Overwrite" or (isinstance(update, dict) and "__overwrite__" in update):
+        if _overwrites(update):
             return ABSENT
         state.update([deepcopy(update)])
     return state.get() if state.is_available() else ABSENT

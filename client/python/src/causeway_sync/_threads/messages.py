@@ -27,12 +27,28 @@ CLASSES: dict[str, type[BaseMessage]] = {
 }  # fmt: skip
 ROLES = {kind: role for role, kind in reversed(CLASSES.items())}
 STATISTICS = ("response_metadata", "usage_metadata")
+SEVERAL = "This call was answered at several sites, which did not know of each other. All these results happened:"
+GIVEN = re.compile(r"k~.*|.*~.*\.\d+")  # the ids that only a node may give
+COPIED = re.compile(f"was:({GIVEN.pattern}):")  # such an id in a copy, as an import writes it too
 EXTRAS = ("id", "name", "tool_call_id", "additional_kwargs", "invalid_tool_calls", "artifact", "status", *STATISTICS)
 
 
 def name_of(id: str) -> str:
     """The id that a message has in the session."""
     return id if NAME.fullmatch(id) else "lc-" + hashlib.sha256(id.encode(errors="surrogatepass")).hexdigest()[:32]
+
+
+def id_of_copy(name: str) -> str:
+    """The id under which a node takes a message that it lacks."""
+    return f"was:{name}:" if GIVEN.fullmatch(name) else name
+
+
+def as_first_named(stored: Stored) -> Stored:
+    """Gives a copy and its parent the ids that checkpoints know. ``held`` is the id of a copy in the session."""
+    for key in ("id", "parent"):
+        if stored.get(key, "").startswith("was:") and (copied := COPIED.fullmatch(stored[key])):
+            stored = {**stored, key: copied[1], **({"held": stored[key]} if key == "id" else {})}
+    return stored
 
 
 def role_of(message: BaseMessage) -> str | None:

@@ -3,23 +3,28 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
-from typing import Any
+from collections.abc import Collection, Sequence
+from typing import Any, cast
 
+from langchain_core.messages import BaseMessage
 from langchain_core.runnables import RunnableConfig
-from langgraph.checkpoint.base import CheckpointTuple, DeltaChannelHistory
+from langgraph.checkpoint.base import CheckpointTuple
 
-from .archive import Entry, Lacking, place_of, text_of
-from .merge import Merge, Rules
+from .archive import INTERRUPT, Entry, Lacking, Place, place_of, text_of
+from .calls import open_caller, paired, with_rivals
+from .deltas import lineage
+from .merge import CONTROL, Merge, Rules
 from .messages import from_stored
+from .publishing import START
+from .run import SEEN
 from .thread import Thread, Visit
 from .values import Values
 
-START = "__start__"
 BEGINNING = "00000000-0000-6000-8000-"  # of the id of a state that has messages and no checkpoint yet
 # Begins a key of channel_versions that says what the reader has merged into a state. LangGraph hands the key on to the
 # next checkpoint, so the writer learns what this very run has seen, whatever has arrived since.
 NOTE = "__causeway__"
+UNIQUE = 16  # characters of an id that no other text has by chance
 FIRST_VERSION = f"{0:032}.0"
 
 
@@ -38,10 +43,12 @@ class Reader:
         checkpoint = decode(entry["checkpoint"])
         checkpoint["channel_versions"] = dict(entry["versions"])
         checkpoint["channel_values"] = {key: decode(one, at) for key, one in entry["values"].items() if key != skipped}
+        metadata = decode(entry["metadata"])
+        metadata.update({name: entry[name] for name in ("unresolved", "turn") if name in entry})
         return CheckpointTuple(
             config_of(self.id, ns, id),
             checkpoint,
-            decode(entry["metadata"]),
+            metadata,
             config_of(self.id, ns, entry["parent"]) if entry["parent"] else None,
             [(task, channel, decode(one, at)) for task, channel, one in self.thread.archive.writes((ns, id))],
         )
@@ -60,83 +67,164 @@ class Reader:
     def visit(self) -> Visit:
         return [head["id"] for head in self.thread.heads("")], self.values.encode_names(self.thread.conversation.lines)
 
-    def unseen(self) -> list[str]:
+    def unseen(self, kept: Collection[str] = ()) -> list[str]:
         """The messages that the latest checkpoint lacks, and that no branch has dropped."""
         if not self.rules.messages or not (heads := self.heads()):
             return []
         stored, names = heads[0]["values"], self.values.names
-        seen = set(names([stored.get(self.rules.messages, []), *(head.get("left", []) for head in heads)]))
+        seen = set(names([head.get("left", []) for head in heads])).difference(kept)
+        seen.update(names(stored.get(self.rules.messages, [])))
         new = [name for name, line in self.thread.conversation.lines.items() if name not in seen and line.shown]
         pending = [stored.get(START, []), *(one for _, _, one in self.thread.archive.writes(place_of(heads[0])))]
         return [] if set(new) <= set(names(pending)) else new  # LangGraph applies those itself when the run goes on
 
-    def latest(self) -> CheckpointTuple | None:
-        """The latest checkpoint, with what other sites and other programs have added to the thread."""
+    def waiting(self) -> list[Entry]:
+        """The checkpoints of other branches that wait at an interrupt. The latest state does not have their tasks."""
+        archive, heads = self.thread.archive, self.heads()
+        listed = [id for head in heads for id in head.get("unresolved", {}).get(INTERRUPT, ())]
+        if listed:
+            self._need_history()
+        others = [*heads[1:], *(archive.checkpoints[at] for id in listed if (at := ("", id)) in archive.checkpoints)]
+        return list({one["id"]: one for one in others if archive.waits(one)}.values())
+
+    def _need_history(self) -> None:
+        if self.thread.version and not self.thread.whole:
+            raise Lacking("the earlier checkpoints are not read")
+
+    def latest(self, named: bool, has_input: bool) -> CheckpointTuple | None:
+        """The latest checkpoint, with what other sites and other programs have added to the thread.
+
+        ``named`` says that the caller has asked for this very checkpoint, and not for the latest one.
+        """
         if not (heads := self.heads()):
             return None
-        found = self.stored(heads[0], latest=True)
+        found, merge = self.stored(heads[0], latest=True), Merge(self.id, self.values, self.rules)
         values, versions = found.checkpoint["channel_values"], found.checkpoint["channel_versions"]
         note: dict[str, Any] = {}
         if len(heads) > 1:
-            merge = Merge(self.id, self.values, self.rules)
-            for name, value in merge.of(heads).items():
-                values[name] = value
+            values.update(merge.of(heads))
+            for name in (*values, *(name for name in merge.deltas for head in heads if name in head["versions"])):
                 versions.setdefault(name, FIRST_VERSION)
-            ids = [head["id"] for head in heads]
-            note.update(of=ids[0], merged=ids[1:], conflicts=dict.fromkeys(sorted(merge.conflicts), ids))
-            if merge.conflicts:
-                metadata: Any = {**found.metadata, "conflicts": note["conflicts"]}
-                found = found._replace(metadata=metadata)
-        if (channel := self.rules.messages) and (seen := self._weave(channel, heads, values)):
-            note["seen"] = self.values.encode_names(seen)
-            versions.setdefault(channel, FIRST_VERSION)
+                if name in merge.deltas:
+                    values.pop(name, None)  # LangGraph then asks for the writes of all branches
+            note["merged"] = [head["id"] for head in heads[1:]]
+        if channel := self.rules.messages:
+            self._weave(channel, heads, values, merge, note, has_input)
+            if "seen" in note:
+                versions.setdefault(channel, FIRST_VERSION)
+        waiting = self.waiting()
+        if len(heads) > 1 or "unresolved" in heads[0]:
+            self._list_conflicts(found, heads, merge.conflicts, waiting, note)
+        if waiting and not named:
+            self._guard(found, heads[0], waiting, note)
         if note:
-            versions[NOTE + text_of(note)] = ""
+            versions[NOTE + text_of({"of": heads[0]["id"], **note})] = ""
+        if told := {key: note[key] for key in ("merged", "woven", "waiting") if key in note}:
+            found.config["configurable"][SEEN] = text_of({"of": heads[0]["id"], **told})
         return found
 
-    def _weave(self, channel: str, heads: Sequence[Entry], values: dict[str, Any]) -> set[str]:
-        """Puts the conversation into the values. Returns the messages that were added, or that other heads dropped."""
-        head = heads[0]
-        if channel not in head["values"] and channel in head["versions"]:
-            return set()  # a DeltaChannel
-        items = self.values.resolve(head["values"].get(channel, []))
-        if isinstance(items, list) and channel not in values:
-            state = [(name or self.values.name(one), one) for name, one in self.values.named(items)]
+    def _list_conflicts(
+        self, found: CheckpointTuple, heads: list[Entry], names: set[str], waiting: list[Entry], note: dict[str, Any]
+    ) -> None:
+        ids, metadata = [head["id"] for head in heads], cast(dict[str, Any], found.metadata)
+        if len(heads) > 1:
+            names = names | self.thread.split_subgraphs() | ({INTERRUPT} if waiting else set())
+            if names:
+                metadata["conflicts"] = note["conflicts"] = dict.fromkeys(sorted(names), ids)
+        unresolved: dict[str, list[str]] = {}
+        for listed in (*(head.get("unresolved", {}) for head in heads), note.get("conflicts", {})):
+            for name, sides in listed.items():
+                unresolved[name] = sorted({*unresolved.get(name, ()), *sides}, reverse=True)
+        unresolved[INTERRUPT] = [one["id"] for one in waiting]
+        note["unresolved"] = {name: sides for name, sides in sorted(unresolved.items()) if sides}
+        metadata.pop("unresolved", None)
+        if note["unresolved"]:
+            metadata["unresolved"] = dict(note["unresolved"])
+
+    def _guard(self, found: CheckpointTuple, head: Entry, waiting: list[Entry], note: dict[str, Any]) -> None:
+        """Keeps a decision that names no interrupt from reaching a task. It may be meant for another branch."""
+        archive, values = self.thread.archive, found.checkpoint["channel_values"]
+        note["waiting"] = [one["id"] for one in waiting]
+        if archive.waits(head):  # LangGraph refuses such a decision if it knows of several interrupts
+            note["waiting"].insert(0, head["id"])
+            writes = (write for one in waiting for write in archive.writes(place_of(one)) if write[1] == INTERRUPT)
+            cast(list[Any], found.pending_writes).extend((*write[:2], self.values.decode(write[2])) for write in writes)
         else:
-            if channel not in values:
-                values[channel] = self.values.decode(items)
-            if type(values[channel]) is not list:
-                return set()
+            for channel in [channel for channel in values if channel.startswith(CONTROL)]:
+                del values[channel]
+        cast(dict[str, Any], found.metadata)["unresolved"][INTERRUPT] = note["waiting"]
+
+    def _weave(
+        self, channel: str, heads: list[Entry], values: dict[str, Any], merge: Merge, note: dict[str, Any], fresh: bool
+    ) -> None:
+        """Puts the conversation into the values. The note gets the messages that were added, or that others dropped."""
+        head, conversation = heads[0], self.thread.conversation
+        items = self.values.resolve(head["values"].get(channel, []))
+        if channel not in values and channel not in merge.deltas and not isinstance(items, list):
+            values[channel] = self.values.decode(items)
+        replayed = channel in merge.deltas or (channel not in head["values"] and channel in head["versions"])
+        if replayed or type(values.get(channel)).__name__ == "_DeltaSnapshot":
+            return self._weave_delta(channel, heads, values, note, fresh)
+        if channel not in values:
+            state = [(name or self.values.name(one), one) for name, one in self.values.named(items)]
+        elif type(values[channel]) is list:
             state = [(self.values.name(one), one) for one in values[channel]]
-        dropped = set(self.values.names([other.get("left", []) for other in heads[1:]]))
+        else:
+            return None
+        dropped = set(self.values.names([other.get("left", []) for other in heads[1:]])) - merge.kept
         state = [(name, one) for name, one in state if name not in dropped]
         names, messages = [name for name, _ in state], [one for _, one in state]
-        conversation, present = self.thread.conversation, set(names)
-        new = [name for name in self.unseen() if name not in present]
-        placed = conversation.weave(names, new) if new else {}
+        closed = {name for one in heads for name in one.get("closed", ())}
+        if (caller := open_caller(messages)) and fresh:
+            closed.add(caller)
+        present = set(names)
+        new = [name for name in self.unseen(merge.kept) if name not in present]
+        first = self._fixed(names, values, channel) if len(heads) > 1 else 0
+        placed = conversation.weave(names, new, first, caller in closed) if new else {}
         for at in sorted(placed, reverse=True):
             messages[at:at] = [from_stored(conversation.lines[name].stored) for name in placed[at]]
+        if unplaced := set(new).difference(*placed.values()):
+            merge.conflicts.update(f"call:{id}" for id in with_rivals(messages, conversation, unplaced))
+        if not caller:
+            messages += self._said_in_legacy(channel, heads[1:], messages)
         if messages or channel in head["values"]:
-            values[channel] = messages
-        return dropped.union(*placed.values())
+            values[channel] = paired(messages, conversation, closed)
+        if seen := dropped.union(*placed.values()):
+            note["seen"] = self.values.encode_names(seen)
+            if channel not in head["values"]:  # the channel may turn out to be a DeltaChannel
+                note["woven"] = note["seen"]
+        return None
 
-    def deltas(self, entry: Entry | None, channels: Sequence[str]) -> dict[str, DeltaChannelHistory]:
-        """What a DeltaChannel is built of: its last stored value, and the writes since, the oldest first."""
-        archive, missing = self.thread.archive, set(channels)
-        found: dict[str, DeltaChannelHistory] = {channel: {"writes": []} for channel in channels}
-        while missing and entry and entry["parent"]:
-            place = entry["ns"], entry["parent"]
-            if place not in archive.checkpoints:
-                if missing & entry["versions"].keys() and not entry.get("legacy"):
-                    raise Lacking("a DeltaChannel needs earlier checkpoints, which the session does not have")
-                break
-            entry = archive.checkpoints[place]
-            for task, channel, value in reversed(archive.writes(place)):
-                if channel in missing:
-                    found[channel]["writes"].append((task, channel, self.values.decode(value)))
-            for channel in missing & entry["values"].keys():
-                found[channel]["seed"] = self.values.decode(entry["values"][channel])
-            missing -= entry["values"].keys()
-        for one in found.values():
-            one["writes"].reverse()
-        return found
+    def _fixed(self, names: Sequence[str | None], values: dict[str, Any], channel: str) -> int:
+        """How many messages at the beginning take no others between them.
+
+        These are a summary, and all up to a message that another channel names, such as the last summarized one.
+        """
+        others = repr([value for name, value in values.items() if name != channel and not name.startswith(CONTROL)])
+        named = (at + 1 for at, name in enumerate(names) if name and len(name) >= UNIQUE and name in others)
+        return max([next((at for at, name in enumerate(names) if name), len(names)), *named])
+
+    def _said_in_legacy(self, channel: str, others: Sequence[Entry], state: Sequence[Any]) -> list[Any]:
+        """The messages that workers of release 0.2.0 have added in other branches. The session does not have those."""
+        known = {getattr(message, "id", None) for message in state}
+        lists = (self.values.decode(one["values"].get(channel, [])) for one in others if one.get("legacy"))
+        messages = (one for some in lists if type(some) is list for one in some if isinstance(one, BaseMessage))
+        return [one for one in messages if one.id not in known and not self.values.name(one)]
+
+    def _weave_delta(
+        self, channel: str, heads: list[Entry], values: dict[str, Any], note: dict[str, Any], fresh: bool
+    ) -> None:
+        """Notes the messages that no task has written. They are added at the end; see `deltas.history`."""
+        self._need_history()
+        archive, conversation, visited = self.thread.archive, self.thread.conversation, set[Place]()
+        written = [[head.get("left", []), head["values"].get(START, [])] for head in heads]
+        for entry in (one for head in heads for one in lineage(archive, head, visited)):
+            written.append([value for _, name, value in archive.writes(place_of(entry)) if name == channel])
+        known = set(self.values.names(written))
+        new = [name for name, line in conversation.lines.items() if name not in known and line.shown]
+        last = next((name for name in reversed(conversation.lines) if name in known), None)
+        open_calls = not all(conversation.results().get(conversation.caller(last) or "", {}).values())
+        if new and (fresh or not open_calls) and (names := conversation.weave([], new, 0, True)[0]):
+            note["seen"] = self.values.encode_names(names)
+            note["woven"] = [{"span": [name, name]} for name in names]
+            values.pop(channel, None)

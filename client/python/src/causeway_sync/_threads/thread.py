@@ -9,14 +9,15 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from .archive import KEY, PIECE, Archive, Entry, Place, before, place_of
+from .archive import KEPT, KEY, PIECE, Archive, Entry, Place, before, place_of
 from .conversation import Conversation
-from .messages import Stored
+from .messages import Stored, id_of_copy
 
 Write: TypeAlias = dict[str, Any]  # of a batch
 Visit: TypeAlias = tuple[list[str], list[Any]]  # the heads and the encoded messages that a fork would replace
 
 MOST_ITEMS = 256  # messages or values in one write
+BULK = 32 << 20  # characters of a patch that is meant to go into a file
 FIELDS = ("id", "role", "content", "name", "tool_calls", "tool_call_id", "parent", "metadata")
 
 
@@ -28,10 +29,19 @@ class Draft:
     """A node has refused the messages: write them so that they close no call, and replace or edit nothing."""
     inline: bool = False
     """The token may not append the messages: keep new ones inside the entries."""
+    bulk: bool = False
+    """The context is full: write the whole state in large patches, which a node keeps in files."""
+    mirrors: list[Stored] | None = None
+    """The same checkpoints for workers of release 0.2.0; None if the thread has no such workers."""
     entries: list[str] = field(default_factory=list)
     appended: list[str] = field(default_factory=list)
     edited: dict[str, Stored] = field(default_factory=dict)  # as they were before
     redacted: list[str] = field(default_factory=list)
+
+
+def _new_writer() -> str:
+    """Begins the keys that one copy of a thread writes, so no other site overwrites them."""
+    return KEPT + secrets.token_hex(4)
 
 
 class Thread:
@@ -46,10 +56,12 @@ class Thread:
         self.whole = False  # the history was read
         self.legacy: dict[str, Entry] = {}
         self.legacy_messages: list[str] = []
+        self.legacy_values: set[tuple[str, str, Any]] = set()  # by namespace, channel and version
+        self.legacy_until = 0.0  # until when workers of release 0.2.0 are expected, in seconds since 1970
         self.unsent_messages: set[str] = set()  # known from another node
         self.unsent_entries: set[str] = set()
         self.visited: dict[str, Visit] = {}  # by the id of an earlier checkpoint that was asked for
-        self.writer = secrets.token_hex(4)  # begins the keys that this copy writes, so no other site overwrites them
+        self.writer = _new_writer()
         self._clock = 0
 
     def tick(self) -> int:
@@ -68,9 +80,14 @@ class Thread:
             places.add(max(old | places))
         return [archive.checkpoints[one] for one in sorted(places - archive.continued - archive.deleted, reverse=True)]
 
+    def split_subgraphs(self) -> set[str]:
+        """The subgraphs with a memory of their own that have several branches. Those are not merged."""
+        spaces = {self.archive.entries[name].get("ns", "") for name in self.live}
+        return {ns for ns in spaces if ns and ":" not in ns and len(self.heads(ns)) > 1}
+
     def move(self) -> None:
         """Prepares for a node that lacks some of what is known."""
-        self.writer, self.version, self.slots = secrets.token_hex(4), "", {}
+        self.writer, self.version, self.slots = _new_writer(), "", {}
         self.unsent_messages = set(self.conversation.lines)
         self.unsent_entries = set(self.archive.entries)
 
@@ -112,19 +129,29 @@ class Thread:
             while (up := self.conversation.parent(chain[-1])) and up in self.unsent_messages and up not in names:
                 chain.append(up)
             names.update(dict.fromkeys(reversed(chain)))
+
+        def held(name: str) -> str:
+            return str(lines[name].stored.get("held", name))
+
         bodies = []
         for name in (*names, *draft.appended):
-            body = {"content": "", **{key: value for key, value in lines[name].stored.items() if key in FIELDS}}
-            bodies.append({key: value for key, value in body.items() if key != "parent" or value in lines})
-        for lot in lots(bodies, MOST_ITEMS, 4 * PIECE):
+            stored = lines[name].stored
+            body = {"content": "", **{key: stored[key] for key in FIELDS if key in stored}, "id": id_of_copy(name)}
+            if body["id"] != name:  # the mark keeps a copy from being a new question
+                stored["held"], body["metadata"] = body["id"], body.get("metadata") or {"langchain": {}}
+            parent = body.pop("parent", None)
+            bodies.append({**body, "parent": held(parent)} if parent in lines else body)
+        for lot in lots([*bodies, *(draft.mirrors or ())], MOST_ITEMS, 4 * PIECE):
             yield {"type": "append", "body": {"messages": lot}}
         for name in draft.edited:
             body = {key: lines[name].stored[key] for key in ("content", "metadata")}
-            yield {"type": "edit", "message": name, "body": body}
-        for name in (*(one for one in names if lines[one].stored.get("redacted")), *draft.redacted):
+            yield {"type": "edit", "message": held(name), "body": body}
+        for name in (*(held(one) for one in names if lines[one].stored.get("redacted")), *draft.redacted):
             yield {"type": "redact", "message": name}
 
-    def context_writes(self, live: Sequence[str], added: Iterable[str]) -> tuple[list[Write], dict[str, str]]:
+    def context_writes(
+        self, live: Sequence[str], added: Iterable[str], bulk: bool
+    ) -> tuple[list[Write], dict[str, str]]:
         """The patches that store some entries and leave the ``live`` ones, and the context after these patches.
 
         Other nodes may see the patches one by one. So values come before checkpoints, and removals last. Keys are used
@@ -143,8 +170,9 @@ class Thread:
         gone.update({key: None for key, piece in self.slots.items() if piece not in wanted})
         # To remove a key that is not shown does nothing, so a conflict is first settled by a write.
         settled = {key: "" for key, piece in self.slots.items() if not piece}
-        stages: list[Mapping[str, str | None]] = [new | settled, gone] if settled else [new | gone]
-        patches += [dict(lot) for stage in stages for lot in lots(stage.items(), MOST_ITEMS, PIECE)]
+        written = ({key: piece for key, piece in self.slots.items() if piece in wanted} if bulk else {}) | new
+        stages: list[Mapping[str, str | None]] = [written | settled, gone] if settled else [written | gone]
+        patches += [dict(lot) for stage in stages for lot in lots(stage.items(), MOST_ITEMS, BULK if bulk else PIECE)]
         slots = {key: piece for key, piece in self.slots.items() if key not in gone}
         return [{"type": "patch", "body": {KEY: patch}} for patch in patches], {**slots, **new}
 

@@ -6,6 +6,7 @@ An encoded value is a list of items, or an object that one of these keys marks:
     bytes    what the serializer gave
     span     the first and last id of a chain of the session's messages; in a list it stands for all of them
     message  a message of the session, with the state's own `value` of it, or else as a dictionary
+    aside    beside `bytes` or `json`: the id of a message that is kept out of the session
     dict     a dictionary that has messages in it
     send     a Send, with its `arg` apart
     ref      an entry with a long `value`, or with a list: a part of the list `base`, then the items `add`
@@ -13,7 +14,7 @@ An encoded value is a list of items, or an object that one of these keys marks:
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from copy import copy, deepcopy
 from typing import Any, cast
 
@@ -102,8 +103,11 @@ class Values:
             return {"message": name}
         return {"message": name, "value": self.dump(value)}
 
-    def encode_list(self, values: Sequence[Any], names: Sequence[str | None]) -> list[Any]:
-        return self._joined(self._item(value, name) for value, name in zip(values, names, strict=True))
+    def encode_list(self, values: Sequence[Any], names: Sequence[str | None], aside: Collection[str] = ()) -> list[Any]:
+        return self._joined(
+            {**self.dump(value), "aside": name} if name in aside else self._item(value, name)
+            for value, name in zip(values, names, strict=True)
+        )
 
     def encode_names(self, names: Iterable[str]) -> list[Any]:
         wanted = set(names)
@@ -165,9 +169,14 @@ class Values:
         return [encoded["message"]] if "message" in encoded else []
 
     def is_conversation(self, encoded: Any) -> bool:
-        """Whether a value is a list of nothing but the session's messages."""
+        """Whether a value is a list of nothing but the session's messages, and messages that are kept out of it."""
         items = self.resolve(encoded)
-        return isinstance(items, list) and all("span" in item or "message" in item for item in items)
+        return isinstance(items, list) and all(item.keys() & {"span", "message", "aside"} for item in items)
+
+    def asides(self, encoded: Any) -> set[str]:
+        """The messages of a list that are kept out of the session."""
+        items = self.resolve(encoded)
+        return {item["aside"] for item in items if "aside" in item} if isinstance(items, list) else set()
 
     def named(self, items: Sequence[Any], checkpoint: str | None = None) -> Iterator[tuple[str | None, Any]]:
         """Decodes the items of a list, each with its id in the session. Redacted messages are left out."""

@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import json
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from langchain_core.messages import BaseMessage, BaseMessageChunk
 from langgraph.checkpoint.base import WRITES_IDX_MAP, ChannelVersions, Checkpoint
 
+from .._errors import CausewayError, Stopped
 from .._questions import by_saver
-from .archive import Entry, Place
-from .messages import equal, from_stored, name_of, to_stored
-from .reader import BEGINNING, NOTE, START
+from . import legacy
+from .archive import INTERRUPT, Entry, Place, place_of
+from .calls import is_stand_in, open_caller
+from .merge import CONTROL, Rules
+from .messages import Stored, equal, from_stored, name_of, to_stored
+from .publishing import START, at_rest, is_answer, upcoming
+from .reader import BEGINNING, NOTE
+from .run import Run
 from .thread import Draft, Thread, Visit
 from .values import Values, as_message
 
@@ -29,13 +35,15 @@ class Task:
 
 
 class Writer:
-    """Fills one draft. ``channel`` is the one that holds the conversation, if any does."""
+    """Fills one draft."""
 
-    def __init__(self, thread: Thread, values: Values, channel: str | None, draft: Draft) -> None:
-        self.thread, self.values, self.channel, self.draft = thread, values, channel, draft
+    def __init__(self, thread: Thread, values: Values, rules: Rules, run: Run, draft: Draft) -> None:
+        self.thread, self.values, self.rules, self.run, self.draft = thread, values, rules, run, draft
+        self.channel = rules.messages
         self.conversation = thread.conversation
         self.state: list[str] = []  # the messages that a new one follows
         self.left: set[str] = set()  # the messages that the state has dropped
+        self.aside: set[str] = set()  # the messages of the state that stay out of the session
 
     def checkpoint(
         self,
@@ -52,14 +60,18 @@ class Writer:
         over = set(fork[0] if fork else ())
         if ns or not parent_id:
             over.update(head["id"] for head in self.thread.heads(ns))
-        merges = "merged" in note and note["of"] == parent_id
-        if merges and note["conflicts"]:
-            metadata = {**metadata, "conflicts": note["conflicts"]}
+        read = note if note.get("of") == parent_id else {}  # what the reader has added to the parent
+        if "conflicts" in read:
+            metadata = {**metadata, "conflicts": read["conflicts"]}
         entry: Entry = {"kind": "checkpoint", "ns": ns, "id": checkpoint["id"], "at": self.thread.tick()}
         entry["parent"] = None if not parent_id or parent_id.startswith(BEGINNING) else parent_id
         entry.update(checkpoint=values.dump(rest), versions=versions, metadata=values.dump(metadata), values={})
-        if merges:
-            entry["merged"] = note["merged"]
+        if "merged" in read:
+            entry["merged"] = read["merged"]
+        if unresolved := self._unresolved({**parent, **read}.get("unresolved", {}), metadata, changed):
+            entry["unresolved"] = unresolved
+        if self.run.turn:
+            entry["turn"] = self.run.turn
         if over := over - {parent_id, checkpoint["id"]}:
             entry["over"] = sorted(over)
         if ":" in ns and (root := (metadata.get("parents") or {}).get("")):
@@ -67,21 +79,52 @@ class Writer:
         if self.channel and not ns:
             seen = [*note.get("seen", ()), *(fork[1] if fork else ())]
             self._conversation(entry, checkpoint["channel_values"], parent, seen)
+            if "woven" in read and self.channel not in entry["values"]:
+                entry["woven"] = values.shorten(read["woven"])
         for channel, value in checkpoint["channel_values"].items():
             former = parent.get("values", {}).get(channel)
+            if type(value).__name__.startswith("_Transcript"):
+                raise CausewayError(f"{channel!r} is a TranscriptChannel, which is not supported: use add_messages")
             if channel in entry["values"]:
                 continue
-            if former is not None and not (channel in changed or merges or parent.get("legacy")):
+            stays = channel not in changed and parent.get("versions", {}).get(channel) == versions.get(channel)
+            if former is not None and stays and not ("merged" in read or parent.get("legacy")):
                 entry["values"][channel] = former
             else:
                 entry["values"][channel] = values.shorten(values.encode(value), former)
         self.draft.entries.append(self.thread.archive.pack(entry))
+        if self.draft.mirrors is not None:
+            renewed = checkpoint["channel_values"] if read else changed
+            self.draft.mirrors += self._mirror(entry, rest, metadata, checkpoint["channel_values"], renewed)
+
+    def _unresolved(self, listed: Entry, metadata: Mapping[str, Any], changed: ChannelVersions) -> Entry:
+        """New input ends all interrupts, as with other checkpointers. `update_state` settles the channels it writes."""
+        settled = {"input": [INTERRUPT], "update": changed}.get(metadata.get("source", ""), ())
+        return {name: sides for name, sides in listed.items() if name not in settled and name != self.run.resolved}
+
+    def _mirror(
+        self, entry: Entry, rest: Entry, metadata: Mapping[str, Any], given: Entry, renewed: Collection[str]
+    ) -> list[Stored]:
+        content = {key: entry[key] for key in ("ns", "id", "parent", "versions")}
+        content.update(checkpoint=self._packed(rest), metadata=self._packed(metadata), values={})
+        for channel, version in entry["versions"].items():
+            key = entry["ns"], channel, version
+            if channel in given and (channel in renewed or key not in self.thread.legacy_values):
+                content["values"][channel] = [version, self._packed(given[channel])]
+                self.thread.legacy_values.add(key)
+        return legacy.mirror("checkpoint", content)
+
+    def _packed(self, value: Any) -> dict[str, str]:
+        return legacy.pack(self.values.serde.dumps_typed(value))
 
     def _conversation(self, entry: Entry, given: Mapping[Any, Any], parent: Entry, seen: list[Any]) -> None:
         """Stores the messages of the state, and notes which of the session's messages the state has dropped."""
         values, messages = self.values, given.get(self.channel)
         former = parent.get("values", {}).get(self.channel, [])
         if type(messages) is list:
+            messages = [message for message in messages if not is_stand_in(message)]
+            if at_rest(given) and messages and (answer := self._as_answer(messages[-1])):
+                messages[-1] = answer
             known = values.names([former, *(one for one in seen if one["span"][1] in self.conversation.lines)])
             names = self._names(messages, known)
             self.left = {*known, *values.names(parent.get("left", []))}
@@ -89,19 +132,77 @@ class Writer:
                 self.left.update(self._written(("", parent["id"])))
             self.left.difference_update(names)
             self.state = [name for name in names if name and name in self.conversation.lines]
-            for value, name in zip(messages, names, strict=True):
-                if name and name in self.conversation.lines:
-                    self._replace(value, name, entry["id"])
-                elif name and (message := as_message(value)):
-                    self._append(message, name)
-            names = [name if name in self.conversation.lines else None for name in names]
-            entry["values"][self.channel] = values.shorten(values.encode_list(messages, names), former)
+            aside = self.aside = self._store(messages, names, values.asides(former), upcoming(given), entry["id"])
+            names = [name if name in self.conversation.lines or name in aside else None for name in names]
+            entry["values"][self.channel] = values.shorten(values.encode_list(messages, names, aside), former)
+            closed = {*parent.get("closed", ()), *self._cut_short(messages, given, parent)}.intersection(names)
+            if closed:
+                entry["closed"] = sorted(closed)
         else:
             self.left = set(values.names([parent.get("left", []), *seen]))
+            if parent and self.channel in entry["versions"] and START not in given:
+                self._release(parent, given)
         if type(given.get(START)) is dict:
-            self._publish(given[START].get(self.channel))
+            self._publish(given[START].get(self.channel), [], holds=False)
         if self.left:
             entry["left"] = values.shorten(values.encode_names(self.left), parent.get("left"))
+
+    def _store(
+        self, messages: Sequence[Any], names: Sequence[str | None], was_aside: set[str], nodes: list[str], id: str
+    ) -> set[str]:
+        """Appends and edits messages, and returns those that stay out of the session.
+
+        A message that was left out is asked about again until the next question.
+        """
+        aside, lines = set(), self.conversation.lines
+        asked = (at for at in reversed(range(len(messages))) if getattr(messages[at], "type", "") == "human")
+        question = next(asked, 0)
+        for at, (value, name) in enumerate(zip(messages, names, strict=True)):
+            if name and name in lines:
+                self._replace(value, name, id)
+            elif name and (message := as_message(value)):
+                if (name in was_aside and at < question) or not self._shows(message, nodes, holds=at > question):
+                    aside.add(name)
+                else:
+                    self._append(message, name)
+        return aside
+
+    def _shows(self, message: BaseMessage, nodes: Sequence[str], holds: bool) -> bool:
+        """A run that answers a turn ``holds`` its answers back, and gives only the last one the turn's id."""
+        held = holds and self.run.turn and is_answer(message) and message.id != self.run.turn
+        return not held and self.rules.publish(message, nodes)
+
+    def _as_answer(self, value: Any) -> BaseMessage | None:
+        """The last message of a run under the id of the run's turn, if it is a new answer."""
+        message, turn = as_message(value), self.run.turn
+        if not turn or turn in self.conversation.lines or not message or self.values.name(message):
+            return None
+        return message.model_copy(update={"id": turn}) if is_answer(message) else None
+
+    def _release(self, parent: Entry, given: Mapping[str, Any]) -> None:
+        """Publishes the answer that was held back in a DeltaChannel, whose checkpoints have no list of messages."""
+        archive, removed = self.thread.archive, set()
+        entry: Entry | None = parent
+        while entry and START not in entry["values"] and at_rest(given):
+            writes = [value for _, channel, value in archive.writes(place_of(entry)) if channel == self.channel]
+            updates = (self.values.decode(value) for value in writes)
+            for value in reversed([one for some in updates for one in (some if type(some) is list else [some])]):
+                if getattr(value, "type", None) == "remove":
+                    removed.add(value.id)
+                elif (message := as_message(value)) and message.id not in removed:
+                    answer = self._as_answer(message) or message
+                    if answer.id and not self.values.name(answer) and self._shows(answer, [], holds=True):
+                        self._append(answer, name_of(answer.id))
+                        self.left.add(name_of(answer.id))  # the state has its own copy
+                    return
+            entry = archive.checkpoints.get(("", entry["parent"]))
+
+    def _cut_short(self, messages: Sequence[Any], given: Mapping[str, Any], parent: Entry) -> list[str]:
+        """The message whose calls new input leaves without a result."""
+        if START not in given or not parent or not (caller := open_caller(messages)):
+            return []
+        control = {key: self.values.decode(one) for key, one in parent["values"].items() if key.startswith(CONTROL)}
+        return [] if at_rest(control) else [caller]
 
     def _names(self, messages: Sequence[Any], known: Sequence[str]) -> list[str | None]:
         """The ids of a list's messages in the session. Reducers other than add_messages leave messages without one."""
@@ -135,30 +236,45 @@ class Writer:
         self.state = self.values.names([stored.get(self.channel, []), stored.get(START, [])])
         self.state += self._written((checkpoint["ns"], checkpoint["id"]))
         self.left = set(self.values.names(checkpoint.get("left", [])))
+        self.aside = self.values.asides(stored.get(self.channel, []))
 
     def task(self, place: Place, task: Task, publish: bool) -> None:
-        writes = []
+        writes, nodes = [], upcoming(channel for channel, _ in task.writes)
         for at, (channel, value) in enumerate(task.writes):
             if publish and channel == self.channel and not place[0]:
-                self._publish(value)
+                self._publish(value, nodes, holds=True)
+            elif publish and channel == INTERRUPT and not place[0] and self.run.turn:
+                self._show_before_interrupt(self.thread.archive.checkpoints.get(place))
             writes.append([WRITES_IDX_MAP.get(channel, at), channel, self.values.shorten(self.values.encode(value))])
-        entry = {"kind": "writes", "ns": place[0], "id": place[1], "at": self.thread.tick()}
-        self.draft.entries.append(
-            self.thread.archive.pack({**entry, "task": task.id, "path": task.path, "writes": writes})
-        )
+        about = {"ns": place[0], "id": place[1], "task": task.id, "path": task.path}
+        entry = {"kind": "writes", **about, "at": self.thread.tick(), "writes": writes}
+        self.draft.entries.append(self.thread.archive.pack(entry))
+        if self.draft.mirrors is not None:
+            packed = [[*write[:2], self._packed(value)] for write, (_, value) in zip(writes, task.writes, strict=True)]
+            self.draft.mirrors += legacy.mirror("writes", {**about, "writes": packed})
 
-    def _publish(self, update: Any) -> None:
+    def _show_before_interrupt(self, checkpoint: Entry | None) -> None:
+        """A run that stops to wait for a person holds back no longer what it has said last."""
+        items = self.values.resolve(checkpoint["values"].get(self.channel, [])) if checkpoint else []
+        if checkpoint and isinstance(items, list) and items and "aside" in items[-1]:
+            self.aside.discard(items[-1]["aside"])
+            self._publish(self.values.decode(items[-1]), upcoming(checkpoint["values"]), holds=False)
+
+    def _publish(self, update: Any, nodes: Sequence[str], holds: bool) -> None:
         """Appends the new messages of an update, up to the first one that the reducer has yet to complete."""
         for value in update if type(update) is list else [update]:
-            if getattr(value, "type", None) == "remove":
+            if getattr(value, "type", None) == "remove" or is_stand_in(value):
                 continue
             message = as_message(value)
             if not message or not message.id or isinstance(message, BaseMessageChunk):
                 return
-            if name_of(message.id) not in self.conversation.lines:
-                self._append(message, name_of(message.id))
+            name = name_of(message.id)
+            if name not in self.conversation.lines and name not in self.aside and self._shows(message, nodes, holds):
+                self._append(message, name)
 
     def _append(self, message: BaseMessage, name: str) -> None:
+        if self.run.stopped and is_answer(message):
+            raise Stopped("the answer is no longer wanted")
         if self.draft.inline:
             return
         stored, cautious = to_stored(message, name), self.draft.cautious

@@ -1,0 +1,24 @@
+// What a run tells the checkpointer through its config, and what the checkpointer tells itself there.
+
+import { running } from "../serve-turn.js";
+
+// Keys of configurable.
+export const TURN = "__causeway_turn"; // the id of the answer that the run is to give
+export const INPUT = "__causeway_input"; // the run begins with new input, so calls without a result get none
+export const SEEN = "__causeway_seen"; // the reader's note on the state from which the run goes on
+
+/**
+ * @typedef {object} Run
+ * @property {string | undefined} turn
+ * @property {boolean} hasInput
+ * @property {string | undefined} resolved the name of a conflict that the application has dealt with
+ * @property {boolean} stopped the run belongs to a handler whose answer is no longer wanted
+ * @property {Record<string, any>} note the reader's note, if it is about the checkpoint of the config
+ */
+
+/** @type {(config: import("@langchain/core/runnables").RunnableConfig) => Run} */
+export function runOf({ configurable: given = {} }) {
+  const note = JSON.parse(given[SEEN] ?? "{}"), current = !given.checkpoint_ns && note.of === given.checkpoint_id;
+  const stopped = Boolean(running.getStore()?.signal?.aborted);
+  return { turn: given[TURN], hasInput: Boolean(given[INPUT]), resolved: given.resolved, stopped, note: current ? note : {} };
+}

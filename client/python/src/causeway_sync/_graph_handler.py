@@ -1,0 +1,87 @@
+"""Answers the turns of `serve` with a compiled graph: see docs/SERVING.md."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from typing import Any, overload
+
+from langchain_core.messages import AIMessageChunk, BaseMessage
+
+from ._conversation import ATTEMPTS
+from ._threads.messages import name_of
+from ._threads.publishing import CHECK, is_answer
+from ._threads.run import INPUT, TURN
+from ._turn import AsyncTurn, Turn
+
+NOT_SPEAKING = ("tools", "before_model", "before_agent", "pre_model_hook")  # nodes that use models for other work
+
+
+class GraphHandler:
+    """A handler for ``serve``: ``client.serve(GraphHandler(graph))``, with either kind of client.
+
+    The graph's checkpointer is a `CausewaySaver`. ``context`` gives the run's context for a turn, and ``config`` is
+    added to the run's config. ``streams`` says whether the words of a node's model are streamed. By default they are,
+    except in nodes for tools and summaries, and in graphs with a node that checks answers.
+    """
+
+    def __init__(
+        self,
+        graph: Any,
+        *,
+        context: Callable[[Any], Any] | None = None,
+        config: Mapping[str, Any] | None = None,
+        streams: Callable[[str], bool] | None = None,
+    ) -> None:
+        rules = getattr(graph.checkpointer, "_rules", None)
+        if not rules or not rules.messages:
+            raise ValueError("compile the graph with a CausewaySaver that has a channel for messages")
+        checked = any(CHECK.search(node) and not node.startswith("HumanInTheLoop") for node in graph.nodes)
+        self._graph, self._context, self._config = graph, context, config or {}
+        self._channel, self._prefix = rules.messages, graph.checkpointer._homes.prefix
+        self._streams = streams or (lambda node: not checked and node.rpartition(".")[2] not in NOT_SPEAKING)
+
+    @overload
+    def __call__(self, turn: Turn) -> str: ...
+    @overload
+    def __call__(self, turn: AsyncTurn) -> Awaitable[str]: ...
+    def __call__(self, turn: Turn | AsyncTurn) -> str | Awaitable[str]:
+        """The result is empty, because the checkpointer stores the answer."""
+        if isinstance(turn, AsyncTurn):
+            return self._answer(turn)
+        if run := self._run(turn, self._graph.get_state(self._config_of(turn, has_input=True))):
+            for part in self._graph.stream(**run):
+                self._say(turn, *part)
+        return ""
+
+    async def _answer(self, turn: AsyncTurn) -> str:
+        if run := self._run(turn, await self._graph.aget_state(self._config_of(turn, has_input=True))):
+            async for part in self._graph.astream(**run):
+                self._say(turn, *part)
+        return ""
+
+    def _config_of(self, turn: Turn | AsyncTurn, has_input: bool) -> dict[str, Any]:
+        if not turn.session.id.startswith(self._prefix):
+            raise ValueError(f'the session {turn.session.id!r} is no thread: give the CausewaySaver prefix=""')
+        own = {"thread_id": turn.session.id.removeprefix(self._prefix), TURN: turn.id, INPUT: has_input}
+        return {**self._config, "configurable": {**self._config.get("configurable", {}), **own}}
+
+    def _run(self, turn: Turn | AsyncTurn, state: Any) -> dict[str, Any] | None:
+        """The arguments of the run for a turn, or None if the turn needs no run."""
+        own = (state.metadata or {}).get("turn") == turn.id
+        messages = [one for one in state.values.get(self._channel, ()) if isinstance(one, BaseMessage)]
+        names = [name_of(one.id or "") for one in messages]
+        later = messages[names.index(turn.question["id"]) + 1 :] if turn.question["id"] in names else []
+        # The run of an earlier question has seen this one too.
+        if later and (state.interrupts or (not state.next and any(map(is_answer, later)))):
+            return None
+        resumes = own and state.next and turn.attempt < ATTEMPTS  # the last attempt tells the model of the failure
+        return {
+            "input": None if resumes else {self._channel: []},
+            "config": self._config_of(turn, has_input=not resumes),
+            "context": self._context(turn) if self._context else None,
+            "stream_mode": "messages",
+        }
+
+    def _say(self, turn: Turn | AsyncTurn, message: BaseMessage, about: Mapping[str, Any]) -> None:
+        if isinstance(message, AIMessageChunk) and self._streams(about["langgraph_node"]):
+            turn.write(message.text)

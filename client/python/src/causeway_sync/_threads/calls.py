@@ -1,0 +1,74 @@
+"""Gives each tool call of a state one true result. It does no IO; client/testdata/threads.json has the cases.
+
+What this module adds is never stored. Each read derives it anew, so a result that arrives later takes its place.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import Any
+
+from langchain_core.messages import AIMessage, ToolMessage
+
+from .conversation import Conversation
+from .messages import SEVERAL, from_stored, name_of
+
+STAND_IN = "no-result-"  # begins the id of a message that stands in for a result
+NO_RESULT = "This call has no result: it was interrupted, or its result was removed. It may have taken effect."
+
+
+def is_stand_in(value: Any) -> bool:
+    return type(value) is ToolMessage and (value.id or "").startswith(STAND_IN)
+
+
+def open_caller(messages: Sequence[Any]) -> str | None:
+    """The message at the end of a list whose tool calls do not all have a result yet."""
+    answered = set()
+    for message in reversed(messages):
+        if not isinstance(message, ToolMessage):
+            waits = isinstance(message, AIMessage) and any(call["id"] not in answered for call in message.tool_calls)
+            return name_of(message.id) if waits and message.id else None
+        answered.add(message.tool_call_id)
+    return None
+
+
+def paired(messages: Sequence[Any], conversation: Conversation, closed: Collection[str]) -> list[Any]:
+    """Leaves out the results of redacted calls. Stand-ins replace redacted results, and those that the calls of the
+    ``closed`` messages lack."""
+    redacted = [name for name, line in conversation.lines.items() if line.stored.get("redacted")]
+    if not redacted and not closed:
+        return list(messages)
+    closed = {*closed, *(conversation.caller(name) or "" for name in redacted if conversation.role(name) == "tool")}
+    found: list[Any] = []
+    waiting: list[str] = []  # the last calls, while they lack a result
+    for message in (*messages, None):
+        if isinstance(message, ToolMessage):
+            if message.tool_call_id in waiting:
+                waiting.remove(message.tool_call_id)
+            elif conversation.caller(name_of(message.id or "")) in redacted:
+                continue
+        else:
+            found += [ToolMessage(NO_RESULT, id=STAND_IN + id, tool_call_id=id, status="error") for id in waiting]
+            closes = isinstance(message, AIMessage) and name_of(message.id or "") in closed
+            waiting = [call["id"] for call in message.tool_calls if call["id"]] if closes and message else []
+        found.append(message)
+    return found[:-1]
+
+
+def with_rivals(messages: list[Any], conversation: Conversation, unplaced: Collection[str]) -> list[str]:
+    """Puts all results into the message of a call that several sites have answered. Returns the ids of such calls."""
+    rivals = {
+        name: (call, [one for one in names if one == name or one in unplaced])
+        for calls in conversation.results().values()
+        for call, names in calls.items()
+        if any(one in unplaced for one in names)
+        for name in names
+    }
+    found = []
+    for at, message in enumerate(messages):
+        if isinstance(message, ToolMessage) and (rival := rivals.get(name_of(message.id or ""))):
+            texts = (from_stored(conversation.lines[name].stored).text for name in rival[1])
+            content = "\n".join([SEVERAL, *(f"{n}. {text}" for n, text in enumerate(texts, 1))])
+            messages[at] = message.model_copy(update={"content": content, "status": "success"})
+            found.append(rival[0])
+    return found

@@ -1,0 +1,99 @@
+"""Claims a tool call of a graph before it runs, so that it runs once: see client/python/langgraph.md."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Awaitable, Callable, Collection
+from typing import TYPE_CHECKING, Any
+
+from langchain_core.messages import ToolMessage
+
+from ._core import Steps
+from ._errors import Problem
+from ._homes import Home, lack_of
+from ._threads.messages import is_json
+from ._types import Tool
+
+if TYPE_CHECKING:
+    from .langgraph import CausewaySaver
+
+PAUSED = "paused"  # the result of a call that has stopped at an interrupt, and may be claimed again
+REFUSALS = {
+    "tool_claimed": "This call was not run here, because it was begun before. Its outcome is not known.",
+    "no_arbiter": "This call was not run, because the site is offline. Try again later.",
+}
+
+
+class ToolClaims:
+    """Wraps tool calls: ``ToolNode(tools, wrap_tool_call=claims.wrap, awrap_tool_call=claims.awrap)``.
+
+    A call that was begun before, at any site, does not run again. The model gets its result, or learns that there is
+    none. ``tools`` names the tools to claim; by default all. Without ``offline``, no call runs while the core is away.
+    """
+
+    def __init__(self, saver: CausewaySaver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
+        self._both, self._homes, self._tools, self._offline = saver._both, saver._homes, tools, offline
+
+    def wrap(self, request: Any, run: Callable[[Any], Any]) -> Any:
+        if not self._covers(request):
+            return run(request)
+        if isinstance(claim := self._both.run(self._claim(request)), ToolMessage):
+            return claim
+        try:
+            result = run(request)
+        except Exception as error:
+            self._both.run(self._complete(request, claim, error))
+            raise
+        self._both.run(self._complete(request, claim, result))
+        return result
+
+    async def awrap(self, request: Any, run: Callable[[Any], Awaitable[Any]]) -> Any:
+        if not self._covers(request):
+            return await run(request)
+        if isinstance(claim := await self._both.run_async(self._claim(request)), ToolMessage):
+            return claim
+        try:
+            result = await run(request)
+        except Exception as error:
+            await self._both.run_async(self._complete(request, claim, error))
+            raise
+        await self._both.run_async(self._complete(request, claim, result))
+        return result
+
+    def _covers(self, request: Any) -> bool:
+        return self._tools is None or request.tool_call["name"] in self._tools
+
+    def _home(self, request: Any) -> Home:
+        return Home(self._homes, str(request.runtime.config["configurable"]["thread_id"]))
+
+    def _claim(self, request: Any) -> Steps[Tool | ToolMessage]:
+        """The claim, or the message that takes the place of the call's run."""
+        call, home = request.tool_call, self._home(request)
+        calls = yield from home.locate()
+        if (yield from lack_of(calls)) == "session_not_found":  # LangGraph stores its checkpoints in the background
+            calls = yield from home.open()
+        body = {"tool": call["name"], "arguments": {"call": call["id"], "with": call["args"]}}
+        body.update(by="agent-" + secrets.token_hex(8), fallback=self._offline)
+        try:
+            tool = yield from calls.claim("-", body)
+            if tool.get("failed") and tool.get("result") == PAUSED:
+                tool = yield from calls.claim("-", {**body, "over": tool["claim"]["id"]})
+        except Problem as problem:
+            if problem.code not in REFUSALS:
+                raise
+            tool = {"key": "", "status": "done", "failed": True, "result": REFUSALS[problem.code]}
+        if tool["status"] != "done":
+            return tool
+        status = "error" if tool.get("failed") else "success"
+        return ToolMessage(tool["result"], tool_call_id=call["id"], name=call["name"], status=status)
+
+    def _complete(self, request: Any, claim: Tool, outcome: Any) -> Steps[None]:
+        result: Any = "This call has run."
+        if any(kind.__name__ == "GraphBubbleUp" for kind in type(outcome).__mro__):
+            result = PAUSED
+        elif isinstance(outcome, Exception):
+            result = f"This call failed with {type(outcome).__name__}. It may have taken effect."
+        elif isinstance(outcome, ToolMessage) and is_json(outcome.content):
+            result = outcome.content
+        failed = isinstance(outcome, Exception) or getattr(outcome, "status", "") == "error"
+        yield from (yield from self._home(request).locate()).complete(claim, result, failed)
