@@ -4,7 +4,7 @@ BIN     := bin/causeway
 RELEASE := -trimpath -ldflags '-s -w'
 FUZZTIME ?= 10s
 
-.PHONY: help build dev assistant assistant-test quick test test-packages stress python integrations lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
+.PHONY: help build dev assistant assistant-test quick test test-packages stress python integrations langgraph-tests lint vuln patches check fuzz bench sim judge soak mistakes cover cross release release-check reproducible manifests clean
 
 help:
 	@echo "make build   static binary for this machine, in bin/"
@@ -16,6 +16,7 @@ help:
 	@echo "make stress  the cluster tests five times beside a busy core (ROUNDS=20 PACKAGES=./core FULL=1)"
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
 	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
+	@echo "make langgraph-tests  LangGraph's own tests, with causeway as their checkpointer and store"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
@@ -46,7 +47,7 @@ assistant-test:
 integrations/assistant/.venv: examples/assistant/requirements.txt
 
 # uv installs these packages in a tenth of the time that pip takes.
-integrations/assistant/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
+integrations/assistant/.venv integrations/langgraph/.venv integrations/python/.venv: %/.venv: %/requirements.txt | client/python/.venv
 	python3 -m venv --without-pip $@
 	UV_HTTP_TIMEOUT=180 client/python/.venv/bin/uv pip sync -q --python $@ $<
 	@touch $@
@@ -78,15 +79,24 @@ stress:
 ASSISTANT := examples/assistant integrations/assistant
 
 python: client/python/.venv integrations/assistant/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/learning integrations/models judge $(ASSISTANT)
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models judge $(ASSISTANT)
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models judge $(ASSISTANT)
 	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
 integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
-  integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules
+  integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
 	CAUSEWAY_INTEGRATIONS=1 $(MAKE) test FULL=1 PACKAGES=./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
+
+langgraph-tests: integrations/langgraph/.venv integrations/langgraph/.sources
+	CAUSEWAY_INTEGRATIONS=1 $(GO) test -count=1 -timeout 30m -v ./integrations/langgraph
+
+# The tests of LangGraph's source packages, at the versions that are installed.
+integrations/langgraph/.sources: integrations/langgraph/requirements.txt | client/python/.venv
+	rm -rf $@
+	client/python/.venv/bin/pip download -q --no-deps --no-binary langgraph,langgraph-prebuilt -d $@ $$(grep -E '^langgraph(-prebuilt)?==' $<)
+	cd $@ && for name in langgraph langgraph_prebuilt; do mkdir $$name && tar -xzf $$name-*.tar.gz -C $$name --strip-components 1 && rm -r $$name/langgraph || exit 1; done
 
 # The exported names of 0.1.0. TestGoNames in internal/testing/releases checks those of every release.
 RELEASED := internal/testing/releases/testdata/0.1.0/packages.x

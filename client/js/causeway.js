@@ -255,7 +255,8 @@ export class Client extends EventTarget {
       return { version: response.headers.get("Causeway-Version") };
     }
     const answer = await (response.status === 413 ? response.json().catch(() => ({})) : response.json());
-    if (response.ok && (!key || answer.version || answer.writes?.[0]?.version)) return answer; // each write that a node has made has a version
+    // Each write that a node has made has a version. A call that was claimed before is answered without a write.
+    if (response.ok && (!key || answer.version || answer.writes?.[0]?.version || answer.claim)) return answer;
     throw refusal(answer, response.status, retryAfter(response));
   }
 

@@ -9,13 +9,12 @@ import contextlib
 import logging
 import os
 import sys
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from hashlib import sha256
 
-from causeway_sync import AsyncClient, AsyncTurn
-from causeway_sync.langgraph import CausewaySaver, CausewayStore
-from langchain_core.messages import AIMessage, AIMessageChunk, BaseMessage, SystemMessage, filter_messages
-from langchain_core.runnables import RunnableConfig
+from causeway_sync import AsyncClient
+from causeway_sync.langgraph import CausewaySaver, CausewayStore, GraphHandler, ToolClaims
+from langchain_core.messages import AIMessage, BaseMessage, SystemMessage, trim_messages
 from langchain_core.tools import tool
 from langchain_openai import ChatOpenAI
 from langgraph.config import get_store
@@ -28,6 +27,7 @@ from pydantic import SecretStr
 import web
 
 PROMPT = "You are the friendly assistant of a shop. Answer briefly."
+LIMITS = {"recursion_limit": 12}  # steps for one answer
 SHELVES = {"17": 3, "42": 8}
 
 
@@ -35,14 +35,13 @@ SHELVES = {"17": 3, "42": 8}
 class Run:
     """What the graph knows while it answers one question."""
 
-    turn: AsyncTurn
     model: ChatOpenAI
-    steps: set[str] = field(default_factory=set)  # ids of this run's tool calls, and of the messages that have them
+    user: str
 
     @property
     def memories(self) -> tuple[str, str]:
         """The customer's namespace in the store."""
-        return ("memories", self.turn.document["labels"]["user"])
+        return ("memories", self.user)
 
 
 @tool
@@ -65,16 +64,11 @@ TOOLS = [find_parcel, remember]
 
 
 async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
-    """The memories, the recent conversation, the question, and the tool calls made for that question.
-
-    The question need not be the last message of the state: people go on writing while the model answers.
-    """
+    """The memories and the recent conversation."""
     memories = (await get_store().asearch(run.memories, limit=sys.maxsize))[-20:]  # the store gives the oldest first
     facts = "".join(f"\nThe customer told you: {memory.value['text']}" for memory in memories)
-    messages, asked = state["messages"], [run.turn.question["id"]]
-    history = filter_messages(messages, exclude_ids=[*asked, *run.steps], exclude_tool_calls=True)
-    steps = [message for message in messages if getattr(message, "tool_call_id", message.id) in run.steps]
-    return [SystemMessage(PROMPT + facts), *history[-20:], *filter_messages(messages, include_ids=asked), *steps]
+    recent = trim_messages(state["messages"], max_tokens=40, token_counter=len, start_on="human")
+    return [SystemMessage(PROMPT + facts), *recent]
 
 
 async def call_model(state: MessagesState, runtime: Runtime[Run]) -> MessagesState:
@@ -84,39 +78,26 @@ async def call_model(state: MessagesState, runtime: Runtime[Run]) -> MessagesSta
     except OpenAIError as error:  # the model's client has retried already
         logging.error("the model at %s failed: %s", run.model.openai_api_base, error)
         reply = AIMessage("Sorry, my language model is not available. Please ask again later.")
-    if reply.tool_calls:
-        run.steps.update(filter(None, [reply.id, *(call["id"] for call in reply.tool_calls)]))
-    else:
-        reply.id = run.turn.id  # the stored answer replaces the stream that has this id
     return {"messages": [reply]}
-
-
-builder = StateGraph(MessagesState, context_schema=Run)
-builder.add_node("model", call_model)
-builder.add_node("tools", ToolNode(TOOLS))
-builder.add_edge(START, "model")
-builder.add_conditional_edges("model", tools_condition)
-builder.add_edge("tools", "model")
 
 
 async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
     """Answers questions through the node of one site, until it is cancelled."""
     async with AsyncClient(node) as client:
-        graph = builder.compile(
-            checkpointer=CausewaySaver(client, prefix=""),  # the thread is the session that the browser writes to
-            store=CausewayStore(client, labels=lambda namespace: {"user": namespace[1]}),  # for "Forget me"
-        )
+        saver = CausewaySaver(client, prefix="")  # the thread is the session that the browser writes to
+        store = CausewayStore(client, labels=lambda namespace: {"user": namespace[1]})  # for "Forget me"
 
-        async def answer(turn: AsyncTurn) -> None:
-            config: RunnableConfig = {"configurable": {"thread_id": turn.session.id}, "recursion_limit": 12}
-            nothing: MessagesState = {"messages": []}  # the question is in the thread already
-            parts = graph.astream(nothing, config, context=Run(turn, model), stream_mode="messages", version="v2")
-            async for part in parts:
-                if part["type"] == "messages" and isinstance(part["data"][0], AIMessageChunk):
-                    turn.write(part["data"][0].text)
+        builder = StateGraph(MessagesState, context_schema=Run)
+        builder.add_node("model", call_model)
+        builder.add_node("tools", ToolNode(TOOLS, awrap_tool_call=ToolClaims(saver, ["remember"]).awrap))
+        builder.add_edge(START, "model")
+        builder.add_conditional_edges("model", tools_condition)
+        builder.add_edge("tools", "model")
+        graph = builder.compile(checkpointer=saver, store=store)
 
-        # serve picks one agent for each question, and cancels answer at a takeover or an erasure.
-        await client.serve(answer, name=f"assistant-{site}", label="app=assistant")
+        # serve picks one agent for each question, and cancels its run at a takeover or an erasure.
+        handler = GraphHandler(graph, context=lambda turn: Run(model, turn.document["labels"]["user"]), config=LIMITS)
+        await client.serve(handler, name=f"assistant-{site}", label="app=assistant")
 
 
 async def main() -> None:

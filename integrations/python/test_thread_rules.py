@@ -84,7 +84,7 @@ class Story:
                 session.append({"role": "user", "content": text})
                 graph.invoke({"messages": []}, config)
             case {"resume": answer, "raises": True}:
-                with pytest.raises((AmbiguousResume, RuntimeError), match="decision may be meant|interrupt id"):
+                with pytest.raises((AmbiguousResume, RuntimeError), match=r"decision may be meant|interrupt id"):
                     graph.invoke(Command(resume=answer), config)
             case {"resume": answer, "asked": asked}:
                 ids = (graph.get_state(config).metadata.get("unresolved") or {"__interrupt__": [None]})["__interrupt__"]

@@ -15,6 +15,7 @@ import pytest
 from causeway_sync import CausewayError, Client, Problem
 from causeway_sync.langgraph import CausewaySaver
 from langchain_core.messages import AIMessage, HumanMessage, RemoveMessage, SystemMessage, ToolMessage
+from langgraph.channels.transcript import TranscriptChannel
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.checkpoint.serde.encrypted import EncryptedSerializer
 from langgraph.graph import END, START, MessagesState, StateGraph
@@ -93,7 +94,8 @@ def shown(name: str, query: str = "") -> list[str]:
 def apart(name: str) -> Iterator[None]:
     def synced() -> bool:
         versions = [[one["version"] for one in client.sessions("default", label=f"t={name}")] for client in CLIENTS]
-        return versions[0] == versions[1] != []
+        lacking = (HTTP.get(f"{edge}/v1/status").json()["incomplete"]["list"] for edge in EDGES)
+        return versions[0] == versions[1] != [] and not any(name in str(some) for some in lacking)
 
     call("PATCH", f"{name}/labels", {"t": name})
     until(synced)
@@ -239,6 +241,56 @@ def test_a_value_in_a_file(name: str) -> None:
     large = os.urandom(2 << 20).hex()
     say(agent(), name, "hello", mood=large)
     assert agent().invoke({"messages": ["on"]}, thread(name))["mood"] == large
+
+
+def test_a_replaced_value_in_a_file_stays_in_the_history(name: str) -> None:
+    large = os.urandom(3 << 20).hex()
+    say(agent(), name, "hello", mood=large)
+    say(agent(), name, "more", mood="calm")
+    orphan = CLIENTS[0].session(name)
+    orphan.patch({"plain": large[:300_000]})
+    files = len(call("GET", f"{name}/files")["files"])
+    orphan.patch({"plain": "replaced"})
+    until(lambda: len(call("GET", f"{name}/files")["files"]) < files)  # the node has looked through the files
+    for site in (0, 1):
+        until(lambda: state(name, site) == ["hello", "re hello", "more", "re more"])  # noqa: B023
+        assert large in [one.values.get("mood") for one in agent(site).get_state_history(thread(name))]
+
+
+def test_a_state_that_is_larger_than_a_context(name: str) -> None:
+    graph, items = agent(), [os.urandom(1 << 20).hex() for _ in range(9)]
+    for item in items:
+        say(graph, name, "more", cart=[item])
+    assert agent().get_state(thread(name)).values["cart"] == items
+
+
+def test_ids_that_a_node_gave(name: str) -> None:
+    """A worker carries such a message to another node, and into a copy."""
+    page = CLIENTS[0].session(name)
+    graph = builder().compile(checkpointer=CausewaySaver(Client(*EDGES), prefix=""))
+    with cut("links/edge-1"):
+        page.open()
+        assert page.append({"role": "user", "content": "hello"})["id"].startswith("k~")
+        graph.invoke({"messages": []}, thread(name))
+        with cut("doors/edge-1"):
+            want = say(graph, name, "on")
+    assert want == ["hello", "re hello", "on", "re on"]
+    until(lambda: state(name) == want)
+    agent().checkpointer.copy_thread(name, f"{name}-2")
+    assert state(f"{name}-2") == shown(f"{name}-2") == want
+
+
+def test_a_transcript_channel_is_refused(name: str) -> None:
+    schema = TypedDict("schema", {"messages": Annotated[list[Any], TranscriptChannel(list)]})  # noqa: UP013
+    graph = StateGraph(schema).add_node("model", model).add_edge(START, "model")
+    with pytest.raises(CausewayError, match="TranscriptChannel, which is not supported"):
+        say(graph.compile(checkpointer=CausewaySaver(CLIENTS[0])), name, "hello")
+
+
+def test_the_application_decides_what_is_published(name: str) -> None:
+    graph = agent(publish=lambda message, _: message.type != "tool" and not getattr(message, "tool_calls", None))
+    said = say(graph, name, "find1")
+    assert (state(name), shown(name)) == (said, ["find1", said[-1]])
 
 
 def test_both_sites_resume(name: str) -> None:

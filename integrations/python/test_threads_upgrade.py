@@ -13,22 +13,43 @@ from causeway_sync import CausewayError, Problem
 from causeway_sync._threads import link
 from langgraph.types import Command
 
-from test_threads import agent, call, say, shown, state, texts, thread
+from test_threads import agent, builder, call, say, shown, state, texts, thread
+
+
+def released(name: str, tmp_path: Path, program: str) -> str:
+    """Runs a program that has a graph with the adapter of 0d759e8, and gives what it prints."""
+    here = Path(__file__).parent
+    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
+    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
+    start = f"""from test_threads import *
+name, graph = {name!r}, builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
+"""
+    env = {**os.environ, "PYTHONPATH": str(tmp_path)}
+    return subprocess.check_output([sys.executable, "-c", start + program], env=env, cwd=here, text=True)
 
 
 def as_released(name: str, tmp_path: Path) -> None:
     """The adapter of 0d759e8 writes a thread up to an interrupt."""
-    here = Path(__file__).parent
-    archive = subprocess.check_output(["git", "archive", "0d759e8:client/python/src"], cwd=here.parents[1])
-    subprocess.run(["tar", "-x"], input=archive, cwd=tmp_path, check=True)
-    program = f"""from test_threads import *
-graph = builder().compile(checkpointer=CausewaySaver(CLIENTS[0]))
-say(graph, {name!r}, "hello", mood=os.urandom(200_000).hex())
-say(graph, {name!r}, "buy1")"""
-    subprocess.run(
-        [sys.executable, "-c", program], env={**os.environ, "PYTHONPATH": str(tmp_path)}, cwd=here, check=True
-    )
+    released(name, tmp_path, 'say(graph, name, "hello", mood=os.urandom(200_000).hex()); say(graph, name, "buy1")')
     assert call("GET", f"lg:{name}/messages?limit=1")["messages"][0]["role"] in ("part", "checkpoint", "writes")
+
+
+def test_old_and_new_workers_take_turns(name: str, tmp_path: Path) -> None:
+    graph, large = agent(prefix="lg:"), os.urandom(200_000).hex()
+    released(name, tmp_path, 'say(graph, name, "tea", cart=["tea"])')
+    want = [*say(graph, name, "buy1", cart=["milk"], mood=large), "yes", "re yes"]
+    program = 'got = graph.invoke(Command(resume="yes"), thread(name)); print(texts(got), len(got["mood"]))'
+    assert released(name, tmp_path, program) == f"{want} {len(large)}\n"
+    assert say(graph, name, "jam", cart=["jam"]) == [*want, "jam", "re jam"]
+    assert graph.get_state(thread(name)).values["cart"] == ["tea", "milk", "jam"]
+
+
+def test_an_old_worker_in_a_new_thread_loses_no_turn(name: str, tmp_path: Path) -> None:
+    graph = agent(prefix="lg:", channels=builder().channels)
+    say(graph, name, "tea", cart=["tea"])
+    released(name, tmp_path, 'say(graph, name, "milk", cart=["milk"])')
+    assert sorted(say(graph, name, "jam")) == ["jam", "milk", "re jam", "re milk", "re tea", "tea"]
+    assert released(name, tmp_path, "print(graph.get_state(thread(name)).values['cart'])") == "['tea', 'milk']\n"
 
 
 def test_threads_of_the_release(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -17,6 +17,13 @@ const isResult = (value) => isMessage(value) && value.type === "tool";
 export const isStandIn = (value) => isResult(value) && Boolean(value.id?.startsWith(STAND_IN));
 
 /**
+ * The messages of a list that have a stand-in among the results of their calls.
+ * @param {any[]} messages
+ */
+export const withStandIns = (messages) =>
+  messages.flatMap((one, at) => (isStandIn(one) ? [nameOf(messages.slice(0, at).findLast((other) => !isResult(other))?.id ?? "")] : []));
+
+/**
  * The message at the end of a list whose tool calls do not all have a result yet.
  * @param {any[]} messages
  */

@@ -91,7 +91,8 @@ export class Merge {
       const parent = checkpoints.get(place(entry.ns, entry.parent));
       if (!parent || same(entry.left, parent.left)) continue;
       const had = asides(parent), left = new Set(values.names(parent.left));
-      const counts = lost.every((one) => entry.versions[one] === parent.versions[one]) && (asidesStay || [...asides(entry)].every((one) => had.has(one)));
+      const added = [...asides(entry)].some(([name, item]) => !same(had.get(name), item));
+      const counts = lost.every((one) => entry.versions[one] === parent.versions[one]) && (asidesStay || !added);
       for (const name of values.names(entry.left)) if (!left.has(name)) (counts ? this.#removed : this.#removedInVain).add(name);
     }
   }
@@ -124,7 +125,7 @@ export class Merge {
       if (apart && same(await this.#reduce(channel, base, first), earlier) && same(await this.#reduce(channel, base, second), later)) {
         return { value: await this.#reduce(channel, earlier, second) };
       }
-    } else if (channel && same(earlier, later)) return { value: later };
+    } else if ((channel || same(later, {})) && same(earlier, later)) return { value: later };
     return undefined;
   }
 

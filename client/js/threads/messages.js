@@ -58,6 +58,9 @@ export const isObject = (value) => typeof value === "object" && value !== null &
 /** @param {Message} message */
 export const isChunk = (message) => typeof message.concat === "function";
 
+/** @type {(message: Message, id: string) => Message} */
+export const withId = (message, id) => Object.assign(Object.create(Object.getPrototypeOf(message)), message, { id, lc_kwargs: { ...message.lc_kwargs, id } });
+
 /**
  * Gives ids to messages that have none, as LangGraph's reducer does later.
  * @param {any} update

@@ -40,6 +40,8 @@ export class Reader {
     const { ns, id, parent } = entry, decode = (value) => this.values.decode(value, now ? undefined : id);
     const config = (checkpoint_id) => ({ configurable: { thread_id: this.id, checkpoint_ns: ns, checkpoint_id } });
     const checkpoint = { ...await decode(entry.checkpoint), channel_versions: { ...entry.versions }, channel_values: await mapValues(entry.values, decode) };
+    const messages = !now && !ns && checkpoint.channel_values[this.rules.messages];
+    if (Array.isArray(messages)) checkpoint.channel_values[this.rules.messages] = paired(messages, this.thread.conversation, new Set(entry.closed));
     if (checkpoint.v < 4 && parent) { // checkpoints of old formats have the sends of their parent as a channel
       const sends = this.thread.archive.writes(place(ns, parent)).filter(({ channel }) => channel === TASKS), versions = Object.values(entry.versions);
       checkpoint.channel_values[TASKS] = await Promise.all(sends.map(({ value }) => decode(value)));

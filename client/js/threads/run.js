@@ -4,7 +4,7 @@ import { running } from "../serve-turn.js";
 
 // Keys of configurable.
 export const TURN = "__causeway_turn"; // the id of the answer that the run is to give
-export const INPUT = "__causeway_input"; // the run begins with new input, so calls without a result get none
+export const INPUT = "new_input"; // the run begins with new input, so calls without a result get none
 export const SEEN = "__causeway_seen"; // the reader's note on the state from which the run goes on
 
 /**

@@ -79,13 +79,13 @@ export class Values {
   }
 
   /**
-   * The messages of a list that are kept out of the session.
+   * The items of a list that are kept out of the session, by id.
    * @param {any} encoded
-   * @returns {Set<string>}
+   * @returns {Map<string, any>}
    */
   asides(encoded) {
     const items = this.resolve(encoded ?? []);
-    return new Set(Array.isArray(items) ? items.flatMap(({ aside }) => aside ?? []) : []);
+    return new Map(Array.isArray(items) ? items.filter(({ aside }) => aside).map((item) => [item.aside, item]) : []);
   }
 
   /**

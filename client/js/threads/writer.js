@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from "node:util";
 import { INTERRUPT, WRITES_IDX_MAP } from "@langchain/langgraph-checkpoint";
 import { bySaver } from "../questions.js";
 import { place, placeOf } from "./archive.js";
-import { isStandIn, openCaller } from "./calls.js";
+import { isStandIn, openCaller, withStandIns } from "./calls.js";
 import { mirror } from "./legacy.js";
 import { CONTROL } from "./merge.js";
-import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored } from "./messages.js";
+import { equal, fromStored, isChunk, isMessage, isObject, nameOf, toStored, withId } from "./messages.js";
 import { START, atRest, isAnswer, upcoming } from "./publishing.js";
 import { BEGINNING, NOTE } from "./reader.js";
 import { mapValues } from "./values.js";
@@ -16,6 +16,8 @@ import { mapValues } from "./values.js";
 /** @typedef {import("./archive.js").Entry} Entry */
 /** @typedef {import("./messages.js").Message} Message */
 /** @typedef {import("@langchain/langgraph-checkpoint").Checkpoint} Checkpoint */
+
+const NO_TOOL = "further result"; // the name of a result that is to close no call
 
 /** Fills one draft. */
 export class Writer {
@@ -109,7 +111,7 @@ export class Writer {
     const known = [parent?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
     // New input discards the writes of an unfinished step, but their messages were said.
     if (parent && isList) known.push(former, given[START] ? [] : this.#written(parent));
-    const list = isList ? given[channel].filter((one) => !isStandIn(one)) : [];
+    const list = isList ? given[channel].filter((one) => !isStandIn(one)).map((one) => this.#apart(one)) : [];
     if (list.length && atRest(given)) list.push(this.#asAnswer(list.pop()));
     const messages = list.filter(isMessage);
     this.#state = messages.flatMap((one) => values.name(one) ?? []);
@@ -118,7 +120,8 @@ export class Writer {
     this.#store(messages, values.asides(former), upcoming(Object.keys(given)), entry.id);
     if (isList) {
       entry.values[channel] = values.shorten(await values.encodeConversation(list, this.#aside), former);
-      const closed = [...new Set([...parent?.closed ?? [], await this.#cutShort(list, given, parent)])].filter((name) => name && this.#state.includes(name));
+      const callers = new Set([...parent?.closed ?? [], ...withStandIns(given[channel]), await this.#cutShort(list, given, parent)]);
+      const closed = this.#state.filter((name) => callers.has(name));
       if (closed.length) entry.closed = closed;
     } else if (channel in entry.versions && atRest(given)) await this.#release(parent);
     this.#publish(given[START]?.[channel], [], false);
@@ -127,7 +130,7 @@ export class Writer {
 
   /**
    * Appends and edits messages. A message that was left out is asked about again until the next question.
-   * @param {Message[]} messages @param {Set<string>} wasAside @param {string[]} nodes @param {string} checkpoint
+   * @param {Message[]} messages @param {Map<string, any>} wasAside @param {string[]} nodes @param {string} checkpoint
    */
   #store(messages, wasAside, nodes, checkpoint) {
     const question = Math.max(messages.findLastIndex(({ type }) => type === "human"), 0);
@@ -153,7 +156,16 @@ export class Writer {
   #asAnswer(value) {
     const { turn: id } = this.run;
     if (!id || this.thread.conversation.lines.has(id) || !isMessage(value) || !isAnswer(value) || this.values.name(value)) return value;
-    return Object.assign(Object.create(Object.getPrototypeOf(value)), value, { id, lc_kwargs: { ...value.lc_kwargs, id } });
+    return withId(value, id);
+  }
+
+  /**
+   * Gives another id to what is not published and has taken the id of a message, as a summary may do.
+   * @param {any} value
+   */
+  #apart(value) {
+    const name = this.values.name(value);
+    return !name || this.rules.publish(value, []) || this.thread.conversation.line(name).standsFor(value) ? value : withId(value, `aside-${value.id}`);
   }
 
   /**
@@ -198,7 +210,7 @@ export class Writer {
   resume(checkpoint) {
     this.#state = this.values.names([checkpoint.values[this.channel], checkpoint.values[START], this.#written(checkpoint)]);
     this.#left = new Set(this.values.names(checkpoint.left));
-    this.#aside = this.values.asides(checkpoint.values[this.channel]);
+    this.#aside = new Set(this.values.asides(checkpoint.values[this.channel]).keys());
   }
 
   /** @param {string} ns @param {string} id @param {Task} given @param {boolean} publish */
@@ -246,6 +258,8 @@ export class Writer {
     if (call && (cautious || ![...conversation.results().values()].some((calls) => calls.get(call)?.length === 0))) {
       stored.metadata.langchain.tool_call_id = call;
       delete stored.tool_call_id;
+      // Otherwise a node would look for the call by the tool's name.
+      if (cautious) [stored.metadata.langchain.name, stored.name] = [message.name, NO_TOOL];
     }
     stored.parent = conversation.parentFor(cautious ? undefined : this.#state.at(-1), this.#left);
     conversation.add(stored);

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -11,7 +11,6 @@ from ._core import DOUBTED, Core, Steps
 from ._errors import Problem
 from ._names import names_of
 from ._session import SessionCalls, decoded, sessions_call
-from ._types import NewMessage
 
 MISSING = ("session_not_found", "session_erased", "session_expired")
 ID = "id_json"  # in the context of a session with a hashed name: the id behind the prefix, as JSON text
@@ -75,18 +74,6 @@ class Home:
         calls = yield from self.locate()
         yield from calls.open(self.opening(calls))
         return calls
-
-    def append(self, messages: Iterable[NewMessage]) -> Steps[None]:
-        """Appends messages, all or none. Opens the session if there is none, or none any more, of its name."""
-        body = {"messages": list(messages)}
-        calls = yield from self.locate()
-        try:
-            return (yield from calls.append_briefly(body, opens=True))
-        except Problem as problem:
-            if problem.code not in MISSING:
-                raise
-        calls = yield from self.open()
-        yield from calls.append_briefly(body)
 
 
 def lack_of(calls: SessionCalls) -> Steps[str]:

@@ -5,7 +5,7 @@ What this module adds is never stored. Each read derives it anew, so a result th
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
 from langchain_core.messages import AIMessage, ToolMessage
@@ -19,6 +19,16 @@ NO_RESULT = "This call has no result: it was interrupted, or its result was remo
 
 def is_stand_in(value: Any) -> bool:
     return type(value) is ToolMessage and (value.id or "").startswith(STAND_IN)
+
+
+def with_stand_ins(messages: Sequence[Any]) -> Iterator[str]:
+    """The messages of a list that have a stand-in among the results of their calls."""
+    caller = None
+    for message in messages:
+        if not isinstance(message, ToolMessage):
+            caller = getattr(message, "id", None)
+        elif caller and is_stand_in(message):
+            yield name_of(caller)
 
 
 def open_caller(messages: Sequence[Any]) -> str | None:

@@ -98,7 +98,8 @@ class Merge:
             parent = self.archive.checkpoints.get((entry["ns"], entry["parent"]))
             if not parent or entry.get("left") == parent.get("left"):
                 continue
-            added = asides(entry["values"].get(channel, [])) - asides(parent["values"].get(channel, []))
+            had = asides(parent["values"].get(channel, []))
+            added = any(had.get(name) != one for name, one in asides(entry["values"].get(channel, [])).items())
             counts = all(entry["versions"].get(one) == parent["versions"].get(one) for one in lost)
             removed = set(names(entry.get("left", []))) - set(names(parent.get("left", [])))
             self._removed[counts and (asides_stay or not added)].update(removed)
@@ -128,7 +129,7 @@ class Merge:
                 for updates, side in ((first, earlier), (second, later))
             ):
                 return _reduce(channel, earlier, second), False
-        elif channel is not None and self._same(earlier, later):
+        elif (channel is not None or self._same(later, {})) and self._same(earlier, later):
             return later, False
         if self.rules.on_conflict:
             conflict = Conflict(self.thread_id, name, None if base is ABSENT else base, earlier, later)

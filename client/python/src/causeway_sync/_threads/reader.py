@@ -43,6 +43,8 @@ class Reader:
         checkpoint = decode(entry["checkpoint"])
         checkpoint["channel_versions"] = dict(entry["versions"])
         checkpoint["channel_values"] = {key: decode(one, at) for key, one in entry["values"].items() if key != skipped}
+        if not ns and type(messages := checkpoint["channel_values"].get(channel := self.rules.messages)) is list:
+            checkpoint["channel_values"][channel] = paired(messages, self.thread.conversation, entry.get("closed", ()))
         metadata = decode(entry["metadata"])
         metadata.update({name: entry[name] for name in ("unresolved", "turn") if name in entry})
         return CheckpointTuple(

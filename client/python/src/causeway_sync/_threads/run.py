@@ -12,7 +12,7 @@ from .._turn import is_stopped
 
 # Keys of "configurable". LangGraph keeps those that begin with two underscores out of a checkpoint's metadata.
 TURN = "__causeway_turn"  # the id of the answer that the run is to give
-INPUT = "__causeway_input"  # the run begins with new input, so calls without a result get none
+INPUT = "new_input"  # the run begins with new input, so calls without a result get none
 SEEN = "__causeway_seen"  # the reader's note on the state from which the run goes on
 RESOLVED = "resolved"  # the name of a conflict that the application has dealt with
 

@@ -173,10 +173,10 @@ class Values:
         items = self.resolve(encoded)
         return isinstance(items, list) and all(item.keys() & {"span", "message", "aside"} for item in items)
 
-    def asides(self, encoded: Any) -> set[str]:
-        """The messages of a list that are kept out of the session."""
+    def asides(self, encoded: Any) -> dict[str, Any]:
+        """The items of a list that are kept out of the session, by id."""
         items = self.resolve(encoded)
-        return {item["aside"] for item in items if "aside" in item} if isinstance(items, list) else set()
+        return {item["aside"]: item for item in items if "aside" in item} if isinstance(items, list) else {}
 
     def named(self, items: Sequence[Any], checkpoint: str | None = None) -> Iterator[tuple[str | None, Any]]:
         """Decodes the items of a list, each with its id in the session. Redacted messages are left out."""

@@ -15,7 +15,7 @@ from .._errors import CausewayError, Stopped
 from .._questions import by_saver
 from . import legacy
 from .archive import INTERRUPT, Entry, Place, place_of
-from .calls import is_stand_in, open_caller
+from .calls import is_stand_in, open_caller, with_stand_ins
 from .merge import CONTROL, Rules
 from .messages import Stored, equal, from_stored, name_of, to_stored
 from .publishing import START, at_rest, is_answer, upcoming
@@ -23,6 +23,8 @@ from .reader import BEGINNING, NOTE
 from .run import Run
 from .thread import Draft, Thread, Visit
 from .values import Values, as_message
+
+NO_TOOL = "further result"  # the name of a result that is to close no call
 
 
 @dataclass(frozen=True)
@@ -122,7 +124,8 @@ class Writer:
         values, messages = self.values, given.get(self.channel)
         former = parent.get("values", {}).get(self.channel, [])
         if type(messages) is list:
-            messages = [message for message in messages if not is_stand_in(message)]
+            closed = {*parent.get("closed", ()), *with_stand_ins(messages)}
+            messages = [self._apart(message) for message in messages if not is_stand_in(message)]
             if at_rest(given) and messages and (answer := self._as_answer(messages[-1])):
                 messages[-1] = answer
             known = values.names([former, *(one for one in seen if one["span"][1] in self.conversation.lines)])
@@ -132,11 +135,10 @@ class Writer:
                 self.left.update(self._written(("", parent["id"])))
             self.left.difference_update(names)
             self.state = [name for name in names if name and name in self.conversation.lines]
-            aside = self.aside = self._store(messages, names, values.asides(former), upcoming(given), entry["id"])
+            aside = self.aside = self._store(messages, names, set(values.asides(former)), upcoming(given), entry["id"])
             names = [name if name in self.conversation.lines or name in aside else None for name in names]
             entry["values"][self.channel] = values.shorten(values.encode_list(messages, names, aside), former)
-            closed = {*parent.get("closed", ()), *self._cut_short(messages, given, parent)}.intersection(names)
-            if closed:
+            if closed := closed.union(self._cut_short(messages, given, parent)).intersection(names):
                 entry["closed"] = sorted(closed)
         else:
             self.left = set(values.names([parent.get("left", []), *seen]))
@@ -171,6 +173,13 @@ class Writer:
         """A run that answers a turn ``holds`` its answers back, and gives only the last one the turn's id."""
         held = holds and self.run.turn and is_answer(message) and message.id != self.run.turn
         return not held and self.rules.publish(message, nodes)
+
+    def _apart(self, value: Any) -> Any:
+        """Gives another id to what is not published and has taken the id of a message, as a summary may do."""
+        name = self.values.name(value) if isinstance(value, BaseMessage) else None
+        if not name or self.rules.publish(value, []) or self.conversation.lines[name].stands_for(value):
+            return value
+        return value.model_copy(update={"id": f"aside-{value.id}"})
 
     def _as_answer(self, value: Any) -> BaseMessage | None:
         """The last message of a run under the id of the run's turn, if it is a new answer."""
@@ -236,7 +245,7 @@ class Writer:
         self.state = self.values.names([stored.get(self.channel, []), stored.get(START, [])])
         self.state += self._written((checkpoint["ns"], checkpoint["id"]))
         self.left = set(self.values.names(checkpoint.get("left", [])))
-        self.aside = self.values.asides(stored.get(self.channel, []))
+        self.aside = set(self.values.asides(stored.get(self.channel, [])))
 
     def task(self, place: Place, task: Task, publish: bool) -> None:
         writes, nodes = [], upcoming(channel for channel, _ in task.writes)
@@ -282,6 +291,9 @@ class Writer:
             waits = any(calls.get(call) == [] for calls in self.conversation.results().values())
             if cautious or not waits:  # a node refuses a second result, as after time travel, and one without a call
                 stored["metadata"]["langchain"]["tool_call_id"] = stored.pop("tool_call_id")
+            if cautious:  # otherwise a node would look for the call by the tool's name
+                stored["metadata"]["langchain"].setdefault("name", stored.get("name"))
+                stored["name"] = NO_TOOL
         after = self.state[-1] if self.state and not cautious else None
         if parent := self.conversation.parent_for(after, self.left):
             stored["parent"] = parent

@@ -1,0 +1,164 @@
+// Agents of LangChain's createAgent, and threads that are large, carried or shared with workers of release 0.2.0.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { randomBytes, randomUUID } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { test } from "node:test";
+import { BaseChatModel } from "@langchain/core/language_models/chat_models";
+import { AIMessage, AIMessageChunk, HumanMessage, RemoveMessage } from "@langchain/core/messages";
+import { ChatGenerationChunk } from "@langchain/core/outputs";
+import { Annotation, Command, MessagesAnnotation, START, StateGraph, interrupt } from "@langchain/langgraph";
+import { createAgent, createMiddleware, humanInTheLoopMiddleware, summarizationMiddleware, tool } from "langchain";
+import { z } from "zod";
+import { CausewaySaver, graphHandler, toolClaims } from "@causeway-sync/client/langgraph";
+import { serve } from "@causeway-sync/client/serve";
+import { clientOf, door, edges, link, until } from "./cluster.mjs";
+
+const client = clientOf(edges[0]), thread = (thread_id) => ({ configurable: { thread_id } });
+const saverAt = (site = 0) => new CausewaySaver(clientOf(edges[site]), { prefix: "" });
+const texts = ({ messages }) => messages.map(({ text }) => text);
+const stored = async (id) => (await client.session(id).messages()).messages;
+
+/** Calls the tool T with X for the message "T:X", and answers anything else. Like a provider, it refuses a call without a result. */
+class Model extends BaseChatModel {
+  prompts = [];
+  _llmType() { return "scripted"; }
+  bindTools() { return this; }
+
+  reply(messages) {
+    this.prompts.push(texts({ messages }));
+    assert.deepEqual(messages.flatMap(({ tool_calls = [] }) => tool_calls.map(({ id }) => id)), messages.flatMap((one) => one.tool_call_id ?? []));
+    const last = messages.at(-1), [name, what] = last.text.split(":");
+    return what && last.type === "human" ? { content: "", tool_calls: [{ name, args: { what }, id: `call-${what}` }] } : { content: `re ${last.text.slice(0, 20)}` };
+  }
+
+  async _generate(messages) { return { generations: [{ text: "", message: new AIMessage(this.reply(messages)) }] }; }
+
+  async *_streamResponseChunks(messages, _, run) {
+    const message = new AIMessageChunk(this.reply(messages)), chunk = new ChatGenerationChunk({ text: message.text, message });
+    yield chunk;
+    await run?.handleLLMNewToken(chunk.text, undefined, undefined, undefined, undefined, { chunk });
+  }
+}
+
+function shop(checkpointer, middleware = [], ran = []) {
+  const model = new Model({}), schema = z.object({ what: z.string() });
+  const pay = tool(({ what }) => `paid ${what}, receipt ${ran.push(what)}`, { name: "pay", description: "Pays.", schema });
+  const sign = tool(({ what }) => `signed ${ran.push(`${what} ${interrupt("sure?")}`)}`, { name: "sign", description: "Asks first.", schema });
+  return { model, ran, agent: createAgent({ model, tools: [pay, sign], middleware, checkpointer }) };
+}
+
+const approvals = () => humanInTheLoopMiddleware({ interruptOn: { pay: true } });
+const approve = () => new Command({ resume: { decisions: [{ type: "approve" }] } });
+
+/** Serves a new session with some questions in it, until the test ends. */
+async function served(t, handler, ...questions) {
+  const id = randomUUID(), stop = new AbortController(), chat = client.session(id, { open: { labels: { test: id } } }), turns = [];
+  const ask = (content) => chat.append({ id: content, role: "user", content });
+  for (const question of questions) await ask(question);
+  const noted = (turn) => handler(turn).finally(() => turns.push(turn.question.id));
+  const serving = serve(client, noted, { label: `test=${id}`, signal: stop.signal, onError: (error) => t.diagnostic(error.message) });
+  t.after(() => { stop.abort(); return serving; });
+  const answer = async (question) => {
+    const find = async () => (await stored(id)).find((one) => one.id === `answer-to-${question}`);
+    await until(find);
+    return (await find()).content;
+  };
+  return { id, chat, ask, answer, turns };
+}
+
+for (const [failures, want] of [[1, "re paid 5, receipt 1"], [9, "re This call has no res"]]) {
+  test(`the handler outlasts a tool that fails ${failures} times`, async (t) => {
+    let left = failures;
+    const failing = createMiddleware({ name: "failing", wrapToolCall: (request, run) => (left-- > 0 ? assert.fail("timeout") : run(request)) });
+    const { ask, answer } = await served(t, graphHandler(shop(saverAt(), [failing]).agent), "pay:5");
+    assert.equal(await answer("pay:5"), want);
+    await ask("hello");
+    assert.equal(await answer("hello"), "re hello");
+  });
+}
+
+test("the handler streams, and answers waiting messages together", async (t) => {
+  const { agent, model } = shop(saverAt()), handler = graphHandler(agent), words = [];
+  const { id, turns } = await served(t, (turn) => handler({ ...turn, write: (some) => words.push(some) }), "a", "b", "c");
+  await until(() => turns.length === 3);
+  assert.deepEqual([model.prompts, words.join(""), (await stored(id)).map((one) => one.id)], [[["a", "b", "c"]], "re c", ["a", "b", "c", "answer-to-a"]]);
+});
+
+test("a message while an approval waits closes the call", async (t) => {
+  const { agent, ran } = shop(saverAt(), [approvals()]), { ask, answer, turns } = await served(t, graphHandler(agent), "pay:5");
+  await until(() => turns.length);
+  await ask("hello");
+  assert.deepEqual([await answer("hello"), ran], ["re hello", []]);
+});
+
+test("people see neither a blocked answer nor a summary", async () => {
+  const afterModel = ({ messages }) => ({ messages: [new RemoveMessage({ id: messages.at(-1).id }), new AIMessage("no comment")] });
+  const summaries = summarizationMiddleware({ model: new Model({}), trigger: { messages: 4 }, keep: { messages: 2 } });
+  const id = randomUUID(), { agent } = shop(saverAt(), [createMiddleware({ name: "guardrail", afterModel }), summaries]);
+  for (const text of ["a", "b", "c"]) await agent.invoke({ messages: [new HumanMessage(text)] }, thread(id));
+  assert.match((await agent.graph.getState(thread(id))).values.messages[0].text, /summary/i);
+  assert.deepEqual((await stored(id)).map(({ content }) => content), ["a", "no comment", "b", "no comment", "c", "no comment"]);
+});
+
+test("a handler that ignores its signal stores no answer after a takeover", async (t) => {
+  let turn;
+  const afterModel = async () => {
+    await client.session(turn.session.id).takeOver("Bea");
+    await until(() => turn.signal.aborted);
+  };
+  const { agent } = shop(saverAt(), [createMiddleware({ name: "slow", afterModel })]);
+  const { id, turns } = await served(t, async (given) => { await agent.invoke({ messages: [] }, thread((turn = given).session.id)); }, "hello");
+  await until(() => turns.length);
+  assert.deepEqual((await stored(id)).map(({ content }) => content), ["hello"]);
+});
+
+test("a claimed call runs once, also after an interrupt in the tool", async () => {
+  const id = randomUUID(), ran = [], [one, two] = [0, 1].map(saverAt).map((saver) => shop(saver, [approvals(), toolClaims(saver)], ran).agent);
+  await one.invoke({ messages: [new HumanMessage("pay:5")] }, thread(id));
+  const { config } = await one.graph.getState(thread(id));
+  await until(async () => (await two.graph.getState(thread(id))).tasks[0]?.interrupts.length);
+  await one.invoke(approve(), config);
+  assert.match(texts(await two.invoke(approve(), config)).at(-2), /receipt 1|begun before/);
+  await one.invoke({ messages: [new HumanMessage("sign:7")] }, thread(`${id}-2`));
+  await one.invoke(new Command({ resume: "yes" }), thread(`${id}-2`));
+  assert.deepEqual(ran, ["5", "7 yes"]);
+});
+
+const State = Annotation.Root({ ...MessagesAnnotation.spec, cart: Annotation({ reducer: (a, b) => a.concat(b), default: () => [] }), note: Annotation() });
+const chat = (checkpointer) => new StateGraph(State).addNode("answer", ({ messages }) => ({ messages: [new AIMessage(`re ${messages.at(-1).text}`)] }))
+  .addEdge(START, "answer").compile({ checkpointer });
+const say = (graph, id, text, more) => graph.invoke({ messages: [new HumanMessage(text)], ...more }, thread(id));
+
+test("a state may be larger than a context", async () => {
+  const id = randomUUID(), graph = chat(saverAt()), items = Array.from({ length: 9 }, () => randomBytes(1 << 20).toString("base64"));
+  for (const item of items) await say(graph, id, "more", { cart: [item] });
+  assert.deepEqual((await chat(saverAt()).getState(thread(id))).values.cart, items);
+});
+
+test("a worker carries a message that a node has named", async (t) => {
+  const id = randomUUID(), graph = chat(new CausewaySaver(clientOf(...edges), { prefix: "" })), want = ["hello", "re hello", "on", "re on"];
+  t.after(() => Promise.all([door(1, true), link(1, true)]));
+  await link(1, false);
+  await client.call("POST", "/v1/spaces/default/sessions", { body: { id } });
+  await client.call("POST", `/v1/spaces/default/sessions/${id}/messages`, { body: { role: "user", content: "hello" }, key: id });
+  assert.match((await graph.invoke({ messages: [] }, thread(id))).messages[0].id, /^k~/);
+  await door(1, false);
+  assert.deepEqual(texts(await say(graph, id, "on")), want);
+  await Promise.all([door(1, true), link(1, true)]);
+  await until(async () => String(texts((await chat(saverAt()).getState(thread(id))).values)) === String(want));
+});
+
+test("workers of 0.2.0 and of today take turns", async (t) => {
+  const dir = mkdtempSync(resolve(".released-")); // here, where the packages are found
+  t.after(() => rmSync(dir, { recursive: true }));
+  execFileSync("tar", ["-x", "-C", dir], { input: execFileSync("git", ["archive", "0d759e8:client/js"], { cwd: "../.." }) });
+  const [{ Client }, old] = await Promise.all(["causeway", "langgraph"].map((file) => import(`${dir}/${file}.js`)));
+  const workers = [chat(new old.CausewaySaver(new Client({ nodes: [edges[0]] }))), chat(new CausewaySaver(client))];
+  const id = randomUUID(), items = ["tea", "milk", "bread", "jam", "salt"], note = randomBytes(200_000).toString("hex");
+  for (const [n, item] of items.entries()) {
+    const state = await say(workers[n % 2], id, item, { cart: [item], ...(n === 1 && { note }) }), so = items.slice(0, n + 1);
+    assert.deepEqual([texts(state), state.cart, state.note], [so.flatMap((one) => [one, `re ${one}`]), so, n ? note : undefined]);
+  }
+});

@@ -1,0 +1,322 @@
+"""Agents of LangChain's create_agent: served by one line, with claimed tools, and under random faults."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import random
+import threading
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from causeway_sync import AsyncClient, Client
+from causeway_sync.langgraph import AmbiguousResume, CausewaySaver, GraphHandler, ToolClaims
+from langchain.agents import create_agent
+from langchain.agents.middleware import HumanInTheLoopMiddleware, SummarizationMiddleware, after_model, wrap_tool_call
+from langchain_core.language_models import BaseChatModel
+from langchain_core.messages import AIMessage, AIMessageChunk, HumanMessage, RemoveMessage
+from langchain_core.outputs import ChatGeneration, ChatGenerationChunk, ChatResult
+from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.types import Command, interrupt
+
+from conftest import EDGES, cut
+from test_langgraph import until
+from test_serving import agent as serving
+from test_serving import ask, heard, ids, stored
+from test_threads import CLIENTS, apart, shown, texts, thread
+
+
+def check_pairs(messages: list[Any]) -> None:
+    """Refuses what providers refuse."""
+    waiting: set[str] = set()
+    for message in messages:
+        if message.type == "tool":
+            assert message.tool_call_id in waiting, "a result without its call"
+            waiting.remove(message.tool_call_id)
+        else:
+            assert not waiting, "a call without its result"
+            waiting = {call["id"] for call in getattr(message, "tool_calls", ())}
+    assert not waiting, "a call without its result"
+
+
+class Model(BaseChatModel):
+    """Calls the tool T with X for the message "T:X", and answers anything else."""
+
+    prompts: Any
+    _llm_type = property(lambda self: "scripted")
+
+    def bind_tools(self, tools: Any, **_: Any) -> Any:
+        return self
+
+    def reply(self, messages: list[Any]) -> dict[str, Any]:
+        self.prompts.append(messages)
+        tool, colon, what = messages[-1].text.partition(":")
+        if colon and messages[-1].type == "human":
+            return {"content": "", "tool_calls": [{"name": tool, "args": {"what": what}, "id": f"call-{what}"}]}
+        return {"content": f"re {messages[-1].text[:20]}"}
+
+    def _generate(self, messages: list[Any], *_: Any, **__: Any) -> ChatResult:
+        return ChatResult(generations=[ChatGeneration(message=AIMessage(**self.reply(messages)))])
+
+    def _stream(self, messages: list[Any], *_: Any, **__: Any) -> Any:
+        yield ChatGenerationChunk(message=AIMessageChunk(**self.reply(messages)))
+
+
+class Summarizer(Model):
+    def reply(self, messages: list[Any]) -> dict[str, Any]:
+        return {"content": " ".join(word for word in messages[-1].text.split() if "#" in word).replace(":", "-")}
+
+
+class Shop:
+    """Tools that note their runs."""
+
+    def __init__(self) -> None:
+        self.prompts, self.ran, self.failures = [], [], 0
+
+    def pay(self, what: str) -> str:
+        """Pays."""
+        self.ran.append(what)
+        return f"paid {what}"
+
+    def stock(self, what: str) -> str:
+        """Fails as often as it is told to."""
+        self.failures -= 1
+        if self.failures >= 0:
+            raise TimeoutError
+        return "3 left"
+
+    def scan(self, what: str) -> str:
+        """Gives a large value."""
+        return random.Random(what).randbytes(200_000).hex()
+
+    def sign(self, what: str) -> str:
+        """Asks first."""
+        return self.pay(f"{what} {interrupt('sure?')}")
+
+    def agent(self, saver: Any, *middleware: Any) -> Any:
+        tools = [self.pay, self.stock, self.scan, self.sign]
+        return create_agent(Model(prompts=self.prompts), tools, middleware=middleware, checkpointer=saver)
+
+    def check_prompts(self) -> None:
+        for prompt in self.prompts:
+            check_pairs(prompt)
+
+
+def saver(client: Any = CLIENTS[0]) -> CausewaySaver:
+    return CausewaySaver(client, prefix="")
+
+
+def approvals() -> Any:
+    return HumanInTheLoopMiddleware({"pay": True})
+
+
+def decide(graph: Any, config: Any, decision: str) -> Any:
+    return graph.invoke(Command(resume={"decisions": [{"type": decision}]}), config)
+
+
+def settled(change: Any) -> bool:
+    return change.get("type") == "complete"
+
+
+@pytest.mark.parametrize(("failures", "answer"), [(1, "re 3 left"), (9, "re This call has no res")])
+async def test_the_handler_outlasts_a_tool_that_fails(name: str, failures: int, answer: str) -> None:
+    shop = Shop()
+    shop.failures = failures
+    async with AsyncClient(EDGES[0]) as client, serving(0, name, GraphHandler(shop.agent(saver(client)))):
+        chat = client.session(name)
+        await chat.open(labels={"test": name})
+        await ask(chat, "stock:tea")
+        assert (await stored(chat, "answer-to-stock:tea"))["content"] == answer
+        await ask(chat, "hello")
+        assert (await stored(chat, "answer-to-hello"))["content"] == "re hello"
+    shop.check_prompts()
+
+
+async def test_the_handler_answers_waiting_messages_together(name: str) -> None:
+    shop = Shop()
+    async with AsyncClient(EDGES[0]) as client:
+        chat = client.session(name)
+        await chat.open(labels={"test": name})
+        for question in "abc":
+            await ask(chat, question)
+        async with serving(0, name, GraphHandler(shop.agent(saver(client)))):
+            await heard(chat, settled, times=3)
+        assert await ids(chat) == ["a", "b", "c", "answer-to-a"]
+    assert [texts({"messages": prompt}) for prompt in shop.prompts] == [["a", "b", "c"]]
+
+
+async def test_a_message_while_an_approval_waits(name: str) -> None:
+    shop = Shop()
+    async with AsyncClient(EDGES[0]) as client, serving(0, name, GraphHandler(shop.agent(saver(client), approvals()))):
+        chat = client.session(name)
+        await chat.open(labels={"test": name})
+        await ask(chat, "pay:5")
+        await heard(chat, settled)
+        await ask(chat, "hello")
+        assert (await stored(chat, "answer-to-hello"))["content"] == "re hello"
+    assert shop.ran == []
+    shop.check_prompts()
+
+
+@pytest.mark.parametrize("checked", [False, True])
+def test_the_handler_streams_unless_a_node_checks_answers(name: str, checked: bool) -> None:
+    @after_model
+    def guardrail(state: Any, runtime: Any) -> Any:
+        return {"messages": [RemoveMessage(state["messages"][-1].id), AIMessage("no comment")]}
+
+    def handler(turn: Any) -> str:
+        turn.write = words.append
+        return answer(turn)
+
+    answer, words, stop = GraphHandler(Shop().agent(saver(), *[guardrail] * checked)), [], threading.Event()
+    chat = CLIENTS[0].session(name)
+    chat.open(labels={"test": name})
+    chat.append({"id": "q", "role": "user", "content": "hello"})
+    with Client(EDGES[0]) as client:
+        agent = threading.Thread(target=lambda: client.serve(handler, stop=stop, label=f"test={name}"))
+        agent.start()
+        try:
+            until(lambda: len(shown(name)) == 2)
+        finally:
+            stop.set()
+            agent.join()
+    assert ("".join(words), shown(name)[1]) == (("", "no comment") if checked else ("re hello", "re hello"))
+    assert chat.tail(1)[0]["id"] == "answer-to-q"
+
+
+def test_a_handler_in_a_thread_stores_no_answer_after_a_takeover(name: str) -> None:
+    turns, stop, chat = [], threading.Event(), CLIENTS[0].session(name)
+
+    @after_model
+    def take_over(state: Any, runtime: Any) -> None:
+        chat.take_over("Bea")
+        until(lambda: turns[0].stopped)
+
+    def handler(turn: Any) -> None:
+        turns.append(turn)
+        try:
+            Shop().agent(saver(), take_over).invoke({"messages": []}, thread(name))
+        finally:
+            stop.set()
+
+    chat.open(labels={"test": name})
+    chat.append({"role": "user", "content": "hello"})
+    CLIENTS[0].serve(handler, stop=stop, label=f"test={name}")
+    assert shown(name) == ["hello"]
+
+
+def claiming(shop: Shop, site: int, *middleware: Any, **options: Any) -> Any:
+    own = saver(CLIENTS[site])
+    return shop.agent(own, *middleware, wrap_tool_call(ToolClaims(own, **options).wrap))
+
+
+def test_a_claimed_call_runs_once(name: str) -> None:
+    shop = Shop()
+    one, two = (claiming(shop, site, approvals()) for site in (0, 1))
+    one.invoke({"messages": ["pay:5"]}, thread(name))
+    seen = one.get_state(thread(name)).config
+    until(lambda: two.get_state(thread(name)).interrupts)
+    assert texts(decide(one, seen, "approve"))[-2] == "paid 5"
+    assert texts(decide(two, seen, "approve"))[-2] in (
+        "paid 5",
+        "This call was not run here, because it was begun before. Its outcome is not known.",
+    )
+    assert shop.ran == ["5"]
+
+
+def test_a_claimed_call_that_failed_does_not_run_again(name: str) -> None:
+    shop = Shop()
+    shop.failures, graph = 1, claiming(shop, 0)
+    with pytest.raises(TimeoutError):
+        graph.invoke({"messages": ["stock:tea"]}, thread(name))
+    assert "failed with TimeoutError" in texts(graph.invoke(None, thread(name)))[-2]
+
+
+async def test_a_claimed_call_goes_on_after_its_interrupt(name: str) -> None:
+    shop, own = Shop(), saver()
+    graph = shop.agent(own, wrap_tool_call(ToolClaims(own).awrap))
+    await graph.ainvoke({"messages": ["sign:5"]}, thread(name))
+    await graph.ainvoke(Command(resume="yes"), thread(name))
+    assert shop.ran == ["5 yes"]
+
+
+async def test_a_call_that_needs_the_core_does_not_run_offline(name: str) -> None:
+    shop = Shop()
+    with cut("links/edge-1"):
+        found = await asyncio.to_thread(claiming(shop, 0, offline=False).invoke, {"messages": ["pay:5"]}, thread(name))
+    assert (shop.ran, "offline" in texts(found)[-2]) == ([], True)
+
+
+SEEDS = [int(seed) for seed in os.environ.get("SEEDS", "").split()] or [random.randrange(1 << 30) for _ in range(2)]
+
+
+class Walk:
+    """Random turns of one customer. Each question has a mark, such as #3, which summaries keep."""
+
+    def __init__(self, seed: int) -> None:
+        self.random, self.shop, self.config = random.Random(seed), Shop(), thread(uuid4().hex)
+        self.asked, self.approved = [], set()
+
+    def worker(self, saver: Any) -> Any:
+        summaries = SummarizationMiddleware(
+            Summarizer(prompts=[]), trigger=("messages", 8), keep=("messages", 3), trim_tokens_to_summarize=None
+        )
+        return self.shop.agent(saver, approvals(), summaries)
+
+    def step(self, graph: Any, abandons: bool) -> None:
+        state, decision = graph.get_state(self.config), self.random.choice(["approve", "reject"])
+        waiting = (state.metadata or {}).get("unresolved", {}).get("__interrupt__")
+        try:
+            if (waiting or state.interrupts) and not (abandons and self.random.random() < 0.2):
+                self.resume(graph, waiting, decision)
+            else:
+                self.asked.append(f"#{len(self.asked)}#")
+                tool = self.random.choice(["", "", "pay:", "pay:", "stock:", "scan:"])
+                self.shop.failures = self.random.choice([0, 1])
+                config = {"configurable": {**self.config["configurable"], "new_input": True}}
+                graph.invoke({"messages": [HumanMessage(tool + self.asked[-1])]}, config)
+        except TimeoutError:
+            graph.invoke(None, self.config)
+
+    def resume(self, graph: Any, waiting: list[str] | None, decision: str) -> None:
+        config = self.config
+        if waiting:
+            with pytest.raises((AmbiguousResume, RuntimeError), match=r"decision may be meant|interrupt id"):
+                decide(graph, config, "approve")
+            config = {"configurable": {**config["configurable"], "checkpoint_id": self.random.choice(waiting)}}
+        if decision == "approve":
+            self.approved.add(graph.get_state(config).interrupts[0].value["action_requests"][0]["args"]["what"])
+        decide(graph, config, decision)
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_turns_give_the_states_of_langgraphs_own_saver(seed: int) -> None:
+    ours, theirs, memory = Walk(seed), Walk(seed), InMemorySaver()
+    for _ in range(12):
+        states = []
+        for walk, graph in (ours, ours.worker(saver())), (theirs, theirs.worker(memory)):
+            walk.step(graph, abandons=False)
+            state = graph.get_state(walk.config)
+            messages = [one.model_dump(exclude={"id"}) for one in state.values["messages"]]
+            states.append((messages, state.next, [one.value for one in state.interrupts], walk.shop.ran))
+        assert states[0] == states[1]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_turns_at_two_sites(seed: int) -> None:
+    walk = Walk(seed)
+    name = walk.config["configurable"]["thread_id"]
+    sites = [walk.worker(saver(client)) for client in CLIENTS]
+    walk.step(sites[0], abandons=True)
+    for _ in range(3):
+        with apart(name):
+            for _ in range(walk.random.randrange(2, 6)):
+                walk.step(walk.random.choice(sites), abandons=True)
+        graph = walk.random.choice(sites)
+        for _ in range(walk.random.randrange(3)):
+            walk.step(graph, abandons=True)
+        said = " ".join(texts(graph.get_state(walk.config).values))
+        assert [mark for mark in walk.asked if mark not in said] == []
+    assert set(walk.shop.ran) <= walk.approved
+    walk.shop.check_prompts()
