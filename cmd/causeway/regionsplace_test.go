@@ -77,6 +77,9 @@ func regionsInterruptedMove(t *testing.T) {
 	us.get("/v1/spaces").is(200, `"spaces":[]`)
 	us.get("/v1/spaces/shop/sessions/s").is(421, eu.url)
 	eu.prints("being copied to us", "cluster", "regions")
+	within(t, "eu is connected to us again", func() bool { // a placing in a region that is away is refused
+		return !slices.ContainsFunc(eu.status().Regions, func(r region.Status) bool { return r.Away })
+	})
 	eu.place("shop", "us")
 	us.get("/v1/spaces").is(200, `"spaces":["shop"]`)
 	us.prints("Hello", "export", "--space", "shop")

@@ -180,42 +180,20 @@ func TestPartition(t *testing.T) {
 // TestWithoutUDP: with packets swallowed, nodes meet and stay together by TCP.
 func TestWithoutUDP(t *testing.T) {
 	t.Parallel()
-	one := run(t, settings(t, "core-1", peers.Core))
+	// A probe by TCP has the time between ProbeTimeout and the next probe. A busy machine needs much of that for the handshake.
+	patient := func(mc *memberlist.Config) { fast(mc); mc.ProbeInterval = time.Second }
+	one := runTuned(t, settings(t, "core-1", peers.Core), patient)
 	one.wall.deaf.Store(true)
 	cfg := settings(t, "core-2", peers.Core, one.Addr())
-	two := run(t, cfg)
+	two := runTuned(t, cfg, patient)
 	two.wall.deaf.Store(true)
 	one.wants(t, map[string]peers.State{"core-1": peers.Self, "core-2": peers.Alive})
 	news := func() uint64 { one.mu.Lock(); defer one.mu.Unlock(); return one.book.News() }
-	for range 10 {
-		before := news()
-		stood := standstill(time.Second) // ten probes, three times the time until a silent node is dead
-		now := news()
-		if now == before {
-			return
-		}
-		if stood < 50*time.Millisecond {
-			t.Fatalf("%d nodes were lost or came back although both answer by TCP", now-before)
-		}
-		t.Logf("this machine stood still for %v: looking again", stood)
-		one.wants(t, map[string]peers.State{"core-1": peers.Self, "core-2": peers.Alive})
+	before := news()
+	<-time.After(6 * time.Second) // twice the time until a silent node is dead
+	if changes := news() - before; changes > 0 {
+		t.Errorf("%d nodes were lost or came back although both answer by TCP", changes)
 	}
-	t.Error("nodes were lost or came back each time, or this machine is too busy to tell")
-}
-
-// standstill watches the process for a time, and gives the longest pause in which it did
-// not run: no node answers then.
-func standstill(d time.Duration) (longest time.Duration) {
-	const every = 5 * time.Millisecond
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	began := time.Now()
-	for last := began; last.Sub(began) < d; {
-		<-tick.C
-		now := time.Now()
-		longest, last = max(longest, now.Sub(last)-every), now
-	}
-	return longest
 }
 
 // stranger speaks memberlist and says what it likes.
