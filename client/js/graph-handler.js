@@ -2,7 +2,7 @@
 
 import { ATTEMPTS } from "./serve-conversation.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";
-import { CHECK, isAnswer } from "./threads/publishing.js";
+import { CHECK, isAnswer, published } from "./threads/publishing.js";
 import { INPUT, TURN } from "./threads/run.js";
 
 /** Gives the prefix and the channel of a CausewaySaver, and the session of a thread. */
@@ -13,18 +13,20 @@ const NOT_SPEAKING = /(^|\.)(tools|before_model|before_agent|pre_model_hook)$/; 
 /** @type {typeof import("./langgraph.js").graphHandler} */
 export const graphHandler = (given, { context, config = {}, streams } = {}) => {
   const graph = given.graph ?? given; // an agent of LangChain wraps its graph
-  const { prefix, channel } = graph.checkpointer?.[INSIDE] ?? {};
+  const { prefix, channel, publish } = graph.checkpointer?.[INSIDE] ?? {};
   if (!channel) throw new TypeError("compile the graph with a CausewaySaver that has a channel for messages");
-  const checked = Object.keys(graph.nodes).some((node) => CHECK.test(node) && !node.startsWith("HumanInTheLoop"));
+  const checked = publish !== published || Object.keys(graph.nodes).some((node) => CHECK.test(node) && !node.startsWith("HumanInTheLoop"));
   const speaks = streams ?? ((node) => !checked && !NOT_SPEAKING.test(node));
 
   return async (turn) => {
     if (!turn.session.id.startsWith(prefix)) throw new Error(`the session ${turn.session.id} is no thread: give the CausewaySaver the prefix ""`);
     const own = { ...config.configurable, thread_id: turn.session.id.slice(prefix.length), [TURN]: turn.id };
     const state = await graph.getState({ configurable: { ...own, [INPUT]: true } });
-    if (answered(state, channel, turn.question.id)) return "";
+    const paused = state.tasks.some(({ interrupts }) => interrupts?.length) || atBreakpoint(graph, state);
+    const later = after(state.values[channel], turn.question.id);
+    if (later.length && (paused || !state.tasks.length && later.some(isAnswer))) return ""; // an earlier run has seen the question
     // The last attempt tells the model of the failure.
-    const resumes = state.metadata?.turn === turn.id && state.next.length > 0 && turn.attempt < ATTEMPTS;
+    const resumes = state.metadata?.turn === turn.id && state.tasks.length > 0 && !paused && turn.attempt < ATTEMPTS;
     const options = { ...config, configurable: { ...own, [INPUT]: !resumes }, context: context?.(turn), signal: turn.signal, streamMode: "messages" };
     for await (const [message, about] of await given.stream(resumes ? null : { [channel]: [] }, options)) {
       const nested = about.langgraph_checkpoint_ns?.includes("|");
@@ -35,13 +37,21 @@ export const graphHandler = (given, { context, config = {}, streams } = {}) => {
 };
 
 /**
- * Whether the run of an earlier question has seen a question too.
- * @param {any} state
- * @param {string} channel
+ * The messages that follow a question.
+ * @param {any[] | undefined} list
  * @param {string} question
  */
-function answered({ values, next, tasks }, channel, question) {
-  const messages = (values[channel] ?? []).filter(isMessage), at = messages.findIndex(({ id }) => nameOf(id ?? "") === question);
-  const later = at < 0 ? [] : messages.slice(at + 1);
-  return later.length > 0 && (tasks.some(({ interrupts }) => interrupts?.length) || !next.length && later.some(isAnswer));
+function after(list, question) {
+  const messages = (list ?? []).filter(isMessage), at = messages.findIndex(({ id }) => nameOf(id ?? "") === question);
+  return at < 0 ? [] : messages.slice(at + 1);
+}
+
+/**
+ * Whether a person may have to allow the next step. A step that has begun was allowed.
+ * @param {any} graph
+ * @param {any} state
+ */
+function atBreakpoint({ interruptBefore = [], interruptAfter = [] }, { next, tasks }) {
+  const stops = interruptAfter.length > 0 || interruptBefore === "*" || next.some((node) => interruptBefore.includes(node));
+  return next.length > 0 && stops && !tasks.some(({ error, result }) => error || result);
 }

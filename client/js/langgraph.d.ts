@@ -73,7 +73,7 @@ export interface HandlerOptions {
   context?: (turn: Turn) => unknown;
   /** Is added to the run's config. */
   config?: RunnableConfig;
-  /** Whether the words of a node's model are streamed. By default not in nodes for tools and summaries, nor if a node checks answers. */
+  /** Whether the words of a node's model are streamed. By default not in nodes for tools and summaries, nor if a node or publish checks answers. */
   streams?: (node: string) => boolean;
 }
 

@@ -9,7 +9,7 @@ import { Link } from "./threads/link.js";
 import { giveIds } from "./threads/messages.js";
 import { START, published } from "./threads/publishing.js";
 import { BEGINNING, Reader } from "./threads/reader.js";
-import { runOf } from "./threads/run.js";
+import { SEEN, runOf } from "./threads/run.js";
 import { Writer } from "./threads/writer.js";
 
 export { graphHandler } from "./graph-handler.js";
@@ -46,7 +46,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
     const opening = (id) => ({ ...open, labels: { ...open?.labels, ...labels?.(id), kind: "langgraph" } });
     this.#setup = { client, prefix, opening, timeout, secret, serde: this.serde, plain: !serde };
     this.#rules = { messages, channels, onConflict, publish };
-    this[INSIDE] = { prefix, channel: messages, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
+    this[INSIDE] = { prefix, channel: messages, publish, sessionOf: (id) => this.#with(id, (link) => link.opened()) };
   }
 
   /** Two nodes that are apart may both write the fifth version of a channel: the fraction tells them apart. */
@@ -60,6 +60,7 @@ export class CausewaySaver extends BaseCheckpointSaver {
       const latest = !ns && (!id || id === this.#reader(link).heads()[0]?.id), entry = !latest && await find(link, config);
       const found = await link.reading(() => (latest ? this.#latest(link, Boolean(id), runOf(config)) : entry && this.#reader(link).stored(entry)));
       if (!found) return undefined;
+      if (SEEN in config.configurable) found.config.configurable[SEEN] ??= "{}"; // LangGraph would otherwise hand the caller's old note on
       const unmerged = () => [...link.thread.heads(""), ...this.#reader(link).waiting()];
       if (latest || (await link.reading(unmerged)).includes(entry)) link.thread.visited.delete(found.checkpoint.id);
       else if (!ns) link.thread.visited.set(id, this.#reader(link).visit()); // what continues this checkpoint is a fork by time travel

@@ -6,6 +6,7 @@ import { codeOf } from "./adapter.js";
 import { INSIDE } from "./graph-handler.js";
 import { isJson } from "./threads/messages.js";
 
+const TOOL = "langgraph.call"; // in the ledger
 const PAUSED = "paused"; // the result of a call that has stopped at an interrupt, and may be claimed again
 const REFUSALS = {
   tool_claimed: "This call was not run here, because it was begun before. Its outcome is not known.",
@@ -19,7 +20,9 @@ export const toolClaims = (saver, { tools, offline = true } = {}) => ({
     const { id, name, args } = request.toolCall;
     if (tools && !tools.includes(name)) return run(request);
     const session = await saver[INSIDE].sessionOf(request.runtime.configurable.thread_id);
-    const tool = await claim(session, { tool: name, arguments: { call: id, with: args }, by: `agent-${randomUUID().slice(-12)}`, fallback: offline });
+    // A person may edit the arguments, and a model may use an id again. So the call's message names it.
+    const caller = request.state?.messages?.findLast((message) => message.tool_calls?.some((call) => call.id === id));
+    const tool = await claim(session, { tool: TOOL, arguments: { call: id, of: caller?.id ?? args }, by: `agent-${randomUUID().slice(-12)}`, fallback: offline });
     if (tool.status === "done") return new ToolMessage({ content: tool.result, tool_call_id: id, name, status: tool.failed ? "error" : "success" });
     let outcome;
     try {

@@ -98,9 +98,10 @@ def test_reload_and_takeover(context: BrowserContext) -> None:
 
     click(desk, "Hand back")
     expect(one.locator("#notice")).to_be_hidden()
-    say(one, "Count to 20.")
-    say(one, "Where is parcel 5?")  # without waiting for the first answer
-    expect(two.locator(ANSWERS)).to_contain_text(["this is Kim", "19 20", "Parcel 5 has not arrived."])
+    say(one, "Count to 100.")
+    expect(one.get_by_text("(scripted) 1 2 3")).to_be_visible()  # questions that wait together get one answer
+    say(one, "Where is parcel 5?")  # without waiting for the end of the first answer
+    expect(two.locator(ANSWERS)).to_contain_text(["this is Kim", "99 100", "Parcel 5 has not arrived."])
     expect(two.locator("article")).to_have_count(7)  # four questions and three answers
 
 

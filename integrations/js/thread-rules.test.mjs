@@ -41,7 +41,7 @@ function builderOf(delta, ran) {
     .addEdge(START, "model").addEdge("model", "check.after_model").addConditionalEdges("check.after_model", route).addEdge("tool", "model");
 }
 
-for (const { name, delta, steps } of stories) {
+for (const { name, delta, before, steps } of stories) {
   test(name, async () => {
     const id = randomUUID(), ran = [], builder = builderOf(delta, ran), at = (checkpoint_id) => ({ configurable: { thread_id: id, checkpoint_id } });
     const stored = async () => (await clients[0].session(id).messages()).messages;
@@ -78,7 +78,7 @@ for (const { name, delta, steps } of stories) {
 
     /** Each step has a new worker. */
     async function run(step, site = 0) {
-      const graph = builder.compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "" }) });
+      const graph = builder.compile({ checkpointer: new CausewaySaver(clients[site], { prefix: "" }), interruptBefore: before });
       const config = { configurable: { thread_id: id, resolved: step.resolved } }, resume = step.resume && new Command({ resume: step.resume });
       if (step.say) await graph.invoke({ messages: [new HumanMessage(step.say)] }, config);
       else if (step.ask) {

@@ -10,7 +10,7 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
-from causeway_sync import AsyncClient, Client
+from causeway_sync import AsyncClient, Client, Turn
 from causeway_sync.langgraph import AmbiguousResume, CausewaySaver, GraphHandler, ToolClaims
 from langchain.agents import create_agent
 from langchain.agents.middleware import HumanInTheLoopMiddleware, SummarizationMiddleware, after_model, wrap_tool_call
@@ -18,6 +18,7 @@ from langchain_core.language_models import BaseChatModel
 from langchain_core.messages import AIMessage, AIMessageChunk, HumanMessage, RemoveMessage
 from langchain_core.outputs import ChatGeneration, ChatGenerationChunk, ChatResult
 from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Command, interrupt
 
 from conftest import EDGES, cut
@@ -206,6 +207,56 @@ def test_a_handler_in_a_thread_stores_no_answer_after_a_takeover(name: str) -> N
     assert shown(name) == ["hello"]
 
 
+def answer_turn(graph: Any, name: str, question: str, attempt: int = 1) -> None:
+    """Runs the handler as `serve` does."""
+    session = CLIENTS[0].session(name)
+    session.open()
+    if attempt == 1 and question not in shown(name):
+        session.append({"id": question, "role": "user", "content": question})
+    GraphHandler(graph)(Turn({"id": question}, {}, f"answer-to-{question}", attempt, print, session))
+
+
+def test_the_handler_publishes_an_answer_whose_last_checkpoint_was_lost(name: str) -> None:
+    class Failing(CausewaySaver):
+        def put(self, config: Any, checkpoint: Any, *more: Any) -> Any:
+            if "re hello" in texts(checkpoint["channel_values"]):
+                raise ConnectionError
+            return super().put(config, checkpoint, *more)
+
+    shop = Shop()
+    with pytest.raises(ConnectionError):
+        answer_turn(shop.agent(Failing(CLIENTS[0], prefix="")), name, "hello")
+    answer_turn(shop.agent(saver()), name, "hello", attempt=2)
+    assert (shown(name), len(shop.prompts)) == (["hello", "re hello"], 1)
+
+
+def test_the_handler_passes_no_breakpoint(name: str) -> None:
+    shop = Shop()
+    graph = create_agent(Model(prompts=[]), [shop.pay], checkpointer=saver(), interrupt_before=["tools"])
+    for attempt in (1, 2):
+        answer_turn(graph, name, "pay:5", attempt)
+    assert (shop.ran, graph.get_state(thread(name)).next) == ([], ("tools",))
+
+
+def test_a_question_during_a_run_with_a_working_message(name: str) -> None:
+    def draft(state: Any) -> Any:
+        if "b" not in shown(name):
+            CLIENTS[0].session(name).append({"id": "b", "role": "user", "content": "b"})
+        return {"messages": [AIMessage("draft")]}
+
+    def review(state: Any) -> Any:
+        return {"messages": [AIMessage("re " + state["messages"][-2].text)]}
+
+    builder = StateGraph(MessagesState).add_node(draft).add_node("idle", lambda _: {}).add_node(review, defer=True)
+    builder.add_edge(START, "draft").add_edge(START, "idle").add_edge(["draft", "idle"], "review")
+    for question in "ab":
+        answer_turn(builder.compile(checkpointer=saver()), name, question)
+    assert shown(name) == ["a", "b", "re a", "re b"]
+    CLIENTS[0].session(name).redact("answer-to-b")
+    history = builder.compile(checkpointer=saver()).get_state_history(thread(name))
+    assert not any("re b" in texts(one.values) for one in history)
+
+
 def claiming(shop: Shop, site: int, *middleware: Any, **options: Any) -> Any:
     own = saver(CLIENTS[site])
     return shop.agent(own, *middleware, wrap_tool_call(ToolClaims(own, **options).wrap))
@@ -218,7 +269,8 @@ def test_a_claimed_call_runs_once(name: str) -> None:
     seen = one.get_state(thread(name)).config
     until(lambda: two.get_state(thread(name)).interrupts)
     assert texts(decide(one, seen, "approve"))[-2] == "paid 5"
-    assert texts(decide(two, seen, "approve"))[-2] in (
+    edit = {"type": "edit", "edited_action": {"name": "pay", "args": {"what": "900"}}}
+    assert texts(two.invoke(Command(resume={"decisions": [edit]}), seen))[-2].split("\n")[-1] in (
         "paid 5",
         "This call was not run here, because it was begun before. Its outcome is not known.",
     )

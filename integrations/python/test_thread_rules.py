@@ -55,8 +55,8 @@ class Notes(TypedDict):
 
 
 class Story:
-    def __init__(self, name: str, delta: int | None) -> None:
-        self.name, self.ran = name, []
+    def __init__(self, name: str, delta: int | None, before: list[str] | None) -> None:
+        self.name, self.ran, self.before = name, [], before
         reducer = DeltaChannel(fold, snapshot_frequency=delta) if delta else add_messages
         state = TypedDict("state", {"messages": Annotated[list, reducer], "mood": str, "summary": str})  # noqa: UP013
         notes = StateGraph(Notes).add_node("add", lambda _: {"count": 1}).add_edge(START, "add")
@@ -72,7 +72,7 @@ class Story:
 
     def run(self, step: dict[str, Any], site: int = 0) -> None:
         """Each step has a new worker."""
-        graph = self.builder.compile(checkpointer=CausewaySaver(CLIENTS[site], prefix=""))
+        graph = self.builder.compile(checkpointer=CausewaySaver(CLIENTS[site], prefix=""), interrupt_before=self.before)
         config, session = thread(self.name), CLIENTS[site].session(self.name)
         if "resolved" in step:
             config["configurable"]["resolved"] = step["resolved"]
@@ -135,6 +135,6 @@ class Story:
 
 @pytest.mark.parametrize("given", STORIES, ids=lambda one: one["name"])
 def test_story(name: str, given: dict[str, Any]) -> None:
-    story = Story(name, given.get("delta"))
+    story = Story(name, given.get("delta"), given.get("before"))
     for step in given["steps"]:
         story.run(step)

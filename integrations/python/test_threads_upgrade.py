@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from causeway_sync import CausewayError, Problem
 from causeway_sync._threads import link
+from langchain_core.messages import RemoveMessage
 from langgraph.types import Command
 
 from test_threads import agent, builder, call, say, shown, state, texts, thread
@@ -36,19 +37,35 @@ def as_released(name: str, tmp_path: Path) -> None:
 
 def test_old_and_new_workers_take_turns(name: str, tmp_path: Path) -> None:
     graph, large = agent(prefix="lg:"), os.urandom(200_000).hex()
-    released(name, tmp_path, 'say(graph, name, "tea", cart=["tea"])')
+    released(name, tmp_path, 'say(graph, name, "tea", cart=["tea"], visits=1)')
+    say(graph, name, "salt", cart=["salt"], visits=1)
+    released(name, tmp_path, 'say(graph, name, "oil", cart=["oil"], visits=1)')
     want = [*say(graph, name, "buy1", cart=["milk"], mood=large), "yes", "re yes"]
+    assert want[:7:2] == ["tea", "salt", "oil", "buy1"]
     program = 'got = graph.invoke(Command(resume="yes"), thread(name)); print(texts(got), len(got["mood"]))'
     assert released(name, tmp_path, program) == f"{want} {len(large)}\n"
     assert say(graph, name, "jam", cart=["jam"]) == [*want, "jam", "re jam"]
-    assert graph.get_state(thread(name)).values["cart"] == ["tea", "milk", "jam"]
+    found = graph.get_state(thread(name)).values
+    assert (found["cart"], found["visits"]) == (["tea", "salt", "oil", "milk", "jam"], 3)
+
+
+def test_a_turn_of_an_old_worker_undoes_no_removal_or_redaction(name: str, tmp_path: Path) -> None:
+    graph = agent(prefix="lg:")
+    say(graph, name, "first")
+    released(name, tmp_path, 'say(graph, name, "tea")')
+    say(graph, name, "milk")
+    tea, milk = (one for one in graph.get_state(thread(name)).values["messages"] if one.text in ("tea", "milk"))
+    graph.update_state(thread(name), {"messages": [RemoveMessage(tea.id)]})
+    call("DELETE", f"lg:{name}/messages/{milk.id}")
+    released(name, tmp_path, 'say(graph, name, "jam")')
+    assert [text for text in say(graph, name, "on") if not text.startswith("re ")] == ["first", "jam", "on"]
 
 
 def test_an_old_worker_in_a_new_thread_loses_no_turn(name: str, tmp_path: Path) -> None:
     graph = agent(prefix="lg:", channels=builder().channels)
     say(graph, name, "tea", cart=["tea"])
     released(name, tmp_path, 'say(graph, name, "milk", cart=["milk"])')
-    assert sorted(say(graph, name, "jam")) == ["jam", "milk", "re jam", "re milk", "re tea", "tea"]
+    assert say(graph, name, "jam") == ["tea", "re tea", "milk", "re milk", "jam", "re jam"]
     assert released(name, tmp_path, "print(graph.get_state(thread(name)).values['cart'])") == "['tea', 'milk']\n"
 
 

@@ -6,11 +6,12 @@
 
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { deflateSync, inflateSync } from "node:zlib";
-import { ERROR, INTERRUPT, RESUME, compareWritesSortKeys, writesSortKey } from "@langchain/langgraph-checkpoint";
+import { ERROR, INTERRUPT, RESUME, TASKS, compareWritesSortKeys, writesSortKey } from "@langchain/langgraph-checkpoint";
 
 /** @typedef {Record<string, any>} Entry */
 
 export const KEY = "langgraph"; // in the context
+export const TRIGGER = "branch:to:"; // begins the channel that starts a node
 export const KEPT = "k"; // begins the keys whose large values a node keeps after they have left the context
 export const PIECE = 180_000; // characters; a node moves a longer value to a file, and one before 0.4.0 removes that file too early
 const MOST_SPLIT = 2 << 20; // characters; a longer entry goes into a file all the same, as a context has at most 8 MiB
@@ -166,14 +167,26 @@ export class Archive {
   }
 
   /**
-   * Whether a task of a checkpoint waits at an interrupt, and no run has gone on from the checkpoint.
+   * Whether a checkpoint waits at an interrupt or before a node, and no run has gone on from it.
    * @param {Entry} entry
    */
   waits(entry) {
-    const writes = this.writes(placeOf(entry));
+    const writes = this.writes(placeOf(entry)), sends = entry.values[TASKS] && !["[]", '{"json":[]}'].includes(JSON.stringify(entry.values[TASKS]));
     const done = new Set(writes.filter(({ channel }) => ![INTERRUPT, RESUME, ERROR].includes(channel)).map(({ task }) => task));
-    return writes.some(({ task, channel }) => channel === INTERRUPT && !done.has(task)) &&
+    const beforeNode = !writes.length && !entry.legacy && (sends || Object.keys(entry.values).some((channel) => channel.startsWith(TRIGGER)));
+    return (beforeNode || writes.some(({ task, channel }) => channel === INTERRUPT && !done.has(task))) &&
       ![...this.checkpoints.values()].some(({ parent }) => parent === entry.id);
+  }
+
+  /**
+   * The nearest checkpoint of today's form at or before one. Only those know what the state has dropped.
+   * @param {Entry | undefined} entry
+   * @returns {Entry | undefined}
+   */
+  own(entry) {
+    let found = entry;
+    while (found?.legacy) found = this.checkpoints.get(place(found.ns, found.parent));
+    return found;
   }
 
   /**

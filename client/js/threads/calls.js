@@ -4,6 +4,7 @@
 
 import { ToolMessage } from "@langchain/core/messages";
 import { SEVERAL, fromStored, isMessage, nameOf } from "./messages.js";
+import { isAnswer } from "./publishing.js";
 
 /** @typedef {import("./conversation.js").Conversation} Conversation */
 
@@ -15,6 +16,18 @@ const isResult = (value) => isMessage(value) && value.type === "tool";
 
 /** @param {any} value */
 export const isStandIn = (value) => isResult(value) && Boolean(value.id?.startsWith(STAND_IN));
+
+/**
+ * Takes a checkpoint's own copies of redacted messages out of a list. The answer to the checkpoint's turn has another id
+ * there. So if that is redacted, the answers go that are only there.
+ * @param {any} value
+ * @param {Conversation} conversation
+ * @param {string} [turn]
+ */
+export function unredacted(value, { lines }, turn) {
+  const stays = (one) => !isMessage(one) || !one.id || !lines.get(!lines.has(nameOf(one.id)) && isAnswer(one) ? turn : nameOf(one.id))?.stored.redacted;
+  return Array.isArray(value) ? value.filter(stays) : stays(value) ? value : [];
+}
 
 /**
  * The messages of a list that have a stand-in among the results of their calls.
@@ -45,7 +58,7 @@ export function paired(messages, conversation, given) {
   const closed = new Set([...given, ...redacted.filter(({ role }) => role === "tool").map(({ id }) => conversation.caller(id))]);
   const found = [], gone = new Set(redacted.map(({ id }) => id));
   let waiting = new Set(); // the last calls, while they lack a result
-  for (const message of [...messages, undefined]) {
+  for (const message of [...unredacted(messages, conversation), undefined]) {
     if (!isResult(message)) {
       for (const id of waiting) found.push(new ToolMessage({ content: NO_RESULT, id: STAND_IN + id, tool_call_id: id, status: "error" }));
       waiting = new Set(isMessage(message) && closed.has(nameOf(message.id ?? "")) ? message.tool_calls?.map(({ id }) => id) : []);

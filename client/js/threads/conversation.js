@@ -166,7 +166,7 @@ export class Conversation {
     /** @type {string[][]} */
     const placed = Array.from({ length: state.length + 1 }, () => []);
     const past = (at, ...roles) => {
-      while (roles.includes(this.#role(state[at]))) at++;
+      while (at < state.length && roles.includes(this.#role(state[at]))) at++;
       return at;
     };
     let end = state.length;
@@ -188,7 +188,7 @@ export class Conversation {
       else if (!fresh.has(name) || role === "tool") continue;
       else if (role === "user" && !answered.has(name)) questions.push(name);
       else {
-        at = ahead ? past(at, "tool", ...(role === "user" ? ["assistant"] : [])) : end;
+        at = ahead ? past(at, "tool", ...(role === "user" ? ["assistant", undefined] : [])) : end;
         placed[Math.min(at, end)].push(name, ...following.get(name) ?? []);
       }
     }

@@ -1,6 +1,7 @@
 // Collects what a DeltaChannel is built of, also across merges. It does no IO.
 
 import { Lacking, place, placeOf } from "./archive.js";
+import { unredacted } from "./calls.js";
 
 /** @typedef {import("./archive.js").Entry} Entry */
 
@@ -54,7 +55,9 @@ export async function deltaHistory(values, last, channel, messages) {
     if (applied.has(entry.parent) || discards || entry.reading) continue;
     applied.add(entry.parent);
     for (const write of archive.writes(place(entry.ns, entry.parent))) {
-      if (write.channel === channel) found.writes.push([write.task, channel, await values.decode(write.value)]);
+      if (write.channel !== channel) continue;
+      const value = await values.decode(write.value);
+      found.writes.push([write.task, channel, channel === messages ? unredacted(value, values.conversation, entry.turn) : value]);
     }
   }
   return found;

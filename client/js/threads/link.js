@@ -112,7 +112,7 @@ export class Link {
       if (codeOf(error) === "session_not_found" && (error instanceof Unavailable || !this.thread.version)) this.thread.move();
       else this.#forget();
     }
-    if (this.thread.heads("").length > 1) await this.readHistory();
+    if (this.thread.legacy.size || this.thread.heads("").length > 1) await this.readHistory();
   }
 
   async #follow() {
@@ -251,7 +251,7 @@ export class Link {
     for (let tries = 0, cautious = false, inline = this.#inline, bulk = false, mirrors = false; ; tries++) {
       try {
         if (tries || !this.thread.version) await this.refresh();
-        mirrors = this.#mirrors && Date.now() < this.thread.legacyUntil;
+        mirrors = this.#mirrors && this.thread.hasOldWorkers();
         return await this.reading(() => write({ cautious, inline, bulk, mirrors }));
       } catch (error) {
         const away = error instanceof Unavailable;

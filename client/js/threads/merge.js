@@ -118,13 +118,14 @@ export class Merge {
     const channel = this.rules.channels[name];
     if (earlier === undefined || same(earlier, base)) return { value: later };
     if (same(later, base)) return { value: earlier };
-    if (channel?.operator) {
+    // A worker of 0.2.0 makes a branch without any cut, and its program names no channels. Most reducers add.
+    const old = branches.flat().some((one) => this.values.archive.checkpoints.get(one).legacy);
+    if (channel?.operator || old && !channel && (Array.isArray(base) ? base.length : typeof base === "number" && base)) {
+      const reduce = (value, updates) => (channel ? this.#reduce(channel, value, updates) : this.#add(value, updates));
       const [first, second] = await Promise.all(branches.map((branch) => this.#updates(name, branch)));
       // The reducer is sound if no task counts twice, and each side is the result of its updates alone.
       const apart = ![...first.keys()].some((task) => second.has(task));
-      if (apart && same(await this.#reduce(channel, base, first), earlier) && same(await this.#reduce(channel, base, second), later)) {
-        return { value: await this.#reduce(channel, earlier, second) };
-      }
+      if (apart && same(await reduce(base, first), earlier) && same(await reduce(base, second), later)) return { value: await reduce(earlier, second) };
     } else if ((channel || same(later, {})) && same(earlier, later)) return { value: later };
     return undefined;
   }
@@ -150,6 +151,16 @@ export class Merge {
       }
     }
     return found;
+  }
+
+  /**
+   * Applies updates as a reducer does that joins lists or adds numbers.
+   * @param {any} value
+   * @param {Map<string, any[]>} updates
+   */
+  async #add(value, updates) {
+    const all = await Promise.all([...updates.values()].flat().map((one) => this.values.decode(one)));
+    return all.reduce((sum, update) => (Array.isArray(sum) ? sum.concat(update) : sum + update), value);
   }
 
   /**

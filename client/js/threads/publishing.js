@@ -1,10 +1,11 @@
 // Decides which messages of a graph people see, and when. It does no IO; client/testdata/threads.json has the cases.
 
+import { TRIGGER } from "./archive.js";
+
 /** @typedef {import("./messages.js").Message} Message */
 
 export const START = "__start__";
 export const CHECK = /\.after_(model|agent)$|^post_model_hook$/; // the nodes that may take an answer back
-const TRIGGER = "branch:to:"; // begins the channel that starts a node
 
 /** @param {Message} message */
 export const isAnswer = (message) => message.type === "ai" && !message.tool_calls?.length;

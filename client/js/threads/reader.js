@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import { INTERRUPT, TASKS, isDeltaSnapshot, maxChannelVersion } from "@langchain/langgraph-checkpoint";
 import { digest } from "../adapter.js";
 import { Lacking, place, placeOf } from "./archive.js";
-import { openCaller, paired, withRivals } from "./calls.js";
+import { openCaller, paired, unredacted, withRivals } from "./calls.js";
 import { lineage } from "./deltas.js";
 import { CONTROL, Merge } from "./merge.js";
 import { fromStored, isMessage } from "./messages.js";
@@ -41,7 +41,10 @@ export class Reader {
     const config = (checkpoint_id) => ({ configurable: { thread_id: this.id, checkpoint_ns: ns, checkpoint_id } });
     const checkpoint = { ...await decode(entry.checkpoint), channel_versions: { ...entry.versions }, channel_values: await mapValues(entry.values, decode) };
     const messages = !now && !ns && checkpoint.channel_values[this.rules.messages];
-    if (Array.isArray(messages)) checkpoint.channel_values[this.rules.messages] = paired(messages, this.thread.conversation, new Set(entry.closed));
+    if (Array.isArray(messages)) {
+      const { conversation } = this.thread;
+      checkpoint.channel_values[this.rules.messages] = paired(unredacted(messages, conversation, entry.turn), conversation, new Set(entry.closed));
+    }
     if (checkpoint.v < 4 && parent) { // checkpoints of old formats have the sends of their parent as a channel
       const sends = this.thread.archive.writes(place(ns, parent)).filter(({ channel }) => channel === TASKS), versions = Object.values(entry.versions);
       checkpoint.channel_values[TASKS] = await Promise.all(sends.map(({ value }) => decode(value)));
@@ -78,7 +81,7 @@ export class Reader {
   unseen(kept = new Set()) {
     const heads = this.heads(), { values, thread } = this;
     if (!this.rules.messages || !heads.length) return [];
-    const dropped = values.names(heads.map(({ left }) => left)).filter((name) => !kept.has(name));
+    const dropped = values.names(heads.map((head) => thread.archive.own(head)?.left)).filter((name) => !kept.has(name));
     const seen = new Set([...values.names(heads[0].values[this.rules.messages]), ...dropped]);
     const unseen = [...thread.conversation.lines].filter(([name, { shown }]) => shown && !seen.has(name)).map(([name]) => name);
     const pending = new Set(values.names([heads[0].values[START], thread.archive.writes(placeOf(heads[0])).map(({ value }) => value)]));
@@ -167,9 +170,12 @@ export class Reader {
     const names = messages.map((one) => this.values.name(one)), present = new Set(names), caller = openCaller(messages);
     const closed = new Set([...heads.flatMap((one) => one.closed ?? []), ...fresh && caller ? [caller] : []]);
     const unseen = this.unseen(kept).filter((name) => !present.has(name)), seen = new Set(dropped);
+    // An old worker's turns are not in the session, and follow those of the earlier branch.
+    if (others.length && head.legacy) names.length = names.findLastIndex(Boolean) + 1;
     if (unseen.length) {
       const state = messages, placed = conversation.weave(names, unseen, others.length ? this.#fixed(names, values) : 0, closed.has(caller));
       messages = placed.flatMap((some, at) => [...some.map((name) => fromStored(conversation.line(name).stored)), ...state.slice(at, at + 1)]);
+      messages.push(...state.slice(placed.length));
       for (const name of placed.flat()) seen.add(name);
       const unplaced = new Set(unseen.filter((name) => !seen.has(name)));
       for (const id of unplaced.size ? withRivals(messages, conversation, unplaced) : []) merge.conflicts.add(`call:${id}`);

@@ -82,6 +82,13 @@ export class Thread {
       .map((at) => archive.checkpoints.get(at)).sort(latestFirst);
   }
 
+  /** Whether a worker of release 0.2.0 has lately written to the thread, and after a newer worker. */
+  hasOldWorkers() {
+    if (Date.now() > this.legacyUntil) return false;
+    const [last] = [...this.legacy.values()].sort(latestFirst);
+    return [...this.archive.checkpoints.values()].some(({ id, legacy }) => id < last.id && !legacy);
+  }
+
   /** The subgraphs with a memory of their own that have several branches. Those are not merged. */
   splitSubgraphs() {
     return [...new Set(this.live.map((name) => this.archive.entry(name).ns))].filter((ns) => ns && !ns.includes(":") && this.heads(ns).length > 1);

@@ -27,6 +27,8 @@ export class Writer {
   #left = new Set();
   /** @type {Set<string>} the messages of the state that stay out of the session */
   #aside = new Set();
+  /** @type {Record<string, any> | undefined} the channel of the conversation, if its last message got the turn's id */
+  #renamed;
 
   /**
    * @param {import("./link.js").Link} link
@@ -76,7 +78,8 @@ export class Writer {
       entry.values[channel] = stays && !read.merged && !parent.legacy ? former : values.shorten(await values.encode(given[channel]), former);
     }
     this.draft.entries.push(thread.archive.pack(entry));
-    if (this.draft.mirrors) await this.#mirror(entry, { ...rest, channel_versions: versions }, metadata, given, read.of ? given : changed);
+    if (!this.draft.mirrors) return;
+    await this.#mirror(entry, { ...rest, channel_versions: versions }, metadata, { ...given, ...this.#renamed }, read.of || this.#renamed ? given : changed);
   }
 
   /**
@@ -108,16 +111,17 @@ export class Writer {
    */
   async #conversation(entry, given, parent, seen) {
     const { values, channel } = this, { lines } = this.thread.conversation, former = parent?.values[channel];
-    const known = [parent?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
+    const own = this.thread.archive.own(parent), known = [own?.left, seen.filter(({ span }) => lines.has(span[1]))], isList = Array.isArray(given[channel]);
     // New input discards the writes of an unfinished step, but their messages were said.
     if (parent && isList) known.push(former, given[START] ? [] : this.#written(parent));
     const list = isList ? given[channel].filter((one) => !isStandIn(one)).map((one) => this.#apart(one)) : [];
     if (list.length && atRest(given)) list.push(this.#asAnswer(list.pop()));
+    if (this.run.turn && list.at(-1)?.id === this.run.turn) this.#renamed = { [channel]: given[channel].with(-1, list.at(-1)) };
     const messages = list.filter(isMessage);
     this.#state = messages.flatMap((one) => values.name(one) ?? []);
     this.#left = new Set(values.names(known));
     for (const name of this.#state) this.#left.delete(name);
-    this.#store(messages, values.asides(former), upcoming(Object.keys(given)), entry.id);
+    this.#store(messages, values.asides(own?.values[channel]), upcoming(Object.keys(given)), entry.id);
     if (isList) {
       entry.values[channel] = values.shorten(await values.encodeConversation(list, this.#aside), former);
       const callers = new Set([...parent?.closed ?? [], ...withStandIns(given[channel]), await this.#cutShort(list, given, parent)]);

@@ -9,7 +9,7 @@ from langchain_core.messages import AIMessageChunk, BaseMessage
 
 from ._conversation import ATTEMPTS
 from ._threads.messages import name_of
-from ._threads.publishing import CHECK, is_answer
+from ._threads.publishing import CHECK, is_answer, published
 from ._threads.run import INPUT, TURN
 from ._turn import AsyncTurn, Turn
 
@@ -21,7 +21,7 @@ class GraphHandler:
 
     The graph's checkpointer is a `CausewaySaver`. ``context`` gives the run's context for a turn, and ``config`` is
     added to the run's config. ``streams`` says whether the words of a node's model are streamed. By default they are,
-    except in nodes for tools and summaries, and in graphs with a node that checks answers.
+    except in nodes for tools and summaries, and in graphs with a node that checks answers or their own ``publish``.
     """
 
     def __init__(
@@ -36,6 +36,7 @@ class GraphHandler:
         if not rules or not rules.messages:
             raise ValueError("compile the graph with a CausewaySaver that has a channel for messages")
         checked = any(CHECK.search(node) and not node.startswith("HumanInTheLoop") for node in graph.nodes)
+        checked |= rules.publish is not published
         self._graph, self._context, self._config = graph, context, config or {}
         self._channel, self._prefix = rules.messages, graph.checkpointer._homes.prefix
         self._streams = streams or (lambda node: not checked and node.rpartition(".")[2] not in NOT_SPEAKING)
@@ -71,16 +72,23 @@ class GraphHandler:
         messages = [one for one in state.values.get(self._channel, ()) if isinstance(one, BaseMessage)]
         names = [name_of(one.id or "") for one in messages]
         later = messages[names.index(turn.question["id"]) + 1 :] if turn.question["id"] in names else []
-        # The run of an earlier question has seen this one too.
-        if later and (state.interrupts or (not state.next and any(map(is_answer, later)))):
-            return None
-        resumes = own and state.next and turn.attempt < ATTEMPTS  # the last attempt tells the model of the failure
+        paused = bool(state.interrupts) or self._at_breakpoint(state)
+        if later and (paused or (not state.tasks and any(map(is_answer, later)))):
+            return None  # an earlier run has seen the question
+        # The last attempt tells the model of the failure.
+        resumes = own and state.tasks and not paused and turn.attempt < ATTEMPTS
         return {
             "input": None if resumes else {self._channel: []},
             "config": self._config_of(turn, has_input=not resumes),
             "context": self._context(turn) if self._context else None,
             "stream_mode": "messages",
         }
+
+    def _at_breakpoint(self, state: Any) -> bool:
+        """Whether a person may have to allow the next step. A step that has begun was allowed."""
+        before, begun = self._graph.interrupt_before_nodes, any(task.error or task.result for task in state.tasks)
+        stops = self._graph.interrupt_after_nodes or before == "*" or set(before).intersection(state.next)
+        return bool(state.next and stops and not begun)
 
     def _say(self, turn: Turn | AsyncTurn, message: BaseMessage, about: Mapping[str, Any]) -> None:
         if isinstance(message, AIMessageChunk) and self._streams(about["langgraph_node"]):

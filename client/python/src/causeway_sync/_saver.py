@@ -27,7 +27,7 @@ from ._threads.archive import INTERRUPT, RESUME, Entry, Foreign, Place, place_of
 from ._threads.link import Link
 from ._threads.merge import Rules
 from ._threads.reader import BEGINNING, Reader, config_of
-from ._threads.run import Run, run_of
+from ._threads.run import SEEN, Run, run_of
 from ._threads.thread import Draft, Thread
 from ._threads.values import Values
 from ._threads.writer import Task, Writer
@@ -70,6 +70,8 @@ class SaverSteps:
         else:
             return None
         if found:
+            if SEEN in config["configurable"]:  # LangGraph would otherwise hand the caller's old note on
+                found.config["configurable"].setdefault(SEEN, "{}")
             self.link.handed.add(found.checkpoint["id"])
             self.link.erased.discard(found.checkpoint["id"])
         return found

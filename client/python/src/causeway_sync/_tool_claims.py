@@ -17,6 +17,7 @@ from ._types import Tool
 if TYPE_CHECKING:
     from .langgraph import CausewaySaver
 
+TOOL = "langgraph.call"  # in the ledger
 PAUSED = "paused"  # the result of a call that has stopped at an interrupt, and may be claimed again
 REFUSALS = {
     "tool_claimed": "This call was not run here, because it was begun before. Its outcome is not known.",
@@ -33,6 +34,7 @@ class ToolClaims:
 
     def __init__(self, saver: CausewaySaver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
         self._both, self._homes, self._tools, self._offline = saver._both, saver._homes, tools, offline
+        self._channel = saver._rules.messages
 
     def wrap(self, request: Any, run: Callable[[Any], Any]) -> Any:
         if not self._covers(request):
@@ -72,7 +74,11 @@ class ToolClaims:
         calls = yield from home.locate()
         if (yield from lack_of(calls)) == "session_not_found":  # LangGraph stores its checkpoints in the background
             calls = yield from home.open()
-        body = {"tool": call["name"], "arguments": {"call": call["id"], "with": call["args"]}}
+        # A person may edit the arguments, and a model may use an id again. So the call's message names it.
+        state, channel = request.state, self._channel or "messages"
+        messages = state.get(channel, ()) if isinstance(state, dict) else getattr(state, channel, ())
+        callers = (m.id for m in reversed(messages) for one in getattr(m, "tool_calls", ()) if one["id"] == call["id"])
+        body: dict[str, Any] = {"tool": TOOL, "arguments": {"call": call["id"], "of": next(callers, call["args"])}}
         body.update(by="agent-" + secrets.token_hex(8), fallback=self._offline)
         try:
             tool = yield from calls.claim("-", body)

@@ -23,6 +23,7 @@ Place: TypeAlias = tuple[str, str]  # namespace and id of a checkpoint
 
 KEY = "langgraph"  # in the context
 FORMAT = "py1"
+TRIGGER = "branch:to:"  # begins the channel that starts a node
 INTERRUPT, RESUME = "__interrupt__", "__resume__"
 KEPT = "k"  # begins the keys whose large values a node keeps after they have left the context
 PIECE = 180_000  # characters; a node moves a longer value to a file, and one before 0.4.0 removes that file too early
@@ -157,12 +158,25 @@ class Archive:
         return [(key[1], channel, value) for key, channel, value in sorted(found.values(), key=lambda one: one[0])]
 
     def waits(self, entry: Entry) -> bool:
-        """Whether a task of a checkpoint waits at an interrupt, and no run has gone on from the checkpoint."""
-        writes = self.writes(place_of(entry))
-        done = {task for task, channel, _ in writes if channel not in (INTERRUPT, RESUME, "__error__")}
-        if not any(channel == INTERRUPT and task not in done for task, channel, _ in writes):
+        """Whether a checkpoint waits at an interrupt or before a node, and no run has gone on from it."""
+        writes, values = self.writes(place_of(entry)), entry["values"]
+        sends = values.get("__pregel_tasks", []) not in ([], {"json": []})
+        before_node = not writes and not entry.get("legacy") and (sends or any(TRIGGER in one for one in values))
+        if not before_node and not self.interrupts(entry):
             return False
         return not any(one["parent"] == entry["id"] for one in self.checkpoints.values())
+
+    def interrupts(self, entry: Entry) -> list[tuple[str, str, Any]]:
+        """The writes by which the unfinished tasks of a checkpoint ask for a decision."""
+        writes = self.writes(place_of(entry))
+        done = {task for task, channel, _ in writes if channel not in (INTERRUPT, RESUME, "__error__")}
+        return [write for write in writes if write[1] == INTERRUPT and write[0] not in done]
+
+    def own(self, entry: Entry) -> Entry:
+        """The nearest checkpoint of today's form at or before one. Only those know what the state has dropped."""
+        while entry.get("legacy"):
+            entry = self.checkpoints.get((entry["ns"], entry["parent"]), {})
+        return entry
 
     def with_values(self, names: Iterable[str]) -> list[str]:
         """The long values that some entries need, and then these entries."""

@@ -8,10 +8,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any
 
-from langchain_core.messages import AIMessage, ToolMessage
+from langchain_core.messages import AIMessage, BaseMessage, ToolMessage
 
 from .conversation import Conversation
 from .messages import SEVERAL, from_stored, name_of
+from .publishing import is_answer
 
 STAND_IN = "no-result-"  # begins the id of a message that stands in for a result
 NO_RESULT = "This call has no result: it was interrupted, or its result was removed. It may have taken effect."
@@ -19,6 +20,22 @@ NO_RESULT = "This call has no result: it was interrupted, or its result was remo
 
 def is_stand_in(value: Any) -> bool:
     return type(value) is ToolMessage and (value.id or "").startswith(STAND_IN)
+
+
+def unredacted(value: Any, conversation: Conversation, turn: str | None) -> Any:
+    """Takes a checkpoint's own copies of redacted messages out of a list.
+
+    The answer to the checkpoint's ``turn`` has another id there. If that is redacted, all unpublished answers go.
+    """
+
+    def redacted(name: str | None) -> bool:
+        return name in conversation.lines and bool(conversation.lines[name].stored.get("redacted"))
+
+    def stays(one: Any) -> bool:
+        name = name_of(one.id) if isinstance(one, BaseMessage) and one.id else None
+        return not name or not redacted(turn if name not in conversation.lines and is_answer(one) else name)
+
+    return [one for one in value if stays(one)] if type(value) is list else value if stays(value) else []
 
 
 def with_stand_ins(messages: Sequence[Any]) -> Iterator[str]:
@@ -48,6 +65,7 @@ def paired(messages: Sequence[Any], conversation: Conversation, closed: Collecti
     redacted = [name for name, line in conversation.lines.items() if line.stored.get("redacted")]
     if not redacted and not closed:
         return list(messages)
+    messages = unredacted(list(messages), conversation, None)
     closed = {*closed, *(conversation.caller(name) or "" for name in redacted if conversation.role(name) == "tool")}
     found: list[Any] = []
     waiting: list[str] = []  # the last calls, while they lack a result

@@ -175,7 +175,7 @@ class Conversation:
                 if role == "user" and name not in answered:
                     questions.append(name)
                     continue
-                at = self._past(state, at, ("tool", "assistant") if role == "user" else ("tool",)) if ahead else end
+                at = self._past(state, at, ("tool", "assistant", "") if role == "user" else ("tool",)) if ahead else end
                 placed.setdefault(min(at, end), []).extend([name, *following.get(name, ())])
         placed.setdefault(end, []).extend(questions)
         return placed

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from langgraph.checkpoint.base import DeltaChannelHistory
 
 from .archive import Archive, Entry, Lacking, Place, place_of
+from .calls import unredacted
 from .values import Values
 
 WOVEN = "00000000-0000-0000-0000-000000000000"  # stands for the task that wrote other programs' messages
@@ -48,6 +49,9 @@ def history(values: Values, last: Entry, channel: str, messages: str | None) -> 
         discards = entry["id"] not in line and values.decode(entry["metadata"]).get("source") in ("input", "fork")
         if entry["parent"] not in applied and not discards and not entry.get("reading"):
             applied.add(entry["parent"])
-            writes = archive.writes((entry["ns"], entry["parent"]))
-            found["writes"] += [(task, name, values.decode(value)) for task, name, value in writes if name == channel]
+            for task, name, encoded in archive.writes((entry["ns"], entry["parent"])):
+                if name == channel:
+                    value = values.decode(encoded)
+                    value = unredacted(value, values.conversation, entry.get("turn")) if name == messages else value
+                    found["writes"].append((task, name, value))
     return found

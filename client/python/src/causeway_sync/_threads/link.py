@@ -214,7 +214,7 @@ class Link:
             if not self.thread.version:
                 yield from self._open()
                 continue
-            mirrors = self.mirrors and time.time() < self.thread.legacy_until
+            mirrors = self.mirrors and self.thread.has_old_workers()
             try:
                 return (yield from self._try(plan, Draft(cautious, inline, bulk, [] if mirrors else None)))
             except Lacking:

@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from copy import deepcopy
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from langchain_core.messages import BaseMessage
@@ -121,14 +122,19 @@ class Merge:
         if self._same(later, base):
             return earlier, False
         channel = self.rules.channels.get(name)
-        if hasattr(channel, "operator"):
+        reduce: Callable[[Any, Mapping[str, Sequence[Any]]], Any] | None
+        reduce = partial(_reduce, channel) if hasattr(channel, "operator") else None
+        # A worker of 0.2.0 makes a branch without any cut, and its program names no channels. Most reducers add.
+        old = any(self.archive.checkpoints[place].get("legacy") for place in (*ours, *theirs))
+        if old and channel is None and type(base) in (list, int, float) and base:
+            reduce = _add
+        if reduce:
             first, second = self._updates(name, ours), self._updates(name, theirs)
             # The reducer is sound if no task counts twice, and each side is the result of its updates alone.
             if first.keys().isdisjoint(second) and all(
-                self._same(_reduce(channel, base, updates), side)
-                for updates, side in ((first, earlier), (second, later))
+                self._same(reduce(base, updates), side) for updates, side in ((first, earlier), (second, later))
             ):
-                return _reduce(channel, earlier, second), False
+                return reduce(earlier, second), False
         elif (channel is not None or self._same(later, {})) and self._same(earlier, later):
             return later, False
         if self.rules.on_conflict:
@@ -162,6 +168,15 @@ def _overwrites(update: Any) -> bool:
     if type(update) is list:
         return any(isinstance(one, BaseMessage) and one.id == "__remove_all__" for one in update)
     return type(update).__name__ == "Overwrite" or (isinstance(update, dict) and "__overwrite__" in update)
+
+
+def _add(value: Any, updates: Mapping[str, Sequence[Any]]) -> Any:
+    """Applies updates as `operator.add` does. The result is ABSENT if one of them has another type."""
+    for update in (one for some in updates.values() for one in some):
+        if type(update) is not type(value):
+            return ABSENT
+        value = value + update
+    return value
 
 
 def _reduce(channel: Any, value: Any, updates: Mapping[str, Sequence[Any]]) -> Any:

@@ -8,10 +8,10 @@ from typing import Any
 
 from langchain_core.messages import BaseMessage
 
+from .archive import TRIGGER
 from .messages import role_of
 
 START = "__start__"
-TRIGGER = "branch:to:"  # begins the channel that starts a node
 CHECK = re.compile(r"\.after_(model|agent)$|^post_model_hook$")  # the nodes that may take an answer back
 
 
@@ -34,4 +34,4 @@ def upcoming(channels: Iterable[str]) -> list[str]:
 def at_rest(values: Mapping[str, Any]) -> bool:
     """Whether a run ends with the checkpoint that has these values."""
     waiting = (value for channel, value in values.items() if channel.startswith(("join:", "__pregel_tasks")))
-    return START not in values and not upcoming(values) and not any(waiting)
+    return START not in values and not upcoming(values) and not any(any(value or ()) for value in waiting)

@@ -11,7 +11,7 @@ from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import CheckpointTuple
 
 from .archive import INTERRUPT, Entry, Lacking, Place, place_of, text_of
-from .calls import open_caller, paired, with_rivals
+from .calls import open_caller, paired, unredacted, with_rivals
 from .deltas import lineage
 from .merge import CONTROL, Merge, Rules
 from .messages import from_stored
@@ -44,6 +44,7 @@ class Reader:
         checkpoint["channel_versions"] = dict(entry["versions"])
         checkpoint["channel_values"] = {key: decode(one, at) for key, one in entry["values"].items() if key != skipped}
         if not ns and type(messages := checkpoint["channel_values"].get(channel := self.rules.messages)) is list:
+            messages = unredacted(messages, self.thread.conversation, entry.get("turn"))
             checkpoint["channel_values"][channel] = paired(messages, self.thread.conversation, entry.get("closed", ()))
         metadata = decode(entry["metadata"])
         metadata.update({name: entry[name] for name in ("unresolved", "turn") if name in entry})
@@ -74,7 +75,7 @@ class Reader:
         if not self.rules.messages or not (heads := self.heads()):
             return []
         stored, names = heads[0]["values"], self.values.names
-        seen = set(names([head.get("left", []) for head in heads])).difference(kept)
+        seen = set(names([self.thread.archive.own(head).get("left", []) for head in heads])).difference(kept)
         seen.update(names(stored.get(self.rules.messages, [])))
         new = [name for name, line in self.thread.conversation.lines.items() if name not in seen and line.shown]
         pending = [stored.get(START, []), *(one for _, _, one in self.thread.archive.writes(place_of(heads[0])))]
@@ -147,10 +148,11 @@ class Reader:
         """Keeps a decision that names no interrupt from reaching a task. It may be meant for another branch."""
         archive, values = self.thread.archive, found.checkpoint["channel_values"]
         note["waiting"] = [one["id"] for one in waiting]
-        if archive.waits(head):  # LangGraph refuses such a decision if it knows of several interrupts
+        if archive.waits(head):
             note["waiting"].insert(0, head["id"])
-            writes = (write for one in waiting for write in archive.writes(place_of(one)) if write[1] == INTERRUPT)
-            cast(list[Any], found.pending_writes).extend((*write[:2], self.values.decode(write[2])) for write in writes)
+        others = [(*write[:2], self.values.decode(write[2])) for one in waiting for write in archive.interrupts(one)]
+        if others and archive.interrupts(head):  # LangGraph refuses such a decision if it knows of several interrupts
+            cast(list[Any], found.pending_writes).extend(others)
         else:
             for channel in [channel for channel in values if channel.startswith(CONTROL)]:
                 del values[channel]
@@ -181,6 +183,8 @@ class Reader:
             closed.add(caller)
         present = set(names)
         new = [name for name in self.unseen(merge.kept) if name not in present]
+        while len(heads) > 1 and head.get("legacy") and names and not names[-1]:
+            names.pop()  # an old worker's turns are not in the session, and follow those of the earlier branch
         first = self._fixed(names, values, channel) if len(heads) > 1 else 0
         placed = conversation.weave(names, new, first, caller in closed) if new else {}
         for at in sorted(placed, reverse=True):

@@ -80,6 +80,13 @@ class Thread:
             places.add(max(old | places))
         return [archive.checkpoints[one] for one in sorted(places - archive.continued - archive.deleted, reverse=True)]
 
+    def has_old_workers(self) -> bool:
+        """Whether a worker of release 0.2.0 has lately written to the thread, and after a newer worker."""
+        if time.time() > self.legacy_until:
+            return False
+        last = max(one["id"] for one in self.legacy.values())
+        return any(one["id"] < last and not one.get("legacy") for one in self.archive.checkpoints.values())
+
     def split_subgraphs(self) -> set[str]:
         """The subgraphs with a memory of their own that have several branches. Those are not merged."""
         spaces = {self.archive.entries[name].get("ns", "") for name in self.live}

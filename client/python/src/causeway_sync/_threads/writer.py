@@ -46,6 +46,7 @@ class Writer:
         self.state: list[str] = []  # the messages that a new one follows
         self.left: set[str] = set()  # the messages that the state has dropped
         self.aside: set[str] = set()  # the messages of the state that stay out of the session
+        self.renamed: dict[Any, Any] = {}  # the channel of the conversation, if its last message got the turn's id
 
     def checkpoint(
         self,
@@ -96,8 +97,8 @@ class Writer:
                 entry["values"][channel] = values.shorten(values.encode(value), former)
         self.draft.entries.append(self.thread.archive.pack(entry))
         if self.draft.mirrors is not None:
-            renewed = checkpoint["channel_values"] if read else changed
-            self.draft.mirrors += self._mirror(entry, rest, metadata, checkpoint["channel_values"], renewed)
+            given = checkpoint["channel_values"] | self.renamed
+            self.draft.mirrors += self._mirror(entry, rest, metadata, given, given if read or self.renamed else changed)
 
     def _unresolved(self, listed: Entry, metadata: Mapping[str, Any], changed: ChannelVersions) -> Entry:
         """New input ends all interrupts, as with other checkpointers. `update_state` settles the channels it writes."""
@@ -122,20 +123,21 @@ class Writer:
     def _conversation(self, entry: Entry, given: Mapping[Any, Any], parent: Entry, seen: list[Any]) -> None:
         """Stores the messages of the state, and notes which of the session's messages the state has dropped."""
         values, messages = self.values, given.get(self.channel)
-        former = parent.get("values", {}).get(self.channel, [])
+        former, own = parent.get("values", {}).get(self.channel, []), self.thread.archive.own(parent)
         if type(messages) is list:
             closed = {*parent.get("closed", ()), *with_stand_ins(messages)}
             messages = [self._apart(message) for message in messages if not is_stand_in(message)]
             if at_rest(given) and messages and (answer := self._as_answer(messages[-1])):
-                messages[-1] = answer
+                messages[-1], self.renamed = answer, {self.channel: [*given[self.channel][:-1], answer]}
             known = values.names([former, *(one for one in seen if one["span"][1] in self.conversation.lines)])
             names = self._names(messages, known)
-            self.left = {*known, *values.names(parent.get("left", []))}
+            self.left = {*known, *values.names(own.get("left", []))}
             if parent and START not in given:  # new input discards the writes of an unfinished step
                 self.left.update(self._written(("", parent["id"])))
             self.left.difference_update(names)
             self.state = [name for name in names if name and name in self.conversation.lines]
-            aside = self.aside = self._store(messages, names, set(values.asides(former)), upcoming(given), entry["id"])
+            was_aside = set(values.asides(own.get("values", {}).get(self.channel, [])))
+            aside = self.aside = self._store(messages, names, was_aside, upcoming(given), entry["id"])
             names = [name if name in self.conversation.lines or name in aside else None for name in names]
             entry["values"][self.channel] = values.shorten(values.encode_list(messages, names, aside), former)
             if closed := closed.union(self._cut_short(messages, given, parent)).intersection(names):
