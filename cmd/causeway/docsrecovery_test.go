@@ -106,12 +106,12 @@ func TestRegionRecoveryOfDocs(t *testing.T) {
 	scan := node("clinic").attach(visit, "a scan")
 	node("us-1").shows(visit+"/files", scan)
 	node("us-1").shows(visit+"/messages", scan)
-	var said string
+	var said strings.Builder
 	for _, step := range stepsOf(t, recoveryPage, "safe/us-1.keys --data", 4) {
-		said += f.does(step)
+		said.WriteString(f.does(step))
 	}
-	if strings.Count(said, "NOT COVERED") != 1 || !strings.Contains(said, "NOT COVERED: patients, which is pinned to us") {
-		t.Errorf("the backups say:\n%s", said)
+	if strings.Count(said.String(), "NOT COVERED") != 1 || !strings.Contains(said.String(), "NOT COVERED: patients, which is pinned to us") {
+		t.Errorf("the backups say:\n%s", said.String())
 	}
 	later := node("clinic").open("default", "later", "In no backup")
 	node("eu-1").shows(later+"/messages", "In no backup")

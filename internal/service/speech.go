@@ -1,8 +1,8 @@
 package service
 
 import (
-	"errors"
 	"cmp"
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
