@@ -96,5 +96,5 @@ func behind(key []byte) string {
 
 // Save implements [inventory.Holding]. It saves the store as of one commit.
 func (n opsHolding) Save(_ context.Context, to inventory.Backup) error {
-	return n.View(to.Store)
+	return n.store.LongView(func() error { return n.View(to.Store) })
 }

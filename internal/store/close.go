@@ -66,7 +66,7 @@ func (s *Store) release() error {
 	if s.active != nil && s.failure() == nil {
 		s.settle()
 	}
-	err := s.closeFiles()
+	err := errors.Join(s.closeFiles(), s.space.close())
 	if gone := s.Sound(); errors.Is(gone, ErrGone) {
 		return errors.Join(err, gone) // Badger cannot be closed, because it has nowhere to write to
 	}

@@ -133,7 +133,7 @@ func TestRenewTombstones(t *testing.T) {
 	r := mostlyDead(t)
 	r.delete(t, 0, 1, 2)
 	r.fillUntil(t, func() bool { return r.TablesOnLevelZero() > 0 }) // more keys than one step reads, all before it
-	if err := errors.Join(r.Rewrite(1), r.RenewTombstones(t.Context())); err != nil {
+	if err := errors.Join(r.RewriteFile(1), r.RenewTombstones(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	r.compactAndLook(t, "after a compaction")
@@ -162,10 +162,10 @@ func TestOnlyThePreparedFileIsRewritten(t *testing.T) {
 	t.Parallel()
 	r := mostlyDead(t)
 	first := r.valueFiles(t)[0]
-	if err := r.Rewrite(7); !errors.Is(err, badger.ErrRejected) || r.valueFiles(t)[0] != first {
+	if err := r.RewriteFile(7); !errors.Is(err, badger.ErrRejected) || r.valueFiles(t)[0] != first {
 		t.Errorf("Rewrite of another file = %v; the files are %v", err, r.valueFiles(t))
 	}
-	if err := r.Rewrite(1); err != nil || r.valueFiles(t)[0] == first {
+	if err := r.RewriteFile(1); err != nil || r.valueFiles(t)[0] == first {
 		t.Errorf("Rewrite = %v; the files are %v", err, r.valueFiles(t))
 	}
 }

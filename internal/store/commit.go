@@ -4,13 +4,17 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
 // commitBatch makes b durable in the journal and shows it to readers. An error that is not
 // [ErrFailed] says that nothing was written.
-func (s *Store) commitBatch(b *kv.Batch) error {
+func (s *Store) commitBatch(b *kv.Batch) error { return s.commitWith(b, nil) }
+
+// commitWith is commitBatch with a drop that Badger carries out before it takes b. The drop may be nil.
+func (s *Store) commitWith(b *kv.Batch, drop *badgerdb.Drop) error {
 	if b.Size().Entries == 0 {
 		return nil
 	}
@@ -20,7 +24,8 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 		defer s.lengthy.Add(-1)
 	}
 	next := s.commit + 1
-	if err := s.prepare(next, b); err != nil {
+	atOnce := large || drop != nil // a large commit is to free its memory and its room in the journal
+	if err := s.prepare(next, b, atOnce); err != nil {
 		s.counters.refused.Add(1)
 		return err
 	}
@@ -43,8 +48,9 @@ func (s *Store) commitBatch(b *kv.Batch) error {
 	})
 	s.counters.commits.Store(next)
 	s.counters.groups.Add(1)
-	if large {
-		s.handOver(kv.Size{}) // at once, to free its memory and its room in the journal
+	if atOnce {
+		s.active.drop = drop
+		s.handOver(kv.Size{})
 	}
 	return nil
 }
@@ -67,7 +73,7 @@ func (s *Store) write(number uint64, b *kv.Batch) error {
 
 // prepare makes room for a commit. After an error nothing is written, and a later commit may
 // succeed.
-func (s *Store) prepare(next uint64, b *kv.Batch) error {
+func (s *Store) prepare(next uint64, b *kv.Batch, atOnce bool) error {
 	if err := s.ready(); err != nil {
 		return err
 	}
@@ -76,7 +82,7 @@ func (s *Store) prepare(next uint64, b *kv.Batch) error {
 			return err
 		}
 	}
-	if s.large(b.Size()) { // it is handed over as soon as it is written
+	if atOnce { // it is handed over as soon as it is written
 		if err := s.flushed(); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,180 +11,219 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/session"
 )
 
-// Compact removes from the disk all that was deleted or replaced before the call, and writes all values with the present
-// key. Reads and writes go on meanwhile. It needs [Store.Run], and room for a second copy of the live records.
+// ErrValueFile says that [Store.Compact] had to leave a damaged file on the disk. [Store.Rewrite] removes that file.
+var ErrValueFile = badgerdb.ErrValueFile
+
+// Selection says what a compaction takes off the disk.
+type Selection interface {
+	// Known returns the records that are to go in any case.
+	Known() []kv.Removed
+	// Changed is asked about each key that was written or deleted since the last complete compaction.
+	Changed(r session.Reader, key []byte, deleted bool) (kv.Removed, error)
+	// Complete reports whether later compactions need not ask about these changes again.
+	Complete() bool
+	// Owners names those to whom a record belongs. The answer is stored, so it may depend only on key and value.
+	Owners(key, value []byte) []string
+}
+
+// Compact removes from the disk what was deleted or replaced before the call, as far as it is selected. It rewrites only
+// the files that hold such bytes, a few at a time. Open views keep showing what they showed. It needs [Store.Run].
 //
-// Badger cannot say when a value has left its tables, its write-ahead files and its value log. So the live records are
-// copied into a new database, and the old database is removed. A crash at any moment leaves one of the two, whole.
-//
-// After each step of the copy, Compact pauses for as long as rest says. rest is told how long the step took.
-func (s *Store) Compact(ctx context.Context, rest func(worked time.Duration) time.Duration) error {
-	s.life.RLock()
-	defer s.life.RUnlock()
-	if s.closed {
-		return ErrClosed
-	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	go func() {
-		select {
-		case <-s.ended:
-			cancel(ErrClosed)
-		case <-s.broken:
-			cancel(s.failure())
-		case <-ctx.Done():
+// After each step, Compact pauses for as long as rest says. rest is told how long the step took. After an error or a
+// crash, a call with the same selection finishes the work.
+func (s *Store) Compact(ctx context.Context, selected Selection, rest func(worked time.Duration) time.Duration) error {
+	return s.maintain(ctx, func(ctx context.Context) (err error) {
+		defer func() { err = caught(recover(), nil, err) }()
+		defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+		if err := s.space.lend(); err != nil {
+			return err
 		}
-	}()
-	if err := s.upkeep.enter(ctx); err != nil {
-		return err
-	}
-	defer s.upkeep.leave()
-	defer s.Remeasure()
-	if err := s.removeFormer(ctx); err != nil { // of a call that was cancelled
-		return fmt.Errorf("remove the former database: %w", err)
-	}
-	if err := s.wipeJournal(ctx); err != nil {
-		return fmt.Errorf("wipe the journal: %w", err)
-	}
-	err := s.replaceDatabase(ctx, rest)
-	if errors.Is(context.Cause(ctx), ErrClosed) || s.failure() != nil { // Close or the next start removes what is left over
-		return cmp.Or(err, s.failure(), ErrClosed)
-	}
-	return errors.Join(err, s.removeFormer(ctx))
-}
-
-// wipeJournal has Badger take all commits, and overwrites both files of the journal. Writes can turn the journal between
-// the two turns here, so the files are marked, and whichever turn comes to a file wipes it.
-func (s *Store) wipeJournal(ctx context.Context) error {
-	err := s.turnJournal(ctx, true)
-	if err == nil {
-		err = s.turnJournal(ctx, false)
-	}
-	if err == nil && (s.files[0].stale.Load() || s.files[1].stale.Load()) {
-		err = errors.New("one of its files could not be overwritten")
-	}
-	return err
-}
-
-// turnJournal begins the other file of the journal, and waits until Badger has all earlier commits.
-func (s *Store) turnJournal(ctx context.Context, markStale bool) error {
-	var job *flushJob
-	turned := make(chan error, 1)
-	turn := func() {
-		err := s.flushed()
-		if err == nil && s.commit > 0 {
-			if markStale {
-				s.files[0].stale.Store(true)
-				s.files[1].stale.Store(true)
-			}
-			s.active.last = s.commit // also if it is empty: the file has earlier commits
-			s.handOver(kv.Size{})
-			job = s.flushing
-		}
-		turned <- err
-	}
-	select {
-	case s.turns <- turn:
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-	if err := <-turned; job == nil {
-		return err
-	}
-	select {
-	case <-job.ended:
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-	if !job.taken {
-		return cmp.Or(s.failure(), ErrClosed)
-	}
-	return job.wipeErr
-}
-
-// replaceDatabase copies the live records and goes on with the copy. Whichever database is not needed afterwards is
-// left in s.former.
-func (s *Store) replaceDatabase(ctx context.Context, rest func(time.Duration) time.Duration) error {
-	old := s.db()
-	use, err := s.usage(ctx)
-	if err != nil {
-		return err
-	}
-	c := &copying{store: s, next: []byte{}, floor: s.space.reserve}
-	if s.Remeasure(); !s.Admits(Intake) { // clients are refused already, and this may make room
-		c.floor = s.space.reserve / 4
-	}
-	if err := c.room(use.Live + old.EmptyBytes()); err != nil {
-		return err
-	}
-	next, err := old.OpenNext(c.fail)
-	if err != nil {
-		return fmt.Errorf("make the new database: %w", err)
-	}
-	c.to = &database{DB: next}
-	s.former = c.to
-	defer c.end()
-	for c.next != nil {
-		began := time.Now()
-		if err := cmp.Or(c.locked(ctx, c.step), sleep(ctx, rest(time.Since(began)))); err != nil {
-			return fmt.Errorf("copy the records: %w", err)
-		}
-	}
-	if err := old.VerifyTables(); err != nil { // Badger passes over a damaged block in silence
-		return err
-	}
-	return c.locked(ctx, func() error {
-		c.chosen.Store(true)
-		chosen, err := next.Choose()
-		if c.chosen.Store(chosen); !chosen {
-			return fmt.Errorf("choose the new database: %w", err)
-		}
-		s.current.Store(c.to)
-		s.former, s.copy = old, nil
-		s.show(func(now *snapshot) *snapshot {
-			return &snapshot{base: c.to.newBase(), tables: now.tables, number: now.number}
-		})
-		if err = cmp.Or(err, c.failure()); err != nil { // both databases have all commits only as long as none is added
-			return s.fail(err)
-		}
-		return nil
+		defer func() { err = errors.Join(err, s.space.compacted(err == nil)) }()
+		c := &compaction{store: s, db: s.db(), selected: selected, owners: badgerdb.Owners{}, rest: rest}
+		return c.run(ctx)
 	})
 }
 
-// Usage says how much a compaction would give back.
-type Usage struct {
-	Live uint64 // about the bytes of the records that are in use
-	Dead uint64 // about the bytes that Badger's files take beyond those, and beyond what any open database takes
+// unexaminedMax is how many transactions of Badger a complete compaction should have to look at. Most are a memtable.
+const unexaminedMax = 256
+
+// CompactionBehind reports whether so much was written since the last complete compaction that the next one would take
+// long to find its files. That is also so for a large store that an earlier release or a restore has written.
+func (s *Store) CompactionBehind() (behind bool, err error) {
+	err = s.View(func(r session.Reader) error {
+		db := r.(reader).snap.base.db
+		if db.Check().Pending() {
+			return nil
+		}
+		if behind = db.Version() > db.Examined()+unexaminedMax; behind || db.Examined() > 0 {
+			return nil
+		}
+		size, err := db.Allocated()
+		behind = size > unexaminedMax*tableEdgeBytes
+		return err
+	})
+	return behind, err
 }
 
-// Usage reads all keys, but no value of the value log.
-func (s *Store) Usage(ctx context.Context) (Usage, error) {
-	s.life.RLock()
-	defer s.life.RUnlock()
-	if s.closed {
-		return Usage{}, ErrClosed
+// compaction is one call of [Store.Compact].
+type compaction struct {
+	store    *Store
+	db       *database
+	selected Selection
+	rest     func(time.Duration) time.Duration
+
+	resumed time.Time       // when the last pause ended
+	drop    *badgerdb.Drop  // is being collected; nil if it has no range yet
+	last    []byte          // the prefix that was looked at last
+	owners  badgerdb.Owners // of all that was selected so far
+}
+
+func (c *compaction) run(ctx context.Context) error {
+	c.db.Check().Hurry()
+	if err := cmp.Or(c.db.Check().Await(ctx), c.store.turnJournal(ctx, false)); err != nil {
+		return err
 	}
-	return s.usage(ctx)
+	version := c.db.Version()
+	c.resumed = time.Now()
+	if err := c.cleanTables(ctx); err != nil {
+		return fmt.Errorf("rewrite tables: %w", err)
+	}
+	err := errors.Join(c.cleanValues(ctx), c.store.wipeJournal(ctx), c.db.AwaitDeletions(ctx))
+	if err != nil || !c.selected.Complete() {
+		return err
+	}
+	return c.db.SetExamined(version)
 }
 
-func (s *Store) usage(ctx context.Context) (use Usage, err error) {
-	snap := s.hold()
-	defer s.drop(snap)
-	defer func() { err = caught(recover(), nil, err) }()
-	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	r, it := reader{store: s, snap: snap}, snap.base.txn.NewIterator(badger.IteratorOptions{})
-	defer it.Close()
-	for it.Rewind(); it.Valid() && ctx.Err() == nil; it.Next() {
-		if w, found := r.recent(it.Item().Key()); found {
-			use.Live += uint64(len(w.Value))
-		} else {
-			use.Live += uint64(it.Item().EstimatedSize()) + tableEntryBytes
+// pause ends a step.
+func (c *compaction) pause(ctx context.Context) error {
+	defer func() { c.resumed = time.Now() }()
+	return sleep(ctx, c.rest(time.Since(c.resumed)))
+}
+
+// cleanTables takes the stale versions of the selected keys out of the tables.
+func (c *compaction) cleanTables(ctx context.Context) error {
+	for from := []byte{}; from != nil; {
+		var changes []badgerdb.Change
+		changes, from = c.db.Changes(c.db.Examined(), from)
+		removed, err := c.choose(changes)
+		if err := cmp.Or(err, c.take(ctx, removed), c.pause(ctx)); err != nil {
+			return err
 		}
 	}
-	all, err := snap.base.db.Allocated()
-	use.Dead = all - min(all, use.Live+snap.base.db.EmptyBytes())
-	return use, cmp.Or(err, context.Cause(ctx))
+	if err := c.take(ctx, c.selected.Known()); err != nil {
+		return err
+	}
+	return c.endDrop(ctx)
+}
+
+func (c *compaction) choose(changes []badgerdb.Change) (removed []kv.Removed, err error) {
+	snap := c.store.hold()
+	defer c.store.drop(snap)
+	for _, change := range changes {
+		one, err := c.selected.Changed(reader{store: c.store, snap: snap}, change.Key, change.Deleted)
+		if err != nil {
+			return nil, err
+		}
+		if one.Prefixes != nil {
+			removed = append(removed, one)
+		}
+	}
+	return removed, nil
+}
+
+// take adds the ranges with stale versions to the drop, and carries the drop out whenever it is full.
+func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
+	add := func(r badgerdb.Range) error {
+		if c.drop == nil {
+			c.drop = c.db.NewDrop()
+		}
+		if full := c.drop.Add(r); full {
+			return c.endDrop(ctx)
+		}
+		return nil
+	}
+	for _, one := range removed {
+		if one.Owner != "" {
+			c.owners.Add(one.Owner)
+		}
+		for _, prefix := range one.Prefixes {
+			if bytes.Equal(prefix, c.last) {
+				continue
+			}
+			c.last = prefix
+			if err := c.db.StaleRanges(prefix, add); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *compaction) endDrop(ctx context.Context) error {
+	drop := c.drop
+	if c.drop = nil; drop == nil {
+		return nil
+	}
+	if err := c.db.AwaitCalm(ctx); err != nil {
+		return err
+	}
+	c.resumed = time.Now()
+	if err := c.store.dropKeys(ctx, drop); err != nil {
+		return err
+	}
+	return c.pause(ctx)
+}
+
+// cleanValues rewrites the files of the value log that hold dropped values of the selected owners.
+func (c *compaction) cleanValues(ctx context.Context) error {
+	search := badgerdb.ValueSearch{DB: c.db.DB, Wanted: c.owners, OwnersOf: c.ownersOf}
+	all, err := c.db.ValueFiles()
+	if err != nil {
+		return err
+	}
+	var found []int
+	var damage error // a damaged file does not hold up the others
+	for _, id := range all[:len(all)-1] {
+		has, err := search.InFinished(id)
+		if errors.Is(err, ErrValueFile) {
+			damage = err
+		} else if err := cmp.Or(err, c.pause(ctx)); err != nil {
+			return err
+		} else if has {
+			found = append(found, id)
+		}
+	}
+	rewrite := func(file badgerdb.ValueFile) error { return c.store.rewriteValues(ctx, file) }
+	if err := c.db.CollectFiles(ctx, found, rewrite, c.pause); err != nil { // first, because that makes room for what follows
+		return err
+	}
+	newest, has := all[len(all)-1], false
+	err = c.store.betweenFlushes(ctx, func() (err error) {
+		has, err = search.In(newest)
+		return err
+	})
+	if has && err == nil {
+		err = c.db.EndValueFile(newest, func(padding []*badger.Entry) error {
+			return c.store.betweenFlushes(ctx, func() error { return c.store.writeAside(padding) })
+		})
+	}
+	if has && err == nil {
+		err = c.db.CollectFiles(ctx, []int{newest}, rewrite, c.pause)
+	}
+	return cmp.Or(err, damage)
+}
+
+// ownersOf opens a value for [Selection.Owners]. Padding has no envelope, and no owner.
+func (c *compaction) ownersOf(key, sealed []byte) []string {
+	value, err := c.store.codec.open(key, sealed)
+	if err != nil {
+		return nil
+	}
+	return c.selected.Owners(key, value)
 }

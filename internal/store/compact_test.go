@@ -2,284 +2,233 @@ package store_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/internal/store/keyring"
+	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/session"
 )
 
-func ringOf(t *testing.T, letters string) *keyring.Ring {
-	t.Helper()
-	if letters == "" {
-		return nil
+// ofOwners selects the keys that begin with one of the names. A key's owner stands before its first dash.
+type ofOwners []string
+
+func (o ofOwners) Known() (all []kv.Removed) {
+	for _, name := range o {
+		all = append(all, kv.Removed{Prefixes: [][]byte{[]byte(name + "-")}, Owner: name})
 	}
-	var secret strings.Builder
-	for _, c := range letters {
-		secret.WriteString(strings.Repeat(string(c), 40) + "\r\n")
-	}
-	ring, err := keyring.Parse([]byte(secret.String()))
-	noError(t, err)
-	return ring
+	return all
 }
 
-func noError(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
+func (ofOwners) Changed(session.Reader, []byte, bool) (kv.Removed, error) { return kv.Removed{}, nil }
+
+func (ofOwners) Complete() bool { return true }
+
+func (ofOwners) Owners(key, _ []byte) []string {
+	name, _, _ := strings.Cut(string(key), "-")
+	return []string{name}
+}
+
+// eachChanged selects each changed key by itself.
+type eachChanged struct {
+	ofOwners
+	asked *int
+}
+
+func (e eachChanged) Changed(_ session.Reader, key []byte, _ bool) (kv.Removed, error) {
+	if bytes.HasPrefix(key, []byte("n/")) {
+		return kv.Removed{}, nil
+	}
+	*e.asked++
+	return kv.Removed{Prefixes: [][]byte{key}, Owner: e.Owners(key, nil)[0]}, nil
+}
+
+func (c *compacted) confide() {
+	c.set(map[string]string{"ann-small": "secret", "ann-large": strings.Repeat("secret", 3000), "ann-secret key": "1",
+		"ann-head": strings.Repeat("secret", 100), "ann-stays": "living"})
+}
+
+func (c *compacted) erase() {
+	c.set(map[string]string{"ann-small": "", "ann-large": "", "ann-secret key": "", "ann-head": "living"})
+}
+
+// fill writes about so many megabytes under new keys, half into the tables and half into the value log.
+func (c *compacted) fill(megabytes int) {
+	for range megabytes {
+		values, first := map[string]string{}, len(c.want)
+		for i := range 2000 {
+			values[fmt.Sprintf("other-%08d", first+i)] = strings.Repeat("x", 200)
+		}
+		values[fmt.Sprintf("other-%08d", first)] = strings.Repeat("x", 500_000)
+		c.set(values)
 	}
 }
 
-// compacted is a running store beside a map with the same content.
-type compacted struct {
-	*store.Store
-	t    *testing.T
-	want map[string]string
-	stop func()
-}
-
-func openCompacted(t *testing.T, dir, keys string, want map[string]string, change ...func(*store.Options)) *compacted {
-	t.Helper()
-	o := store.DefaultOptions(dir)
-	o.Keys = ringOf(t, keys)
-	for _, f := range change {
-		f(&o)
-	}
-	s, err := store.Open(o)
-	noError(t, err)
-	ctx, cancel := context.WithCancel(context.Background())
-	ran := make(chan error, 1)
-	go func() { ran <- s.Run(ctx) }()
-	c := &compacted{Store: s, t: t, want: want, stop: sync.OnceFunc(func() {
-		cancel()
-		noError(t, errors.Join(<-ran, s.Close()))
-	})}
-	t.Cleanup(c.stop)
-	c.compare()
-	return c
-}
-
-// set writes the values in one commit. An empty value deletes.
-func (c *compacted) set(values map[string]string) {
+func (c *compacted) wantSecret(dir string, want bool) {
 	c.t.Helper()
-	noError(c.t, c.Update(c.t.Context(), store.Bulk, func(tx session.Tx) (err error) {
-		for key, value := range values {
-			if c.want[key] = value; value != "" {
-				err = errors.Join(err, tx.Put([]byte(key), []byte(value)))
-			} else {
-				delete(c.want, key)
-				err = errors.Join(err, tx.Delete([]byte(key)))
-			}
-		}
-		return err
-	}))
-}
-
-// churn writes and deletes all over the keys, more than a memtable holds.
-func (c *compacted) churn(rng *rand.Rand) {
-	values := map[string]string{}
-	for range 400 {
-		values[fmt.Sprintf("%c-%d", 'a'+rng.IntN(26), rng.IntN(50))] = strings.Repeat(fmt.Sprint("living", rng.Int32()), []int{0, 1, 15, 800}[rng.IntN(4)])
+	if found := filesWith(c.t, dir, "secret"); (found != nil) != want {
+		c.t.Fatalf("the secret is in %v; want it on the disk: %v", found, want)
 	}
-	c.set(values)
-}
-
-func contentOf(r session.Reader) (map[string]string, error) {
-	got := map[string]string{}
-	for e, err := range r.Scan(nil, nil, false) {
-		if err != nil {
-			return nil, err
-		}
-		if !store.Own(e.Key) {
-			got[string(e.Key)] = string(e.Value)
-		}
-	}
-	return got, nil
-}
-
-func (c *compacted) compare() {
-	c.t.Helper()
-	noError(c.t, c.View(func(r session.Reader) error {
-		got, err := contentOf(r)
-		if err == nil && (!maps.Equal(got, c.want) || c.Lost() != nil) {
-			err = fmt.Errorf("the store's %d records differ from the %d that were written; lost: %v", len(got), len(c.want), c.Lost())
-		}
-		return err
-	}))
-}
-
-func noRest(time.Duration) time.Duration { return 0 }
-
-// filesWith lists the files that hold a text in their first 8 MiB, which is all that these tests write to one.
-func filesWith(t *testing.T, dir, text string) (found []string) {
-	t.Helper()
-	content := make([]byte, 8<<20)
-	noError(t, filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err != nil || !e.Type().IsRegular() {
-			return err
-		}
-		file, err := os.Open(path)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		defer file.Close()
-		n, err := file.ReadAt(content, 0)
-		if bytes.Contains(content[:n], []byte(text)) {
-			found = append(found, path)
-		}
-		if err == io.EOF {
-			return nil
-		}
-		return err
-	}))
-	return found
 }
 
 func TestCompactionRemovesDeletedBytes(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	c := openCompacted(t, dir, "", map[string]string{})
-	noError(t, c.Compact(t.Context(), noRest))
-	for range 3 {
-		c.set(map[string]string{"small": "secret", "large": strings.Repeat("secret", 300_000), "secret key": "1", "stays": "living"})
-		c.set(map[string]string{"replaced": "secret"})
-		c.set(map[string]string{"small": "", "large": "", "secret key": "", "replaced": "living"})
-		if len(filesWith(t, dir, "secret")) == 0 {
-			t.Fatal("the search finds nothing before the compaction")
+	for _, state := range []string{"recent", "old", "already merged away"} {
+		dir := t.TempDir()
+		c := openCompacted(t, dir, "", map[string]string{})
+		noError(t, c.Compact(t.Context(), ofOwners{}, noRest))
+		c.confide()
+		if c.fill(2); state != "recent" {
+			c.stop()
+			c = openCompacted(t, dir, "", c.want)
 		}
-		noError(t, c.Compact(t.Context(), noRest))
-		if found := filesWith(t, dir, "secret"); found != nil {
-			t.Fatalf("deleted bytes are in %v", found)
+		if c.erase(); state == "already merged away" { // and a power cut has taken Badger's count of dead values
+			c.stop()
+			noError(t, os.Remove(filepath.Join(dir, "db", "DISCARD")))
+			c = openCompacted(t, dir, "", c.want)
 		}
+		c.wantSecret(dir, true)
+		noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
+		c.wantSecret(dir, false)
 		c.compare()
+		c.stop()
+		openCompacted(t, dir, "", c.want)
 	}
-	c.stop()
-	if left, err := filepath.Glob(filepath.Join(dir, "db-*")); left != nil || err != nil {
-		t.Errorf("a stop leaves %v, %v", left, err)
-	}
-	openCompacted(t, dir, "", c.want)
 }
 
+//test:norace writes a large store
+func TestCompactionLeavesOtherFilesAlone(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	c := openCompacted(t, dir, "", map[string]string{})
+	c.confide()
+	c.fill(90)
+	noError(t, c.Compact(t.Context(), ofOwners{}, noRest))
+	noError(t, c.AwaitCalm(t.Context()))
+	before, err := filepath.Glob(filepath.Join(dir, "db", "*.[sv][sl]*"))
+	noError(t, err)
+	c.erase()
+	asked := 0
+	noError(t, c.Compact(t.Context(), eachChanged{asked: &asked}, noRest))
+	c.wantSecret(dir, false)
+	after, err := filepath.Glob(filepath.Join(dir, "db", "*.[sv][sl]*"))
+	noError(t, err)
+	stayed := slices.DeleteFunc(after, func(path string) bool { return !slices.Contains(before, path) })
+	if asked != 4 || len(stayed) < len(before)/2 {
+		t.Errorf("looked at %d keys, want 4; %d of %d files stayed", asked, len(stayed), len(before))
+	}
+	c.compare()
+}
+
+// The keys begin with each other, and some go on with bytes 0xff: Badger's DropPrefix gets both wrong.
 func TestCompactionKeepsWritesAndViews(t *testing.T) {
 	t.Parallel()
 	dir, rng := t.TempDir(), rand.New(rand.NewPCG(1, 2))
 	c := openCompacted(t, dir, "a", map[string]string{})
+	c.set(map[string]string{"0": "first of its table", "0a": "deleted", "1": "stays", "1\xff": "deleted"})
 	for range 5 {
 		c.churn(rng)
 	}
-	before, done, steps := maps.Clone(c.want), make(chan error, 1), 0
+	noError(t, c.Compact(t.Context(), ofOwners{}, noRest))
+	c.stop()
+	c = openCompacted(t, dir, "a", c.want)
+	before, steps := maps.Clone(c.want), 0
 	noError(t, c.View(func(r session.Reader) error {
-		go func() {
-			done <- c.Compact(t.Context(), func(time.Duration) time.Duration {
-				c.churn(rng)
-				c.churn(rng)
-				c.AwaitFlush()
-				steps++
-				return 0
-			})
-		}()
-		for !disk.Exists(filepath.Join(dir, "db-chosen")) && len(done) == 0 {
-			<-time.After(time.Millisecond)
-		}
+		c.set(map[string]string{"0a": "", "1\xff": ""})
+		c.churn(rng)
+		noError(t, c.Compact(t.Context(), eachChanged{asked: new(int)}, func(time.Duration) time.Duration {
+			c.compare()
+			c.churn(rng)
+			steps++
+			return 0
+		}))
 		got, err := contentOf(r)
-		if !maps.Equal(got, before) {
-			t.Error("a view has changed under a compaction")
+		for key, want := range before {
+			if value, err := r.Get([]byte(key)); err != nil || string(value) != want {
+				t.Fatalf("the view has lost %q: %v", key, err)
+			}
+		}
+		if !maps.Equal(got, before) || steps < 3 {
+			t.Errorf("a view has changed under a compaction, or %d steps are too few", steps)
 		}
 		return err
 	}))
-	if noError(t, <-done); steps < 3 {
-		t.Errorf("%d steps, want writes between several", steps)
-	}
 	c.compare()
 	c.stop()
 	openCompacted(t, dir, "a", c.want)
 }
 
-func TestCompactionGivesUpWithoutRoom(t *testing.T) {
+//test:norace writes a large store
+func TestViewEndsWhenTooMuchIsErased(t *testing.T) {
 	t.Parallel()
-	dir, rng := t.TempDir(), rand.New(rand.NewPCG(3, 4))
-	var free atomic.Uint64
-	free.Store(1 << 30)
-	c := openCompacted(t, dir, "", map[string]string{}, func(o *store.Options) { o.Free = func() (uint64, error) { return free.Load(), nil } })
-	c.churn(rng)
-	c.churn(rng)
-	for _, when := range []string{"during the copy", "before it"} {
-		err := c.Compact(t.Context(), func(time.Duration) time.Duration { free.Store(65 << 20); return 0 })
-		if left, _ := filepath.Glob(filepath.Join(dir, "db-*")); !errors.Is(err, store.ErrReserve) || left != nil {
-			t.Errorf("no room %s: %v, and %v is left", when, err, left)
-		}
-		c.churn(rng)
-		c.compare()
+	c, gone := openCompacted(t, t.TempDir(), "", map[string]string{}), map[string]string{}
+	for i := range 40 {
+		c.set(map[string]string{fmt.Sprint("ann-", i): strings.Repeat("x", 1<<20)})
+		gone[fmt.Sprint("ann-", i)] = ""
 	}
-	free.Store(60 << 20) // below the reserve
-	noError(t, c.Compact(t.Context(), noRest))
+	err := c.View(func(r session.Reader) error {
+		c.set(gone)
+		noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
+		_, err := contentOf(r)
+		return err
+	})
+	if !errors.Is(err, store.ErrOutdated) {
+		t.Errorf("got %v, want ErrOutdated", err)
+	}
 	c.compare()
 }
 
-func TestConversionAndRotation(t *testing.T) {
+func TestCompactionNeedsFixedRoom(t *testing.T) {
 	t.Parallel()
-	dir, want := t.TempDir(), map[string]string{}
-	refuses := func(keys ...string) {
-		t.Helper()
-		for _, k := range keys {
-			o := store.DefaultOptions(dir)
-			o.Keys = ringOf(t, k)
-			if _, err := store.Open(o); !errors.Is(err, store.ErrKey) {
-				t.Fatalf("with the keys %q: %v, want ErrKey", k, err)
-			}
-		}
+	dir := t.TempDir()
+	var free atomic.Uint64
+	free.Store(1 << 30)
+	c := openCompacted(t, dir, "", map[string]string{}, func(o *store.Options) { o.Free = func() (uint64, error) { return free.Load(), nil } })
+	c.confide()
+	c.fill(3)
+	c.erase()
+	free.Store(1 << 20)
+	if err := c.Compact(t.Context(), ofOwners{"ann"}, noRest); !errors.Is(err, store.ErrReserve) {
+		t.Fatalf("got %v, want ErrReserve", err)
 	}
-	run := func(keys string, converting, convert bool) {
-		t.Helper()
-		c := openCompacted(t, dir, keys, want)
-		defer c.stop()
-		if c.Converting() != converting {
-			t.Fatalf("with the keys %q: converting is %v", keys, !converting)
-		}
-		if convert {
-			noError(t, errors.Join(c.Compact(t.Context(), noRest), c.Converted()))
-		}
-		c.set(map[string]string{fmt.Sprint("small", len(want)): "living", fmt.Sprint("large", len(want)): strings.Repeat("living", 99)})
-		if found := filesWith(t, dir, "living"); convert && found != nil {
-			t.Fatalf("plain values are in %v", found)
-		}
-	}
-	run("", false, false)
-	run("a", true, false)
-	refuses("", "b")
-	run("a", true, true)
-	run("ba", true, false)
-	refuses("", "a", "b", "cb")
-	run("ba", true, true)
-	refuses("a")
-	run("b", false, false)
+	free.Store(32 << 20)
+	noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
+	c.wantSecret(dir, false)
+	c.compare()
 }
 
-// Many small values fill a transaction of Badger sooner when they are encrypted.
-func TestLargeEncryptedCommit(t *testing.T) {
+func TestDamagedValueFileNeedsARewrite(t *testing.T) {
 	t.Parallel()
-	dir, values := t.TempDir(), map[string]string{}
-	for i := range 10_000 {
-		values[fmt.Sprint(i)] = strings.Repeat("x", 1+i%270)
-	}
-	c := openCompacted(t, dir, "a", map[string]string{})
-	c.set(values)
+	dir := t.TempDir()
+	c := openCompacted(t, dir, "", map[string]string{})
+	c.confide()
+	c.fill(12)
 	c.stop()
-	openCompacted(t, dir, "a", values)
+	path := filepath.Join(dir, "db", "000001.vlog")
+	content, err := os.ReadFile(path)
+	noError(t, err)
+	c = openCompacted(t, dir, "", c.want)
+	c.erase()
+	file, err := os.OpenFile(path, os.O_WRONLY, 0)
+	noError(t, err)
+	_, err = file.WriteAt([]byte("S"), int64(bytes.Index(content, []byte("secretsecret"))))
+	noError(t, errors.Join(err, file.Close()))
+	if err := c.Compact(t.Context(), ofOwners{"ann"}, noRest); !errors.Is(err, store.ErrValueFile) {
+		t.Fatalf("got %v, want ErrValueFile", err)
+	}
+	if err := c.LongView(func() error { return c.Rewrite(t.Context(), noRest) }); !errors.Is(err, store.ErrLongView) {
+		t.Fatalf("got %v, want ErrLongView", err)
+	}
+	noError(t, c.Rewrite(t.Context(), noRest))
+	c.wantSecret(dir, false)
+	c.compare()
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 
@@ -61,22 +60,13 @@ func (c *copying) end() {
 // locked calls do between two flushes, unless either database has failed.
 func (c *copying) locked(ctx context.Context, do func() error) error {
 	s := c.store
-	for { // a flush may wait for the room that the copy takes
-		wait, cancel := context.WithTimeout(ctx, time.Second)
-		err := s.writing.enter(wait)
-		if cancel(); err == nil {
-			break
-		}
-		if err := cmp.Or(context.Cause(ctx), s.db().Ready(), c.room(0)); err != nil {
+	return s.betweenFlushes(ctx, func() error {
+		s.copy = c
+		if err := cmp.Or(c.failure(), s.failure()); err != nil {
 			return err
 		}
-	}
-	defer s.writing.leave()
-	s.copy = c
-	if err := cmp.Or(c.failure(), s.failure()); err != nil {
-		return err
-	}
-	return do()
+		return do()
+	})
 }
 
 // room returns an [ErrReserve] unless the copy may grow by so many bytes.
@@ -87,7 +77,7 @@ func (c *copying) room(bytes uint64) error {
 		return err
 	}
 	if left, known := s.Free(); known && left < c.floor+bytes {
-		return fmt.Errorf("%w: a compaction needs %d MiB more of free space", ErrReserve, (c.floor+bytes-left)>>20+1)
+		return fmt.Errorf("%w: a copy of the store needs %d MiB more of free space", ErrReserve, (c.floor+bytes-left)>>20+1)
 	}
 	return nil
 }

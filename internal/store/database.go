@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 )
 
-// database is one generation of Badger. [Store.Compact] replaces it with the next one.
+// database is one generation of Badger. [Store.Rewrite] replaces it with the next one.
 type database struct {
 	*badgerdb.DB
 	bases atomic.Int64 // that still read it
@@ -40,20 +40,7 @@ func (t turnstile) enter(ctx context.Context) error {
 
 func (t turnstile) leave() { <-t }
 
-// collect gives space of the value log back, at an interval, until ctx ends.
-func (s *Store) collect(ctx context.Context) {
-	for due := s.db().HasSmallFiles(); due || sleep(ctx, s.opt.CollectEvery) == nil; due = false {
-		if s.upkeep.enter(ctx) != nil {
-			return
-		}
-		if db := s.db(); db.Collects() {
-			db.CollectAll(ctx, db.Rewrite)
-		}
-		s.upkeep.leave()
-	}
-}
-
-// readersLook is how often a compaction looks whether the former database is still read, for example by a backup.
+// readersLook is how often a rewrite looks whether the former database is still read.
 const readersLook = 10 * time.Millisecond
 
 // removeFormer removes the former database as soon as nobody reads it.

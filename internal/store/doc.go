@@ -14,7 +14,7 @@
 //     Badger is started. [Open] then returns a [*DamageError]. The blocks of a
 //     large store's tables are verified later, but before they are relied on.
 //   - A deleted record stays deleted, although Badger's collector can bring it back.
-//   - After [Store.Compact], no file holds what was deleted or replaced before.
+//   - After [Store.Compact], no file holds the selected records that were deleted or replaced before.
 //   - With [Options.Keys], values are encrypted in Badger and in the journal. Keys are not, in Badger.
 //   - After a failed fsync nothing is written any more ([ErrFailed]).
 //

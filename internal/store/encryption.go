@@ -87,7 +87,7 @@ func (s *Store) Key() string {
 // Converting reports whether some of the node's data may be unencrypted, or encrypted with the previous key.
 func (s *Store) Converting() bool { return s.codec.mixed.Load() }
 
-// Converted ends [Store.Converting]. Call it after [Store.Compact], once the node's other data is converted too.
+// Converted ends [Store.Converting]. Call it after [Store.Rewrite], once the node's other data is converted too.
 func (s *Store) Converted() error {
 	if err := s.listKeys(s.Key()); err != nil {
 		return err

@@ -21,8 +21,8 @@ func (s *Store) CollectAround(ctx context.Context, before, after func()) {
 	})
 }
 
-// Rewrite has Badger collect, as if the value log file of that number had been prepared.
-func (s *Store) Rewrite(id int) error {
+// RewriteFile has Badger collect, as if the value log file of that number had been prepared.
+func (s *Store) RewriteFile(id int) error {
 	s.awaitFlush()
 	return s.db().Rewrite(badgerdb.ValueFile{ID: id})
 }
@@ -85,3 +85,6 @@ func (o Options) WithCheckPauseUntil(pause time.Duration, hurry <-chan struct{})
 
 // TablesOnLevelZero counts the memtables that Badger has written out and not compacted.
 func (s *Store) TablesOnLevelZero() int { return s.db().Levels()[0].NumTables }
+
+// AwaitCalm waits for Badger's own compactions.
+func (s *Store) AwaitCalm(ctx context.Context) error { return s.db().AwaitCalm(ctx) }

@@ -72,10 +72,7 @@ func (s *Store) handOver(size kv.Size) {
 // flushed waits until Badger has the last full memtable. It gives a refusal if Badger lacks room.
 func (s *Store) flushed() error {
 	for s.flushing != nil {
-		if cause := s.stuck.Load(); cause != nil {
-			return *cause
-		}
-		if err := s.db().Ready(); err != nil {
+		if err := s.lacksRoom(); err != nil {
 			return err
 		}
 		select {
@@ -85,6 +82,14 @@ func (s *Store) flushed() error {
 		}
 	}
 	return s.failure()
+}
+
+// lacksRoom returns the reason while a flush or Badger waits for room on the disk.
+func (s *Store) lacksRoom() error {
+	if cause := s.stuck.Load(); cause != nil {
+		return *cause
+	}
+	return s.db().Ready()
 }
 
 // beginFlush runs flush in the background. file is the file of the journal that has the commits, or nil.
@@ -97,9 +102,9 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 	s.flushing = job
 	go func() {
 		defer close(ended)
-		job.taken = s.flush(m, salt)
+		job.taken, job.err = s.flush(m, salt)
 		if job.taken && wipe {
-			job.wipeErr = file.wipe()
+			job.err = errors.Join(job.err, file.wipe())
 		}
 		if !large {
 			return
@@ -115,23 +120,27 @@ func (s *Store) beginFlush(m *memtable, salt uint64, file *journalFile) {
 
 // flushJob is a memtable on its way to Badger. It does not refer to the memtable, whose memory is free once it has ended.
 type flushJob struct {
-	ended   chan struct{} // guards what follows
-	taken   bool          // Badger has it all
-	wipeErr error         // see [journalFile.stale]
+	ended chan struct{} // guards what follows
+	taken bool          // Badger has it all
+	err   error         // of the memtable's drop, or of the wipe of a stale file of the journal
 }
 
 // flush has Badger take a memtable, as soon as there is room. When the store is closed, what has no
 // room stays in the journal.
-func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
+func (s *Store) flush(m *memtable, salt uint64) (taken bool, dropErr error) {
 	s.writing <- struct{}{}
 	defer s.writing.leave()
-	err := s.store(m, salt, s.awaitRoom)
+	needed := m
+	if m.drop != nil {
+		needed, dropErr = s.dropBefore(m)
+	}
+	err := s.store(needed, salt, s.awaitRoom)
 	if errors.Is(err, ErrClosed) {
-		return false
+		return false, dropErr
 	}
 	if err := errors.Join(err, s.failure()); err != nil {
 		_ = s.fail(err)
-		return false
+		return false, dropErr
 	}
 	s.show(func(now *snapshot) *snapshot {
 		rest := slices.DeleteFunc(slices.Clone(now.tables), func(t *memtable) bool { return t == m })
@@ -139,7 +148,7 @@ func (s *Store) flush(m *memtable, salt uint64) (taken bool) {
 		next.inherit(now.base, m)
 		return &snapshot{base: next, tables: rest, number: now.number}
 	})
-	return true
+	return true, dropErr
 }
 
 // awaitRoom waits until the value log has room for so many bytes, or returns [ErrClosed].

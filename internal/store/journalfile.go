@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"os"
@@ -51,14 +52,32 @@ func (f *journalFile) fill(size int64) error {
 	return f.zero(f.size, size)
 }
 
-// wipe overwrites all that the file holds.
+// wipe overwrites all that the file holds. The end of the file is often still empty from the last time.
 func (f *journalFile) wipe() error {
-	err := f.zero(0, f.size)
+	used, err := f.used()
+	if err == nil {
+		err = f.zero(0, used)
+	}
 	f.stale.Store(err != nil)
 	return err
 }
 
-// zero writes zeros from an offset up to the file's new size, a page at a time: see cacheByPage.
+// used returns an offset from which the file has only zeros.
+func (f *journalFile) used() (int64, error) {
+	buffer := make([]byte, 64<<10)
+	for end := f.size; end > 0; end -= int64(len(buffer)) {
+		n, err := f.file.ReadAt(buffer, max(end-int64(len(buffer)), 0))
+		if err != nil && !errors.Is(err, io.EOF) { // reserved room lies behind the end
+			return 0, err
+		}
+		if bytes.Count(buffer[:n], []byte{0}) < n {
+			return end, nil
+		}
+	}
+	return 0, nil
+}
+
+// zero writes zeros between two offsets, a page at a time: see cacheByPage.
 func (f *journalFile) zero(from, size int64) error {
 	page := make([]byte, os.Getpagesize())
 	for at := from; at < size; at += int64(len(page)) {
@@ -66,7 +85,7 @@ func (f *journalFile) zero(from, size int64) error {
 			return err
 		}
 	}
-	f.size = size
+	f.size = max(f.size, size)
 	return f.file.Sync()
 }
 

@@ -93,7 +93,7 @@ func endInLargeCommit(t *testing.T, o Options, transactions int) bool {
 	t.Helper()
 	s := openLarge(t, o)
 	b := kv.NewBatch(nil, s.limits.threshold)
-	if err := errors.Join(writeLarge(1)(b), s.prepare(1, b), s.write(1, b)); err != nil {
+	if err := errors.Join(writeLarge(1)(b), s.prepare(1, b, true), s.write(1, b)); err != nil {
 		t.Fatal(err)
 	}
 	crash := errors.New("crash")

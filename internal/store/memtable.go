@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 )
 
@@ -18,6 +19,7 @@ type memtable struct {
 	size  kv.Size // of all batches together
 	first uint64  // number of the first commit; 0 if there is none
 	last  uint64
+	drop  *badgerdb.Drop // is carried out before Badger takes the commits; usually nil
 
 	mu        sync.RWMutex // guards the next three
 	latest    map[string]*version

@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	badger "github.com/dgraph-io/badger/v4"
 
@@ -31,6 +32,9 @@ type base struct {
 	db   *database
 	txn  *badger.Txn
 	refs int
+
+	kept     atomic.Pointer[memtable] // see [base.dropped]
+	outdated atomic.Pointer[error]    // why kept is not complete
 
 	mu     sync.RWMutex        // guards what follows
 	absent map[string]struct{} // short keys that txn does not have: each call on a session asks for one
@@ -107,7 +111,9 @@ func (s *Store) show(next func(now *snapshot) *snapshot) {
 	last := s.snap
 	s.snap = next(last)
 	s.snap.refs = 1
-	s.snap.base.refs++
+	if s.snap.base.refs++; s.snap.base.refs == 1 {
+		s.bases[s.snap.base] = true
+	}
 	if last != nil {
 		s.end(last)
 	}
@@ -129,6 +135,7 @@ func (s *Store) end(snap *snapshot) {
 		return
 	}
 	if snap.base.refs--; snap.base.refs == 0 {
+		delete(s.bases, snap.base)
 		snap.base.txn.Discard()
 		snap.base.db.bases.Add(-1)
 	}
@@ -169,11 +176,23 @@ func (r reader) Get(key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	var value []byte
 	for range readTries {
-		var value []byte
 		if value, err = r.get(key); err == nil {
-			return value, nil
+			break
 		}
+	}
+	kept, outdated := r.snap.base.dropped()
+	if outdated != nil {
+		return nil, outdated
+	}
+	if kept != nil {
+		if w, found := kept.get(key, 0); found {
+			return owned(w), nil
+		}
+	}
+	if err == nil {
+		return value, nil
 	}
 	return nil, r.store.note(r.snap.base.db.Check().Explain(err))
 }
@@ -199,9 +218,12 @@ func owned(w kv.Write) []byte {
 	return append(make([]byte, 0, len(w.Value)), w.Value...)
 }
 
-// pending gives what a scan finds in the memtables.
-func (r reader) pending(prefix, from []byte, reverse bool) pending {
+// pending gives what a scan finds in the memtables, and in kept, which may be nil.
+func (r reader) pending(kept *memtable, prefix, from []byte, reverse bool) pending {
 	all := func() (w kv.Write, ok bool) { return w, false }
+	if kept != nil {
+		all = kept.scan(prefix, from, reverse, 0)
+	}
 	for _, table := range slices.Backward(r.snap.tables) {
 		all = newer(table.scan(prefix, from, reverse, r.snap.number), all, reverse)
 	}
@@ -217,7 +239,12 @@ func (r reader) Scan(prefix, from []byte, reverse bool) iter.Seq2[session.Entry,
 			return
 		}
 		defer c.close()
-		over := kv.NewOverlay(r.pending(prefix, from, reverse), reverse, func(e session.Entry, err error) bool {
+		kept, err := r.snap.base.dropped()
+		if err != nil {
+			yield(session.Entry{}, err)
+			return
+		}
+		over := kv.NewOverlay(r.pending(kept, prefix, from, reverse), reverse, func(e session.Entry, err error) bool {
 			e.Value = append(make([]byte, 0, len(e.Value)), e.Value...)
 			return yield(e, err)
 		})

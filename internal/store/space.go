@@ -40,11 +40,12 @@ type gauge struct {
 	left     uint64
 	err      error
 	mappable uint64 // what addresses gave
-	erased   uint64 // bytes that erasures have written since there was last room for Sync
+	erased   uint64 // bytes that erasures have written since there was last room for Sync, or a compaction
+	ballast  ballast
 }
 
 func newGauge(o Options) *gauge {
-	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: badgerdb.AddressGauge(o.Profile == CoreProfile)}
+	g := &gauge{free: o.Free, reserve: o.ReserveBytes, addresses: badgerdb.AddressGauge(), ballast: newBallast(o)}
 	if g.free == nil {
 		g.free = func() (uint64, error) { return FreeBytes(o.Dir) }
 	}
@@ -58,7 +59,9 @@ func (g *gauge) look() {
 		return
 	}
 	g.at, g.mappable = now, math.MaxUint64
-	g.left, g.err = g.free()
+	if g.left, g.err = g.free(); g.ballast.lent {
+		g.left -= min(g.left, g.ballast.size)
+	}
 	if g.addresses != nil {
 		if left, err := g.addresses(); err == nil { // what cannot be asked admits
 			g.mappable = left

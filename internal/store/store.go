@@ -31,7 +31,7 @@ const (
 	// refused below half the reserve.
 	Sync
 	// Erase is an erasure, which makes room. Below half the reserve erasures go on, however
-	// little is free, until together they have written a quarter of the reserve.
+	// little is free, until they have written a quarter of the reserve since the last compaction.
 	Erase
 	// Bulk is [Sync] without a limit on the size of the transaction, which memory and disk alone
 	// bound. It is for work that must be atomic, such as rebuilding a session or healing a fork. It is
@@ -60,7 +60,7 @@ type Store struct {
 	upkeep  turnstile                // held by a compaction, or by whoever else needs the database to stay; guards former
 	former  *database                // that is no longer needed, and still to be removed
 	writing turnstile                // held while Badger is written to; guards copy
-	copy    *copying                 // nil unless a compaction copies
+	copy    *copying                 // nil unless a rewrite copies
 	turns   chan func()              // for the committer to call between two commits; closed by nobody
 
 	queue    chan *request // closed by nobody; readers are Run alone
@@ -81,8 +81,11 @@ type Store struct {
 
 	foreign bool // see [Store.Foreign]
 
-	snapMu sync.Mutex // guards snap and the counts of all snapshots
+	snapMu sync.Mutex // guards what follows, and the counts of all snapshots
 	snap   *snapshot
+	bases  map[*base]bool // of all snapshots
+
+	longViews sync.RWMutex // held for reading by each [Store.LongView]
 
 	journal  *journal.Journal      // owned by the commit under way, as what follows
 	commit   uint64                // number of the last commit
@@ -171,7 +174,7 @@ func open(o Options) (*Store, error) {
 		queue: make(chan *request, kv.MaxWaiting), gathered: make(chan struct{}, 1), stopped: make(chan struct{}),
 		ended: make(chan struct{}), closing: make(chan struct{}), broken: make(chan struct{}), cache: newCache(o.Profile),
 		upkeep: make(turnstile, 1), writing: make(turnstile, 1), turns: make(chan func()), reads: readcache.New(),
-		released: make(chan struct{}),
+		released: make(chan struct{}), bases: map[*base]bool{},
 	}
 	if err := s.open(); err != nil {
 		return nil, errors.Join(err, s.Close())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/store/disk"
 	"github.com/causeway-sync/causeway/session"
 )
 
@@ -41,6 +42,11 @@ func (s *Store) Update(ctx context.Context, class Class, fn func(tx session.Tx) 
 	}
 	switch class {
 	case Erase:
+		if !s.Admits(Sync) {
+			if err := s.space.lend(); err != nil {
+				return disk.Short(err)
+			}
+		}
 		fn = s.space.erasing(fn)
 	case Bulk:
 		fn = s.space.withinAddresses(fn)
@@ -133,6 +139,7 @@ func (s *Store) Run(ctx context.Context) error {
 // work serves requests until ctx ends.
 func (s *Store) work(ctx context.Context) {
 	defer close(s.stopped)
+	s.holdBallast()
 	ended := ctx.Done()
 	if s.opt.CollectEvery > 0 {
 		collected := make(chan struct{})

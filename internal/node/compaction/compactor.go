@@ -1,14 +1,13 @@
 // Package compaction removes the bytes of erased sessions from a node's disk, before a deadline.
 //
-// An erasure deletes records, and leaves a note ([loop.Remains]). A compaction reads the notes, rewrites each place where
-// content lies, and then removes the notes. The same work gives disk space back, and converts the data to a new key.
+// An erasure deletes records, and leaves a note ([loop.Remains]). A compaction reads the notes, rewrites the files in which
+// their content lies, and then removes the notes. The same work gives disk space back, and converts the data to a new key.
 package compaction
 
 import (
 	"context"
 	"errors"
 	"log/slog"
-	"math"
 	"sync"
 	"time"
 
@@ -19,10 +18,11 @@ import (
 )
 
 const (
-	lookEvery   = time.Second
-	lookAtNotes = 1000 // at most, to decide; a compaction takes all
-	lookShare   = 100  // looking takes one part in so many of the time, at most
-	delayedMode = "compaction_delayed"
+	lookEvery    = time.Second
+	lookAtNotes  = 1000 // at most, to decide; a compaction takes all
+	lookShare    = 100  // looking takes one part in so many of the time, at most
+	catchUpEvery = time.Hour
+	delayedMode  = "compaction_delayed"
 )
 
 // Files are the files of sessions.
@@ -53,10 +53,8 @@ type Compactor struct {
 	born  time.Time
 	asked chan *request // holds the request that has not begun; closed by nobody
 
-	plan     schedule       // owned by Run, as what follows
-	copied   []loop.Remains // the notes that the store was last compacted for, if a later step has failed
-	measured uint64         // the store's commit when its usage was last measured
-	measure  time.Duration  // when it may be measured again
+	plan     schedule      // owned by Run, as what follows
+	caughtUp time.Duration // when catchUp last looked
 
 	mu       sync.Mutex // guards what follows
 	requests []*request // the latest ones
@@ -70,7 +68,7 @@ type outcome struct {
 
 // New returns a compactor that does nothing before Run.
 func New(o Options) *Compactor {
-	return &Compactor{opt: o, born: time.Now(), asked: make(chan *request, 1), plan: schedule{within: o.Within}, measured: math.MaxUint64}
+	return &Compactor{opt: o, born: time.Now(), asked: make(chan *request, 1), plan: schedule{within: o.Within}}
 }
 
 func (c *Compactor) now() time.Duration { return time.Since(c.born) }
@@ -89,55 +87,67 @@ func (c *Compactor) Run(ctx context.Context) error {
 			pause = max(lookEvery, min(lookShare*(c.now()-began), c.opt.Within/8))
 			if err != nil {
 				c.delayed(ctx, err)
-			} else if c.wanted(ctx, notes) {
-				c.attempt(ctx, false)
+			} else if j, due := c.wanted(notes); due {
+				c.attempt(ctx, j)
+			} else {
+				c.catchUp(ctx)
 			}
 		}
 	}
 }
 
-// wanted reports whether to compact now.
-func (c *Compactor) wanted(ctx context.Context, notes []loop.Remains) bool {
-	now := c.now()
+// wanted returns the compaction that is due now, if any.
+func (c *Compactor) wanted(notes []loop.Remains) (j job, due bool) {
+	s, now := c.opt.Store, c.now()
 	c.plan.see(now, c.opt.Wall(), notes)
 	if c.plan.failures == 0 {
 		c.opt.Modes.Clear(delayedMode)
 	}
-	if c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0 || c.opt.Store.Converting()) {
-		return true
+	if len(notes) > 0 && !s.Admits(store.Intake) { // clients wait for the room
+		return job{complete: true, hurry: true}, c.plan.restedWhenFull(now)
 	}
-	return len(notes) > 0 && c.plan.failures == 0 && c.mostlyDead(ctx)
+	c.plan.backup = s.HasLongView()
+	j.complete = !c.plan.forgotten.any || c.plan.forgottenDue(now)
+	return j, c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0 || s.Converting())
 }
 
-// mostlyDead reports whether a compaction would give back more than it has to copy.
-func (c *Compactor) mostlyDead(ctx context.Context) bool {
-	began, commit := c.now(), c.opt.Store.Commit()
-	if began < c.measure || commit == c.measured {
-		return false
+// catchUp has the store look through what was written since its last complete compaction, if that is much. Otherwise the
+// first erasure after a year would have to look through that year.
+func (c *Compactor) catchUp(ctx context.Context) {
+	s, began := c.opt.Store, c.now()
+	if began < c.caughtUp+catchUpEvery || c.plan.erased.any || s.HasLongView() {
+		return
 	}
-	use, err := c.opt.Store.Usage(ctx)
-	c.measured, c.measure = commit, began+lookShare*(c.now()-began)
-	if err != nil {
-		c.delayed(ctx, err)
+	c.caughtUp = began
+	behind, err := s.CompactionBehind()
+	if behind {
+		err = s.Compact(ctx, selectionOf(nil, true), c.pacer(began, false))
 	}
-	return err == nil && use.Dead > use.Live
+	if err != nil && ctx.Err() == nil {
+		c.opt.Log.Warn("the next compaction has more to do", slog.Any("error", c.opt.Seen(err)))
+	}
 }
 
-// attempt compacts once, and tells the operator how that went.
-func (c *Compactor) attempt(ctx context.Context, hurry bool) (o outcome) {
-	began := c.now()
-	c.change(func(st *service.CompactionStatus) { st.Running = true })
-	overdue := time.AfterFunc(c.plan.left(began), func() {
-		c.delayed(ctx, errors.New("the compaction takes longer than erase_within allows, or waits for a backup"))
-	})
-	o.Compacted, o.err = c.compact(ctx, func(worked time.Duration) time.Duration {
+// pacer returns the pauses for the steps of a compaction.
+func (c *Compactor) pacer(began time.Duration, hurry bool) func(worked time.Duration) time.Duration {
+	return func(worked time.Duration) time.Duration {
 		if hurry || len(c.asked) > 0 {
 			return 0
 		}
 		return c.plan.rest(c.now()-began, worked)
+	}
+}
+
+// attempt compacts once, and tells the operator how that went.
+func (c *Compactor) attempt(ctx context.Context, j job) (o outcome) {
+	began := c.now()
+	c.change(func(st *service.CompactionStatus) { st.Running = true })
+	overdue := time.AfterFunc(c.plan.left(began), func() {
+		c.delayed(ctx, errors.New("the compaction takes longer than erase_within allows"))
 	})
+	o.Compacted, o.err = c.compact(ctx, j, c.pacer(began, j.hurry))
 	overdue.Stop()
-	c.plan.ended(began, c.now(), o.err)
+	c.plan.ended(began, c.now(), j.complete, o.err)
 	c.change(func(st *service.CompactionStatus) {
 		if st.Running = false; o.err == nil {
 			st.Last = new(c.opt.Wall().UTC())

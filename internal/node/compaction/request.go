@@ -54,8 +54,7 @@ func (c *Compactor) requestOf(id string) *request {
 func (c *Compactor) serve(ctx context.Context, r *request) {
 	defer close(r.ended)
 	if r.err = c.awaitPurges(ctx); r.err == nil {
-		c.copied = nil
-		r.outcome = c.attempt(ctx, true)
+		r.outcome = c.attempt(ctx, job{complete: true, rewrite: true, hurry: true})
 	}
 	r.ID = r.id
 }
@@ -63,7 +62,7 @@ func (c *Compactor) serve(ctx context.Context, r *request) {
 // awaitPurges gives the sweep some time to delete the records of sessions that were erased just now.
 func (c *Compactor) awaitPurges(ctx context.Context) error {
 	for end := c.now() + purgeWait; c.now() < end; {
-		if left, err := c.unpurged(); left == 0 || err != nil {
+		if left, err := c.Unpurged(); left == 0 || err != nil {
 			return err
 		}
 		select {

@@ -23,7 +23,10 @@ type schedule struct {
 	erased    waiting
 	forgotten waiting
 	notBefore time.Duration
-	failures  int // in a row
+	lastEnd   time.Duration
+	lastTook  time.Duration
+	failures  int  // in a row
+	backup    bool // is running
 }
 
 // waiting is about the oldest note of a kind.
@@ -58,7 +61,20 @@ func (s *schedule) see(now time.Duration, wall time.Time, notes []loop.Remains) 
 func (s *schedule) rested(now time.Duration) bool { return now >= s.notBefore }
 
 func (s *schedule) due(now time.Duration) bool {
-	return s.erased.any && now >= s.erased.due || s.forgotten.any && now >= s.forgotten.due
+	return s.erased.any && now >= s.erased.due || s.forgottenDue(now)
+}
+
+// forgottenDue gives a backup half of the remaining time to end, because a backup keeps in memory what is removed meanwhile.
+func (s *schedule) forgottenDue(now time.Duration) bool {
+	if s.backup {
+		now -= forgottenFactor * s.within / 4
+	}
+	return s.forgotten.any && now >= s.forgotten.due
+}
+
+// restedWhenFull is rested for a disk that refuses clients.
+func (s *schedule) restedWhenFull(now time.Duration) bool {
+	return s.rested(now) || s.failures == 0 && now >= s.lastEnd+4*s.lastTook
 }
 
 // left returns the time until the node has known of an erasure for longer than the deadline.
@@ -70,9 +86,13 @@ func (s *schedule) left(now time.Duration) time.Duration {
 }
 
 // ended notes the outcome of a compaction.
-func (s *schedule) ended(began, now time.Duration, err error) {
+func (s *schedule) ended(began, now time.Duration, complete bool, err error) {
+	s.lastEnd, s.lastTook = now, now-began
 	if err == nil {
-		*s = schedule{within: s.within, looked: true, notBefore: began + s.within/4}
+		s.erased, s.failures, s.looked, s.notBefore = waiting{}, 0, true, began+s.within/4
+		if complete {
+			s.forgotten = waiting{}
+		}
 		return
 	}
 	s.failures++

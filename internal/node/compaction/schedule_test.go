@@ -34,12 +34,12 @@ func TestWhenACompactionIsDue(t *testing.T) {
 			t.Errorf("%s: due after %v, want %v", name, now, c.want)
 		}
 		for range 100 {
-			s.ended(now, now, errors.New("no room"))
+			s.ended(now, now, true, errors.New("no room"))
 		}
 		if later := now + 15*time.Minute; s.rested(now) || !s.rested(later) || !s.due(later) {
 			t.Errorf("%s: not tried again after a pause", name)
 		}
-		if s.ended(now, now, nil); s.due(now + 1000*time.Hour) {
+		if s.ended(now, now, true, nil); s.due(now + 1000*time.Hour) {
 			t.Errorf("%s: due again without a note", name)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"slices"
 	"time"
@@ -16,10 +17,17 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// compact rewrites each place where content lies. A place that fails does not hold up the others.
-func (c *Compactor) compact(ctx context.Context, rest func(time.Duration) time.Duration) (done service.Compacted, err error) {
+// job says how much a compaction does. It always takes the sessions that were erased on request.
+type job struct {
+	complete bool // also the forgotten sessions
+	rewrite  bool // also copy the store, if that is possible, which gives back all unused space
+	hurry    bool // make no pauses
+}
+
+// compact removes the noted bytes, and then copies the store if that is needed or asked for.
+func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration) time.Duration) (done service.Compacted, err error) {
 	s := c.opt.Store
-	if done.Waiting, err = c.unpurged(); err != nil { // first, so that no session is missing from both counts
+	if done.Waiting, err = c.Unpurged(); err != nil { // first, so that no session is missing from both counts
 		return done, err
 	}
 	notes, err := c.notes(math.MaxInt)
@@ -27,50 +35,90 @@ func (c *Compactor) compact(ctx context.Context, rest func(time.Duration) time.D
 		return done, err
 	}
 	done.Sessions, done.BytesBefore = sessionsIn(notes), s.Stats().BytesOnDisk
-	err = errors.Join(within("files", c.compactFiles(ctx, notes)), within("store", c.compactStore(ctx, notes, rest)))
-	if c.opt.Streams != nil {
-		err = errors.Join(err, within("streams", c.opt.Streams(ctx)))
+	var selected, unknown []loop.Remains
+	for _, n := range notes {
+		if n.Unknown() {
+			unknown = append(unknown, n)
+		} else if j.complete || !n.Forgotten() {
+			selected = append(selected, n)
+		}
 	}
-	if err == nil && s.Converting() {
-		err = s.Converted()
-	}
-	if err != nil {
+	if err := c.remove(ctx, selectionOf(selected, j.complete), rest); err != nil {
 		return done, err
 	}
-	c.copied = nil // a note that is removed and written again looks like the one before
-	for some := range slices.Chunk(notes, lookAtNotes) {
-		if err := s.Update(ctx, store.Erase, func(tx session.Tx) error { return loop.ClearRemains(tx, some) }); err != nil {
-			return done, err
+	switch {
+	case s.Converting() || unknown != nil:
+		err = c.convert(ctx, unknown, rest)
+	case j.rewrite:
+		if err = s.Rewrite(ctx, rest); errors.Is(err, store.ErrReserve) || errors.Is(err, store.ErrLongView) {
+			c.opt.Log.Info("the erased bytes are gone, but the store was not copied", slog.Any("reason", err))
+			err = nil
 		}
 	}
 	done.BytesAfter = s.Stats().BytesOnDisk
-	_, err = c.notes(lookAtNotes) // for the status
-	return done, err
+	_, unread := c.notes(lookAtNotes) // for the status
+	return done, errors.Join(err, unread)
 }
 
-func (c *Compactor) compactFiles(ctx context.Context, notes []loop.Remains) error {
+// remove cleans each place where content lies. A place that fails does not hold up the others.
+func (c *Compactor) remove(ctx context.Context, selected selection, rest func(time.Duration) time.Duration) error {
+	err := errors.Join(within("files", c.eraseFiles(ctx, selected.notes)), within("store", c.compactStore(ctx, selected, rest)))
+	if c.opt.Streams != nil {
+		err = errors.Join(err, within("streams", c.opt.Streams(ctx)))
+	}
+	if err != nil {
+		return err
+	}
+	return c.clear(ctx, selected.notes)
+}
+
+func (c *Compactor) eraseFiles(ctx context.Context, notes []loop.Remains) error {
 	var failed error
 	for _, n := range notes {
 		if n.Space != "" && ctx.Err() == nil {
 			failed = cmp.Or(failed, c.opt.Files.Erase(n.Space, n.Session))
 		}
 	}
-	if c.opt.Store.Converting() {
-		failed = cmp.Or(failed, c.opt.Files.Rekey(ctx))
-	}
 	return cmp.Or(failed, ctx.Err())
 }
 
-// compactStore does not copy the store again for the same notes, while another step keeps failing.
-func (c *Compactor) compactStore(ctx context.Context, notes []loop.Remains, rest func(time.Duration) time.Duration) error {
-	if c.copied != nil && slices.Equal(c.copied, notes) {
-		return nil
+// compactStore copies the whole store if damage is in the way: a copy leaves damaged files behind.
+func (c *Compactor) compactStore(ctx context.Context, selected selection, rest func(time.Duration) time.Duration) error {
+	s := c.opt.Store
+	emptied := s.Update(ctx, store.Erase, loop.EmptyEvidence)
+	err := c.opt.Seen(s.Compact(ctx, selected, rest))
+	if errors.Is(err, store.ErrValueFile) || errors.Is(err, session.ErrCorrupt) {
+		c.opt.Log.Warn("the whole store is copied because of damage", slog.Any("error", err))
+		err = s.Rewrite(ctx, rest)
 	}
-	err := c.opt.Store.Update(ctx, store.Erase, loop.EmptyEvidence)
-	if err = errors.Join(err, c.opt.Store.Compact(ctx, rest)); err == nil {
-		c.copied = append([]loop.Remains{}, notes...)
+	return errors.Join(emptied, err)
+}
+
+// convert writes all data again, with the present key.
+func (c *Compactor) convert(ctx context.Context, unknown []loop.Remains, rest func(time.Duration) time.Duration) error {
+	s := c.opt.Store
+	if s.Converting() {
+		if err := c.opt.Files.Rekey(ctx); err != nil {
+			return within("files", err)
+		}
 	}
-	return err
+	err := s.Rewrite(ctx, rest)
+	if err == nil && s.Converting() {
+		err = s.Converted()
+	}
+	if err != nil {
+		return within("store", err)
+	}
+	return c.clear(ctx, unknown)
+}
+
+func (c *Compactor) clear(ctx context.Context, notes []loop.Remains) error {
+	for some := range slices.Chunk(notes, lookAtNotes) {
+		if err := c.opt.Store.Update(ctx, store.Erase, func(tx session.Tx) error { return loop.ClearRemains(tx, some) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // notes reads up to limit notes, and counts them for the status.
@@ -85,8 +133,8 @@ func (c *Compactor) notes(limit int) (notes []loop.Remains, err error) {
 	return notes, err
 }
 
-// unpurged counts the erased sessions whose records are not deleted yet.
-func (c *Compactor) unpurged() (count int, err error) {
+// Unpurged counts the erased sessions whose records are not deleted yet.
+func (c *Compactor) Unpurged() (count int, err error) {
 	err = c.opt.Store.View(func(r session.Reader) error {
 		gone, err := replica.Unpurged(r, lookAtNotes, nil)
 		count = len(gone)

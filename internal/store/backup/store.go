@@ -65,17 +65,36 @@ func (w *writer) Store(r session.Reader) error {
 	return nil
 }
 
-// records writes the records whose keys have a prefix.
+// records writes the records whose keys have a prefix. No scan is open while it waits for the receiver, because that
+// would keep erased bytes on the disk.
 func (w *writer) records(r session.Reader, prefix []byte) error {
-	for e, err := range r.Scan(prefix, nil, false) {
-		if err == nil && !store.Own(e.Key) {
-			err = w.Entry(e.Key, e.Value)
-		}
+	for from := []byte{}; from != nil; {
+		batch, next, err := readBatch(r, prefix, from)
 		if err != nil {
 			return err
 		}
+		for _, e := range batch {
+			if err := w.Entry(e.Key, e.Value); err != nil {
+				return err
+			}
+		}
+		from = next
 	}
 	return nil
+}
+
+// readBatch reads some records from a key on. next is nil at the end.
+func readBatch(r session.Reader, prefix, from []byte) (batch []session.Entry, next []byte, _ error) {
+	size := 0
+	for e, err := range r.Scan(prefix, from, false) {
+		if err != nil || size >= batchBytes {
+			return batch, e.Key, err
+		}
+		if !store.Own(e.Key) {
+			batch, size = append(batch, e), size+len(e.Key)+len(e.Value)
+		}
+	}
+	return batch, nil, nil
 }
 
 // batchBytes is about how many bytes of ops are read at once, and how many a restore commits at once.

@@ -8,8 +8,8 @@ import (
 )
 
 // AddressGauge returns a function that tells how many bytes the process can still map beside the next value log file.
-// It returns nil for a 64-bit process. large is as in [Config].
-func AddressGauge(large bool) func() (uint64, error) {
+// It returns nil for a 64-bit process.
+func AddressGauge() func() (uint64, error) {
 	if !Narrow {
 		return nil
 	}
@@ -18,7 +18,7 @@ func AddressGauge(large bool) func() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		return addressesLeft(string(maps), 2*uint64(valueFileBytes(large)))
+		return addressesLeft(string(maps), 2*valueFileBytes)
 	}
 }
 

@@ -37,16 +37,18 @@ func (db *DB) options() badger.Options {
 	o.NumVersionsToKeep = 1
 	o.NumCompactors = compactors
 	o.NumGoroutines = 1
-	o.ValueLogFileSize = valueFileBytes(db.cfg.Large)
+	o.NumLevelZeroTables = 2 // a Drop rewrites all of them
+	o.ValueLogFileSize = valueFileBytes
 	if db.cfg.Large {
 		o.MemTableSize = 32 << 20
 		o.NumMemtables = 3
+		o.BaseTableSize = 1 << 20 // and twice as much on each further level
 		o.ValueThreshold = 1 << 10
+		o.ValueLogFileSize = int64(min(max(db.diskBytes/valueFilesMax, valueFileBytes), 256<<20))
 		return o
 	}
 	o.MemTableSize = 4 << 20
 	o.NumMemtables = 2
-	o.NumLevelZeroTables = 2
 	o.NumLevelZeroTablesStall = 6
 	o.BaseTableSize, o.TableSizeMultiplier = edgeTableBytes, 1
 	o.BaseLevelSize = 8 << 20
@@ -62,13 +64,12 @@ const edgeTableBytes = 2 << 20
 // BuilderBytes is the memory that Badger keeps for building the tables of a busy edge: up to eight of those buffers.
 const BuilderBytes = 8 * 2 * edgeTableBytes
 
-// valueFileBytes is the size at which Badger begins the next file of the value log.
-func valueFileBytes(large bool) int64 {
-	if large {
-		return 256 << 20
-	}
-	return 32 << 20
-}
+// An erasure rewrites whole files of the value log, so they are small. But each takes a descriptor and a memory map. So a
+// core node with a large disk has larger files.
+const (
+	valueFileBytes = 4 << 20  // at which Badger begins the next file
+	valueFilesMax  = 32 << 10 // that fill the disk of a core node
+)
 
 // openBadger opens Badger; it turns a panic of Badger into an error.
 func openBadger(o badger.Options) (db *badger.DB, err error) {

@@ -239,8 +239,12 @@ func readPart(path string, at int64, size int) ([]byte, error) {
 		return nil, err
 	}
 	disk.NoReadAhead(file)
-	part, err := io.ReadAll(io.NewSectionReader(file, at, int64(size)))
-	return part, errors.Join(err, file.Close())
+	part := make([]byte, size)
+	n, err := file.ReadAt(part, at)
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return part[:n], errors.Join(err, file.Close())
 }
 
 // plainHeader checks the header of a log file. An empty file is one that a
@@ -257,38 +261,49 @@ func plainHeader(b []byte) error {
 	return nil
 }
 
-// keysOf lists the keys of a value log file that is not written any more, sorted and each once. It refuses a file with
-// good entries behind a bad one: Badger's collector stops reading there, and deletes the file.
-func keysOf(path string) (keys [][]byte, err error) {
-	err = mapped(path, func(b []byte) error {
+// ErrValueFile says that a file of the value log is damaged. It cannot be collected: Badger's collector would stop
+// reading at the damage, and delete the file.
+var ErrValueFile = errors.New("a value log file is damaged")
+
+// eachValue visits the entries of a value log file. An entry is valid only during its visit.
+func eachValue(path string, visit func(logEntry)) error {
+	return mapped(path, func(b []byte) error {
 		if err := plainHeader(b); err != nil || len(b) == 0 {
 			return err
 		}
 		for at := logHeaderBytes; at < len(b); {
 			e, ok := decodeEntry(b[at:])
 			if !ok || len(e.key) <= versionBytes {
-				if laterEntry(b[at:], len(b)) != 0 {
-					return fmt.Errorf("damaged at %d", at)
-				}
-				break
+				return zerosFrom(path, int64(at))
 			}
-			keys = append(keys, bytes.Clone(e.key[:len(e.key)-versionBytes]))
+			visit(e)
 			at += e.size
 		}
 		return nil
 	})
+}
+
+// zerosFrom returns [ErrValueFile] unless the rest of a file is zeros. It uses no map: on tmpfs that would fill the holes.
+func zerosFrom(path string, from int64) error {
+	for at := from; ; at += searchBytes {
+		part, err := readPart(path, at, searchBytes)
+		if err != nil || len(part) == 0 {
+			return err
+		}
+		if !allZero(part) {
+			return fmt.Errorf("%w: %s at %d", ErrValueFile, path, from)
+		}
+	}
+}
+
+// keysOf lists the keys of a value log file that is not written any more, sorted and each once.
+func keysOf(path string) (keys [][]byte, err error) {
+	err = eachValue(path, func(e logEntry) { keys = append(keys, bytes.Clone(unversioned(e.key))) })
 	slices.SortFunc(keys, bytes.Compare)
 	return slices.CompactFunc(keys, bytes.Equal), err
 }
 
-func allZero(b []byte) bool {
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
-}
+func allZero(b []byte) bool { return bytes.Count(b, []byte{0}) == len(b) }
 
 // mapped calls fn with the content of a file, mapped for reading. A disk that
 // fails under it is an error.

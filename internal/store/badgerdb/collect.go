@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"runtime/debug"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/internal/store/disk"
 )
 
 // collectRatio is the share of a value log file that must be dead before the
@@ -33,7 +36,6 @@ func (db *DB) CollectAll(ctx context.Context, rewrite func(ValueFile) error) {
 	for misses := 0; err == nil && ctx.Err() == nil && db.cfg.Failure() == nil; {
 		switch err = db.collectOnce(ctx, rewrite); {
 		case err == nil:
-			db.collected.Add(1)
 			misses = 0
 		case errors.Is(err, errOtherFile) && misses < missesMax:
 			misses, err = misses+1, nil
@@ -54,11 +56,20 @@ func (db *DB) collectOnce(ctx context.Context, rewrite func(ValueFile) error) (e
 			err = fmt.Errorf("badger panicked: %v", cause)
 		}
 	}()
-	file, err := nextToCollect(db.cfg.path())
+	file, err := db.nextToCollect()
 	if err != nil {
 		return err
 	}
-	return db.keepingDeleted(ctx, file, rewrite)
+	if err := db.keepingDeleted(ctx, file, rewrite); err != nil {
+		return err
+	}
+	db.collected.Add(1)
+	for disk.Exists(file.path) { // Badger deletes it when no iterator is open
+		if err := sleep(ctx, look); err != nil {
+			return err
+		}
+	}
+	return disk.RemoveIfThere(ownersPath(db.cfg.path(), file.ID))
 }
 
 // errOtherFile is the value with which [DB.checkRewrite] panics.
@@ -82,7 +93,7 @@ func (db *DB) Rewrite(file ValueFile) error {
 			}
 		}()
 		db.preparedFile = file.ID
-		return db.RunValueLogGC(collectRatio)
+		return db.RunValueLogGC(math.SmallestNonzeroFloat64) // nextToCollect has decided
 	})
 }
 

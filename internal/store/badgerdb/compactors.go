@@ -42,3 +42,13 @@ func startCompactors(db *badger.DB) (stop func()) {
 	}
 	return closer.SignalAndWait
 }
+
+// withoutCompactors calls do while no compactor runs. It needs the end of [TableCheck.Await], and has one caller at a time.
+func (db *DB) withoutCompactors(do func() error) error {
+	if err := db.Ready(); err != nil { // a compactor that waits for room would not stop
+		return err
+	}
+	db.check.stopCompactors()
+	defer func() { db.check.stopCompactors = startCompactors(db.DB) }()
+	return do()
+}

@@ -46,7 +46,10 @@ type DB struct {
 	*badger.DB
 	cfg   Config
 	room  *room
-	check *TableCheck // nil if the tables are verified and Badger runs its own compactors
+	check *TableCheck // starts the compactors; nil during a fill
+
+	diskBytes uint64 // the size of the file system
+	examined  atomic.Uint64
 
 	collects      bool
 	collected     atomic.Uint64
@@ -82,10 +85,12 @@ func (db *DB) open() error {
 	if err := disk.RemoveIfThere(suspect); err != nil {
 		return err
 	}
-	if db.collects = db.cfg.Collect && !found.damagedLog; db.collects {
-		if db.hasSmallFiles, err = markSmallFiles(db.cfg.path()); err != nil { // the next start tries again
-			db.cfg.Log.Warn("small value log files are not merged", slog.Any("error", err))
-		}
+	db.collects = db.cfg.Collect && !found.damagedLog
+	if db.hasSmallFiles, err = prepareDiscards(db.cfg.path(), db.collects); err != nil { // the next start tries again
+		db.cfg.Log.Warn("some value log files cannot be collected", slog.Any("error", err))
+	}
+	if db.diskBytes, err = disk.TotalBytes(db.cfg.Dir); err != nil {
+		return err
 	}
 	return db.start(found.unverified)
 }
@@ -105,16 +110,15 @@ func (db *DB) start(unverified map[uint64]bool) (err error) {
 	if Narrow {
 		o = narrowOptions(o)
 	}
-	if len(unverified) > 0 {
-		o.NumCompactors, o.CompactL0OnClose = 0, false // see TableCheck
-	}
+	o.NumCompactors, o.CompactL0OnClose = 0, len(unverified) == 0 // see TableCheck
 	db.room.size(o)
 	if db.DB, err = openBadger(o); err != nil {
 		return err
 	}
 	db.room.opened()
-	if o.NumCompactors == 0 {
-		db.checkTables(unverified) // and then starts the compactors
+	db.checkTables(unverified) // and then starts the compactors
+	if err := db.loadExamined(); err != nil {
+		return errors.Join(err, db.Close())
 	}
 	return nil
 }
@@ -136,11 +140,7 @@ func (db *DB) BeginFill() {
 }
 
 // EndFill starts the compactors again that [DB.BeginFill] has stopped.
-func (db *DB) EndFill() {
-	if Narrow {
-		db.checkTables(nil)
-	}
-}
+func (db *DB) EndFill() { db.checkTables(nil) }
 
 // Close closes Badger. On a full disk it can wait for room without end. [DB.Release] follows it.
 func (db *DB) Close() error {

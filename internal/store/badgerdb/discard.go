@@ -44,10 +44,11 @@ func (d discards) write(dir string) error {
 	for _, id := range slices.Sorted(maps.Keys(d)) {
 		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, uint64(id)), d[id])
 	}
-	file, err := os.OpenFile(filepath.Join(dir, discardFile), os.O_WRONLY, 0)
+	b = append(b, make([]byte, discardSlotBytes)...) // an empty slot ends the list
+	file, err := os.OpenFile(filepath.Join(dir, discardFile), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err == nil {
-		_, err = file.Write(append(b, make([]byte, discardSlotBytes)...)) // an empty slot ends the list
-		err = errors.Join(err, file.Close())
+		_, err = file.Write(b)
+		err = errors.Join(err, file.Truncate(int64(max(2*len(b), discardBytes))), file.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("write value log statistics: %w", err)
@@ -55,16 +56,59 @@ func (d discards) write(dir string) error {
 	return nil
 }
 
+// firstMark is added to the dead bytes of a file, so that the collector picks the file first.
+const firstMark = 1 << 40
+
+// prepareDiscards lists every file in the statistics, for [DB.mark]: a crash can leave dead values that Badger has not
+// counted. With merge it also marks small files, and reports whether there are any. Badger must be closed.
+func prepareDiscards(dir string, merge bool) (marked bool, err error) {
+	ids, err := valueFiles(dir)
+	if err != nil || len(ids) == 0 {
+		return false, err
+	}
+	counted, err := readDiscards(dir)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return false, err
+	}
+	stats := discards{}
+	for _, id := range ids {
+		stats[id] = counted[id]
+	}
+	if merge {
+		if marked, err = markSmallFiles(dir, stats); err != nil {
+			return false, err
+		}
+	}
+	return marked, stats.write(dir)
+}
+
+// mark has the collector pick files first. No compactor may run. It adds no file to the statistics, because the open
+// database would not notice that. A file with a dead value is listed already.
+func (db *DB) mark(ids []int) error {
+	stats, err := badger.InitDiscardStats(db.Opts())
+	if err != nil {
+		return err
+	}
+	stats.Iterate(func(id, dead uint64) {
+		if dead < firstMark && slices.Contains(ids, int(id)) {
+			stats.Update(uint32(id), firstMark)
+		}
+	})
+	return stats.Close(-1)
+}
+
 // ValueFile is a file of the value log.
 type ValueFile struct {
-	ID   int
-	path string
-	size int64
-	dead int64 // bytes that the collector need not move, about
+	ID    int
+	Large bool // far above the usual size, as the files of earlier releases are
+	path  string
+	size  int64
+	dead  int64 // bytes that the collector need not move, about
 }
 
 // nextToCollect gives the file that Badger's collector would pick, or [badger.ErrNoRewrite].
-func nextToCollect(dir string) (file ValueFile, err error) {
+func (db *DB) nextToCollect() (file ValueFile, err error) {
+	dir, usual := db.cfg.path(), db.Opts().ValueLogFileSize
 	stats, err := readDiscards(dir)
 	if err != nil {
 		return file, err
@@ -86,12 +130,11 @@ func nextToCollect(dir string) (file ValueFile, err error) {
 	if err != nil {
 		return file, err
 	}
-	if float64(dead) < collectRatio*float64(info.Size()) {
+	// A large file of an earlier release counts as one of the usual size. Otherwise it would hold up all of those.
+	if float64(dead) < collectRatio*float64(min(info.Size(), usual)) {
 		return file, badger.ErrNoRewrite
 	}
-	if file.size = info.Size(); dead < smallMark {
-		file.dead = min(int64(dead), file.size)
-	}
+	file.size, file.dead, file.Large = info.Size(), min(int64(dead%firstMark), info.Size()), info.Size() > 4*usual
 	return file, nil
 }
 

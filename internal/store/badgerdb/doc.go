@@ -6,6 +6,11 @@
 // pass a trial on a scratch database (trial.go). The trial cannot make a disk fail, so for the messages of entry 3 a
 // test reads Badger's source. docs/DEPENDENCIES.md says how to update a module.
 //
+// # Removing bytes
+//
+// A [Drop] takes keys out of the tables with Badger's DropPrefix (stale.go, drop.go). A [ValueSearch] then finds the files
+// of the value log that had their values, and the collector rewrites those files (owners.go).
+//
 // # The workarounds
 //
 // Each entry names what Badger does, what this package does about it, and the tests that fail if that stops working.

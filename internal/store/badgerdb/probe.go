@@ -49,6 +49,9 @@ func probe(dir string, allTables bool, log *slog.Logger) (f findings, err error)
 		}
 	}()
 	names, err := listed(dir)
+	if err == nil {
+		names, err = removeStrayIndexes(dir, names)
+	}
 	if err != nil {
 		return f, err
 	}
@@ -225,7 +228,7 @@ func probeMemtables(dir string, names []string, version uint64) (_ uint64, value
 	}
 	last := filepath.Join(dir, badger.ManifestFilename)
 	for _, id := range ids {
-		path := filepath.Join(dir, fmt.Sprintf("%05d.mem", id))
+		path := walPath(dir, id)
 		end, err := walkFile(path, logHeaderBytes)
 		if err != nil {
 			return 0, value, disk.Damaged(path, err)
@@ -362,6 +365,10 @@ func probeRegistry(dir string) error {
 
 func tablePath(dir string, id uint64) string {
 	return filepath.Join(dir, fmt.Sprintf("%06d.sst", id))
+}
+
+func walPath(dir string, id int) string {
+	return filepath.Join(dir, fmt.Sprintf("%05d.mem", id))
 }
 
 func valuePath(dir string, id int) string {

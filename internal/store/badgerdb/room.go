@@ -63,7 +63,7 @@ func newRoom(dir string, log *slog.Logger) (*room, error) {
 
 // size takes the sizes of Badger's files.
 func (r *room) size(o badger.Options) {
-	r.full, r.step = o.ValueLogFileSize, max(o.ValueLogFileSize/16, stepMin)
+	r.full, r.step = o.ValueLogFileSize, max(o.ValueLogFileSize/16, o.MemTableSize/4, stepMin) // more than the collector moves at once
 	r.wal = o.MemTableSize + o.MemTableSize/4
 }
 
@@ -154,7 +154,7 @@ func (r *room) makeAhead() error {
 	return nil
 }
 
-func (r *room) walPath() string { return filepath.Join(r.dir, fmt.Sprintf("%05d.mem", r.ahead)) }
+func (r *room) walPath() string { return walPath(r.dir, r.ahead) }
 
 // close ends watch, and removes what Badger did not take.
 func (r *room) close() error {
@@ -271,7 +271,7 @@ func (r *room) allocate(f newFile) error {
 		return nil
 	case ext == ".vlog":
 		left := r.left()
-		size := logHeaderBytes + left + r.step
+		size := logHeaderBytes + min(left, r.full) + r.step
 		if err := disk.Allocate(f.fd, size); err != nil {
 			return err
 		}

@@ -27,11 +27,12 @@ import (
 //
 // Damage fails the store and leaves a file, because of which the next start verifies all tables first, and refuses.
 //
-// A nil *TableCheck stands for a store whose tables were verified before it was opened.
+// A nil *TableCheck stands for a store that has nothing to verify.
 type TableCheck struct {
 	db   *DB
 	runs [][]*oldTable // each is sorted by key, and its tables do not overlap
 
+	urgent atomic.Bool           // the check makes no pauses
 	passed atomic.Bool           // all tables are verified
 	damage atomic.Pointer[error] // what every read returns from then on
 	stop   context.CancelFunc
@@ -82,6 +83,7 @@ func (db *DB) checkTables(ids map[uint64]bool) {
 		c.runs = append(c.runs, run)
 	}
 	db.check = c
+	c.passed.Store(len(c.runs) == 0)
 	go c.run(ctx)
 }
 
@@ -121,7 +123,7 @@ func (c *TableCheck) pacer(ctx context.Context) func(bytes int64) error {
 			return nil
 		}
 		read = 0
-		if db.Levels()[0].NumTables >= crowded {
+		if c.urgent.Load() || db.Levels()[0].NumTables >= crowded {
 			return ctx.Err()
 		}
 		if pause := c.db.cfg.Pause; pause != nil {
@@ -195,6 +197,9 @@ func (c *TableCheck) Explain(err error) error {
 	}
 	return err
 }
+
+// Hurry has the rest of the tables verified at the disk's speed.
+func (c *TableCheck) Hurry() { c.urgent.Store(true) }
 
 // Await returns nil when all tables are verified.
 func (c *TableCheck) Await(ctx context.Context) error {

@@ -45,7 +45,7 @@ func tryWorkarounds(dir string) error {
 	if err := tryFiles(cfg); err != nil {
 		return err
 	}
-	if err := (discards{1: smallMark}).write(cfg.path()); err != nil {
+	if err := (discards{1: 0}).write(cfg.path()); err != nil {
 		return err
 	}
 	return withScratch(cfg, nil, func(db *DB) error { return errors.Join(tryCollector(db), tryCompactor(db.DB)) })
@@ -107,9 +107,12 @@ func tryFiles(cfg Config) error {
 	return err
 }
 
-// tryCollector checks that Badger picks the predicted file, that it can be stopped, and that it keeps the record.
+// tryCollector checks that Badger picks the marked file, that it can be stopped, and that it keeps the record.
 func tryCollector(db *DB) error {
-	file, err := nextToCollect(db.cfg.path())
+	if err := db.mark([]int{1}); err != nil {
+		return err
+	}
+	file, err := db.nextToCollect()
 	if err != nil {
 		return err
 	}

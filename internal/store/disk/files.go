@@ -38,3 +38,12 @@ func Allocated(path string) (uint64, error) {
 	}
 	return uint64(st.Blocks) * 512, nil
 }
+
+// TotalBytes gives about the size of the file system that has dir.
+func TotalBytes(dir string) (uint64, error) {
+	var st unix.Statfs_t
+	if err := unix.Statfs(dir, &st); err != nil {
+		return 0, &os.PathError{Op: "statfs", Path: dir, Err: err}
+	}
+	return st.Blocks * uint64(st.Bsize), nil
+}

@@ -32,6 +32,28 @@ var (
 // Forgotten reports whether the note is about sessions that were forgotten or cleared, and not erased on request.
 func (n Remains) Forgotten() bool { return n.Gone == forgottenRemains }
 
+// Unknown reports whether the note is about bytes that only a copy of the whole store is sure to leave behind.
+func (n Remains) Unknown() bool { return n.Gone == unknownRemains }
+
+// Request returns the space, if the note is that of a request to erase by label.
+func (n Remains) Request() (space string, ok bool) {
+	space, _, ok = strings.Cut(n.Session, " ")
+	return space, ok && n.Space == ""
+}
+
+// DeletedSpace returns the space, if the note is that of [NoteSpaceRemains].
+func (n Remains) DeletedSpace() (space string, ok bool) {
+	space, ok = strings.CutPrefix(n.Session, spaceRemains("").Session)
+	return space, ok && n.Space == ""
+}
+
+func spaceRemains(space string) replica.Gone { return replica.Gone{Session: "\x01" + space} }
+
+// NoteSpaceRemains notes that all records of a space were deleted.
+func NoteSpaceRemains(tx session.Tx, space string) error {
+	return noteRemains(tx, spaceRemains(space), 0)
+}
+
 const remainsPrefix = erasureindex.RemainsPrefix
 
 func remainsKey(g replica.Gone) []byte { return []byte(remainsPrefix + g.Space + "\x00" + g.Session) }
@@ -93,7 +115,7 @@ func withContent(e protocol.Entry) (op session.Op, ok bool) {
 }
 
 // ListRemains returns up to limit notes, in the order of their keys. It leaves out the note of a request while a session
-// that was forgotten before still has its records, since a compaction would copy those.
+// that was forgotten before still has its records, since a compaction would leave those.
 func ListRemains(r session.Reader, limit int) (notes []Remains, err error) {
 	unpurged, err := oldestForgotten(r)
 	if err != nil {
@@ -105,7 +127,7 @@ func ListRemains(r session.Reader, limit int) (notes []Remains, err error) {
 		}
 		space, id, _ := strings.Cut(string(e.Key[len(remainsPrefix):]), "\x00")
 		note := remainsOf(replica.Gone{Space: space, Session: id}, e.Value)
-		askedIn, _, request := strings.Cut(id, " ")
+		askedIn, request := note.Request()
 		if at, waits := unpurged[askedIn]; request && waits && at <= note.Since {
 			continue
 		}
@@ -152,12 +174,12 @@ func ClearRemains(tx session.Tx, notes []Remains) error {
 // HasRemains reports whether this node may still have bytes of a session that it has erased.
 func HasRemains(r session.Reader, space, id string) (bool, error) {
 	g := replica.Gone{Space: space, Session: id}
-	return hasAnyNote(r, replica.GoneKey(g), remainsKey(g), remainsKey(unknownRemains), DeletionKey(space))
+	return hasAnyNote(r, replica.GoneKey(g), remainsKey(g), remainsKey(unknownRemains), DeletionKey(space), remainsKey(spaceRemains(space)))
 }
 
 // HasRequestRemains reports whether this node may still have bytes of sessions that were forgotten before a request to erase by label.
 func HasRequestRemains(r session.Reader, space string, request vclock.Dot) (bool, error) {
-	return hasAnyNote(r, erasureindex.RemainsKey(space, request), DeletionKey(space))
+	return hasAnyNote(r, erasureindex.RemainsKey(space, request), DeletionKey(space), remainsKey(spaceRemains(space)))
 }
 
 // HasNumberedRemains reports whether a session of a name, from generation 1 to last, has remains or waiting ops. The cost

@@ -1,0 +1,127 @@
+package compaction
+
+import (
+	"bytes"
+
+	"github.com/causeway-sync/causeway/internal/store/kv"
+	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// The first letters of the keys whose records can hold something of a person; see docs/STORAGE.md. The other records
+// have only names, times, numbers and hashes of ops, which an erasure leaves readable.
+const (
+	opKind       = 'o'
+	sessionKinds = "sly" // keys that go on with the space and the session
+	labelKinds   = "bd"  // keys that have the hash of a label
+	evidence     = "z/frame/"
+)
+
+// selection decides what one compaction takes out of the store. It implements [store.Selection].
+//
+// The sessions that were erased on request have a note each. Forgotten sessions have none, and are found by their heads,
+// which the purge has written.
+type selection struct {
+	notes    []loop.Remains
+	complete bool            // it takes the forgotten sessions of all spaces
+	noted    map[string]bool // spaces that a note names
+	asked    map[string]bool // spaces with a request to erase by label, which also covers forgotten sessions
+}
+
+func selectionOf(notes []loop.Remains, complete bool) selection {
+	s := selection{notes: notes, complete: complete, noted: map[string]bool{}, asked: map[string]bool{}}
+	for _, n := range notes {
+		s.noted[n.Space] = true
+		if space, ok := n.Request(); ok {
+			s.noted[space], s.asked[space] = true, true
+		}
+	}
+	return s
+}
+
+func (s selection) Complete() bool { return s.complete }
+
+func (s selection) Known() []kv.Removed {
+	all := []kv.Removed{{Prefixes: [][]byte{[]byte(evidence)}, Owner: evidence}}
+	for _, n := range s.notes {
+		if space, ok := n.DeletedSpace(); ok {
+			all = append(all, recordsOf(space, labelKinds+string(opKind)+sessionKinds))
+		} else if n.Space != "" {
+			all = append(all, recordsOf(ownerName(n.Space, n.Session), sessionKinds))
+		}
+	}
+	return all
+}
+
+func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.Removed, _ error) {
+	space := string(loop.SpaceOfKey(key))
+	switch {
+	case space == "" || !s.complete && !s.noted[space]:
+		return none, nil
+	case key[0] == opKind: // the key does not name the session; 256 ops of a feed share the prefix
+		return kv.Removed{Prefixes: [][]byte{key[:len(key)-1]}}, nil
+	case deleted && bytes.ContainsAny(key[:1], labelKinds):
+		return kv.Removed{Prefixes: [][]byte{key}}, nil
+	case !s.complete && !s.asked[space] || key[0] != 's':
+		return none, nil
+	}
+	id, record := sessionOfKey(key, space)
+	if string(record) != "m" {
+		return none, nil
+	}
+	if _, erased, _, err := session.ErasedAt(r, space, id); err != nil || !erased {
+		return none, err
+	}
+	if unpurged, err := r.Get(replica.GoneKey(replica.Gone{Space: space, Session: id})); err != nil || unpurged != nil {
+		return none, err
+	}
+	return recordsOf(ownerName(space, id), sessionKinds), nil
+}
+
+func (selection) Owners(key, value []byte) []string {
+	space := string(loop.SpaceOfKey(key))
+	switch {
+	case bytes.HasPrefix(key, []byte(evidence)):
+		return []string{evidence}
+	case space == "":
+		return nil
+	case key[0] == opKind:
+		return []string{space, ownerName(space, sessionOfOp(key, value))}
+	case bytes.ContainsAny(key[:1], sessionKinds):
+		id, _ := sessionOfKey(key, space)
+		return []string{space, ownerName(space, id)}
+	}
+	return nil
+}
+
+// ownerName is also how the keys of a session go on behind their kind.
+func ownerName(space, id string) string { return space + "\x00" + id }
+
+// recordsOf selects some kinds of records of a space or a session.
+func recordsOf(owner, kinds string) kv.Removed {
+	removed := kv.Removed{Owner: owner}
+	for _, kind := range kinds {
+		removed.Prefixes = append(removed.Prefixes, []byte(string(kind)+"/"+owner+"\x00"))
+	}
+	return removed
+}
+
+// sessionOfKey splits a key of one of the sessionKinds.
+func sessionOfKey(key []byte, space string) (id string, record []byte) {
+	name, record, _ := bytes.Cut(key[len("s/")+len(space)+1:], []byte{0})
+	return string(name), record
+}
+
+// sessionOfOp returns "" for a record that has no op, and so no content.
+func sessionOfOp(key, value []byte) string {
+	rec, err := session.ParseRecord(key, value)
+	if err != nil {
+		return ""
+	}
+	op, err := session.DecodeOp(rec.Known())
+	if err != nil {
+		return ""
+	}
+	return op.Session
+}
