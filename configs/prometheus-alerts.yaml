@@ -65,8 +65,8 @@ groups:
           summary: "{{ $labels.instance }} turns writes away: more come than it can take"
           description: Find who writes so much; set a quota, or take a faster disk.
       - alert: CausewayDiskLow
-        # A compaction copies the store, so it needs as much free space as the store takes. This warns before that is missing.
-        expr: max by (instance) (causeway_store_free_bytes) < 1.5 * max by (instance) (causeway_stored_bytes{kind="ops"})
+        # The store cannot grow by another quarter.
+        expr: max by (instance) (causeway_store_free_bytes) < 0.25 * max by (instance) (causeway_stored_bytes{kind="ops"})
         for: 30m
         labels: {severity: warning}
         annotations:

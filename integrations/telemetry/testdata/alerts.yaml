@@ -35,12 +35,12 @@ tests:
             exp_annotations:
               summary: core-1 has lacked a large value or an attachment for 1h 1m 0s
               description: causeway status names the sessions. An edge that is away may have the file. If it is lost, redact the message or replace the value.
-  - name: a disk with too little room for its store gives an alert, one that is low during a compaction does not
+  - name: a disk with too little room for its store gives an alert, one that is low during a copy of the store does not
     interval: 1m
     input_series:
-      - {series: 'causeway_store_free_bytes{instance="core-1"}', values: 14e9x40}
+      - {series: 'causeway_store_free_bytes{instance="core-1"}', values: 2e9x40}
       - {series: 'causeway_stored_bytes{instance="core-1",kind="ops"}', values: 10e9x40}
-      - {series: 'causeway_store_free_bytes{instance="core-2"}', values: 20e9x19 10e9x20}
+      - {series: 'causeway_store_free_bytes{instance="core-2"}', values: 20e9x19 2e9x20}
       - {series: 'causeway_stored_bytes{instance="core-2",kind="ops"}', values: 10e9x19 20e9x20}
     alert_rule_test:
       - eval_time: 35m
@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: core-1}
             exp_annotations:
-              summary: core-1 has only 14GB free, which is little for the size of its store
+              summary: core-1 has only 2GB free, which is little for the size of its store
               description: Make the disk larger, or set retention at the core nodes. causeway status shows how much retention would free.
   - name: a disk that lasts 20 days gives an alert, one that lasts 200 days does not
     interval: 5m

@@ -27,6 +27,11 @@ func chart(curves []curve) ([]byte, error) {
 		return nil, err
 	}
 	left.Y.Max, right.Y.Min = right.Y.Max, left.Y.Min // one scale for both
+	return sideBySide(left, right, legend)
+}
+
+// sideBySide draws two panels and their legend as SVG.
+func sideBySide(left, right *plot.Plot, legend plot.Legend) ([]byte, error) {
 	const legendWidth = 125
 	svg := vgsvg.New(760, 300)
 	whole := draw.New(svg)
@@ -38,7 +43,7 @@ func chart(curves []curve) ([]byte, error) {
 	legend.Top, legend.Left, legend.Padding, legend.TextStyle.Font = true, true, 6, sans(11)
 	legend.Draw(draw.Crop(whole, whole.Max.X-legendWidth, 0, 0, -30))
 	var out bytes.Buffer
-	_, err = svg.WriteTo(&out)
+	_, err := svg.WriteTo(&out)
 	// Not every reader has the font that the library measures with. Arial and Helvetica have the same widths.
 	return bytes.ReplaceAll(out.Bytes(), []byte("Liberation Sans"), []byte("Liberation Sans,Arial,Helvetica,sans-serif")), err
 }
@@ -47,16 +52,24 @@ func sans(size vg.Length) font.Font {
 	return font.Font{Typeface: "Liberation", Variant: "Sans", Size: size}
 }
 
+func newPanel(title, xLabel, yLabel string) *plot.Plot {
+	p := plot.New()
+	p.Title.Text, p.Title.TextStyle.Font, p.Title.Padding = title, sans(13), 6
+	p.X.Label.Text, p.Y.Label.Text = xLabel, yLabel
+	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
+		axis.Label.TextStyle.Font, axis.Tick.Label.Font, axis.Label.Padding = sans(11), sans(10), 4
+	}
+	grid := plotter.NewGrid()
+	grid.Vertical.Color, grid.Horizontal.Color = color.Gray{Y: 220}, color.Gray{Y: 220}
+	p.Add(grid)
+	return p
+}
+
 // panel plots one figure of the curves on logarithmic axes, and tells named how each curve looks.
 func panel(title string, curves []curve, figure func(writes) time.Duration, named func(string, ...plot.Thumbnailer)) (*plot.Plot, error) {
 	colours := []color.RGBA{{0, 114, 178, 255}, {0, 158, 115, 255}, {213, 94, 0, 255}, {90, 90, 90, 255}}
 	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
-	p := plot.New()
-	p.Title.Text, p.Title.TextStyle.Font, p.Title.Padding = title, sans(13), 6
-	p.X.Label.Text, p.Y.Label.Text = "turns offered per second", "time of a turn, ms"
-	grid := plotter.NewGrid()
-	grid.Vertical.Color, grid.Horizontal.Color = color.Gray{Y: 220}, color.Gray{Y: 220}
-	p.Add(grid)
+	p := newPanel(title, "turns offered per second", "time of a turn, ms")
 	for i, c := range curves {
 		var xys plotter.XYs
 		for _, w := range c.points {
@@ -73,7 +86,6 @@ func panel(title string, curves []curve, figure func(writes) time.Duration, name
 	}
 	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
 		axis.Scale, axis.Tick.Marker = plot.LogScale{}, plot.TickerFunc(roundTicks)
-		axis.Label.TextStyle.Font, axis.Tick.Label.Font, axis.Label.Padding = sans(11), sans(10), 4
 		axis.Min, axis.Max, axis.Padding = axis.Min/1.3, axis.Max*1.3, 0
 	}
 	return p, nil

@@ -52,6 +52,7 @@ func benchmarks() []benchmark {
 	return []benchmark{
 		{"footprint", measureFootprint},
 		{"storage", measureStorage},
+		{"steady", measureSteady},
 		{"encryption", measureEncryption},
 		{"latency", measureLatency},
 		{"subscribers", measureSubscribers},
@@ -144,8 +145,8 @@ func parseFlags(args []string) (*bench, error) {
 		return nil, errors.New("-rounds and -span must be above zero")
 	case !b.sizing && !allIn(partNames):
 		return nil, fmt.Errorf("-only takes either parts (%s) or benchmarks (%s), not %q", whole, strings.Join(sizingNames, ","), *only)
-	case b.write && *only != whole:
-		return nil, errors.New("-write needs the whole comparison: leave out -only")
+	case b.write && *only != whole && *only != "steady":
+		return nil, errors.New("-write needs the whole comparison, or -only steady")
 	}
 	return b, nil
 }
