@@ -12,7 +12,7 @@ import (
 // The first letters of the keys whose records can hold something of a person; see docs/STORAGE.md. The other records
 // have only names, times, numbers and hashes of ops, which an erasure leaves readable.
 const (
-	opKind       = 'o'
+	opKinds      = "ho"  // keys that go on with the space and a place in a feed
 	sessionKinds = "sly" // keys that go on with the space and the session
 	labelKinds   = "bd"  // keys that have the hash of a label
 	evidence     = "z/frame/"
@@ -46,7 +46,7 @@ func (s selection) Known() []kv.Removed {
 	all := []kv.Removed{{Prefixes: [][]byte{[]byte(evidence)}, Owner: evidence}}
 	for _, n := range s.notes {
 		if space, ok := n.DeletedSpace(); ok {
-			all = append(all, recordsOf(space, labelKinds+string(opKind)+sessionKinds))
+			all = append(all, recordsOf(space, labelKinds+opKinds+sessionKinds))
 		} else if n.Space != "" {
 			all = append(all, recordsOf(ownerName(n.Space, n.Session), sessionKinds))
 		}
@@ -59,7 +59,7 @@ func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.
 	switch {
 	case space == "" || !s.complete && !s.noted[space]:
 		return none, nil
-	case key[0] == opKind: // the key does not name the session; 256 ops of a feed share the prefix
+	case bytes.ContainsAny(key[:1], opKinds): // the key does not name the session; 256 records of a feed share the prefix
 		return kv.Removed{Prefixes: [][]byte{key[:len(key)-1]}}, nil
 	case deleted && bytes.ContainsAny(key[:1], labelKinds):
 		return kv.Removed{Prefixes: [][]byte{key}}, nil
@@ -86,8 +86,12 @@ func (selection) Owners(key, value []byte) []string {
 		return []string{evidence}
 	case space == "":
 		return nil
-	case key[0] == opKind:
-		return []string{space, ownerName(space, sessionOfOp(key, value))}
+	case bytes.ContainsAny(key[:1], opKinds):
+		owners := []string{space}
+		for _, id := range session.SessionsIn(key, value) {
+			owners = append(owners, ownerName(space, id))
+		}
+		return owners
 	case bytes.ContainsAny(key[:1], sessionKinds):
 		id, _ := sessionOfKey(key, space)
 		return []string{space, ownerName(space, id)}
@@ -111,17 +115,4 @@ func recordsOf(owner, kinds string) kv.Removed {
 func sessionOfKey(key []byte, space string) (id string, record []byte) {
 	name, record, _ := bytes.Cut(key[len("s/")+len(space)+1:], []byte{0})
 	return string(name), record
-}
-
-// sessionOfOp returns "" for a record that has no op, and so no content.
-func sessionOfOp(key, value []byte) string {
-	rec, err := session.ParseRecord(key, value)
-	if err != nil {
-		return ""
-	}
-	op, err := session.DecodeOp(rec.Known())
-	if err != nil {
-		return ""
-	}
-	return op.Session
 }

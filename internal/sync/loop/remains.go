@@ -111,7 +111,7 @@ func noteUnstored(tx session.Tx, space string, entries []protocol.Entry) error {
 func withContent(e protocol.Entry) (op session.Op, ok bool) {
 	op, err := session.DecodeOp(e.Bytes)
 	_, erases := op.Body.(session.Erase)
-	return op, err == nil && !e.Hollow && !erases
+	return op, err == nil && (!e.Hollow || op.Key != "") && !erases
 }
 
 // ListRemains returns up to limit notes, in the order of their keys. It leaves out the note of a request while a session
