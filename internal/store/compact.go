@@ -16,7 +16,7 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// ErrValueFile says that [Store.Compact] had to leave a damaged file on the disk. [Store.Rewrite] removes that file.
+// ErrValueFile says that [Store.Compact] had to leave a file on the disk, usually a damaged one. [Store.Rewrite] removes that file.
 var ErrValueFile = badgerdb.ErrValueFile
 
 // Selection says what a compaction takes off the disk.
@@ -77,10 +77,11 @@ type compaction struct {
 	selected Selection
 	rest     func(time.Duration) time.Duration
 
-	resumed time.Time       // when the last pause ended
-	drop    *badgerdb.Drop  // is being collected; nil if it has no range yet
-	last    []byte          // the prefix that was looked at last
-	owners  badgerdb.Owners // of all that was selected so far
+	resumed    time.Time       // when the last pause ended
+	drop       *badgerdb.Drop  // is being collected; nil if it has no range yet
+	last       []byte          // the prefix that was looked at last
+	owners     badgerdb.Owners // of all that was selected so far
+	unfinished error           // of a step that the next compaction has to repeat
 }
 
 func (c *compaction) run(ctx context.Context) error {
@@ -93,7 +94,7 @@ func (c *compaction) run(ctx context.Context) error {
 	if err := c.cleanTables(ctx); err != nil {
 		return fmt.Errorf("rewrite tables: %w", err)
 	}
-	err := errors.Join(c.cleanValues(ctx), c.store.wipeJournal(ctx), c.db.AwaitDeletions(ctx))
+	err := errors.Join(c.unfinished, c.cleanValues(ctx), c.store.wipeJournal(ctx), c.db.AwaitDeletions(ctx))
 	if err != nil || !c.selected.Complete() {
 		return err
 	}
@@ -137,6 +138,13 @@ func (c *compaction) choose(changes []badgerdb.Change) (removed []kv.Removed, er
 	return removed, nil
 }
 
+// How many bytes of live records a range may have. They are written again, which costs less than many small ranges. But
+// a long view keeps them in memory.
+const (
+	neighbourBytes     = 256 << 10
+	neighbourBytesKept = 4 << 10
+)
+
 // take adds the ranges with stale versions to the drop, and carries the drop out whenever it is full.
 func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
 	add := func(r badgerdb.Range) error {
@@ -148,6 +156,10 @@ func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
 		}
 		return nil
 	}
+	neighbours := int64(neighbourBytes)
+	if c.store.HasLongView() {
+		neighbours = neighbourBytesKept
+	}
 	for _, one := range removed {
 		if one.Owner != "" {
 			c.owners.Add(one.Owner)
@@ -157,7 +169,7 @@ func (c *compaction) take(ctx context.Context, removed []kv.Removed) error {
 				continue
 			}
 			c.last = prefix
-			if err := c.db.StaleRanges(prefix, add); err != nil {
+			if err := c.db.StaleRanges(prefix, neighbours, add); err != nil {
 				return err
 			}
 		}
@@ -170,11 +182,13 @@ func (c *compaction) endDrop(ctx context.Context) error {
 	if c.drop = nil; drop == nil {
 		return nil
 	}
-	if err := c.db.AwaitCalm(ctx); err != nil {
+	if err := cmp.Or(c.db.AwaitDeletions(ctx), c.db.AwaitCalm(ctx), c.store.space.lend()); err != nil {
 		return err
 	}
 	c.resumed = time.Now()
-	if err := c.store.dropKeys(ctx, drop); err != nil {
+	if err := c.store.dropKeys(ctx, drop); errors.Is(err, badgerdb.ErrDropAgain) {
+		c.unfinished = err
+	} else if err != nil {
 		return err
 	}
 	return c.pause(ctx)

@@ -232,3 +232,42 @@ func TestDamagedValueFileNeedsARewrite(t *testing.T) {
 	c.wantSecret(dir, false)
 	c.compare()
 }
+
+// An open scan keeps Badger's write-ahead file, which a start after a crash replays.
+func TestCrashAfterACompactionBesideAnOpenScan(t *testing.T) {
+	t.Parallel()
+	dir, crashed := t.TempDir(), t.TempDir()
+	c := openCompacted(t, dir, "", map[string]string{})
+	c.confide()
+	noError(t, c.Compact(t.Context(), ofOwners{}, noRest))
+	c.erase()
+	done, copied := make(chan error, 1), make(chan struct{})
+	noError(t, c.View(func(r session.Reader) error {
+		for _, err := range r.Scan(nil, nil, false) {
+			before := c.Commit()
+			go func() {
+				done <- c.Compact(t.Context(), ofOwners{"ann"}, func(time.Duration) time.Duration {
+					if c.Commit() > before {
+						<-copied
+					}
+					return 0
+				})
+			}()
+			for c.Commit() == before && len(done) == 0 { // until the drop has begun
+				<-time.After(time.Millisecond)
+			}
+			for range 3 { // these commits wait for the drop
+				c.set(map[string]string{"other-large": strings.Repeat("x", 900_000)})
+			}
+			c.AwaitFlush()
+			return errors.Join(err, os.CopyFS(crashed, os.DirFS(dir)))
+		}
+		return nil
+	}))
+	if close(copied); <-done == nil {
+		t.Error("the compaction counts as finished")
+	}
+	noError(t, c.Compact(t.Context(), ofOwners{"ann"}, noRest))
+	c.wantSecret(dir, false)
+	openCompacted(t, crashed, "", c.want)
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
 
@@ -45,6 +46,12 @@ func (s *Store) dropKeys(ctx context.Context, d *badgerdb.Drop) error {
 	})
 }
 
+// How long a drop waits for open scans: if commits wait for the drop, and otherwise.
+const (
+	dropPatienceBusy = 500 * time.Millisecond
+	dropPatience     = 10 * time.Second
+)
+
 // dropBefore carries out the drop of a memtable, and returns what Badger is to take of the memtable, also with an error.
 // It needs [Store.writing].
 func (s *Store) dropBefore(m *memtable) (*memtable, error) {
@@ -52,7 +59,11 @@ func (s *Store) dropBefore(m *memtable) (*memtable, error) {
 		s.keepDropped(snap, m.drop)
 		s.drop(snap)
 	}
-	if err := m.drop.Do(s.writeAside); err != nil {
+	began := time.Now()
+	patient := func() bool {
+		return time.Since(began) < dropPatienceBusy || !s.flushWanted.Load() && time.Since(began) < dropPatience
+	}
+	if err := m.drop.Do(s.writeAside, patient); err != nil {
 		return m, err
 	}
 	needed := slices.DeleteFunc(slices.Collect(m.all()), func(w kv.Write) bool {

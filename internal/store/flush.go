@@ -71,6 +71,8 @@ func (s *Store) handOver(size kv.Size) {
 
 // flushed waits until Badger has the last full memtable. It gives a refusal if Badger lacks room.
 func (s *Store) flushed() error {
+	s.flushWanted.Store(true)
+	defer s.flushWanted.Store(false)
 	for s.flushing != nil {
 		if err := s.lacksRoom(); err != nil {
 			return err
@@ -248,6 +250,7 @@ var txnRooms = sync.Pool{New: func() any { return new(txnRoom) }}
 // from the journal.
 func (s *Store) settle() {
 	close(s.closing)
+	s.flushWanted.Store(true)
 	for rest := s.commit > 0; s.flushing != nil || rest; {
 		if s.flushing == nil {
 			s.active.last = s.commit // also if it is empty, for the salt

@@ -94,7 +94,8 @@ type Store struct {
 	stuck    atomic.Pointer[error] // why it has to wait
 	closing  chan struct{}         // closed by settle
 
-	lengthy atomic.Int32 // bulk transactions and large commits under way; see awaitEnd
+	flushWanted atomic.Bool  // a commit or a stop waits for the flush
+	lengthy     atomic.Int32 // bulk transactions and large commits under way; see awaitEnd
 
 	filling *badger.StreamWriter // of a [Filler] that has not ended, or nil
 

@@ -141,13 +141,19 @@ func (s *Store) flushAfter(ctx context.Context, begin func() error) error {
 	if err := <-begun; err != nil || job == nil {
 		return err
 	}
-	select {
-	case <-job.ended:
-	case <-ctx.Done():
-		return context.Cause(ctx)
+	for {
+		select {
+		case <-job.ended:
+			if !job.taken {
+				return cmp.Or(s.failure(), ErrClosed)
+			}
+			return job.err
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(badgerdb.RoomRetry): // the disk may have filled up meanwhile
+			if err := s.space.lend(); err != nil {
+				return err
+			}
+		}
 	}
-	if !job.taken {
-		return cmp.Or(s.failure(), ErrClosed)
-	}
-	return job.err
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -53,8 +54,9 @@ type Compactor struct {
 	born  time.Time
 	asked chan *request // holds the request that has not begun; closed by nobody
 
-	plan     schedule      // owned by Run, as what follows
-	caughtUp time.Duration // when catchUp last looked
+	plan       schedule      // owned by Run, as what follows
+	conversion schedule      // has only the pauses after a copy that has failed, which must not delay erasures
+	caughtUp   time.Duration // when catchUp last looked
 
 	mu       sync.Mutex // guards what follows
 	requests []*request // the latest ones
@@ -68,7 +70,8 @@ type outcome struct {
 
 // New returns a compactor that does nothing before Run.
 func New(o Options) *Compactor {
-	return &Compactor{opt: o, born: time.Now(), asked: make(chan *request, 1), plan: schedule{within: o.Within}}
+	return &Compactor{opt: o, born: time.Now(), asked: make(chan *request, 1), plan: schedule{within: o.Within},
+		conversion: schedule{within: o.Within}}
 }
 
 func (c *Compactor) now() time.Duration { return time.Since(c.born) }
@@ -99,8 +102,11 @@ func (c *Compactor) Run(ctx context.Context) error {
 // wanted returns the compaction that is due now, if any.
 func (c *Compactor) wanted(notes []loop.Remains) (j job, due bool) {
 	s, now := c.opt.Store, c.now()
+	if c.conversion.failures > 0 {
+		notes = slices.DeleteFunc(notes, loop.Remains.Unknown)
+	}
 	c.plan.see(now, c.opt.Wall(), notes)
-	if c.plan.failures == 0 {
+	if c.plan.failures+c.conversion.failures == 0 {
 		c.opt.Modes.Clear(delayedMode)
 	}
 	if len(notes) > 0 && !s.Admits(store.Intake) { // clients wait for the room
@@ -108,7 +114,8 @@ func (c *Compactor) wanted(notes []loop.Remains) (j job, due bool) {
 	}
 	c.plan.backup = s.HasLongView()
 	j.complete = !c.plan.forgotten.any || c.plan.forgottenDue(now)
-	return j, c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0 || s.Converting())
+	converts := (s.Converting() || c.conversion.failures > 0) && c.conversion.rested(now) && c.plan.failures == 0
+	return j, converts || c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0)
 }
 
 // catchUp has the store look through what was written since its last complete compaction, if that is much. Otherwise the
@@ -147,7 +154,6 @@ func (c *Compactor) attempt(ctx context.Context, j job) (o outcome) {
 	})
 	o.Compacted, o.err = c.compact(ctx, j, c.pacer(began, j.hurry))
 	overdue.Stop()
-	c.plan.ended(began, c.now(), j.complete, o.err)
 	c.change(func(st *service.CompactionStatus) {
 		if st.Running = false; o.err == nil {
 			st.Last = new(c.opt.Wall().UTC())

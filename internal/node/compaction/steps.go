@@ -27,11 +27,10 @@ type job struct {
 // compact removes the noted bytes, and then copies the store if that is needed or asked for.
 func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration) time.Duration) (done service.Compacted, err error) {
 	s := c.opt.Store
-	if done.Waiting, err = c.Unpurged(); err != nil { // first, so that no session is missing from both counts
-		return done, err
-	}
-	notes, err := c.notes(math.MaxInt)
-	if err != nil {
+	done.Waiting, err = c.Unpurged() // first, so that no session is missing from both counts
+	notes, unread := c.notes(math.MaxInt)
+	if err = errors.Join(err, unread); err != nil {
+		c.plan.ended(c.now(), c.now(), false, err)
 		return done, err
 	}
 	done.Sessions, done.BytesBefore = sessionsIn(notes), s.Stats().BytesOnDisk
@@ -43,12 +42,15 @@ func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration)
 			selected = append(selected, n)
 		}
 	}
-	if err := c.remove(ctx, selectionOf(selected, j.complete), rest); err != nil {
+	began := c.now()
+	err = c.remove(ctx, selectionOf(selected, j.complete), rest)
+	if c.plan.ended(began, c.now(), j.complete, err); err != nil {
 		return done, err
 	}
 	switch {
 	case s.Converting() || unknown != nil:
 		err = c.convert(ctx, unknown, rest)
+		c.conversion.ended(began, c.now(), true, err)
 	case j.rewrite:
 		if err = s.Rewrite(ctx, rest); errors.Is(err, store.ErrReserve) || errors.Is(err, store.ErrLongView) {
 			c.opt.Log.Info("the erased bytes are gone, but the store was not copied", slog.Any("reason", err))
@@ -56,7 +58,7 @@ func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration)
 		}
 	}
 	done.BytesAfter = s.Stats().BytesOnDisk
-	_, unread := c.notes(lookAtNotes) // for the status
+	_, unread = c.notes(lookAtNotes) // for the status
 	return done, errors.Join(err, unread)
 }
 

@@ -44,7 +44,7 @@ func (db *DB) options() badger.Options {
 		o.NumMemtables = 3
 		o.BaseTableSize = 1 << 20 // and twice as much on each further level
 		o.ValueThreshold = 1 << 10
-		o.ValueLogFileSize = int64(min(max(db.diskBytes/valueFilesMax, valueFileBytes), 256<<20))
+		o.ValueLogFileSize = int64(min(max(db.diskBytes/valueFilesMax, valueFileBytes), 64<<20))
 		return o
 	}
 	o.MemTableSize = 4 << 20

@@ -261,9 +261,9 @@ func plainHeader(b []byte) error {
 	return nil
 }
 
-// ErrValueFile says that a file of the value log is damaged. It cannot be collected: Badger's collector would stop
+// ErrValueFile says that a file of the value log cannot be collected. If the file is damaged, Badger's collector would stop
 // reading at the damage, and delete the file.
-var ErrValueFile = errors.New("a value log file is damaged")
+var ErrValueFile = errors.New("a value log file cannot be collected")
 
 // eachValue visits the entries of a value log file. An entry is valid only during its visit.
 func eachValue(path string, visit func(logEntry)) error {
@@ -291,7 +291,7 @@ func zerosFrom(path string, from int64) error {
 			return err
 		}
 		if !allZero(part) {
-			return fmt.Errorf("%w: %s at %d", ErrValueFile, path, from)
+			return fmt.Errorf("%w: %s is damaged at %d", ErrValueFile, path, from)
 		}
 	}
 }

@@ -83,7 +83,7 @@ func prepareDiscards(dir string, merge bool) (marked bool, err error) {
 }
 
 // mark has the collector pick files first. No compactor may run. It adds no file to the statistics, because the open
-// database would not notice that. A file with a dead value is listed already.
+// database would not notice that. A file with a dead value is listed already, unless Badger has dropped whole tables only.
 func (db *DB) mark(ids []int) error {
 	stats, err := badger.InitDiscardStats(db.Opts())
 	if err != nil {
@@ -97,10 +97,12 @@ func (db *DB) mark(ids []int) error {
 	return stats.Close(-1)
 }
 
+const largeFileBytes = 24 << 20
+
 // ValueFile is a file of the value log.
 type ValueFile struct {
 	ID    int
-	Large bool // far above the usual size, as the files of earlier releases are
+	Large bool // writes must not wait while it is rewritten
 	path  string
 	size  int64
 	dead  int64 // bytes that the collector need not move, about
@@ -134,7 +136,7 @@ func (db *DB) nextToCollect() (file ValueFile, err error) {
 	if float64(dead) < collectRatio*float64(min(info.Size(), usual)) {
 		return file, badger.ErrNoRewrite
 	}
-	file.size, file.dead, file.Large = info.Size(), min(int64(dead%firstMark), info.Size()), info.Size() > 4*usual
+	file.size, file.dead, file.Large = info.Size(), min(int64(dead%firstMark), info.Size()), info.Size() > largeFileBytes
 	return file, nil
 }
 

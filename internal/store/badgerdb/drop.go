@@ -2,6 +2,7 @@ package badgerdb
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -93,11 +94,17 @@ func (d *Drop) Room() uint64 {
 	return uint64(d.db.Opts().MemTableSize + max(merged, d.tableBytes))
 }
 
+// ErrDropAgain says that a drop was not finished for a passing reason, and did no harm.
+var ErrDropAgain = errors.New("the tables are in use")
+
 // Do takes all versions of the keys out of the tables and the write-ahead files, also the live versions, and also for open
 // transactions. Nobody else may write meanwhile. write is as for [DB.EndValueFile].
 //
+// An open iterator keeps write-ahead files on the disk, and a start after a crash replays them. That would bring back a
+// value whose tombstone was dropped, or a placeholder. So Do waits for those files before and after, as long as patient agrees.
+//
 // HAZARD: after an error or a crash, each prefix can be a key with an empty value. The caller must overwrite or delete it.
-func (d *Drop) Do(write func([]*badger.Entry) error) error {
+func (d *Drop) Do(write func([]*badger.Entry) error, patient func() bool) error {
 	var placeholders []*badger.Entry // Badger ignores a prefix that has no live key
 	for _, prefix := range d.Prefixes {
 		placeholders = append(placeholders, badger.NewEntry(prefix, nil))
@@ -105,13 +112,19 @@ func (d *Drop) Do(write func([]*badger.Entry) error) error {
 	if err := write(placeholders); err != nil { // a write can wait for the compactors
 		return err
 	}
-	return d.db.withoutCompactors(d.dropPrefixes)
+	if err := d.db.awaitLogs(patient); err != nil {
+		return err
+	}
+	if err := d.db.withoutCompactors(d.dropPrefixes); err != nil {
+		return err
+	}
+	return d.db.awaitLogs(patient)
 }
 
 func (d *Drop) dropPrefixes() error {
 	db, now := d.db, d.db.NewDrop()
 	if slices.ContainsFunc(d.Prefixes, func(prefix []byte) bool { return !d.Covers(now.safe(prefix)) }) {
-		return errors.New("the tables have changed since the compaction was planned")
+		return fmt.Errorf("%w: they have changed since the step was planned", ErrDropAgain)
 	}
 	if err := db.DropPrefix(d.Prefixes...); err != nil {
 		db.cfg.Fail(err) // Badger may have no memtable now
@@ -139,23 +152,38 @@ func (db *DB) AwaitCalm(ctx context.Context) error {
 	return nil
 }
 
+// awaitLogs waits until all write-ahead files before the present one are durably deleted.
+func (db *DB) awaitLogs(patient func() bool) error {
+	dir := db.cfg.path()
+	names, err := listed(dir)
+	ids, failed := numbered(dir, names, ".mem")
+	if err := errors.Join(err, failed); err != nil {
+		return err
+	}
+	earlier := false
+	for _, id := range slices.Backward(ids) {
+		for ; earlier && disk.Exists(walPath(dir, id)); time.Sleep(look) {
+			if !patient() {
+				return fmt.Errorf("%w: a long read holds %s", ErrDropAgain, walPath(dir, id))
+			}
+		}
+		if info, err := os.Stat(walPath(dir, id)); err != nil || info.Size() > 0 { // an empty one was made ahead
+			earlier = true
+		}
+	}
+	return disk.SyncDir(dir)
+}
+
 // AwaitDeletions waits until the tables and write-ahead files that Badger has replaced are durably deleted. Badger keeps
 // such a file while an iterator is open on it.
 func (db *DB) AwaitDeletions(ctx context.Context) error {
-	dir := db.cfg.path()
+	dir, waiting := db.cfg.path(), map[string]bool{}
+	if err := db.awaitLogs(func() bool { return ctx.Err() == nil && db.Ready() == nil }); err != nil {
+		return cmp.Or(context.Cause(ctx), db.Ready(), err)
+	}
 	names, err := listed(dir)
 	if err != nil {
 		return err
-	}
-	logs, err := numbered(dir, names, ".mem")
-	if err != nil {
-		return err
-	}
-	waiting, newest := map[string]bool{}, true
-	for _, id := range slices.Backward(logs) {
-		if info, err := os.Stat(walPath(dir, id)); err == nil && info.Size() > 0 { // an empty one was made ahead
-			waiting[walPath(dir, id)], newest = !newest, false
-		}
 	}
 	for _, name := range names {
 		if filepath.Ext(name) == ".sst" {

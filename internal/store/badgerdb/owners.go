@@ -145,7 +145,9 @@ func (db *DB) CollectFiles(ctx context.Context, ids []int, rewrite func(ValueFil
 	}
 	for _, id := range ids {
 		for path := valuePath(db.cfg.path(), id); disk.Exists(path); {
-			if err := db.collectOnce(ctx, rewrite); err != nil && !errors.Is(err, errOtherFile) {
+			if err := db.collectOnce(ctx, rewrite); errors.Is(err, badger.ErrNoRewrite) {
+				return fmt.Errorf("%w: Badger's statistics lack %s", ErrValueFile, path)
+			} else if err != nil && !errors.Is(err, errOtherFile) {
 				return fmt.Errorf("collect %s: %w", path, err)
 			}
 			if err := pause(ctx); err != nil {

@@ -14,11 +14,8 @@ import (
 // A version of a key is stale if it is a tombstone, or if the key has a later version. Badger keeps a tombstone for as
 // long as it has an earlier version, so the tables themselves say where deleted bytes remain.
 
-// Bounds of a [Range]. A prefix that exceeds them is divided.
-const (
-	rangeVersions  = 32 << 10
-	rangeLiveBytes = 256 << 10
-)
+// rangeVersions bounds a [Range]. A prefix with more versions is divided.
+const rangeVersions = 32 << 10
 
 // Range describes the keys with a prefix.
 type Range struct {
@@ -29,8 +26,8 @@ type Range struct {
 	isKey     bool // the prefix is itself a key, so longer prefixes cannot cover the range
 }
 
-func (r Range) tooLarge() bool {
-	return !r.isKey && (r.Versions > rangeVersions || r.LiveBytes > rangeLiveBytes)
+func (r Range) tooLarge(liveBytes int64) bool {
+	return !r.isKey && (r.Versions > rangeVersions || r.LiveBytes > liveBytes)
 }
 
 // versions calls visit for the versions that o selects, from a key on, until visit returns false.
@@ -54,7 +51,7 @@ func (db *DB) firstKey(prefix, from []byte) (key []byte) {
 }
 
 // measure reads the keys with a prefix, but stops when the range is too large.
-func (db *DB) measure(prefix []byte) Range {
+func (db *DB) measure(prefix []byte, liveBytes int64) Range {
 	r := Range{Prefix: prefix}
 	var last []byte
 	db.versions(badger.IteratorOptions{Prefix: prefix}, prefix, func(item *badger.Item) bool {
@@ -66,14 +63,15 @@ func (db *DB) measure(prefix []byte) Range {
 		last = item.KeyCopy(last)
 		r.Versions++
 		r.isKey = r.isKey || len(last) == len(prefix)
-		return !r.tooLarge()
+		return !r.tooLarge(liveBytes)
 	})
 	return r
 }
 
-// StaleRanges calls found with small ranges that together cover all stale versions with a prefix.
-func (db *DB) StaleRanges(prefix []byte, found func(Range) error) error {
-	if r := db.measure(prefix); !r.tooLarge() {
+// StaleRanges calls found with small ranges that together cover all stale versions with a prefix. Each has at most
+// so many live bytes, unless its prefix is a whole key.
+func (db *DB) StaleRanges(prefix []byte, liveBytes int64, found func(Range) error) error {
+	if r := db.measure(prefix, liveBytes); !r.tooLarge(liveBytes) {
 		if r.stale {
 			return found(r)
 		}
@@ -85,7 +83,7 @@ func (db *DB) StaleRanges(prefix []byte, found func(Range) error) error {
 			break
 		}
 		next = int(key[len(prefix)])
-		if err := db.StaleRanges(key[:len(prefix)+1], found); err != nil {
+		if err := db.StaleRanges(key[:len(prefix)+1], liveBytes, found); err != nil {
 			return err
 		}
 	}
