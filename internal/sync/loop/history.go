@@ -22,7 +22,7 @@ const (
 	leaveOutAgain = 5 * time.Minute // if the core stores had to be asked
 )
 
-// leaveOut replaces the messages of idle sessions by their outlines; see [Sweep.Settings].
+// leaveOut replaces the messages of idle sessions by stubs and outlines; see [Sweep.Settings].
 func (s *Sweep) leaveOut(then func()) {
 	if s.Settings.History == 0 || s.Alone || s.Host.Ran() < s.nextRound {
 		then()
@@ -92,7 +92,13 @@ func (r *Repairs) fillIn(key []byte, then func()) {
 			return
 		}
 		now := r.Host.Wall()
-		r.Host.Update(func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, done)
+		r.Host.Update(func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, func(err error) {
+			if err != nil {
+				done(err)
+				return
+			}
+			r.fillByFrames(key, done)
+		})
 	})
 }
 
@@ -300,14 +306,20 @@ func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space st
 }
 
 // ContentsQuestion gives what to ask a core node for when the op at key is only an outline: with it, the outlines
-// near it in its session. It has no ops if that one is whole by now.
+// near it in its session. For an op in a gap it lists whole gaps. It has no ops if that one is whole by now.
 func ContentsQuestion(r session.Reader, key []byte) (ask protocol.ContentsAsk, err error) {
 	what, err := RepairOf(key)
 	if err != nil || what.Op == nil {
 		return ask, errors.Join(err, ErrNoRepair)
 	}
 	ask.Space = what.Op.Space
-	ask.Ops, err = session.OutlinesNear(r, ask.Space, vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq}, (protocol.MaxContents-1)/2)
+	dot := vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq}
+	rec, held, err := session.RecordAt(r, ask.Space, dot)
+	if rec.InGap() {
+		ask.Ops, err = gapsNear(r, what.Op.Feed, rec.Fold)
+	} else if held { // else the op was met in a delivery that was not committed
+		ask.Ops, err = session.OutlinesNear(r, ask.Space, dot, (protocol.MaxContents-1)/2)
+	}
 	return ask, err
 }
 
@@ -343,15 +355,19 @@ func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
 	if err != nil || !ok {
 		return errors.Join(err, protocol.ErrUnexpected)
 	}
-	for _, e := range told.Ops {
-		if e.Hollow {
-			err = replica.LoseContent(tx, space, e)
-		} else {
-			err = session.FillIn(tx, space, e.Bytes, now)
+	for ops := told.Ops; len(ops) > 0; {
+		used, err := fillGapFrom(tx, space, ops, now)
+		switch {
+		case err != nil || used > 0:
+		case ops[0].Hollow:
+			err = replica.LoseContent(tx, space, ops[0])
+		default:
+			err = session.FillIn(tx, space, ops[0].Bytes, now)
 		}
 		if err != nil {
 			return err
 		}
+		ops = ops[max(used, 1):]
 	}
 	return nil
 }
