@@ -22,6 +22,8 @@ type CoreConfig struct {
 	Partitions     int  // op streams
 	Packs          bool // the node takes frames at [PackSubject]
 
+	Retention time.Duration // told to nodes that attach; see [Attached]
+
 	Attachments    int           // nodes attached at a time; zero: MaxAttachments
 	Window         int           // deliveries sent and not yet credited, per attachment
 	HeartbeatEvery time.Duration // to an attached node, when nothing else was sent

@@ -285,7 +285,7 @@ func (e *Edge) attached(at Instant, m Attached, out *EdgeOutput) error {
 	behind := e.behind(m)
 	out.fact(AttachGranted{Core: d.peer, Attachment: m.Attachment, Stores: m.Stores, Required: m.StoresRequired,
 		Partitions: m.Partitions, Behind: behind, Unshown: e.unshown(m),
-		Unlisted: m.Unlisted})
+		Unlisted: m.Unlisted, Retention: m.Retention})
 	known := e.present(m.Store, m.Incarnation, out)
 	e.confirmAnew(out)
 	for _, s := range m.Spaces {

@@ -110,6 +110,7 @@ func (m *Attached) fields(c *wire.Codec) {
 	wire.Uint(c, 9, &m.Unlisted, MaxCount)
 	c.Millis(10, &m.Quiet, 24*time.Hour)
 	c.Bool(11, &m.Packs)
+	c.Millis(12, &m.Retention, MaxHistory)
 }
 
 func (s *SpaceState) fields(c *wire.Codec) {

@@ -85,6 +85,7 @@ type Attached struct {
 	Unlisted       int           // spaces that are delivered too, for which or for all feeds of which there was no room; earlier versions do not count them
 	Quiet          time.Duration // that of the Attach, if the core node knows what that is
 	Packs          bool          // the core node packs the frames of edges: see [Pack]
+	Retention      time.Duration // after which replaced values are freed; zero: never
 }
 
 // SpaceState is what a core store holds of a space.

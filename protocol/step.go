@@ -85,6 +85,7 @@ type (
 		Behind                       []FeedSeq
 		Unshown                      []string
 		Unlisted                     int
+		Retention                    time.Duration
 	}
 	// AttachFailed says that a core node did not answer or refused. The driver
 	// may try another one with LinkUp.

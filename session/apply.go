@@ -284,6 +284,9 @@ func (x Unknown) apply(a *applier) error  { return a.unknown(x.Kind) }
 func (Expire) apply(*applier) error { return nil } // see age
 
 func (Erased) apply(a *applier) error {
+	if a.op.Freed() {
+		return nil
+	}
 	if a.op.StandsIn() {
 		return a.tx.Put(standInKey(a.op.Space, a.op.Dot), nil)
 	}
@@ -314,6 +317,11 @@ func (a *applier) erase(x Erase) error {
 	m := a.m
 	if err := unlistLabels(a.tx, a.op.Space, a.op.Session, m.labelHashes()); err != nil {
 		return err
+	}
+	if m.replacing {
+		if err := (Replacement{Space: a.op.Space, Session: a.op.Session}).Drop(a.tx); err != nil {
+			return err
+		}
 	}
 	m.coverAll(vclock.Vector{}) // Purge leaves only the head record
 	bare := meta{vector: m.vector, firsts: m.firsts, slots: m.slots, latest: m.latest, erased: true}
@@ -390,6 +398,11 @@ func (a *applier) remember(known []command) error {
 		known[i].count++
 	} else {
 		known = append(known, command{request: op.Request, first: op.Dot, count: 1})
+	}
+	if _, opens := op.Body.(Open); !opens && mergesByOrder(op.Body) { // an answer may be kept for its retries
+		if err := a.noteReplacement(); err != nil {
+			return err
+		}
 	}
 	return putCommands(a.tx, op.Space, op.Session, op.Key, known)
 }

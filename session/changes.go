@@ -249,8 +249,13 @@ func (LabelErasure) describe(_ *Op, c *Change) { c.Type, c.Session = "erasure", 
 func (Checkpoint) describe(_ *Op, c *Change) { c.Type, c.Session = "checkpoint", "" }
 
 func (Erase) describe(_ *Op, c *Change)   { c.Type = "erase" }
-func (Erased) describe(_ *Op, c *Change)  { c.Type = "erased" }
 func (Unknown) describe(_ *Op, c *Change) { c.Type = "unknown" }
+
+func (x Erased) describe(_ *Op, c *Change) {
+	if c.Type = "erased"; x.Replaced {
+		c.Type, c.Actor = ChangeReplaced, ""
+	}
+}
 
 // ChangeIn is [ChangeOf] without what was redacted since, or erased with the
 // session: what may be shown of an op now.

@@ -93,7 +93,10 @@ func (a *applier) set(written []Leaf) error {
 	for i := range written {
 		a.m.registers = true
 		l := &written[i]
-		reg, _, err := readNamed(a.tx, namedKey(space, session, recRegister, l.Path), conflict.DecodeRegister)
+		reg, replaces, err := readNamed(a.tx, namedKey(space, session, recRegister, l.Path), conflict.DecodeRegister)
+		if replaces {
+			err = a.noteReplacement()
+		}
 		if err != nil {
 			return err
 		}

@@ -76,6 +76,11 @@ type deadline struct {
 }
 
 func (x Deadline) apply(a *applier) error {
+	if len(a.m.deadlines) > 0 {
+		if err := a.noteReplacement(); err != nil {
+			return err
+		}
+	}
 	var rest []deadline
 	for _, d := range a.m.deadlines {
 		if !a.op.Deps.Covers(d.dot) {

@@ -221,8 +221,8 @@ func (x *Erase) fields(c *wire.Codec) {
 	c.Bit(7, &x.Implied)
 }
 
-func (*Expire) fields(*wire.Codec) {}
-func (*Erased) fields(*wire.Codec) {}
+func (*Expire) fields(*wire.Codec)     {}
+func (x *Erased) fields(c *wire.Codec) { c.Bool(1, &x.Replaced) }
 
 // dotFields are the origin and the number of an op, in field num and the one behind it.
 func dotFields(c *wire.Codec, num protowire.Number, d *vclock.Dot) {

@@ -20,6 +20,9 @@ const (
 	recKey         = 'k' // + idempotency key
 	recChat        = 'h' // + stamp and dot
 	recRegister    = 'r' // + path
+	recWriters     = 'P' // + path: the ops that had a value there at the slot of recFreeing
+	recPartly      = 'N' // + dot: how many values of the op were replaced by then
+	recFreeing     = 'F' // the last slot that was examined for replaced values, see replaced.go
 	recCounter     = 'n' // + path
 	recSet         = 'e' // + path
 	recUnknown     = 'u'

@@ -25,6 +25,7 @@ type meta struct {
 	edits     bool
 	putAgain  bool
 	repeats   bool // several ops of one request have written items, see repeatmerge.go
+	replacing bool // the session has an undated [Replacement]
 	texts     bool
 	stubs     bool
 	tools     bool
@@ -172,6 +173,7 @@ const (
 	metaRelabels  = 1 << 22
 	metaEarlier   = 1 << 23
 	metaHoles     = 1 << 24
+	metaReplacing = 1 << 25
 )
 
 func (m *meta) append(b []byte) []byte {
@@ -248,6 +250,7 @@ func (m *meta) flags() uint64 {
 	set(metaEdits, m.edits)
 	set(metaPutAgain, m.putAgain)
 	set(metaRepeats, m.repeats)
+	set(metaReplacing, m.replacing)
 	set(metaTexts, m.texts)
 	set(metaTools, m.tools)
 	set(metaOver, m.over != 0 && !m.erased)
@@ -297,7 +300,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		texts: flags&metaTexts != 0, tools: flags&metaTools != 0, forgotten: flags&metaForgotten != 0,
 		emptied: flags&metaEmptied != 0, unnamed: flags&metaUnnamed != 0, cleared: flags&metaCleared != 0,
 		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0, erasing: flags&metaErasing != 0,
-		earlier: flags&metaEarlier != 0, holes: flags&metaHoles != 0,
+		earlier: flags&metaEarlier != 0, holes: flags&metaHoles != 0, replacing: flags&metaReplacing != 0,
 	}
 	m.stubs = version == metaVersionStubs
 	m.vector = p.vector()

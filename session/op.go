@@ -199,4 +199,7 @@ type Unknown struct {
 // Erased replaces the body of an op whose session was erased; the op's original hash is
 // kept beside it. With an actor the op stands in for one that was lost, and changes nothing
 // of the session but its vector. Without an actor it hides the session until the erasure comes.
-type Erased struct{}
+type Erased struct {
+	// Replaced says, with an actor, that the op was not lost: later ops had replaced its values. See [FreeReplaced].
+	Replaced bool
+}

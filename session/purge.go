@@ -104,7 +104,7 @@ func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, er
 		if err := FoldOp(tx, space, e.dot, rec); err != nil {
 			return 0, err
 		}
-	case !rec.Hollow:
+	case !rec.Hollow || op.Freed(): // a freed op still has its key
 		if m.cameLate(&op) {
 			if err := rec.Away(space, e.dot); err != nil {
 				return 0, err

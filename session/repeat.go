@@ -18,7 +18,7 @@ import (
 // repeats reports whether two ops were made for the same request.
 func (op *Op) repeats(other *Op) bool {
 	if op.Key != other.Key || op.KeyIndex != other.KeyIndex || op.Request != other.Request ||
-		op.Session != other.Session || reflect.TypeOf(op.Body) != reflect.TypeOf(other.Body) {
+		op.Session != other.Session || reflect.TypeOf(op.asWritten()) != reflect.TypeOf(other.asWritten()) {
 		return false
 	}
 	if x, erases := op.Body.(Erase); erases { // the key of a request to clear is on the op that opens the next session
@@ -130,7 +130,7 @@ func (w write) follows(v write) bool {
 // another node had below a path, and these come from the later ops.
 func (w write) merged() Op {
 	op := w[0]
-	first, patches := leavesOf(op.Body)
+	first, patches := leavesOf(op.asWritten())
 	if !patches {
 		return op
 	}

@@ -93,7 +93,7 @@ func mergesByOrder(body Body) bool {
 
 // merge applies the op's body. known are the commands under its key.
 func (a *applier) merge(known []command) error {
-	if !mergesByOrder(a.op.Body) {
+	if !mergesByOrder(a.op.asWritten()) {
 		return a.op.Body.apply(a)
 	}
 	repeats, err := repeatsAmong(a.tx, a.op, known)
@@ -121,6 +121,9 @@ func (a *applier) merge(known []command) error {
 // that an op of w had seen but that w does not follow. It reads the ops that the first try had not seen.
 func (a *applier) mergeRepeat(w write) error {
 	a.m.repeats = true
+	if err := w.wantBack(a.tx); err != nil {
+		return err
+	}
 	r := repeatMerge{applier: a, repeated: w}
 	spared, err := r.spared()
 	if err != nil {
@@ -170,7 +173,7 @@ func (r *repeatMerge) unseen(filter func(vclock.Dot) bool) iter.Seq2[write, erro
 			if errors.Is(err, ErrHistoryAway) { // a message
 				continue
 			}
-			if err == nil && !mergesByOrder(op.Body) {
+			if err == nil && !mergesByOrder(op.asWritten()) {
 				continue
 			}
 			var w write
@@ -193,6 +196,9 @@ func (r *repeatMerge) spared() ([]write, error) {
 	}
 	var list []write
 	for v, err := range r.unseen(r.repeated.saw) {
+		if err == nil && !r.repeated.follows(v) {
+			err = v.wantBack(r.tx)
+		}
 		if err != nil {
 			return nil, err
 		}

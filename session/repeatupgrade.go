@@ -53,7 +53,7 @@ func MergeRetried(tx Tx, space string, dot vclock.Dot) error {
 		return err
 	}
 	m, err := metaAt(tx, space, op.Session)
-	if err != nil || m == nil || m.gone() || !mergesByOrder(op.Body) {
+	if err != nil || m == nil || m.gone() || !mergesByOrder(op.asWritten()) {
 		return err
 	}
 	repeats, err := repeatsOf(tx, &op)

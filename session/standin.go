@@ -11,7 +11,7 @@ import (
 // A stand-in takes the place of an op that its author has lost. Applying a stand-in leaves a note in the store, so
 // that the node can go on asking for the lost op: another node may have it.
 
-// StandsIn reports whether an op stands for one that was lost.
+// StandsIn reports whether an op stands for one that was lost, or freed; see [Op.Freed].
 func (op *Op) StandsIn() bool {
 	_, hollow := op.Body.(Erased)
 	return hollow && op.Actor != ""

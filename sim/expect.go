@@ -64,7 +64,7 @@ func Facts() []string {
 		"failed_over", "fork_overruled", "op_crossed", "op_crossed_twice", "region_changed", "region_removed", "region_step_failed",
 		"placements_merged", "removal_learned",
 		"space_deleted", "space_elsewhere", "space_not_deleted", "write_at_remote",
-		"write_came_late", "written_ahead",
+		"value_freed", "write_came_late", "written_ahead",
 		"label_erased", "node_retired", "value_at_core", "value_read_offline", "value_stored",
 		"breaker_opened", "claim_after_its_slot", "claim_granted", "claim_local", "claim_refused", "claim_undecided", "claim_without_core",
 	}

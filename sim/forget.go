@@ -45,6 +45,9 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 	wanted := map[string]bool{}         // erased by somebody
 	n := w.healthy()[max(slices.IndexFunc(w.healthy(), func(n *node) bool { return n.carries(space) }), 0)]
 	n.eachOp(space, func(op *session.Op, _ *session.Record) {
+		if op.Freed() {
+			w.facts["value_freed"]++
+		}
 		x, erase := op.Body.(session.Erase)
 		if erase && x.Forget {
 			known[op.Session] = known[op.Session].Merge(op.Deps)

@@ -153,6 +153,8 @@ func (n *node) start() {
 	if n.core != nil {
 		n.sweep.Wide = n.w.plan.Wide
 		n.eraseArrived()
+	} else {
+		n.sweep.CoreRetention = func() time.Duration { return n.half.retention }
 	}
 	n.idle = loop.Idle{Limits: n.w.limits}
 	n.waiting = waiting{breaker: loop.Breaker{Host: breakerHost{n}}}

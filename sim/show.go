@@ -137,6 +137,9 @@ func opOf(op *session.Op) check.Op {
 	if o.Kind == "textedit" {
 		o.Kind = check.Text.String()
 	}
+	if op.Freed() {
+		o.Kind = session.ChangeReplaced
+	}
 	return o
 }
 

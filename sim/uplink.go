@@ -18,6 +18,8 @@ import (
 
 // uplink is the host of a node's [loop.Uplink], and what the oracles remember of it.
 type uplink struct {
+	retention time.Duration // as the core has told it
+
 	n        *node
 	loop     *loop.Uplink // nil while the process is down
 	moved    loop.Moved
@@ -168,8 +170,8 @@ func (h *uplink) Stepped(in protocol.EdgeInput, out *protocol.EdgeOutput, err er
 func (h *uplink) Noticed(f protocol.Fact) {
 	n := h.n
 	n.w.fact(n, f)
-	if _, ok := f.(protocol.AttachGranted); ok {
-		h.granted = true
+	if granted, ok := f.(protocol.AttachGranted); ok {
+		h.granted, h.retention = true, granted.Retention
 		n.attached()
 	}
 	if r, ok := f.(protocol.Regressed); ok && r.Origin == n.origin {

@@ -167,5 +167,10 @@ func Sought(r session.Reader, space string, dot vclock.Dot) (bool, error) {
 	if err != nil || !op.StandsIn() || rec.Hash == protocol.HashOp(rec.Bytes) {
 		return false, err
 	}
+	if op.Freed() {
+		if wanted, err := session.WantedBack(r, space, dot); !wanted || err != nil {
+			return false, err
+		}
+	}
 	return !erased(r, space, op.Session), nil
 }

@@ -165,10 +165,19 @@ func (f *feedCheck) sameOp(space string, a, b *Op) bool {
 		return true
 	case kindOf(a.Kind) == hollow || kindOf(b.Kind) == hollow:
 		return true
+	case kindOf(a.Kind) == replaced:
+		return f.mayBeFreed(b)
+	case kindOf(b.Kind) == replaced:
+		return f.mayBeFreed(a)
 	case a.Kind != b.Kind || len(a.Values) > 0 && len(b.Values) > 0:
 		return false
 	}
 	return f.mayHide(append(slices.Clip(a.Values), b.Values...))
+}
+
+// mayBeFreed reports whether another node may list an op as replaced.
+func (f *feedCheck) mayBeFreed(op *Op) bool {
+	return f.ix.h.Retention > 0 && (kindOf(op.Kind) == Patch || op.Kind == "deadline" || op.Kind == "expiry")
 }
 
 // mayHide reports whether one of the values may have been redacted or erased.

@@ -9,6 +9,7 @@ var kinds = map[string]Action{
 	"expire": expires, "erased": hollow, "unknown": foreign, "claim": foreign, "complete": foreign,
 	"deadline": foreign, "expiry": foreign, "checkpoint": foreign,
 	"relabel": foreign, "labels": foreign, "labelerasure": foreign, "erasure": foreign,
+	"replaced": replaced,
 }
 
 // Kinds of ops that no client asks for, or that may be one of several.
@@ -17,6 +18,7 @@ const (
 	expires
 	hollow
 	foreign
+	replaced // a patch or a deadline that retention has freed
 )
 
 // kindOf gives what an op of that kind does; foreign if the name is unknown.

@@ -39,7 +39,7 @@ func Change(c *session.Change) (check.Op, error) {
 	case "adjust":
 		o.Values, err = adjusted(c.Context)
 	case "open", "transition", "redact", "claim", "complete", "expiry", "expire", "erase", "erased", "unknown", "forgotten", "checkpoint",
-		"labels", "erasure", session.ChangeRepeat:
+		"labels", "erasure", session.ChangeRepeat, session.ChangeReplaced:
 	default:
 		err = fmt.Errorf("type %q", c.Type)
 	}

@@ -19,10 +19,12 @@ import (
 //	<key>              a whole answer, as JSON. Releases before deltas know only these
 //	deltaMark + <key>  the CRC-32 of the base, the key of the base, deltaMark again, and the compressed answer
 //	latestBase         the key of the base for the next delta
+//	expiredBase        the key of a base that has expired, and stays for the deltas that have not
 const (
-	// A key is UTF-8, so it has neither of these bytes.
-	latestBase = "\xfe"
-	deltaMark  = "\xff"
+	// A key is UTF-8, so it has none of these bytes.
+	expiredBase = "\xfd"
+	latestBase  = "\xfe"
+	deltaMark   = "\xff"
 
 	// smallAnswer is the size up to which an answer is kept whole, and a delta is always good enough.
 	smallAnswer = 512
@@ -82,6 +84,39 @@ func keptAnswer(r session.Reader, space, id, key string) ([]byte, error) {
 		return nil, fmt.Errorf("kept answer of session %s: %w", id, err)
 	}
 	return answer, nil
+}
+
+// expireAnswers drops the answers under some keys, which come in the order of their writes. A base stays until the next
+// base expires, because the deltas between the two need it.
+func expireAnswers(tx session.Tx, space, id string, keys []string) error {
+	for _, key := range keys {
+		for _, name := range []string{key, deltaMark + key} {
+			kept, err := tx.Get(answerKey(space, id, name))
+			switch {
+			case err != nil || kept == nil:
+			case name == key && len(kept) > smallAnswer:
+				err = expireBase(tx, space, id, key)
+			default:
+				err = tx.Delete(answerKey(space, id, name))
+			}
+			if err != nil {
+				return fmt.Errorf("drop a kept answer of session %s: %w", id, err)
+			}
+		}
+	}
+	return nil
+}
+
+// expireBase notes that the base under a key has expired, and drops the one that expired before it.
+func expireBase(tx session.Tx, space, id, key string) error {
+	before, err := tx.Get(answerKey(space, id, expiredBase))
+	if err == nil && before != nil && string(before) != key {
+		err = tx.Delete(answerKey(space, id, string(before)))
+	}
+	if err != nil {
+		return err
+	}
+	return tx.Put(answerKey(space, id, expiredBase), []byte(key))
 }
 
 // AnswerPrefix begins the keys of the answers that are kept for a session.

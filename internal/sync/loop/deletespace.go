@@ -113,7 +113,7 @@ func SpaceOfKey(key []byte) []byte {
 		return nil
 	case 'p':
 		return key[at:]
-	case 'v', 'x': // indexes by time
+	case 'R', 'v', 'x': // indexes by time
 		at += 8 + 1
 	case 'z':
 		if at = len(framesPrefix); !bytes.HasPrefix(key, []byte(framesPrefix)) {
@@ -133,7 +133,7 @@ const DeleteBatch = 1000
 
 // deleteOrder has the first letters of the keys in the order of their removal. The heads of the feeds go last, so that an
 // earlier release that opens the store in between finds the space and deletes it again.
-const deleteOrder = "abcdeghijlmoqrstuvwxyzf"
+const deleteOrder = "Rabcdeghijlmoqrstuvwxyzf"
 
 // Deletion is how far the records of a deleted space are removed. It begins with only Space set, also after a restart.
 type Deletion struct {
@@ -150,7 +150,7 @@ func (d Deletion) Next(r session.Reader) (keys [][]byte, next Deletion, err erro
 		if prefix == "z/" {
 			prefix = framesPrefix
 		}
-		if !strings.ContainsAny(prefix[:1], "vx") {
+		if !strings.ContainsAny(prefix[:1], "Rvx") {
 			prefix += d.Space + "\x00"
 		}
 		err := eachKey(r, []byte(prefix), d.from, func(key []byte) bool {

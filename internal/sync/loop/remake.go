@@ -44,6 +44,7 @@ var remakes = []struct {
 	{"d/", 2, emptyAgain}, // that sessions with a label may be due for erasure; the check begins anew
 	{"x/", 2, emptyAgain}, // when to look at a session
 	{"v/", 2, emptyAgain}, // that a session is over
+	{"R/", 2, emptyAgain}, // that values were replaced; their time begins anew
 	{"g/", 2, emptyAgain}, // that an erased session is to be purged
 	{"q/", 2, emptyAgain}, // that its bytes may still be on the disk
 	{"k/", 2, emptyAgain}, // that a space is deleted
@@ -71,6 +72,7 @@ var remakes = []struct {
 	{"n/kinds", 1, dropIt},         // the sessions are looked through again
 	{"n/rules", 1, dropIt},         // likewise
 	{"n/labels", 1, dropIt},        // the labels are listed again
+	{"n/replaced", 1, dropIt},      // the sessions get their notices again
 	{"n/migrations", 1, dropIt},    // migrations are safe to repeat
 	{"n/foreign", 1, emptyAgain},   // only its presence counts
 	{"n/restored/", 1, emptyAgain}, // likewise

@@ -100,7 +100,13 @@ func (s *Seeker) dropNote(tx session.Tx) error {
 	if sought, err := replica.Sought(tx, s.last.Space, s.dot()); sought || err != nil {
 		return err
 	}
-	return session.DropStandIn(tx, s.last.Space, s.dot())
+	if err := session.DropStandIn(tx, s.last.Space, s.dot()); err != nil {
+		return err
+	}
+	if rec, _, err := session.RecordAt(tx, s.last.Space, s.dot()); err != nil || !rec.Hollow || rec.Slot == 0 {
+		return err
+	}
+	return session.MergeRetried(tx, s.last.Space, s.dot()) // release 0.3.0 does not find the repeats of a freed op
 }
 
 // ask asks for the op that has its turn.

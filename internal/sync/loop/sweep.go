@@ -52,7 +52,7 @@ type SweepHost interface {
 }
 
 // Sweep writes the expiry of idle sessions, erases by label, removes what erased sessions left behind, ends waits for lost ops, and
-// forgets sessions that have been over for a long time. It may also leave out history, and write
+// forgets sessions that have been over for a long time. It may also free replaced values, leave out history, and write
 // checkpoints.
 type Sweep struct {
 	Host  SweepHost
@@ -60,6 +60,8 @@ type Sweep struct {
 	Alone bool   // there is no core
 	// Settings say when sessions are forgotten (Retention), and when the contents of idle ones are left out (History).
 	Settings syncconfig.Settings
+	// CoreRetention gives, at an edge, the retention that its core has told; zero: none. It is nil at a core node.
+	CoreRetention func() time.Duration
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
 	// Erases says that the node decides which sessions the requests of other nodes to erase by label cover. An edge leaves
@@ -78,13 +80,14 @@ type Sweep struct {
 	checkpointed time.Duration // when it looked for checkpoints last
 	covered      time.Duration // what changed before has the checkpoints that were due
 	forgetting   Forgetting
+	freeing      freeingState
 	busy         bool
 }
 
 // Start reads for how long the store was in use before.
 func (s *Sweep) Start() error {
 	s.forgetting = Forgetting{After: s.Settings.Retention, Node: s.Node}
-	if s.Settings.Retention == 0 {
+	if s.Settings.Retention == 0 && s.CoreRetention == nil {
 		return nil
 	}
 	return s.Host.View(s.forgetting.Start)
@@ -96,7 +99,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.forget, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.forget, s.free, s.leaveOut, s.checkpoint}
 	passes := 0
 	repeat(func(again func(bool)) {
 		s.more, s.failed = false, false

@@ -48,7 +48,7 @@ func Upgraded(r session.Reader) (bool, error) {
 
 // LookAgain has the steps of an upgrade be taken again: an earlier version has written since.
 func LookAgain(tx session.Tx) error {
-	for _, key := range [][]byte{namesKey, rulesKey} {
+	for _, key := range [][]byte{namesKey, rulesKey, notedKey} {
 		if err := tx.Delete(key); err != nil {
 			return err
 		}

@@ -92,6 +92,6 @@ func (s Settings) EdgeMachine() protocol.EdgeConfig {
 // how large the cluster is. The simulator may stretch the times.
 func (s Settings) CoreMachine() protocol.CoreConfig {
 	m := protocol.DefaultCoreConfig()
-	m.Packs, m.Limits = s.PackFrames, s.Limits
+	m.Packs, m.Limits, m.Retention = s.PackFrames, s.Limits, s.Retention
 	return m
 }

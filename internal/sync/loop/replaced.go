@@ -1,0 +1,213 @@
+package loop
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/fileindex"
+	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/protocol/replica"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+const (
+	// datingsPerRetention is how often notices are dated within one retention period. A replaced value stays for up to
+	// that part of the period longer.
+	datingsPerRetention = 8
+	// leastWithFiles is the least retention in a session with files. A node finds the file of a replaced value by its op.
+	leastWithFiles = time.Minute
+)
+
+// freeingState is what [Sweep.free] remembers between sweeps.
+type freeingState struct {
+	dated time.Duration // when all notices were dated last; zero: not since the start
+	noted bool          // the sessions of earlier releases have their notices
+}
+
+// retention is that of the node itself, or at an edge that of its core.
+func (s *Sweep) retention() time.Duration {
+	if s.CoreRetention != nil {
+		return s.CoreRetention()
+	}
+	return s.Settings.Retention
+}
+
+// free frees the values that were replaced longer ago than the retention period, and the answers that were kept for
+// as long. Time counts as for [Forgetting].
+func (s *Sweep) free(then func()) {
+	after := s.retention()
+	if after == 0 {
+		then()
+		return
+	}
+	s.noteEarlier(func() { s.dateNotices(after, func() { s.freeDue(after, then) }) })
+}
+
+// commit makes one commit, and reports whether it is durable.
+func (s *Sweep) commit(do func(session.Tx) error, then func(ok bool)) {
+	s.Host.Update(do, func(err error) {
+		if err != nil {
+			s.putOff(err)
+		}
+		then(err == nil)
+	})
+}
+
+// notices lists a batch of the notices with moments from from to by.
+func (s *Sweep) notices(from, by uint64) (list []session.Replacement) {
+	err := s.Host.View(func(r session.Reader) (err error) {
+		list, err = session.Replacements(r, from, by, SweepBatch)
+		return err
+	})
+	if err != nil {
+		s.putOff(err)
+	}
+	return list
+}
+
+// dateNotices dates the new notices when that is due, and keeps the store's age while dated ones wait.
+func (s *Sweep) dateNotices(after time.Duration, then func()) {
+	ran := s.Host.Ran()
+	var fresh []session.Replacement
+	if s.freeing.dated == 0 || ran >= s.freeing.dated+after/datingsPerRetention {
+		fresh = s.notices(0, 0)
+		s.took(len(fresh))
+	}
+	if len(fresh) == 0 && (!s.forgetting.Keeps(ran) || len(s.notices(1, math.MaxUint64)) == 0) {
+		then()
+		return
+	}
+	var damage error
+	s.commit(func(tx session.Tx) error {
+		for _, n := range fresh {
+			if err := s.date(tx, n, after); errors.Is(err, session.ErrCorrupt) { // it must not hold up the others
+				damage = err
+			} else if err != nil {
+				return err
+			}
+		}
+		return s.forgetting.Notice(tx, nil, ran)
+	}, func(ok bool) {
+		if damage != nil {
+			s.putOff(damage)
+		}
+		if ok {
+			s.forgetting.Noticed(ran)
+		}
+		if ok && len(fresh) > 0 && len(fresh) < SweepBatch && s.freeing.noted {
+			s.freeing.dated = ran
+		}
+		then()
+	})
+}
+
+// date lets the retention period of a notice begin now.
+func (s *Sweep) date(tx session.Tx, n session.Replacement, after time.Duration) error {
+	if rollout.Is(n.Session) { // its changes are the history that the console shows
+		return n.Drop(tx)
+	}
+	begins := s.Host.Ran()
+	if after < leastWithFiles {
+		file, err := oneEntry(tx, fileindex.EntriesOf(n.Space, n.Session), nil, false)
+		if err != nil {
+			return err
+		}
+		if file.Key != nil {
+			begins += leastWithFiles - after
+		}
+	}
+	return n.Date(tx, s.forgetting.age(begins))
+}
+
+// freeDue makes one commit for each notice whose retention period is over.
+func (s *Sweep) freeDue(after time.Duration, then func()) {
+	due := s.notices(1, SweepCutoff(s.forgetting.age(s.Host.Ran()), after))
+	s.took(len(due))
+	each(due, func(n session.Replacement, next func()) {
+		var dots []vclock.Dot
+		err := s.Host.View(func(r session.Reader) (err error) {
+			dots, err = session.Unexamined(r, n, PurgeBatch)
+			return err
+		})
+		if err != nil {
+			s.putOff(err)
+			next()
+			return
+		}
+		unsent := slices.IndexFunc(dots, func(d vclock.Dot) bool { return !s.Alone && !s.Host.Holds(n.Space, d) })
+		if unsent >= 0 {
+			dots = dots[:unsent]
+		}
+		var more bool
+		s.commit(func(tx session.Tx) (err error) {
+			if unsent == 0 || n.Slots == 0 {
+				return s.date(tx, n, after)
+			}
+			var keys []string
+			if keys, more, err = session.FreeReplaced(tx, n, vclock.Of(dots...), PurgeBatch); err != nil {
+				return err
+			}
+			return expireAnswers(tx, n.Space, n.Session, keys)
+		}, func(bool) {
+			s.more = s.more || more
+			next()
+		})
+	}, then)
+}
+
+// notedKey holds the space and the name of the last session that [noteSessions] has seen, or allNoted.
+var notedKey = []byte("n/replaced")
+
+const allNoted = "\xff"
+
+// noteEarlier goes through the sessions once in the life of a store, a batch at a time: earlier releases wrote no notices.
+func (s *Sweep) noteEarlier(then func()) {
+	if s.freeing.noted {
+		then()
+		return
+	}
+	var done bool
+	s.commit(func(tx session.Tx) (err error) {
+		done, err = noteSessions(tx)
+		return err
+	}, func(ok bool) {
+		s.freeing.noted, s.more = ok && done, s.more || !done
+		then()
+	})
+}
+
+func noteSessions(tx session.Tx) (done bool, err error) {
+	last, _, err := readOwn(tx, notedKey)
+	if err != nil || string(last) == allNoted {
+		return err == nil, err
+	}
+	spaces, err := replica.Spaces(tx)
+	if err != nil {
+		return false, err
+	}
+	from, id, _ := strings.Cut(string(last), "\x00")
+	left := SweepBatch
+	for _, space := range spaces {
+		if space < from {
+			continue
+		}
+		if space > from {
+			id = ""
+		}
+		names, err := session.SessionNames(tx, space, id, left)
+		for i := 0; i < len(names) && err == nil; i++ {
+			err = session.NoteReplacements(tx, space, names[i])
+		}
+		if err != nil {
+			return false, err
+		}
+		if left -= len(names); left == 0 {
+			return false, tx.Put(notedKey, []byte(space+"\x00"+names[len(names)-1]))
+		}
+	}
+	return true, tx.Put(notedKey, []byte(allNoted))
+}

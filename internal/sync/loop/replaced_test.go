@@ -1,0 +1,113 @@
+package loop
+
+import (
+	"crypto/rand"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+func (s *sweeper) overwrite(id string, times int) {
+	for range times {
+		s.do(shop, id, session.PatchContext{Patch: fmt.Appendf(nil, `{"v":%q}`, rand.Text())})
+	}
+}
+
+func (s *sweeper) wantFreed(t *testing.T, when string, want int) {
+	t.Helper()
+	freed := 0
+	err := s.View(func(r session.Reader) error {
+		changes, _, err := session.Changes(r, shop, "a", vclock.Vector{}, 0)
+		for _, c := range changes {
+			if c.Type == session.ChangeReplaced {
+				freed++
+			}
+		}
+		return err
+	})
+	if err != nil || freed != want || s.later > 0 {
+		t.Fatalf("%s: %d ops are freed, want %d; %v, %d errors", when, freed, want, err, s.later)
+	}
+}
+
+// A value is freed when its successor is older than the retention period and at the core. A restart keeps the time.
+func TestReplacedValuesAreFreedInTime(t *testing.T) {
+	t.Parallel()
+	h := &sweeper{stub: newStub(t, "edge-1")}
+	var retention time.Duration
+	var s Sweep
+	start := func() {
+		s, h.ran = Sweep{Host: h, Node: "edge-1", CoreRetention: func() time.Duration { return retention }}, 0
+		if err := s.Start(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	pass := func(minutes time.Duration) {
+		s.Do()
+		h.ran += minutes * time.Minute
+		s.Do()
+	}
+	h.write(shop, "a")
+	h.overwrite("a", PurgeBatch+1)
+	if err := h.disk.Update(session.Replacement{Space: shop, Session: "a"}.Drop); err != nil { // as an earlier release left it
+		t.Fatal(err)
+	}
+	start()
+	h.held = true
+	pass(600)
+	h.wantFreed(t, "without retention", 0)
+	retention = time.Hour
+	pass(40)
+	h.overwrite("a", 2)
+	start()
+	pass(19)
+	h.wantFreed(t, "before the time", 0)
+	pass(2)
+	h.wantFreed(t, "after the time", PurgeBatch)
+	h.held = false
+	pass(60)
+	h.wantFreed(t, "while the core lacks the successors", PurgeBatch)
+	h.held = true
+	pass(60)
+	h.wantFreed(t, "in the end", PurgeBatch+2)
+	if left := s.notices(0, 1<<62); len(left) > 0 {
+		t.Errorf("notices are left: %v", left)
+	}
+}
+
+func TestExpiredAnswersGoAndLaterOnesStay(t *testing.T) {
+	t.Parallel()
+	const writes, young = 100, 7
+	err := memstore.New().Update(func(tx session.Tx) error {
+		var profile strings.Builder
+		for i := range writes {
+			if i%5 == 0 { // the answer becomes a base
+				for profile.Reset(); profile.Len() < 2000; {
+					profile.WriteString(rand.Text())
+				}
+			}
+			if err := keepAnswer(tx, space, "s", fmt.Sprint(i), fmt.Append(nil, profile.String(), i)); err != nil {
+				return err
+			}
+			if err := expireAnswers(tx, space, "s", []string{fmt.Sprint(i - young)}); err != nil {
+				return err
+			}
+			if oldest, err := keptAnswer(tx, space, "s", fmt.Sprint(max(i-young+1, 0))); oldest == nil {
+				return fmt.Errorf("after write %d an answer is gone before its time: %v", i, err)
+			}
+		}
+		all, err := entriesAt(tx, AnswerPrefix(space, "s"))
+		if len(all) != young+3 { // one expired base, and the two records that name bases
+			t.Errorf("%d records are kept for %d answers", len(all), young)
+		}
+		return err
+	})
+	if err != nil {
+		t.Error(err)
+	}
+}
