@@ -58,7 +58,7 @@ type sweepHost struct {
 }
 
 func (h sweepHost) Update(do func(session.Tx) error, then func(error)) {
-	then(h.Node.Update(h.ctx, do))
+	then(h.sweepUpdate(h.ctx, do))
 }
 
 func (h sweepHost) Write(cmd session.Command, then func(error)) {

@@ -41,7 +41,7 @@ func (u *Uplink) DeleteSpace(space string, check func(session.Reader) error, the
 				}
 			}
 		}
-		return done, errors.Join(MarkDeleted(tx, space), NoteUnknownRemains(tx))
+		return done, MarkDeleted(tx, space)
 	}
 	u.host.Rewrite(r, func(done Reissued, err error) {
 		if err != nil {
@@ -183,7 +183,7 @@ func (d Deletion) Remove(tx session.Tx, keys [][]byte) error {
 	if !d.Done() {
 		return nil
 	}
-	return errors.Join(tx.Delete([]byte("p/"+d.Space)), tx.Delete(DeletionKey(d.Space)), NoteUnknownRemains(tx))
+	return errors.Join(tx.Delete([]byte("p/"+d.Space)), tx.Delete(DeletionKey(d.Space)), NoteSpaceRemains(tx, d.Space))
 }
 
 // eachKey visits the keys with a prefix, also those of damaged records, until visit returns false.
