@@ -86,7 +86,7 @@ versions: auto
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose
 # more than the longest time that an edge is away, and the same at all core nodes.
-# See docs/operations/disk.md, "Forgetting sessions".
+# Replaced values are freed after the same time. See docs/operations/retention.md.
 retention: 0s
 
 # Idle time after which sessions expire that are opened at this node without a ttl

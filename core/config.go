@@ -83,7 +83,8 @@ type Config struct {
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.
-	Retention config.Duration `yaml:"retention" help:"how long a session that is over is kept; 0 for ever"`
+	// All nodes also free the values that were replaced for this long.
+	Retention config.Duration `yaml:"retention" help:"how long a session that is over, or a replaced value, is kept; 0 for ever"`
 	// SessionTTL is the idle time after which sessions expire that are opened here
 	// without a ttl of their own. 0: they never do.
 	SessionTTL config.Duration `yaml:"session_ttl" help:"idle time after which sessions expire that are opened without one; 0 for never"`

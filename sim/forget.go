@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/vclock"
@@ -71,6 +72,22 @@ func (w *world) checkLateIn(space string, kept map[string]bool) {
 			}
 		}
 	})
+}
+
+// noteFreed tells the checkers if an op has come to the node without its values.
+func (n *node) noteFreed(e protocol.Entry, original *session.Op) {
+	if !e.Hollow {
+		return
+	}
+	call, known := n.w.callOf[stampedName(original)]
+	if op, err := session.DecodeOp(e.Bytes); err != nil || !op.Freed() || !known {
+		return
+	}
+	h := &n.w.history
+	if h.CameFreed == nil {
+		h.CameFreed = map[string][]int{}
+	}
+	h.CameFreed[n.lane] = append(h.CameFreed[n.lane], call)
 }
 
 // stored keeps how much the records of each node come to, if the plan bounds it.

@@ -141,6 +141,7 @@ func (d *disk) noteReceived(f *protocol.Frame) {
 		if op := d.n.w.ledger.carried(e); op != nil {
 			op.atCore = op.atCore || d.n.core != nil
 			d.holds.received = append(d.holds.received, op)
+			d.n.noteFreed(e, &op.Op)
 		}
 	}
 }

@@ -75,7 +75,8 @@ func (l *look) covers(w int32) (missing string, ok bool) {
 	case Edit:
 		return s.writes[w].values[0].Value, s.replaced(l.v, w, 0) || l.isRedacted(r.target)
 	case Patch, Open:
-		return l.coversLeaves(w)
+		missing, ok = l.coversLeaves(w)
+		return missing, ok || l.cameFreed(r)
 	case Add:
 		return "", s.mixed(r.target) || r.clashing
 	case Insert:
@@ -135,6 +136,13 @@ func (l *look) isRedacted(id string) bool {
 		})
 	}
 	return ok && l.v.seen.Messages[at].Redacted
+}
+
+// cameFreed reports whether the node got a patch without its values. It may then lack the later values too, until the end.
+func (l *look) cameFreed(r *request) bool {
+	return !l.v.isFinal() && slices.ContainsFunc(l.s.ix.h.CameFreed[l.v.node], func(call int) bool {
+		return slices.Contains(r.calls, int32(call))
+	})
 }
 
 func (l *look) coversLeaves(w int32) (missing string, ok bool) {

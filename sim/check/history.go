@@ -50,6 +50,9 @@ type History struct {
 	Healed, Settled, Bound time.Duration
 	// Ended is when the run was over; zero: when the last thing in it happened.
 	Ended time.Duration
+
+	// CameFreed has, by node, the calls whose ops came to it after retention had freed their values.
+	CameFreed map[string][]int
 }
 
 // Name says under which id the message with a value stands.

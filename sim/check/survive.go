@@ -63,7 +63,7 @@ func (s *session) judgeListed(j *judge) {
 		if !ok || !f.carries(s.space) || s.goneInTheEnd(f.Node) {
 			continue
 		}
-		l := s.lists[f.Node]
+		l, freed := s.lists[f.Node], s.freedAmong(ops)
 		for w := range s.writes {
 			r := s.writes[w].req
 			if r.do != Append && r.do != Edit && r.do != Patch || !r.acked || s.mayBeLost(int32(w)) || s.mayBeRedacted(int32(w)) {
@@ -74,11 +74,25 @@ func (s *session) judgeListed(j *judge) {
 			}
 			j.Examined++
 			if l == nil || len(l.ops[w]) == 0 {
+				if r.do == Patch && freed > 0 { // judgeSurvival checks that a later write has replaced it
+					freed--
+					continue
+				}
 				j.violate("", Violation{Node: f.Node, Session: s.name, At: s.ix.last, Calls: []int{int(r.calls[0])}},
 					"%s does not list %s among its %d changes, though it was acknowledged", f.Node, s.describe(int32(w)), len(ops))
 			}
 		}
 	}
+}
+
+// freedAmong counts the ops of the session that retention has freed. Each may stand for one patch.
+func (s *session) freedAmong(ops []Op) (count int) {
+	for i := 0; i < len(ops) && s.ix.h.Retention > 0; i++ {
+		if kindOf(ops[i].Kind) == replaced && s.space+"/"+ops[i].Session == s.name {
+			count++
+		}
+	}
+	return count
 }
 
 // mayBeRedacted reports whether a write is about a message that somebody wanted

@@ -43,7 +43,8 @@ func open(t *testing.T, dir string) (s *Store, stop func()) {
 // recordsOf gives keys of every shape that a space has.
 func recordsOf(space string, ops int) []string {
 	const moment = "\x00\x00\x01\x00shop\x00" // with what looks like a name
-	keys := []string{"p/" + space, "z/frame/" + space + "\x00o", "v/" + moment + space + "\x00s", "x/" + moment + space + "\x00s"}
+	keys := []string{"p/" + space, "z/frame/" + space + "\x00o", "v/" + moment + space + "\x00s", "x/" + moment + space + "\x00s",
+		"R/" + moment + space + "\x00s"}
 	for _, letter := range "abcdefghijlmqrstuwy" {
 		keys = append(keys, string(letter)+"/"+space+"\x00s")
 	}
@@ -74,7 +75,7 @@ func mark(t *testing.T, s *Store, space string) {
 func shows(want []string) func(session.Reader) error {
 	return func(r session.Reader) error {
 		var got []string
-		for letter := 'a'; letter <= 'z'; letter++ {
+		for letter := 'A'; letter <= 'z'; letter++ {
 			for e, err := range r.Scan([]byte(string(letter)+"/"), nil, false) {
 				if err != nil {
 					return err

@@ -84,12 +84,15 @@ func everyKind(t *testing.T) *peer {
 			return err
 		}
 		for _, key := range []string{"n/part", "n/core/mall\x00edge-9~a", "n/contests", "n/migrations", "n/foreign", "n/erased/edge-1",
-			"n/filled", "n/everywhere/label"} {
+			"n/filled", "n/everywhere/label", "n/replaced"} {
 			if err := tx.Put([]byte(key), []byte{1}); err != nil {
 				return err
 			}
 		}
 		if err := fileindex.Add(tx, space, "photo", vclock.Dot{Origin: "edge-1~a", Seq: 1}); err != nil {
+			return err
+		}
+		if err := tx.Put([]byte("R/\x00\x00\x00\x00\x00\x00\x00\x00\x00mall\x00state"), nil); err != nil {
 			return err
 		}
 		if err := tx.Put(DeletionKey("moved"), nil); err != nil {
@@ -114,7 +117,7 @@ func (p *peer) records() map[string][]byte {
 	p.t.Helper()
 	all := map[string][]byte{}
 	p.view(func(r session.Reader) error {
-		for _, first := range []byte("abcdefghijklmnopqrstuvwxyz") {
+		for _, first := range []byte("Rabcdefghijklmnopqrstuvwxyz") {
 			prefix := []byte{first, '/'}
 			for e, err := range r.Scan(prefix, nil, false) {
 				if err != nil {

@@ -16,10 +16,10 @@ func TestFreedValuesAtReleasedEdge(t *testing.T) {
 	need.Full(t)
 	Each(t, All, func(t *testing.T, r Release) {
 		const path, writes = e2etest.Sessions + "/s", 20
-		hub := NewCore(t, "core-1")
+		hub, released := NewCore(t, "core-1"), r.Binary(t)
 		hub.Retention = config.Duration(time.Second)
 		hub.Start(today(t))
-		till, old := NewEdge(t, "edge-1", hub.NATS).Start(today(t)), NewEdge(t, "edge-old", hub.NATS).Start(r.Binary(t))
+		till, old := NewEdge(t, "edge-1", hub.NATS).Start(today(t)), NewEdge(t, "edge-old", hub.NATS).Start(released)
 		set := func(n *Node, i int) {
 			e2etest.Call(t, "PATCH", n.URL+path+"/context", object{"v": i}, 200, nil, "Idempotency-Key", fmt.Sprint("write-", i))
 		}
@@ -35,7 +35,7 @@ func TestFreedValuesAtReleasedEdge(t *testing.T) {
 		}
 		awaitFreed(hub)
 		awaitFreed(till)
-		old.Start(r.Binary(t))
+		old.Start(released)
 		e2etest.Call(t, "PATCH", old.URL+path+"/context", object{"late": 1}, 200, nil)
 		converge(t, hub, till, old)
 		for _, n := range []*Node{hub, till, old} {
