@@ -150,7 +150,7 @@ func (s *session) judgeStale(j *judge, v *view, reg *register, x int32) {
 			continue
 		}
 		j.Examined++
-		if r.do == Append || s.precedes(x, y) {
+		if r.do == Append || s.precedes(x, y) && !s.cameFreed(v, y) {
 			j.violate(fmt.Sprint("stale ", x, y, v.node, s.name), s.at(v, r.calls[0], s.writes[y].req.calls[0]),
 				"WriteCORead: %s shows %s, which %s has replaced", v.where(), s.describe(x), s.describe(y))
 			return
@@ -166,7 +166,7 @@ func (s *session) judgeInit(j *judge, v *view, path string) {
 		}
 		j.Examined++
 		for part, value := range s.writes[w].values {
-			if value.ID == path && value.Value != "" && !s.replaced(v, w, part) {
+			if value.ID == path && value.Value != "" && !s.replaced(v, w, part) && !s.cameFreed(v, w) {
 				j.violate(fmt.Sprint("init ", path, v.node, s.name), s.at(v, s.writes[w].req.calls[0]),
 					"WriteCOInitRead: %s shows nothing at %s in spite of %s", v.where(), path, s.describe(w))
 				return

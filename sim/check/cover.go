@@ -76,7 +76,7 @@ func (l *look) covers(w int32) (missing string, ok bool) {
 		return s.writes[w].values[0].Value, s.replaced(l.v, w, 0) || l.isRedacted(r.target)
 	case Patch, Open:
 		missing, ok = l.coversLeaves(w)
-		return missing, ok || l.cameFreed(r)
+		return missing, ok || s.cameFreed(l.v, w)
 	case Add:
 		return "", s.mixed(r.target) || r.clashing
 	case Insert:
@@ -139,9 +139,9 @@ func (l *look) isRedacted(id string) bool {
 }
 
 // cameFreed reports whether the node got a patch without its values. It may then lack the later values too, until the end.
-func (l *look) cameFreed(r *request) bool {
-	return !l.v.isFinal() && slices.ContainsFunc(l.s.ix.h.CameFreed[l.v.node], func(call int) bool {
-		return slices.Contains(r.calls, int32(call))
+func (s *session) cameFreed(v *view, w int32) bool {
+	return !v.isFinal() && slices.ContainsFunc(s.ix.h.CameFreed[v.node], func(call int) bool {
+		return slices.Contains(s.writes[w].req.calls, int32(call))
 	})
 }
 
