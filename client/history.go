@@ -124,7 +124,7 @@ func (s *Session) updated(ctx context.Context, old *history) *history {
 func appended(known []session.Message, changes []session.Change) (added []session.Message, ok bool) {
 	for _, c := range changes {
 		switch c.Type {
-		case "context", "adjust", "text", "labels", "claim", "complete", "transition", "expiry":
+		case "context", "adjust", "text", "labels", "claim", "complete", "transition", "expiry", session.ChangeReplaced:
 			continue
 		}
 		// The two versions are equal if the author had seen all earlier changes.

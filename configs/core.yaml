@@ -89,6 +89,10 @@ versions: auto
 # Replaced values are freed after the same time. See docs/operations/retention.md.
 retention: 0s
 
+# Whether retention also frees replaced values: always, never or auto. With auto it does,
+# unless an earlier release ran on this store with retention. The same at all core nodes.
+free_replaced: auto
+
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.
 session_ttl: 0s

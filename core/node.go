@@ -175,6 +175,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 	c.node.ServesWhile(c.serves)
 	c.node.CatchUpBy(c.catchUp)
 	c.node.BacklogsBy(func(node string) uint64 { return c.reports.BacklogSince(node) })
+	c.node.LagsBy(c.reports.Lagging)
 	if err := c.openDelivery(); err != nil {
 		return err
 	}
@@ -224,6 +225,9 @@ func (c *Core) openDelivery() error {
 	pc.Stores, pc.StoresRequired, pc.Partitions = c.cfg.Nodes(), c.cfg.Required(), c.cfg.Partitions
 	pc.Placement = c.placement()
 	var err error
+	if pc.Retention, err = c.node.FreesAfter(); err != nil {
+		return err
+	}
 	if c.delivery, err = newDelivery(c.node, c.bus, pc, c.log, c.admits); err != nil {
 		return err
 	}

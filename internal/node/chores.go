@@ -17,7 +17,7 @@ import (
 
 // sweep runs [loop.Sweep].
 func (n *Node) sweep(ctx context.Context) error {
-	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync}
+	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Lagging: n.lagging}
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
 		if n.uplink != nil {
@@ -49,6 +49,21 @@ func (n *Node) sweep(ctx context.Context) error {
 			s.Do()
 		}
 	}
+}
+
+// LagsBy sets [loop.Sweep.Lagging], before the node runs.
+func (n *Node) LagsBy(lagging func(time.Duration) bool) { n.lagging = lagging }
+
+// FreesAfter is [loop.FreesAfter].
+func (n *Node) FreesAfter() (after time.Duration, err error) {
+	err = n.View(func(r session.Reader) (err error) {
+		after, err = loop.FreesAfter(r, n.cfg.Sync)
+		return err
+	})
+	if err == nil && after != n.cfg.Sync.Retention {
+		n.cfg.Log.Info("retention keeps replaced values; free_replaced: always would free them")
+	}
+	return after, err
 }
 
 // sweepHost implements [loop.SweepHost].

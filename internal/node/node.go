@@ -159,6 +159,7 @@ type Node struct {
 	gate         restored.Gate
 	coreCatchUp  func() loop.CatchUp      // nil at an edge; see [Node.CatchUpBy]
 	backlogSince func(node string) uint64 // nil at an edge
+	lagging      func(time.Duration) bool // likewise
 	survey       Survey                   // nil at an edge
 	cluster      Cluster                  // nil at an edge, and without certificates
 }

@@ -99,7 +99,7 @@ func (s *staleSessions) logged(id string) {
 // here, or the reverse.
 func (s *staleSessions) addIfSwapped(tx session.Tx, op *session.Op) error {
 	stoodIn, err := session.StandsInAt(tx, op.Space, op.Dot)
-	if err != nil || stoodIn == op.StandsIn() {
+	if err != nil || stoodIn == op.StandsIn() || op.Freed() { // a freed op has the effect of the whole one
 		return err
 	}
 	if stoodIn {

@@ -88,7 +88,7 @@ func (s *session) judgeRegisters(j *judge, v *view, g *conflictGraph) {
 			continue
 		}
 		for _, x := range reg.writes {
-			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) {
+			if x != reg.top && v.known.has(x) && !s.removal(x) && s.writes[x].req.sole && !s.lostFrom(&reg, x) && !s.cameFreed(v, x) {
 				g.loses(v, x, reg.top)
 			}
 		}

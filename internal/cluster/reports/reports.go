@@ -56,6 +56,8 @@ type Reports struct {
 	heard map[string]loop.Heard
 	past  map[string]service.EdgePast // of each edge; what was once written there stays
 	news  map[string]bool             // edges whose report is not written down
+
+	lagging string // the edge that [Reports.Lagging] found last
 }
 
 // Open reads the reports that were written down.
@@ -171,6 +173,24 @@ func (r *Reports) BacklogSince(node string) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.heard[node].BacklogSince
+}
+
+// Lagging reports whether an edge has been away for a time, or has a backlog of that age. It logs such an edge once.
+// Reports come seldom, so a backlog counts only from the age of a minute.
+func (r *Reports) Lagging(by time.Duration) bool {
+	var found string
+	for _, e := range r.Edges() {
+		if e.Core == "" && time.Since(e.Heard) >= by || e.BacklogSince != nil && time.Since(*e.BacklogSince) >= max(by, time.Minute) {
+			found = e.Node
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if found != "" && found != r.lagging {
+		r.cfg.Log.Warn("replaced values are kept for an edge that lags", slog.String("edge", found))
+	}
+	r.lagging = found
+	return found != ""
 }
 
 // Edges lists the edges by name; those that are attached here are heard all the time.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -20,12 +21,16 @@ const (
 	datingsPerRetention = 8
 	// leastWithFiles is the least retention in a session with files. A node finds the file of a replaced value by its op.
 	leastWithFiles = time.Minute
+	// longestReturn is the most time that an edge gets to catch up before the core frees values again.
+	longestReturn = time.Hour
 )
 
 // freeingState is what [Sweep.free] remembers between sweeps.
 type freeingState struct {
-	dated time.Duration // when all notices were dated last; zero: not since the start
-	noted bool          // the sessions of earlier releases have their notices
+	after  time.Duration // see [FreesAfter]
+	resume time.Duration // when the pause for an edge that lags ends
+	dated  time.Duration // when all notices were dated last; zero: not since the start
+	noted  bool          // the sessions of earlier releases have their notices
 }
 
 // retention is that of the node itself, or at an edge that of its core.
@@ -33,7 +38,33 @@ func (s *Sweep) retention() time.Duration {
 	if s.CoreRetention != nil {
 		return s.CoreRetention()
 	}
-	return s.Settings.Retention
+	return s.freeing.after
+}
+
+// FreesAfter gives the time after which a core node and its edges free replaced values; zero: never. An operator who set
+// retention for an earlier release did not choose that. Such a store has an age, and has never freed.
+func FreesAfter(r session.Reader, s syncconfig.Settings) (time.Duration, error) {
+	switch s.FreeReplaced {
+	case syncconfig.FreeNever:
+		return 0, nil
+	case syncconfig.FreeAlways:
+		return s.Retention, nil
+	}
+	age, ageDamaged, err := readOwn(r, ageKey)
+	noted, damaged, other := readOwn(r, notedKey)
+	if (age != nil || ageDamaged) && noted == nil && !damaged {
+		s.Retention = 0
+	}
+	return s.Retention, errors.Join(err, other)
+}
+
+// waitsForEdge reports whether a core node frees nothing now, because an edge lags by half the period or has just
+// returned. That edge may bring the first try of a request whose retry replaced a value, and then the value counts again.
+func (s *Sweep) waitsForEdge(after time.Duration) bool {
+	if s.Lagging != nil && s.Lagging(after/2) { // the core notices an absence late
+		s.freeing.resume = s.Host.Ran() + min(after, longestReturn)
+	}
+	return s.Host.Ran() < s.freeing.resume
 }
 
 // free frees the values that were replaced longer ago than the retention period, and the answers that were kept for
@@ -126,6 +157,9 @@ func (s *Sweep) date(tx session.Tx, n session.Replacement, after time.Duration) 
 // freeDue makes one commit for each notice whose retention period is over.
 func (s *Sweep) freeDue(after time.Duration, then func()) {
 	due := s.notices(1, SweepCutoff(s.forgetting.age(s.Host.Ran()), after))
+	if len(due) > 0 && s.waitsForEdge(after) {
+		due = nil
+	}
 	s.took(len(due))
 	each(due, func(n session.Replacement, next func()) {
 		var dots []vclock.Dot

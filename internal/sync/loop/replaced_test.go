@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/store/memstore"
+	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -77,6 +78,37 @@ func TestReplacedValuesAreFreedInTime(t *testing.T) {
 	h.wantFreed(t, "in the end", PurgeBatch+2)
 	if left := s.notices(0, 1<<62); len(left) > 0 {
 		t.Errorf("notices are left: %v", left)
+	}
+}
+
+// An upgrade alone frees nothing, and a core node frees nothing while an edge lags.
+func TestWhenACoreNodeFrees(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		key               string
+		upgraded, lagging bool
+		want              int
+	}{
+		"new store": {want: 1}, "never": {key: "never"}, "an edge lags": {lagging: true},
+		"upgraded": {upgraded: true}, "upgraded, always": {key: "always", upgraded: true, want: 1},
+	} {
+		h := &sweeper{stub: newStub(t, "core-1"), held: true}
+		h.write(shop, "a")
+		h.overwrite("a", 2)
+		if c.upgraded {
+			if err := h.disk.Update(func(tx session.Tx) error { return new(Forgetting).Notice(tx, nil, 0) }); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for _, h.ran = range []time.Duration{time.Minute, 2 * time.Hour} { // each after a start
+			s := Sweep{Host: h, Node: "core-1", Lagging: func(time.Duration) bool { return c.lagging },
+				Settings: syncconfig.Settings{Retention: time.Hour, Keys: syncconfig.Keys{FreeReplaced: c.key}}}
+			if err := s.Start(); err != nil {
+				t.Fatal(err)
+			}
+			s.Do()
+		}
+		h.wantFreed(t, name, c.want)
 	}
 }
 

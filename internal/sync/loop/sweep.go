@@ -62,6 +62,8 @@ type Sweep struct {
 	Settings syncconfig.Settings
 	// CoreRetention gives, at an edge, the retention that its core has told; zero: none. It is nil at a core node.
 	CoreRetention func() time.Duration
+	// Lagging reports, at a core node, whether an edge may have unsent writes of that age. It may be nil.
+	Lagging func(time.Duration) bool
 	// Wide is the number of origins from which versions get a checkpoint; zero: none do. See [session.Checkpoints.Due].
 	Wide int
 	// Erases says that the node decides which sessions the requests of other nodes to erase by label cover. An edge leaves
@@ -90,7 +92,10 @@ func (s *Sweep) Start() error {
 	if s.Settings.Retention == 0 && s.CoreRetention == nil {
 		return nil
 	}
-	return s.Host.View(s.forgetting.Start)
+	return s.Host.View(func(r session.Reader) (err error) {
+		s.freeing.after, err = FreesAfter(r, s.Settings)
+		return errors.Join(err, s.forgetting.Start(r))
+	})
 }
 
 // Do sweeps once, unless the last time is not over yet.
@@ -99,7 +104,7 @@ func (s *Sweep) Do() {
 		return
 	}
 	s.busy = true
-	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.forget, s.free, s.leaveOut, s.checkpoint}
+	steps := []func(then func()){s.expire, s.eraseLabelled, s.purge, s.carry, s.endWaits, s.free, s.forget, s.leaveOut, s.checkpoint}
 	passes := 0
 	repeat(func(again func(bool)) {
 		s.more, s.failed = false, false

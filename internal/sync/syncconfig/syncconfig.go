@@ -3,6 +3,7 @@ package syncconfig
 import (
 	"errors"
 	"reflect"
+	"strconv"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config/value"
@@ -21,11 +22,21 @@ type Keys struct {
 	// FileCache caps the bytes of files that an edge keeps. Above it the edge removes files that the core has, the least
 	// recently used first. Zero: the edge does so only when its disk runs short.
 	FileCache value.Bytes `yaml:"file_cache" role:"edge" help:"bytes of files above which those that the core has are removed here; 0: only when the disk runs short"`
+	// FreeReplaced says whether retention also frees replaced values: "always", "never" or "auto". With "auto" it does,
+	// unless the store has already run with a retention that did not, as in releases up to 0.3.0.
+	FreeReplaced string `yaml:"free_replaced" role:"core" help:"whether retention frees replaced values: always, never, or auto (unless an earlier release ran with retention)"`
 }
+
+// The values of [Keys.FreeReplaced].
+const (
+	FreeAuto   = "auto"
+	FreeAlways = "always"
+	FreeNever  = "never"
+)
 
 // Default returns the keys as they are when a configuration does not set them.
 func Default() Keys {
-	return Keys{}
+	return Keys{FreeReplaced: FreeAuto}
 }
 
 // Validate reports everything that is wrong at once, each fault as a [value.FieldError]. It accepts zero for every key.
@@ -33,6 +44,9 @@ func (k Keys) Validate() error {
 	var errs []error
 	if k.FileCache < 0 {
 		errs = append(errs, &value.FieldError{Path: "file_cache", Got: k.FileCache.String(), Rule: "0 or more"})
+	}
+	if f := k.FreeReplaced; f != "" && f != FreeAuto && f != FreeAlways && f != FreeNever {
+		errs = append(errs, &value.FieldError{Path: "free_replaced", Got: strconv.Quote(f), Rule: "auto, always or never"})
 	}
 	return errors.Join(errs...)
 }
@@ -92,6 +106,9 @@ func (s Settings) EdgeMachine() protocol.EdgeConfig {
 // how large the cluster is. The simulator may stretch the times.
 func (s Settings) CoreMachine() protocol.CoreConfig {
 	m := protocol.DefaultCoreConfig()
-	m.Packs, m.Limits, m.Retention = s.PackFrames, s.Limits, s.Retention
+	m.Packs, m.Limits = s.PackFrames, s.Limits
+	if s.FreeReplaced != FreeNever {
+		m.Retention = s.Retention
+	}
 	return m
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
+	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
 type latePage struct {
@@ -82,4 +83,47 @@ func forgottenOps(t testing.TB, node string) (ops int) {
 		}
 	}
 	return ops
+}
+
+// A retry replaces a value, and its edge frees that value. The first try is older than the value, and comes late. The core
+// has kept the value meanwhile, so all nodes show it again.
+func TestLateFirstTryBringsAFreedValueBack(t *testing.T) {
+	t.Parallel()
+	need.Full(t) // the core takes most of a minute to miss an edge
+	const path = e2etest.Sessions + "/s"
+	c := e2etest.NewCluster(t, 0)
+	c.Core.End(t)
+	c.CoreConfig.Retention = config.Duration(time.Second)
+	c.StartCore()
+	near, away := c.AddSite("near"), c.AddSite("away")
+	set := func(node, v string) {
+		e2etest.Call(t, "PATCH", node+path+"/context", map[string]any{"v": v}, 200, nil, "Idempotency-Key", v)
+	}
+	connected := func() (count int) {
+		var status struct{ Edges []struct{ Core string } }
+		e2etest.Call(t, "GET", c.CoreURL+"/v1/cluster", nil, 200, &status)
+		for _, e := range status.Edges {
+			count += min(len(e.Core), 1)
+		}
+		return count
+	}
+	e2etest.Call(t, "POST", near.URL+e2etest.Sessions, map[string]any{"id": "s"}, 201, nil)
+	c.Converge("default", c.URLs()...)
+	e2etest.Await(t, "the reports of both edges", func() bool { return connected() == 2 })
+	away.Cut(false)
+	set(away.URL, "retried")
+	e2etest.Await(t, "the core to miss the edge", func() bool { return connected() == 1 })
+	set(near.URL, "between")
+	set(near.URL, "retried")
+	e2etest.Await(t, "the edge to free the value", func() bool {
+		var page struct{ Changes []struct{ Type string } }
+		e2etest.Call(t, "GET", near.URL+path+"/changes", nil, 200, &page)
+		return page.Changes[1].Type == "replaced"
+	})
+	away.Cut(true)
+	c.Converge("default", c.URLs()...)
+	var s struct{ Context struct{ V string } }
+	if e2etest.Call(t, "GET", near.URL+path, nil, 200, &s); s.Context.V != "between" {
+		t.Errorf("the value is %q, want the one that was written after the first try", s.Context.V)
+	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/need"
 )
 
-// A released edge that was away while values were freed shows the same session, knows the retries, and loses no write.
+// A released edge that joins after values were freed shows the same session, knows the retries, and loses no write.
 func TestFreedValuesAtReleasedEdge(t *testing.T) {
 	t.Parallel()
 	need.Full(t)
@@ -19,7 +19,7 @@ func TestFreedValuesAtReleasedEdge(t *testing.T) {
 		hub, released := NewCore(t, "core-1"), r.Binary(t)
 		hub.Retention = config.Duration(time.Second)
 		hub.Start(today(t))
-		till, old := NewEdge(t, "edge-1", hub.NATS).Start(today(t)), NewEdge(t, "edge-old", hub.NATS).Start(released)
+		till, old := NewEdge(t, "edge-1", hub.NATS).Start(today(t)), NewEdge(t, "edge-old", hub.NATS)
 		set := func(n *Node, i int) {
 			e2etest.Call(t, "PATCH", n.URL+path+"/context", object{"v": i}, 200, nil, "Idempotency-Key", fmt.Sprint("write-", i))
 		}
@@ -28,14 +28,13 @@ func TestFreedValuesAtReleasedEdge(t *testing.T) {
 		}
 		open(t, till.URL+e2etest.Sessions, "s", "ann")
 		set(till, 0)
-		converge(t, hub, till, old)
-		old.Stop()
 		for i := range writes {
 			set(till, i+1)
 		}
 		awaitFreed(hub)
 		awaitFreed(till)
 		old.Start(released)
+		converge(t, hub, till, old)
 		e2etest.Call(t, "PATCH", old.URL+path+"/context", object{"late": 1}, 200, nil)
 		converge(t, hub, till, old)
 		for _, n := range []*Node{hub, till, old} {
