@@ -165,6 +165,9 @@ func (w *world) unsettled() (why string) {
 				continue
 			}
 			n.eachRecord("", func(key, _ []byte) {
+				if string(key) == "q/\x00\x01"+space { // the note for the compaction, which is not simulated
+					return
+				}
 				if bytes.Contains(append(slices.Clip(key), 0), append([]byte(space), 0)) {
 					why = fmt.Sprintf("%s has %q, of a space that is not placed there", n.lane, key)
 				}
