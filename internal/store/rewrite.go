@@ -5,10 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime/debug"
 	"time"
 
 	badger "github.com/dgraph-io/badger/v4"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrLongView says that [Store.Rewrite] has to wait for the end of a [Store.LongView].
@@ -56,7 +59,7 @@ func (s *Store) HasLongView() bool {
 // left in s.former.
 func (s *Store) replaceDatabase(ctx context.Context, rest func(time.Duration) time.Duration) error {
 	old := s.db()
-	live, err := s.liveBytes(ctx)
+	live, _, err := s.liveBytes(ctx, math.MaxInt64)
 	if err != nil {
 		return err
 	}
@@ -105,16 +108,39 @@ func (s *Store) replaceDatabase(ctx context.Context, rest func(time.Duration) ti
 	})
 }
 
-// liveBytes estimates what a copy of the records takes. It reads all keys, but no value of the value log.
-func (s *Store) liveBytes(ctx context.Context) (live uint64, err error) {
+// mostlyDeadKeys bounds the work of [Store.MostlyDead].
+const mostlyDeadKeys = 100_000
+
+// MostlyDead reports whether more than half of the database is unused. It says no if many records are still in use.
+func (s *Store) MostlyDead(ctx context.Context) (dead bool, err error) {
+	err = s.View(func(r session.Reader) error {
+		db := r.(reader).snap.base.db
+		live, counted, err := s.liveBytes(ctx, mostlyDeadKeys)
+		if err != nil || !counted {
+			return err
+		}
+		all, err := db.Allocated()
+		dead = all > 2*live+db.EmptyBytes()
+		return err
+	})
+	return dead, err
+}
+
+// liveBytes estimates what a copy of the records takes. It reads no value of the value log, and gives up after so many keys.
+func (s *Store) liveBytes(ctx context.Context, keys int64) (live uint64, counted bool, err error) {
 	snap := s.hold()
 	defer s.drop(snap)
 	defer func() { err = caught(recover(), nil, err) }()
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	it := snap.base.txn.NewIterator(badger.IteratorOptions{})
+	r, it := reader{store: s, snap: snap}, snap.base.txn.NewIterator(badger.IteratorOptions{})
 	defer it.Close()
-	for it.Rewind(); it.Valid() && ctx.Err() == nil; it.Next() {
-		live += uint64(it.Item().EstimatedSize()) + tableEntryBytes
+	for it.Rewind(); it.Valid() && ctx.Err() == nil && keys > 0; it.Next() {
+		keys--
+		if w, found := r.recent(it.Item().Key()); found {
+			live += uint64(len(w.Value))
+		} else {
+			live += uint64(it.Item().EstimatedSize()) + tableEntryBytes
+		}
 	}
-	return live, context.Cause(ctx)
+	return live, !it.Valid(), context.Cause(ctx)
 }

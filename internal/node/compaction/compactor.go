@@ -56,6 +56,9 @@ type Compactor struct {
 
 	plan       schedule      // owned by Run, as what follows
 	conversion schedule      // has only the pauses after a copy that has failed, which must not delay erasures
+	measured   uint64        // the store's commit when mostlyDead last looked
+	measure    time.Duration // when it may look again
+	deadPause  time.Duration // grows while it says yes
 	caughtUp   time.Duration // when catchUp last looked
 
 	mu       sync.Mutex // guards what follows
@@ -90,7 +93,7 @@ func (c *Compactor) Run(ctx context.Context) error {
 			pause = max(lookEvery, min(lookShare*(c.now()-began), c.opt.Within/8))
 			if err != nil {
 				c.delayed(ctx, err)
-			} else if j, due := c.wanted(notes); due {
+			} else if j, due := c.wanted(ctx, notes); due {
 				c.attempt(ctx, j)
 			} else {
 				c.catchUp(ctx)
@@ -100,7 +103,7 @@ func (c *Compactor) Run(ctx context.Context) error {
 }
 
 // wanted returns the compaction that is due now, if any.
-func (c *Compactor) wanted(notes []loop.Remains) (j job, due bool) {
+func (c *Compactor) wanted(ctx context.Context, notes []loop.Remains) (j job, due bool) {
 	s, now := c.opt.Store, c.now()
 	if c.conversion.failures > 0 {
 		notes = slices.DeleteFunc(notes, loop.Remains.Unknown)
@@ -113,9 +116,33 @@ func (c *Compactor) wanted(notes []loop.Remains) (j job, due bool) {
 		return job{complete: true, hurry: true}, c.plan.restedWhenFull(now)
 	}
 	c.plan.backup = s.HasLongView()
+	if len(notes) > 0 && !c.plan.backup && c.plan.restedWhenFull(now) && c.mostlyDead(ctx) {
+		return job{complete: true}, true
+	}
 	j.complete = !c.plan.forgotten.any || c.plan.forgottenDue(now)
 	converts := (s.Converting() || c.conversion.failures > 0) && c.conversion.rested(now) && c.plan.failures == 0
 	return j, converts || c.plan.rested(now) && (c.plan.due(now) || c.plan.failures > 0)
+}
+
+// mostlyDead reports whether a compaction is likely to give back most of the store. It looks ever less often while
+// the store stays that way, because the unused bytes are then not those of erased sessions.
+func (c *Compactor) mostlyDead(ctx context.Context) bool {
+	began, commit := c.now(), c.opt.Store.Commit()
+	if began < c.measure || commit == c.measured {
+		return false
+	}
+	dead, err := c.opt.Store.MostlyDead(ctx)
+	if err != nil {
+		c.delayed(ctx, err)
+	}
+	c.measured, c.measure = commit, began+lookShare*(c.now()-began)
+	if dead {
+		c.measure += c.deadPause
+		c.deadPause = min(2*c.deadPause+lookEvery, c.opt.Within)
+	} else {
+		c.deadPause = 0
+	}
+	return dead
 }
 
 // catchUp has the store look through what was written since its last complete compaction, if that is much. Otherwise the

@@ -72,7 +72,7 @@ func (s *schedule) forgottenDue(now time.Duration) bool {
 	return s.forgotten.any && now >= s.forgotten.due
 }
 
-// restedWhenFull is rested for a disk that refuses clients.
+// restedWhenFull is rested for a compaction that makes much or badly needed room.
 func (s *schedule) restedWhenFull(now time.Duration) bool {
 	return s.rested(now) || s.failures == 0 && now >= s.lastEnd+4*s.lastTook
 }

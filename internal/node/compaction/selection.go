@@ -25,6 +25,7 @@ const (
 type selection struct {
 	notes    []loop.Remains
 	complete bool            // it takes the forgotten sessions of all spaces
+	tidies   bool            // it also takes the deleted entries of indexes, of which retention leaves many
 	noted    map[string]bool // spaces that a note names
 	asked    map[string]bool // spaces with a request to erase by label, which also covers forgotten sessions
 }
@@ -32,7 +33,7 @@ type selection struct {
 func selectionOf(notes []loop.Remains, complete bool) selection {
 	s := selection{notes: notes, complete: complete, noted: map[string]bool{}, asked: map[string]bool{}}
 	for _, n := range notes {
-		s.noted[n.Space] = true
+		s.noted[n.Space], s.tidies = true, s.tidies || n.Forgotten()
 		if space, ok := n.Request(); ok {
 			s.noted[space], s.asked[space] = true, true
 		}
@@ -56,6 +57,9 @@ func (s selection) Known() []kv.Removed {
 
 func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.Removed, _ error) {
 	space := string(loop.SpaceOfKey(key))
+	if entries := indexRange(key, space); entries != nil && deleted && s.tidies {
+		return kv.Removed{Prefixes: [][]byte{entries}}, nil
+	}
 	switch {
 	case space == "" || !s.complete && !s.noted[space]:
 		return none, nil
@@ -77,6 +81,20 @@ func (s selection) Changed(r session.Reader, key []byte, deleted bool) (none kv.
 		return none, err
 	}
 	return recordsOf(ownerName(space, id), sessionKinds), nil
+}
+
+// indexRange returns a prefix of a key, if the key is in an index that lists and the sweep scan. Scans step over each
+// deleted entry that Badger still has. The prefix covers an hour or a few of an index by time.
+func indexRange(key []byte, space string) []byte {
+	switch key[0] {
+	case 'a':
+		return key[:min(len(key), len("a/")+len(space)+1+7)]
+	case 'v', 'x', 'R':
+		return key[:min(len(key), len("x/")+5)]
+	case 'g':
+		return key[:len("g/")]
+	}
+	return nil
 }
 
 func (selection) Owners(key, value []byte) []string {
