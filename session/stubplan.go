@@ -35,6 +35,9 @@ func Stubs(r Reader, ops []*Op) ([]*Stub, error) {
 	if err != nil || !m.takesStubs() {
 		return nil, err
 	}
+	if long, err := anyOutlined(r, ops); !long { // a session of short messages stays readable without the core
+		return nil, err
+	}
 	var stubs []*Stub
 	for len(ops) > 0 {
 		run, used, err := nextRun(r, m, ops)
@@ -54,6 +57,22 @@ func Stubs(r Reader, ops []*Op) ([]*Stub, error) {
 		ops = ops[used:]
 	}
 	return stubs, nil
+}
+
+// anyOutlined reports whether one of the ops is an outline, or would become one.
+func anyOutlined(r Reader, ops []*Op) (bool, error) {
+	for _, op := range ops {
+		outline, err := Outline(r, *op)
+		if put, ok := op.Body.(Put); ok && len(put.Content) == 0 {
+			var rec Record
+			rec, _, err = RecordAt(r, op.Space, op.Dot)
+			outline = rec.Outline
+		}
+		if outline != nil || err != nil {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 // nextRun returns the run at the beginning of ops, and how many ops it spans, at least one. The ops of a run have one
@@ -204,11 +223,6 @@ func continuesBatch(op *Op, row int) bool { return op.Key != "" && uint64(op.Key
 
 // shed replaces messages in the slots from first to last by stubs. It returns the other ops of these slots.
 func shed(tx Tx, space, session string, m *meta, first, last uint64) (kept []*Op, err error) {
-	earlier, err := tx.Get(namedKey(space, session, recOutlined, ""))
-	if err != nil {
-		return nil, err
-	}
-	whole := earlier != nil && !m.stubs // a release without stubs has kept these messages readable, because all are short
 	var stubs []*Stub
 	byDot := map[vclock.Dot]*Op{}
 	inStub := map[uint64]bool{}
@@ -231,17 +245,13 @@ func shed(tx Tx, space, session string, m *meta, first, last uint64) (kept []*Op
 			stubs = append(stubs, s)
 			continue
 		}
-		op, rec, err := outlineAt(tx, space, e.dot)
+		op, _, err := outlineAt(tx, space, e.dot)
 		if err != nil {
 			return nil, err
 		}
-		whole = whole && rec.Outline == nil && !outlinable(&op)
 		if op.Session == session { // else the op is folded, and the erasure is on its way
 			kept, byDot[op.Dot] = append(kept, &op), &op
 		}
-	}
-	if whole {
-		return kept, nil
 	}
 	fresh, err := Stubs(tx, kept)
 	if err != nil {

@@ -467,15 +467,22 @@ func TestForgottenGapsAreFolded(t *testing.T) {
 	}
 }
 
-// TestShortMessagesAfterAnUpgrade: a session that an earlier release has kept readable gets no stubs.
-func TestShortMessagesAfterAnUpgrade(t *testing.T) {
+// TestShortMessagesStay: a session without a message that is long enough for an outline stays readable.
+func TestShortMessagesStay(t *testing.T) {
 	t.Parallel()
-	p := newPeer(t, "edge-1")
-	p.talk("s", 10)
-	p.update(func(tx session.Tx) error { return tx.Put(append(session.Prefix(space, "s"), 'z'), []byte{11, 0}) })
+	core := newPeer(t, "edge-1")
+	core.talk("s", 10)
+	p := downloaded(core, future)
 	p.shed()
-	if keys, _ := p.gaps(); len(keys) > 0 {
-		t.Errorf("gaps at %q", keys)
+	p.mustMatch(core)
+}
+
+// TestOutlinesBecomeStubs: an edge shrinks the outlines that it has from an earlier release.
+func TestOutlinesBecomeStubs(t *testing.T) {
+	t.Parallel()
+	p := copyOf(longTalk(t, 20), future)
+	if p.shed(); p.outlines() != 6 {
+		t.Errorf("%d outlines stay, want the first message and the last turn of both sessions", p.outlines())
 	}
 }
 
@@ -491,7 +498,7 @@ func TestRepeatedPatchBesideStubs(t *testing.T) {
 		}
 	}
 	for range 10 {
-		core.must("s", say("since"))
+		core.must("s", say(strings.Repeat("since", 20)))
 	}
 	thin := downloaded(core, future)
 	thin.download(other, 0)

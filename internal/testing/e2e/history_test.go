@@ -145,10 +145,11 @@ func TestWritesToOldMessages(t *testing.T) {
 	s := c.AddSiteWith("edge-1", shortHistory)
 	messages := s.URL + e2etest.Sessions + "/s/messages"
 	talk := []map[string]any{{"id": "rules", "role": "system", "content": "be brief"}}
-	for i := range 40 { // too short for outlines
+	for i := range 40 {
 		talk = append(talk, map[string]any{"id": fmt.Sprint("m", i), "role": []string{"user", "assistant"}[i%2], "content": "old"})
 	}
 	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	talk[20]["content"] = strings.Repeat("long", 20)
 	e2etest.Call(t, "POST", messages, map[string]any{"messages": talk}, http.StatusCreated, nil)
 	awaitHistoryAway(t, s.URL)
 	cutAll(t, c)
