@@ -153,6 +153,7 @@ func (d *draw) keys() syncconfig.Keys {
 			v.SetZero()
 		}
 	}
+	keys.FreeReplaced = rapid.SampledFrom([]string{"", syncconfig.FreeAlways, syncconfig.FreeNever}).Draw(d.t, "free_replaced")
 	return keys
 }
 

@@ -6,5 +6,6 @@ workload: {clients: 3, sessions: 2, every: 3s, until: 5m, keyed: 50%, mix: {patc
 faults:
   - {at: 1m, for: 2m, partition: shop}
 expect:
+  acked: 100
   counts:
     - {of: value_freed, at_least: 50}
