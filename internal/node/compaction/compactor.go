@@ -54,12 +54,13 @@ type Compactor struct {
 	born  time.Time
 	asked chan *request // holds the request that has not begun; closed by nobody
 
-	plan       schedule      // owned by Run, as what follows
-	conversion schedule      // has only the pauses after a copy that has failed, which must not delay erasures
-	measured   uint64        // the store's commit when mostlyDead last looked
-	measure    time.Duration // when it may look again
-	deadPause  time.Duration // grows while it says yes
-	caughtUp   time.Duration // when catchUp last looked
+	plan        schedule      // owned by Run, as what follows
+	conversion  schedule      // has only the pauses after a copy that has failed, which must not delay erasures
+	unconverted error         // why it has failed
+	measured    uint64        // the store's commit when mostlyDead last looked
+	measure     time.Duration // when it may look again
+	deadPause   time.Duration // grows while it says yes
+	caughtUp    time.Duration // when catchUp last looked
 
 	mu       sync.Mutex // guards what follows
 	requests []*request // the latest ones

@@ -48,9 +48,12 @@ func (c *Compactor) compact(ctx context.Context, j job, rest func(time.Duration)
 		return done, err
 	}
 	switch {
-	case s.Converting() || unknown != nil:
+	case c.unconverted != nil && !c.conversion.rested(c.now()) && !j.rewrite:
+		err = c.unconverted
+	case s.Converting() || unknown != nil || c.unconverted != nil:
 		err = c.convert(ctx, unknown, rest)
 		c.conversion.ended(began, c.now(), true, err)
+		c.unconverted = err
 	case j.rewrite:
 		if err = s.Rewrite(ctx, rest); errors.Is(err, store.ErrReserve) || errors.Is(err, store.ErrLongView) {
 			c.opt.Log.Info("the erased bytes are gone, but the store was not copied", slog.Any("reason", err))
