@@ -113,9 +113,18 @@ func Outlinable(r Reader, space, session string, before uint64) (vclock.Vector, 
 	return m.vector, nil
 }
 
-// LeaveOut replaces up to limit ops of a session by stubs or outlines, and reports whether there are more. The core must
+// LeaveOut replaces up to limit ops of a session by their outlines, and reports whether there are more. The core must
 // have all that version covers. It does nothing unless [Outlinable] still gives that version.
 func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64, limit int) (more bool, err error) {
+	return shrink(tx, space, session, version, before, limit, false)
+}
+
+// Shed is [LeaveOut], but makes stubs where it can. [FillIn] does not bring the messages of a stub back; [FillStubs] does.
+func Shed(tx Tx, space, session string, version vclock.Vector, before uint64, limit int) (more bool, err error) {
+	return shrink(tx, space, session, version, before, limit, true)
+}
+
+func shrink(tx Tx, space, session string, version vclock.Vector, before uint64, limit int, withStubs bool) (more bool, err error) {
 	now, err := Outlinable(tx, space, session, before)
 	if err != nil || now.IsEmpty() || !version.Includes(now) {
 		return false, err
@@ -130,7 +139,7 @@ func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64
 	}
 	first := h.through + 1
 	h.through = min(h.through+uint64(max(limit, 0)), m.slots)
-	kept, err := shed(tx, space, session, m, first, h.through)
+	kept, err := shed(tx, space, session, m, first, h.through, withStubs)
 	for i := 0; err == nil && i < len(kept); i++ {
 		err = leaveOut(tx, kept[i])
 	}

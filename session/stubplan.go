@@ -222,7 +222,7 @@ func stubOf(before *Op, messages []runMessage) *Stub {
 func continuesBatch(op *Op, row int) bool { return op.Key != "" && uint64(op.KeyIndex) > uint64(row) }
 
 // shed replaces messages in the slots from first to last by stubs. It returns the other ops of these slots.
-func shed(tx Tx, space, session string, m *meta, first, last uint64) (kept []*Op, err error) {
+func shed(tx Tx, space, session string, m *meta, first, last uint64, withStubs bool) (kept []*Op, err error) {
 	var stubs []*Stub
 	byDot := map[vclock.Dot]*Op{}
 	inStub := map[uint64]bool{}
@@ -252,6 +252,9 @@ func shed(tx Tx, space, session string, m *meta, first, last uint64) (kept []*Op
 		if op.Session == session { // else the op is folded, and the erasure is on its way
 			kept, byDot[op.Dot] = append(kept, &op), &op
 		}
+	}
+	if !withStubs {
+		return kept, nil
 	}
 	fresh, err := Stubs(tx, kept)
 	if err != nil {

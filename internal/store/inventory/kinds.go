@@ -52,7 +52,7 @@ const NodeKeys = "n/"
 var Kinds = []Kind{
 	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
 		Keys: []string{"n/age", "n/audit", "n/clock", "n/cluster", "n/core/", "n/everywhere/", "n/foreign", "n/kinds", "n/labels", "n/migrations", "n/names",
-			"n/part", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
+			"n/part", "n/replaced", "n/report/", "n/rules", "n/ticket", "n/upgraded", "n/vote/"}},
 	{Name: Files, Fate: Restored, Paths: []string{"files"}},
 	{Name: Trust, Fate: Restored, Paths: []string{"trust/records", "trust/tokens.json", "trust.restored-*"}},
 	// What the node has written under, which neighbours and guests it has, and what its applications said of rollouts.
@@ -61,7 +61,7 @@ var Kinds = []Kind{
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
-	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/restored/", "n/erased/", "n/filled"},
+	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/padding", "n/restored/", "n/erased/", "n/filled"},
 		Paths: []string{"encryption", "encryption.new", "identity", "lock", "peers", "trust/api", "trust/nats", "trust/seen", "trust/dismissal", "trust/provider-*.json",
 			"restoring-*", OrderFile}},
 }

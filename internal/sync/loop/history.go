@@ -52,7 +52,7 @@ func (s *Sweep) leaveOut(then func()) {
 	}
 	each(list, func(one Idling, next func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
-			return session.LeaveOut(tx, one.Space, one.Session, one.Version, before, PurgeBatch)
+			return session.Shed(tx, one.Space, one.Session, one.Version, before, PurgeBatch)
 		}, next)
 	}, then)
 }
@@ -270,7 +270,7 @@ type Idling struct {
 // IdleSessions goes through the sessions of a store. The zero value begins.
 type IdleSessions struct{ space, session string } // the last one that was looked at
 
-// Next looks at [SweepBatch] sessions, and lists those for [session.LeaveOut]. holds tells what the core has, as
+// Next looks at [SweepBatch] sessions, and lists those for [session.Shed]. holds tells what the core has, as
 // for [Purgeable]. After the last session it begins again, and says so. A damaged session is passed over.
 func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space string, d vclock.Dot) bool) (
 	list []Idling, end bool, damage, err error,

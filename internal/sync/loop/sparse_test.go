@@ -71,7 +71,7 @@ func (p *peer) shed() {
 		list, _, damage, err := new(IdleSessions).Next(tx, future, func(string, vclock.Dot) bool { return true })
 		for _, one := range list {
 			for more := true; more && err == nil; {
-				more, err = session.LeaveOut(tx, space, one.Session, one.Version, future, PurgeBatch)
+				more, err = session.Shed(tx, space, one.Session, one.Version, future, PurgeBatch)
 			}
 		}
 		return errors.Join(damage, err)
