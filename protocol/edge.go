@@ -310,7 +310,6 @@ type Edge struct {
 
 	down    downlink
 	doubles doubles
-	misfits int // see noteSparse
 	region  regional
 	confirm confirmations
 }

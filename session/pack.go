@@ -229,9 +229,7 @@ func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter
 			if !yield(rec, err) || err != nil {
 				return
 			}
-			if w.next++; rec.InGap() {
-				w.next = rec.Fold.Last + 1
-			}
+			w.next++
 		}
 		w.until(math.MaxUint64, yield)
 	}
@@ -373,12 +371,6 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		if !kept {
 			_, kept, err = FoldAt(tx, space, vclock.Dot{Origin: origin, Seq: seq})
 			if err != nil && !errors.Is(err, ErrCorrupt) {
-				return err
-			}
-		}
-		if !kept {
-			gap, err := GapAt(tx, space, vclock.Dot{Origin: origin, Seq: seq})
-			if kept = gap != nil; err != nil {
 				return err
 			}
 		}

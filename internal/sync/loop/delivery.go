@@ -240,10 +240,8 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	}
 	var got Missed
 	err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
-		if m.History > 0 {
-			got, err = d.reads.ForHistory(r, d.store.Node, m, SweepCutoff(d.host.Wall(), m.History))
-		} else {
-			got, err = d.reads.Missing(r, m)
+		if got, err = d.reads.Missing(r, m); err == nil && m.History > 0 {
+			got, err = Outlined(r, d.store.Node, got, SweepCutoff(d.host.Wall(), m.History))
 		}
 		return got.Damage, err
 	})
