@@ -20,9 +20,7 @@ func (n *Node) sweep(ctx context.Context) error {
 	s := loop.Sweep{Host: sweepHost{n, ctx}, Node: n.cfg.Name, Alone: n.cfg.Alone, Settings: n.cfg.Sync, Lagging: n.lagging}
 	if n.caughtUp == nil {
 		s.Settings.Retention = 0
-		if n.uplink != nil {
-			s.CoreRetention = func() time.Duration { return time.Duration(n.uplink.retained.Load()) }
-		}
+		s.CoreRetention = func() time.Duration { return time.Duration(n.coreRetention.Load()) }
 	}
 	s.Erases = n.caughtUp != nil || n.cfg.Alone
 	if n.backlogSince != nil {

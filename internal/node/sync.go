@@ -61,7 +61,6 @@ type Sync struct {
 	progress *notify.Progress
 	tasks    sync.WaitGroup
 	parts    atomic.Int64 // partitions of the cluster; zero: not known yet
-	retained atomic.Int64 // the retention that the core has told, as a time.Duration
 	frames   atomic.Int64 // on their way to the core
 	complete atomic.Bool  // see [loop.Uplink.Complete]
 

@@ -58,7 +58,7 @@ func (h uplinkHost) Stepped(in protocol.EdgeInput, _ *protocol.EdgeOutput, err e
 func (h uplinkHost) Noticed(f protocol.Fact) {
 	if granted, ok := f.(protocol.AttachGranted); ok {
 		h.s.parts.Store(int64(granted.Partitions))
-		h.s.retained.Store(int64(granted.Retention))
+		h.s.node.coreRetention.Store(int64(granted.Retention))
 	}
 	if h.s.cfg.OnFact != nil {
 		h.s.cfg.OnFact(f)
