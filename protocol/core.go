@@ -192,6 +192,7 @@ type (
 		MaxBytes   int
 		MaxFrames  int           // zero: MaxDeliverFrames
 		History    time.Duration // that of the Attach
+		Sparse     bool          // the frames may be sparse
 	}
 	// LookupChains asks for the chain of a feed at numbers, for a node.
 	LookupChains struct {

@@ -28,6 +28,7 @@ type attachment struct {
 	quiet      time.Duration // between its messages when nothing happens; zero: the usual time
 	history    time.Duration // see Attach
 	manyFrames bool          // see Attach
+	sparseFrom uint64        // see Attach
 	lines      []*line
 	turn       int // which line is next
 	sent       uint64
@@ -142,7 +143,7 @@ func (c *Core) attachAsked(at Instant, in AttachAsked, out *CoreOutput) error {
 	a := &attachment{
 		id: c.rng.Uint64() | 1, node: m.Node, instance: m.Instance, origin: m.Origin,
 		everything: m.Everything, issuer: m.Issuer, history: m.History, manyFrames: m.ManyFrames, lastHeard: at, lastSent: at,
-		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet),
+		window: min(FirstWindow, c.cfg.Window), budget: FirstFrameBytes, quiet: min(m.Quiet, MaxQuiet), sparseFrom: m.SparseFrom,
 	}
 	c.enrol(a)
 	answer := Attached{
@@ -397,7 +398,8 @@ func (c *Core) pumpReads(out *CoreOutput) {
 func (o *CoreOutput) read(a *attachment, l *line) {
 	l.grew = false
 	o.Missing = append(o.Missing, ReadMissing{Attachment: a.id, Space: l.space, After: l.reached,
-		MaxOps: MaxDeliverOps, MaxBytes: a.budget, MaxFrames: a.frames(), History: a.history})
+		MaxOps: MaxDeliverOps, MaxBytes: a.budget, MaxFrames: a.frames(), History: a.history,
+		Sparse: a.sparseFrom > 0 && a.sent+1 >= a.sparseFrom})
 }
 
 // frames gives MaxFrames of the next read. Each read costs a pass over all feeds of its space, so deliveries are filled

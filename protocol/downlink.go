@@ -183,6 +183,7 @@ func (e *Edge) attachment(out *EdgeOutput) Attach {
 	a := Attach{
 		Request: e.down.request, Node: e.cfg.Node, Instance: e.cfg.Instance, Cluster: e.cfg.Cluster,
 		Origin: e.cfg.Origin, Everything: e.cfg.Everything, Quiet: e.cfg.Quiet, History: e.cfg.History, ManyFrames: true,
+		SparseFrom: e.sparseFrom(),
 	}
 	var others []string
 	for _, f := range e.order {
@@ -516,8 +517,10 @@ func (e *Edge) ingested(at Instant, in Ingested, out *EdgeOutput) error {
 	case in.N != d.credited+1 || in.N > d.received:
 		return fmt.Errorf("ingested %d after %d of %d: %w", in.N, d.credited, d.received, ErrDisorder)
 	case in.Err != nil:
+		e.noteSparse(in)
 		e.lose(at, "ingest", out)
 	default:
+		e.noteSparse(in)
 		d.credited, d.failures, d.said, d.repeated = in.N, 0, at, false
 		out.send(ToCredit, d.peer, Credit{Attachment: d.attachment, N: in.N})
 		e.askReturned(in.Of, out)

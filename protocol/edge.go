@@ -310,6 +310,7 @@ type Edge struct {
 
 	down    downlink
 	doubles doubles
+	misfits int // see noteSparse
 	region  regional
 	confirm confirmations
 }

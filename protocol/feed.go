@@ -69,7 +69,11 @@ type Frame struct {
 	Prev    Chain      // chain at From-1
 	Last    Chain      // chain at To()
 	Entries []Entry    // 1 to MaxFrameOps; none of a fold
-	Folded  uint64     // ops of a fold; else zero
+	Folded  uint64     // ops of a fold, or of all Gaps; else zero
+
+	// A sparse frame leaves out old messages; see [Frame.Sparse]. Its entries have the numbers that are in no gap.
+	Gaps  []FrameGap  // ascending
+	Stubs []FrameStub // list exactly the ops of the gaps
 }
 
 // To is the number of the last op.

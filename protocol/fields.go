@@ -87,6 +87,7 @@ func (m *Attach) fields(c *wire.Codec) {
 	c.Millis(9, &m.History, MaxHistory)
 	c.Bool(10, &m.ManyFrames)
 	wire.Text(c, 11, &m.Issuer, session.MaxActorBytes)
+	wire.Uint(c, 12, &m.SparseFrom, math.MaxUint64)
 }
 
 func (s *SpaceHeads) fields(c *wire.Codec) {

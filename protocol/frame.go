@@ -79,12 +79,17 @@ func (f *Frame) verify(hashed bool) error {
 	switch {
 	case !validName(f.Space) || !validOrigin(f.Origin):
 		return fail(-1, fmt.Errorf("name of feed: %w", ErrMalformed))
-	case f.From == 0 || f.From > MaxSeq || f.Folded > uint64(MaxSeq-f.From)+1 || (len(f.Entries) == 0) != (f.Folded > 0):
+	case f.From == 0 || f.From > MaxSeq || f.Folded > uint64(MaxSeq-f.From)+1 || (len(f.Entries) == 0) != (f.Folded > 0 && !f.Sparse()):
 		return fail(-1, fmt.Errorf("extent: %w", ErrMalformed))
 	case len(f.Entries) > MaxFrameOps:
 		return fail(-1, fmt.Errorf("%d ops: %w", len(f.Entries), ErrTooBig))
 	case f.From == 1 && f.Prev != Chain{}:
 		return fail(-1, fmt.Errorf("chain before the first op: %w", ErrChain))
+	case f.Sparse():
+		if err := f.verifySparse(hashed); err != nil {
+			return fail(-1, err)
+		}
+		return nil
 	case f.Folded > 0:
 		if f.Last == (Chain{}) {
 			return fail(-1, ErrChain)
@@ -94,16 +99,23 @@ func (f *Frame) verify(hashed bool) error {
 	c := f.Prev
 	for i := range f.Entries {
 		e := &f.Entries[i]
-		if len(e.Bytes) > MaxOpBytes {
-			return fail(i, fmt.Errorf("op of %d bytes: %w", len(e.Bytes), ErrTooBig))
-		}
-		if !hashed && !e.Hollow && !e.Outline && HashOp(e.Bytes) != e.Hash {
-			return fail(i, fmt.Errorf("hash of op: %w", ErrChain))
+		if err := e.verify(hashed); err != nil {
+			return fail(i, err)
 		}
 		c = c.Next(e.Hash)
 	}
 	if c != f.Last {
 		return fail(-1, ErrChain)
+	}
+	return nil
+}
+
+func (e *Entry) verify(hashed bool) error {
+	if len(e.Bytes) > MaxOpBytes {
+		return fmt.Errorf("op of %d bytes: %w", len(e.Bytes), ErrTooBig)
+	}
+	if !hashed && !e.Hollow && !e.Outline && HashOp(e.Bytes) != e.Hash {
+		return fmt.Errorf("hash of op: %w", ErrChain)
 	}
 	return nil
 }
@@ -192,6 +204,8 @@ func (w *frameWire) fields(c *wire.Codec) {
 	wire.Uint(c, 8, &w.rawSize, MaxFrameRawBytes)
 	c.Bytes(9, &w.body, MaxFrameBytes)
 	wire.Uint(c, 10, &w.Folded, math.MaxUint64)
+	wire.List(c, 13, &w.Gaps, MaxSparseOps, (*FrameGap).fields)
+	wire.List(c, 16, &w.Stubs, MaxSparseOps, (*FrameStub).fields)
 }
 
 func readFrame(b []byte) (w frameWire, err error) {

@@ -31,8 +31,8 @@ func checkContentsAsk(m ContentsAsk) error {
 	return err
 }
 
-// HasOutlines reports whether the frame has an op without its content. Only a core node may deliver such a frame.
-func (f *Frame) HasOutlines() bool { return hasOutlines(f.Entries) }
+// HasOutlines reports whether the frame has an op without its content, or is sparse. Only a core node may deliver such a frame.
+func (f *Frame) HasOutlines() bool { return f.Sparse() || hasOutlines(f.Entries) }
 
 func hasOutlines(entries []Entry) bool {
 	return slices.ContainsFunc(entries, func(e Entry) bool { return e.Outline })

@@ -49,6 +49,7 @@ type Attach struct {
 	Quiet      time.Duration // how rarely the node speaks when nothing happens; zero: as ever. Whole milliseconds
 	History    time.Duration // messages of sessions that are idle for longer may come as outlines; zero: none. Whole milliseconds
 	ManyFrames bool          // the node reads deliveries of up to MaxDeliverOps frames
+	SparseFrom uint64        // with History: number of the first delivery that may have sparse frames; zero: none may
 	Issuer     string        // with Everything: the region that invited the edge, filled in by the core node that passes the attach on
 }
 

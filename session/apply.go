@@ -84,6 +84,9 @@ func (m *meta) elsewhere(r Reader, op *Op) (bool, error) {
 			continue
 		}
 		rec, held, err := RecordAt(r, op.Space, vclock.Dot{Origin: o, Seq: seq})
+		if rec.InGap() { // the ops of a gap are applied, so this one is of another session
+			continue
+		}
 		if errors.Is(err, ErrCorrupt) || err == nil && (!held || rec.Fold != nil) {
 			return false, nil
 		}
@@ -382,7 +385,7 @@ func (a *applier) commands() ([]command, error) {
 	if _, erases := a.op.Body.(Erase); erases || a.op.Key == "" { // a damaged key must not hold up an erasure
 		return nil, nil
 	}
-	return commandsAt(a.tx, a.op.Space, a.op.Session, a.op.Key)
+	return a.m.commandsAt(a.tx, a.op.Space, a.op.Session, a.op.Key)
 }
 
 // remember notes the op under its idempotency key, behind the commands that are known there.
@@ -401,12 +404,16 @@ func (a *applier) remember(known []command) error {
 			return err
 		}
 	}
+	return putCommands(a.tx, op.Space, op.Session, op.Key, known)
+}
+
+func putCommands(tx Tx, space, session, key string, known []command) error {
 	var b []byte
 	for _, c := range known {
 		b = packDot(append(b, c.request[:]...), c.first)
 		b = binary.AppendUvarint(b, c.count)
 	}
-	if err := a.tx.Put(namedKey(op.Space, op.Session, recKey, op.Key), b); err != nil {
+	if err := tx.Put(namedKey(space, session, recKey, key), b); err != nil {
 		return fmt.Errorf("store idempotency key: %w", err)
 	}
 	return nil

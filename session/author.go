@@ -66,7 +66,7 @@ func authorOnce(tx Tx, env Env, cmd Command, m *meta, patch *ParsedPatch) (Writt
 	if cmd.Said != nil && cmd.Said.Op != "" {
 		cmd.Key, cmd.Request = importedPrefix+cmd.Said.Op, Digest{}
 	}
-	written, known, partly, err := replay(tx, &cmd)
+	written, known, partly, err := replay(tx, &cmd, m)
 	if known && err == nil {
 		if err = replayText(tx, &cmd, m, &written); err == nil {
 			err = written.seal(tx, &cmd, m)
@@ -194,13 +194,13 @@ func checkAction(do Action) error {
 // replay answers a command whose key is known. Of a batch that another node
 // took, only the first messages may have come: then partly is set, and the
 // batch is written again. What is there already has the same ids and stays.
-func replay(r Reader, cmd *Command) (w Written, known, partly bool, err error) {
+func replay(r Reader, cmd *Command, m *meta) (w Written, known, partly bool, err error) {
 	if cmd.Key == "" {
 		return Written{}, false, false, nil
 	}
 	used := false
 	for _, key := range cmd.keys() {
-		list, err := commandsAt(r, cmd.Space, cmd.Session, key)
+		list, err := m.commandsAt(r, cmd.Space, cmd.Session, key)
 		if err != nil {
 			return Written{}, false, false, err
 		}

@@ -114,18 +114,24 @@ func (a *applier) noteCalls(id string, x *Put) error {
 		if n := len(ids); n > 0 && ids[n-1] == id {
 			continue
 		}
-		if ids = append(ids, id); len(ids) > maxCallUses {
-			ids = ids[len(ids)-maxCallUses:]
-		}
-		b := binary.AppendUvarint(nil, uint64(len(ids)))
-		for _, id := range ids {
-			b = packText(b, id)
-		}
-		if err := a.tx.Put(callKey(a.op.Space, a.op.Session, c.ID), b); err != nil {
+		if err := putOpens(a.tx, a.op.Space, a.op.Session, c.ID, append(ids, id)); err != nil {
 			return fmt.Errorf("store calls of id %.80q: %w", c.ID, err)
 		}
 	}
 	return nil
+}
+
+// putOpens stores what opensOf gives.
+func putOpens(tx Tx, space, session, call string, ids []string) error {
+	if len(ids) == 0 {
+		return tx.Delete(callKey(space, session, call))
+	}
+	ids = ids[max(len(ids)-maxCallUses, 0):]
+	b := binary.AppendUvarint(nil, uint64(len(ids)))
+	for _, id := range ids {
+		b = packText(b, id)
+	}
+	return tx.Put(callKey(space, session, call), b)
 }
 
 // maxCallUses bounds how many messages are remembered that used one call id:

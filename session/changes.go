@@ -94,7 +94,7 @@ func uncovered(r Reader, space, session string, m *meta, since vclock.Vector) it
 		slot, err := firstMissing(r, space, session, m, since)
 		for ; err == nil && slot <= m.slots; slot++ {
 			var e entry
-			if e, err = entryAt(r, space, session, slot); err == nil && !since.Covers(e.dot) && !yield(e.dot, nil) {
+			if e, _, err = entryOrRow(r, space, session, slot); err == nil && !since.Covers(e.dot) && !yield(e.dot, nil) {
 				return
 			}
 		}
@@ -129,7 +129,7 @@ func firstMissing(r Reader, space, session string, m *meta, since vclock.Vector)
 	}
 	for slot := first; len(unmet) > 0 && slot > 1; {
 		slot--
-		e, err := entryAt(r, space, session, slot)
+		e, _, err := entryOrRow(r, space, session, slot)
 		if err != nil {
 			return 0, err
 		}

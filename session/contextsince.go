@@ -1,6 +1,8 @@
 package session
 
 import (
+	"errors"
+
 	"github.com/causeway-sync/causeway/conflict"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -27,7 +29,7 @@ func LeavesSince(r Reader, space, session string, since vclock.Vector, most int)
 	}
 	for _, dot := range dots {
 		op, _, err := outlineAt(r, space, dot)
-		if err != nil {
+		if err != nil && !errors.Is(err, ErrHistoryAway) { // what was left out is a message
 			return nil, false, err
 		}
 		x, sets := op.Body.(Set)
@@ -52,7 +54,7 @@ func LeavesSince(r Reader, space, session string, since vclock.Vector, most int)
 // lastOps gives the ops that have arrived since the session had a version at this node; false if they are more than most.
 func lastOps(r Reader, space, session string, m *meta, since vclock.Vector, most int) (dots []vclock.Dot, ok bool, err error) {
 	for slot := m.slots; slot > 0 && len(dots) <= most; slot-- {
-		e, err := entryAt(r, space, session, slot)
+		e, _, err := entryOrRow(r, space, session, slot)
 		if err != nil {
 			return nil, false, err
 		}

@@ -25,7 +25,7 @@ func (cmd *Command) erasesEarlier() bool {
 func eraseName(tx Tx, env Env, cmd *Command, m *meta) (Written, error) {
 	erased := m.gone() && !m.forgotten
 	if !erased {
-		if written, known, _, err := replay(tx, cmd); known || err != nil {
+		if written, known, _, err := replay(tx, cmd, m); known || err != nil {
 			return written, err
 		}
 		if err := admit(m, cmd); err != nil {

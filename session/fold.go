@@ -21,6 +21,11 @@ type Fold struct {
 	Arrival     uint64   // that of the first op, see [Record]
 	Chain       [32]byte // of the feed, after the last op; zero: it is damaged, and to be fetched
 	Before      [32]byte // of the feed, before the first op: it proves the op there; zero: not known
+
+	// Away says that this is a gap: the ops were not forgotten, but left at the core. A gap is never sent to another node.
+	Away      bool
+	Bytes     uint64 // with Away: about how large the ops are together
+	Forgotten uint64 // with Away: bit i says that op First+i was forgotten since
 }
 
 const foldPrefixAll = "e/"

@@ -261,7 +261,7 @@ func (im *importer) known(name string) (bool, error) {
 	if slices.ContainsFunc(im.ops, func(op Op) bool { return op.Key == importedPrefix+name }) {
 		return true, nil
 	}
-	list, err := commandsAt(im.tx, im.cmd.Space, im.cmd.Session, importedPrefix+name)
+	list, err := im.m.commandsAt(im.tx, im.cmd.Space, im.cmd.Session, importedPrefix+name)
 	if err != nil || len(list) > 0 {
 		return len(list) > 0, err
 	}
@@ -276,6 +276,9 @@ func (im *importer) here(name string) (vclock.Dot, bool, error) {
 		return dot, false, nil
 	}
 	rec, ok, err := RecordAt(im.tx, im.cmd.Space, dot)
+	if rec.InGap() {
+		err = away(im.cmd.Space, dot)
+	}
 	if err != nil || !ok || rec.Fold != nil {
 		return dot, false, err
 	}

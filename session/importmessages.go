@@ -186,7 +186,7 @@ func (im *importer) dot(name string) (vclock.Dot, bool, error) {
 	if dot, ok := im.dots[name]; ok {
 		return dot, true, nil
 	}
-	list, err := commandsAt(im.tx, im.cmd.Space, im.cmd.Session, importedPrefix+name)
+	list, err := im.m.commandsAt(im.tx, im.cmd.Space, im.cmd.Session, importedPrefix+name)
 	if err != nil {
 		return vclock.Dot{}, false, err
 	}

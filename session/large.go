@@ -124,11 +124,11 @@ func FilesReferred(r Reader, space, session string) (map[string]bool, error) {
 	return referred, nil
 }
 
-// opInSlot reads an op of a session's log, or its outline.
+// opInSlot reads an op of a session's log, or its outline. A message in a stub is empty: its outline would name no file.
 func opInSlot(r Reader, space, session string, slot uint64) (Op, error) {
-	e, err := entryAt(r, space, session, slot)
-	if err != nil {
-		return Op{}, err
+	e, row, err := entryOrRow(r, space, session, slot)
+	if err != nil || row != nil {
+		return Op{Dot: e.dot, Body: Put{}}, err
 	}
 	op, _, err := outlineAt(r, space, e.dot)
 	return op, err

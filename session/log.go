@@ -78,7 +78,7 @@ func entryAt(r Reader, space, session string, slot uint64) (entry, error) {
 	case err != nil:
 		return entry{}, fmt.Errorf("read slot %d of session %s: %w", slot, session, err)
 	case b == nil:
-		return entry{}, missing(key)
+		return entry{}, noEntry(r, space, session, slot)
 	}
 	return decodeEntry(key, b)
 }
@@ -94,6 +94,7 @@ func putEntry(tx Tx, space, session string, slot uint64, e entry) error {
 type located struct {
 	slot uint64
 	puts []vclock.Dot // the one that is shown comes first
+	row  *stubRow     // set if the message is in a stub
 }
 
 // locate finds a message by its id; ok is false if no applied op put it.
@@ -115,6 +116,11 @@ func locateOther(r Reader, space, session string, m *meta, id string, applied vc
 		}
 	}
 	dot, own := ownDot(id)
+	if m.stubs && (!own || dot != applied) {
+		if at, ok, err := locateInStubs(r, space, session, id); ok || err != nil {
+			return at, ok, err
+		}
+	}
 	if !own || dot == applied || !m.vector.Covers(dot) {
 		return located{}, false, nil
 	}
@@ -192,18 +198,15 @@ func successor(r Reader, space, session string, m *meta) conflict.Successor {
 			if slot == m.tail.slot {
 				return slot, m.line.Tip, nil
 			}
-			e, err := entryAt(r, space, session, slot)
+			e, row, err := entryOrRow(r, space, session, slot)
 			if err != nil {
 				return 0, conflict.Rank{}, err
 			}
 			if !e.message {
 				continue
 			}
-			op, _, err := outlineAt(r, space, e.shown)
-			if err != nil {
-				return 0, conflict.Rank{}, err
-			}
-			return slot, rankOf(&op), nil
+			rank, err := rankAt(r, space, e.shown, row)
+			return slot, rank, err
 		}
 		return 0, conflict.Rank{}, fmt.Errorf("after slot %d of session %s: %w", after, session, conflict.ErrNotInTimeline)
 	}

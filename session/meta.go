@@ -27,6 +27,7 @@ type meta struct {
 	repeats   bool // several ops of one request have written items, see repeatmerge.go
 	replacing bool // the session has an undated [Replacement]
 	texts     bool
+	stubs     bool
 	tools     bool
 	holes     bool // ops were applied without their causes; see [Holes]
 	unnamed   bool // no message has a record of its own by its id; false where an earlier version wrote the head
@@ -143,6 +144,9 @@ func later(a, b clocksync.Stamp) clocksync.Stamp {
 
 const (
 	metaVersion = 2
+	// A release that does not know stubs would miss their ids and keys. It takes a head of this version for damaged, and
+	// so applies nothing before it has fetched all ops and rebuilt the session.
+	metaVersionStubs = 3
 
 	metaErased    = 1 << 0
 	metaExpiry    = 1 << 1
@@ -173,7 +177,11 @@ const (
 )
 
 func (m *meta) append(b []byte) []byte {
-	b = binary.AppendUvarint(append(b, metaVersion), m.flags())
+	version := byte(metaVersion)
+	if m.stubs {
+		version = metaVersionStubs
+	}
+	b = binary.AppendUvarint(append(b, version), m.flags())
 	b = m.listed().AppendBinary(b)
 	for _, slot := range m.firsts {
 		b = binary.AppendUvarint(b, slot)
@@ -281,7 +289,8 @@ func (o *opening) append(b []byte) []byte {
 // decodeMeta reads a head record. Of a wide one, the vector lacks the settled origins until [meta.loadSettled].
 func decodeMeta(key, b []byte) (*meta, error) {
 	p := packed{rest: b}
-	if p.byte() != metaVersion {
+	version := p.byte()
+	if version != metaVersion && version != metaVersionStubs {
 		p.fail()
 	}
 	flags := p.uint()
@@ -293,6 +302,7 @@ func decodeMeta(key, b []byte) (*meta, error) {
 		systems: flags&metaSystems != 0, repeats: flags&metaRepeats != 0, erasing: flags&metaErasing != 0,
 		earlier: flags&metaEarlier != 0, holes: flags&metaHoles != 0, replacing: flags&metaReplacing != 0,
 	}
+	m.stubs = version == metaVersionStubs
 	m.vector = p.vector()
 	m.firsts = make([]uint64, 0, m.vector.Len()+1)
 	for range m.vector.Len() {

@@ -14,7 +14,7 @@ import (
 // An edge may keep the messages of idle sessions as outlines: ops without their content, beside the hash of the whole
 // op. Applying an op does not look at its content, so such a session is listed, merged and written to like any other.
 // A read that needs a content gets a [CorruptError] around [ErrHistoryAway]. The op is then fetched, as a damaged one
-// is, and its hash proves it.
+// is, and its hash proves it. Most old messages take less room still; see [Stub].
 
 // ErrHistoryAway says that a node has left out the content of a message, and that the core has it.
 var ErrHistoryAway = errors.New("the content of older messages is at the core, and could not be fetched")
@@ -26,16 +26,21 @@ const MinOutlined = 64
 // message, a short one, one of the system, which a model is always shown, or one that was put twice, which the
 // session's conflicts may show.
 func Outline(r Reader, op Op) ([]byte, error) {
-	put, ok := op.Body.(Put)
-	if !ok || len(put.Content) < MinOutlined || modelapi.RoleFor(put.Role) == modelapi.System {
+	if !outlinable(&op) {
 		return nil, nil
 	}
 	if twice, err := r.Get(namedKey(op.Space, op.Session, recPuts, MessageID(&op))); twice != nil || err != nil {
 		return nil, err
 	}
+	put := op.Body.(Put)
 	put.Content = nil
 	op.Body = put
 	return op.Append(nil)
+}
+
+func outlinable(op *Op) bool {
+	put, ok := op.Body.(Put)
+	return ok && len(put.Content) >= MinOutlined && modelapi.RoleFor(put.Role) != modelapi.System
 }
 
 // Known gives the bytes that a record has of its op: the outline, if that is all.
@@ -46,13 +51,19 @@ func (rec *Record) Known() []byte {
 	return rec.Bytes
 }
 
-// Away returns an error around [ErrHistoryAway] if the record of an op has only its outline.
+// Away returns an error around [ErrHistoryAway] if the record of an op has only its outline, or is that of a gap.
 func (rec *Record) Away(space string, dot vclock.Dot) error {
-	if rec.Outline == nil {
+	if rec.Outline == nil && !rec.InGap() {
 		return nil
 	}
-	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: "try again when the edge is attached"}
+	return away(space, dot)
 }
+
+func away(space string, dot vclock.Dot) error {
+	return &CorruptError{Key: OpKey(space, dot.Origin, dot.Seq), Err: ErrHistoryAway, Hint: awayHint}
+}
+
+const awayHint = "try again when the edge is attached"
 
 // IdleSince reports whether a session was last written to before a time, in milliseconds since 1970.
 func IdleSince(r Reader, space, session string, before uint64) (bool, error) {
@@ -70,8 +81,11 @@ type outlined struct {
 	fetched uint64 // when a content was fetched last, in milliseconds since 1970
 }
 
+// outlinedKey is not the key that releases without stubs used, so their sessions are looked at again.
+func outlinedKey(space, session string) []byte { return namedKey(space, session, recOutlined, "2") }
+
 func outlinedAt(r Reader, space, session string) (outlined, error) {
-	key := namedKey(space, session, recOutlined, "")
+	key := outlinedKey(space, session)
 	b, err := r.Get(key)
 	if err != nil || b == nil {
 		return outlined{}, err
@@ -82,7 +96,7 @@ func outlinedAt(r Reader, space, session string) (outlined, error) {
 }
 
 func (h outlined) put(tx Tx, space, session string) error {
-	return tx.Put(namedKey(space, session, recOutlined, ""), binary.AppendUvarint(binary.AppendUvarint(nil, h.through), h.fetched))
+	return tx.Put(outlinedKey(space, session), binary.AppendUvarint(binary.AppendUvarint(nil, h.through), h.fetched))
 }
 
 // Outlinable gives the version of a session if [LeaveOut] has something to look at in it, and it was neither written
@@ -102,6 +116,15 @@ func Outlinable(r Reader, space, session string, before uint64) (vclock.Vector, 
 // LeaveOut replaces up to limit ops of a session by their outlines, and reports whether there are more. The core must
 // have all that version covers. It does nothing unless [Outlinable] still gives that version.
 func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64, limit int) (more bool, err error) {
+	return shrink(tx, space, session, version, before, limit, false)
+}
+
+// Shed is [LeaveOut], but makes stubs where it can. [FillIn] does not bring the messages of a stub back; [FillStubs] does.
+func Shed(tx Tx, space, session string, version vclock.Vector, before uint64, limit int) (more bool, err error) {
+	return shrink(tx, space, session, version, before, limit, true)
+}
+
+func shrink(tx Tx, space, session string, version vclock.Vector, before uint64, limit int, withStubs bool) (more bool, err error) {
 	now, err := Outlinable(tx, space, session, before)
 	if err != nil || now.IsEmpty() || !version.Includes(now) {
 		return false, err
@@ -111,9 +134,14 @@ func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64
 		return false, err
 	}
 	h, err := outlinedAt(tx, space, session)
-	for ; err == nil && limit > 0 && h.through < m.slots; limit-- {
-		h.through++
-		err = leaveOut(tx, space, session, h.through)
+	if err != nil {
+		return false, err
+	}
+	first := h.through + 1
+	h.through = min(h.through+uint64(max(limit, 0)), m.slots)
+	kept, err := shed(tx, space, session, m, first, h.through, withStubs)
+	for i := 0; err == nil && i < len(kept); i++ {
+		err = leaveOut(tx, kept[i])
 	}
 	if err != nil {
 		return false, fmt.Errorf("leave out the history of session %s: %w", session, err)
@@ -121,20 +149,16 @@ func LeaveOut(tx Tx, space, session string, version vclock.Vector, before uint64
 	return h.through < m.slots, h.put(tx, space, session)
 }
 
-func leaveOut(tx Tx, space, session string, slot uint64) error {
-	e, err := entryAt(tx, space, session, slot)
+func leaveOut(tx Tx, op *Op) error {
+	rec, _, err := RecordAt(tx, op.Space, op.Dot)
 	if err != nil {
 		return err
 	}
-	op, rec, err := outlineAt(tx, space, e.dot)
-	if err != nil {
-		return err
-	}
-	if rec.Outline, err = Outline(tx, op); rec.Outline == nil || err != nil {
+	if rec.Outline, err = Outline(tx, *op); rec.Outline == nil || err != nil {
 		return err
 	}
 	rec.Hash, rec.Bytes = sha256.Sum256(rec.Bytes), nil
-	return PutRecord(tx, space, e.dot, rec)
+	return PutRecord(tx, op.Space, op.Dot, rec)
 }
 
 // OutlinesNear lists an op of which there is only the outline, and then those near it in its session, nearest first.
@@ -154,9 +178,12 @@ func OutlinesNear(r Reader, space string, dot vclock.Dot, reach uint64) ([]vcloc
 			if slot == 0 || slot > m.slots {
 				continue
 			}
-			e, err := entryAt(r, space, op.Session, slot)
+			e, row, err := entryOrRow(r, space, op.Session, slot)
 			if err != nil {
 				return nil, err
+			}
+			if row != nil {
+				continue
 			}
 			near, _, err := RecordAt(r, space, e.dot)
 			if err != nil {

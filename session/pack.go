@@ -229,7 +229,9 @@ func Records(r Reader, space string, origin vclock.Origin, from vclock.Seq) iter
 			if !yield(rec, err) || err != nil {
 				return
 			}
-			w.next++
+			if w.next++; rec.InGap() {
+				w.next = rec.Fold.Last + 1
+			}
 		}
 		w.until(math.MaxUint64, yield)
 	}
@@ -371,6 +373,12 @@ func LosePack(tx Tx, key []byte, head vclock.Seq) error {
 		if !kept {
 			_, kept, err = FoldAt(tx, space, vclock.Dot{Origin: origin, Seq: seq})
 			if err != nil && !errors.Is(err, ErrCorrupt) {
+				return err
+			}
+		}
+		if !kept {
+			gap, err := GapAt(tx, space, vclock.Dot{Origin: origin, Seq: seq})
+			if kept = gap != nil; err != nil {
 				return err
 			}
 		}

@@ -96,6 +96,9 @@ func (a *applier) listSystem(x *Put, slot uint64) error {
 // smaller rank decides.
 func (a *applier) putAgain(id string, at located, parent uint64, root bool) error {
 	m, space, session := a.m, a.op.Space, a.op.Session
+	if at.row != nil {
+		return noEntry(a.tx, space, session, at.slot)
+	}
 	a.at.again, m.putAgain = true, true
 	first, _, err := outlineAt(a.tx, space, at.puts[0])
 	if err != nil {
@@ -166,11 +169,11 @@ func (a *applier) place(parent string, rank conflict.Rank) (slot uint64, known b
 		if !a.op.Deps.Covers(dot) {
 			continue
 		}
-		op, _, err := outlineAt(a.tx, a.op.Space, dot)
+		theirs, err := rankAt(a.tx, a.op.Space, dot, at.row)
 		if err != nil {
 			return 0, false, err
 		}
-		if rankOf(&op).Compare(rank) < 0 {
+		if theirs.Compare(rank) < 0 {
 			return at.slot, true, nil
 		}
 	}
@@ -283,8 +286,8 @@ func (a *applier) change(id string, alter func(*edits)) error {
 	if err := a.tx.Put(namedKey(space, session, recEdits, id), e.append(nil)); err != nil {
 		return fmt.Errorf("store edits of message %s: %w", id, err)
 	}
-	at, err := entryAt(a.tx, space, session, slot)
-	if err != nil || at.edited {
+	at, row, err := entryOrRow(a.tx, space, session, slot)
+	if err != nil || at.edited || row != nil { // a message in a stub is marked when it is fetched
 		return err
 	}
 	at.edited = true

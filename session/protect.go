@@ -64,7 +64,7 @@ func (w *author) checkProtected(ops []Op) error {
 
 func (w *author) checkNotSystem(id string) error {
 	at, ok, err := locate(w.tx, w.cmd.Space, w.cmd.Session, w.m, id)
-	if err != nil || !ok {
+	if err != nil || !ok || at.row != nil { // no stub has a message of the system
 		return err
 	}
 	role, _, err := w.roleAt(at.slot)

@@ -80,12 +80,17 @@ func KeptOf(r Reader, space string, op *Op, rec Record) (Record, error) {
 // was forgotten: then the erasure covers it. The content of an op that came late is
 // kept beside the session; late is its length in bytes.
 func purgeSlot(tx Tx, space, session string, m *meta, slot uint64) (late int, err error) {
-	e, err := entryAt(tx, space, session, slot)
+	e, _, err := entryOrRow(tx, space, session, slot)
 	if err != nil {
 		return 0, err
 	}
 	op, rec, err := outlineAt(tx, space, e.dot)
-	if err != nil {
+	switch inGap := errors.Is(err, ErrHistoryAway); {
+	case inGap && !m.forgotten:
+		return 0, nil // a gap has nothing of the op
+	case inGap && m.known.Covers(e.dot):
+		return 0, forgetInGap(tx, space, e.dot)
+	case err != nil:
 		return 0, err
 	}
 	if fileindex.MayName(rec.Bytes) {
@@ -170,6 +175,9 @@ func RebuildFrom(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]
 func rebuild(tx Tx, space, session string, feed iter.Seq2[vclock.Dot, error]) ([]rebuilt, error) {
 	var force bool
 	ops, err := opsOf(tx, space, session, feed)
+	if err == nil {
+		err = nothingLeftOut(tx, space, session, ops)
+	}
 	if err == nil {
 		force, err = hadHoles(tx, space, session)
 	}

@@ -96,23 +96,32 @@ func RecordAt(r Reader, space string, dot vclock.Dot) (Record, bool, error) {
 			return rec, ok, err
 		}
 		f, ok, err := FoldAt(r, space, dot)
-		if !ok || err != nil {
+		if err != nil {
 			return Record{}, false, err
 		}
-		return f.record(dot.Seq), true, nil
+		if ok {
+			return f.record(dot.Seq), true, nil
+		}
+		gap, err := GapAt(r, space, dot)
+		if gap == nil {
+			return Record{}, false, err
+		}
+		return gap.record(dot.Seq), true, nil
 	}
 	rec, err := ParseRecord(key, b)
 	return rec, err == nil, err
 }
 
-// ParseRecord reads a stored op record; key is only named in the error. The
-// record shares memory with b.
+// ParseRecord reads a stored op record. The record
+// shares memory with b.
 func ParseRecord(key, b []byte) (Record, error) {
 	p := packed{rest: b}
 	var rec Record
 	kind := p.byte()
 	switch kind {
 	case recordPlain:
+	case recordGap:
+		return parseGap(key, &p)
 	case recordHollow, recordOutline:
 		rec.Hollow = kind == recordHollow
 		copy(rec.Hash[:], p.take(sha256.Size))
@@ -151,6 +160,9 @@ func outlineAt(r Reader, space string, dot vclock.Dot) (Op, Record, error) {
 	}
 	if !ok {
 		return Op{}, Record{}, missing(OpKey(space, dot.Origin, dot.Seq))
+	}
+	if rec.InGap() {
+		return Op{}, Record{}, away(space, dot)
 	}
 	if rec.Fold != nil {
 		return Op{Dot: dot, Space: space, Body: Erased{}}, rec, nil

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
@@ -168,6 +169,9 @@ func (r *repeatMerge) unseen(filter func(vclock.Dot) bool) iter.Seq2[write, erro
 			var op Op
 			if err == nil {
 				op, _, err = outlineAt(r.tx, r.op.Space, dot)
+			}
+			if errors.Is(err, ErrHistoryAway) { // a message
+				continue
 			}
 			if err == nil && !mergesByOrder(op.asWritten()) {
 				continue

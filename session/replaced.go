@@ -80,7 +80,7 @@ func Unexamined(r Reader, n Replacement, limit int) (dots []vclock.Dot, err erro
 
 // unlessMessage gives the op in a slot, or the zero dot for a message, which replaces nothing and may be at the core.
 func unlessMessage(r Reader, n Replacement, slot uint64) (vclock.Dot, error) {
-	e, err := entryAt(r, n.Space, n.Session, slot)
+	e, _, err := entryOrRow(r, n.Space, n.Session, slot)
 	if e.message {
 		return vclock.Dot{}, nil
 	}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 )
 
@@ -100,11 +101,11 @@ func (a *applier) skipAround(slot uint64) (last uint64, err error) {
 	var ends []uint64
 	crossed := func(near, far uint64) { ends = append(ends, near, far) }
 	before, err := rd.nextLive(slot, true, crossed)
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrHistoryAway) { // a message in a stub counts as live
 		return 0, err
 	}
 	after, err := rd.nextLive(slot, false, crossed)
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrHistoryAway) {
 		return 0, err
 	}
 	first, last := before+1, after-1

@@ -10,7 +10,7 @@ func SlotOf(r Reader, space, session string, dot vclock.Dot) (uint64, error) {
 		return 0, err
 	}
 	for slot := m.slots; slot > m.purged; slot-- {
-		e, err := entryAt(r, space, session, slot)
+		e, _, err := entryOrRow(r, space, session, slot)
 		if err != nil {
 			return 0, err
 		}

@@ -93,6 +93,9 @@ func (m *meta) sumChains(r Reader, space string, at vclock.Vector, except vclock
 	sum = from.chains.sum
 	for _, dot := range dots {
 		rec, ok, err := RecordAt(r, space, dot)
+		if rec.InGap() {
+			err = away(space, dot)
+		}
 		if err != nil || !ok {
 			return 0, dot, err
 		}
@@ -107,6 +110,9 @@ func hashChains(r Reader, space string, at vclock.Vector) (seal Seal, lacks vclo
 	for origin, seq := range at.All() {
 		dot := vclock.Dot{Origin: origin, Seq: seq}
 		rec, ok, err := RecordAt(r, space, dot)
+		if rec.InGap() {
+			err = away(space, dot)
+		}
 		if err != nil || !ok {
 			return "", dot, err
 		}

@@ -51,6 +51,7 @@ func Facts() []string {
 		"early_after_repair", "early_cause_overdue", "early_written_ahead", "repeat_told", "told_again_behind",
 		"frame_dropped", "frames_packed",
 		"frame_refused", "gave_way", "guest_served_offline", "guest_taken", "guest_turned_away", "history_fetched",
+		"history_gap", "history_sparse",
 		"machine_suspended", "message_copied", "message_dropped", "message_forbidden", "message_lost", "message_refused",
 		"messages_missing", "name_used_again", "neighbour_gave", "no_responders", "node_cut", "node_invited_again", "node_revoked", "node_turned_away", "not_given_way",
 		"op_in_between", "op_lost", "op_recovered", "hash_lost", "op_not_given_up", "op_orphaned", "ops_not_reissued", "ops_reissued",

@@ -2,10 +2,12 @@ package sim
 
 import (
 	"bytes"
+	"errors"
 	"iter"
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
@@ -50,11 +52,31 @@ func (p *Plan) contentOf(value string, padding int) []byte {
 
 // notePublished remembers the ops of a frame, for [node.inspect].
 func (w *world) notePublished(f *protocol.Frame) {
+	if w.plan.History == 0 {
+		return
+	}
+	chain := f.Prev
 	for _, e := range f.Entries {
-		if w.plan.History > 0 && !e.Hollow {
-			w.published[e.Hash] = e.Bytes
+		link := chainLink{before: chain, op: e}
+		if chain = chain.Next(e.Hash); !e.Hollow {
+			w.published[e.Hash], w.chains[chain] = e.Bytes, link
 		}
 	}
+}
+
+// chainLink is an op with the chain before it.
+type chainLink struct {
+	before protocol.Chain
+	op     protocol.Entry
+}
+
+// opsOfGap returns the ops that lead to a chain, as far as they were published whole.
+func (w *world) opsOfGap(last protocol.Chain, count int) (ops []protocol.Entry) {
+	for link, ok := w.chains[last]; ok && len(ops) < count; link, ok = w.chains[link.before] {
+		ops = append(ops, link.op)
+	}
+	slices.Reverse(ops)
+	return ops
 }
 
 // noteDelivered is notePublished for a frame that a core node delivers, perhaps with outlines: it hands out what it
@@ -63,21 +85,70 @@ func (n *node) noteDelivered(f *protocol.Frame) {
 	if n.w.plan.History == 0 {
 		return
 	}
+	if f.Sparse() {
+		n.w.facts["history_sparse"]++
+	}
 	n.look(func(r session.Reader) error {
-		whole, err := replica.FrameAt(r, f.Feed, f.From, replica.Budget{Ops: len(f.Entries), Bytes: protocol.FrameBytesBudget})
-		if whole != nil {
+		for from := f.From; from <= f.To(); {
+			whole, err := replica.FrameAt(r, f.Feed, from, replica.Budget{Ops: int(f.To()-from) + 1, Bytes: protocol.FrameBytesBudget})
+			if whole == nil {
+				return err
+			}
 			n.w.notePublished(whole)
+			from = whole.To() + 1
 		}
-		return err
+		return nil
 	})
 }
 
-// inspect reads a node's disk for the oracles, which see whole ops in place of outlines.
+// inspect reads a node's disk for the oracles, which see whole ops in place of outlines and gaps.
 func (n *node) inspect(read func(session.Reader) error) error {
 	if n.core != nil || n.w.plan.History == 0 {
 		return n.disk.mem.View(read)
 	}
-	return n.disk.mem.View(func(r session.Reader) error { return read(filledIn{r, n}) })
+	return n.disk.mem.View(func(r session.Reader) error { return read(n.filled(r)) })
+}
+
+// filled shows a disk as it would be if the edge had fetched all that it has left out. It is an oracle too: the ops of a
+// gap went to the core.
+func (n *node) filled(r session.Reader) session.Reader {
+	over := kv.NewBatch(r, 0)
+	for _, f := range n.gapFrames(r) {
+		mark, err := over.Mark(), f.Verify()
+		if err == nil {
+			err = replica.FillGap(over, f, 0)
+		}
+		if err != nil {
+			over.Rollback(mark)
+		}
+		if err != nil && !(n.rotten && errors.Is(err, session.ErrCorrupt)) {
+			n.w.problem("only what the core has is left out", n.lane, "gap at op %d of %s of %s: %v", f.From, f.Origin, f.Space, err)
+		}
+	}
+	return filledIn{over, n}
+}
+
+// gapFrames returns a frame with the published ops for each gap on a disk.
+func (n *node) gapFrames(r session.Reader) (frames []*protocol.Frame) {
+	for from := []byte("o/"); from != nil; {
+		scan := r.Scan([]byte("o/"), from, false)
+		from = nil
+		for e, err := range scan {
+			if bad, ok := errors.AsType[*session.CorruptError](err); ok {
+				from = append(slices.Clone(bad.Key), 0)
+			}
+			if rec, err := session.ParseRecord(e.Key, e.Value); err == nil && rec.InGap() {
+				what, _ := loop.RepairOf(e.Key) // the key is that of an op
+				g := rec.Fold
+				frames = append(frames, &protocol.Frame{Feed: what.Op.Feed, From: g.First, Prev: g.Before, Last: g.Chain,
+					Entries: n.w.opsOfGap(g.Chain, int(g.Last-g.First)+1)})
+			}
+		}
+	}
+	if len(frames) > 0 {
+		n.w.facts["history_gap"] = max(n.w.facts["history_gap"], len(frames))
+	}
+	return frames
 }
 
 // audit is inspect for a look that has damage repaired.

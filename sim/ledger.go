@@ -133,7 +133,11 @@ func (d *disk) noteWritten() {
 
 // noteReceived enters the ops of a frame that the node has confirmed.
 func (d *disk) noteReceived(f *protocol.Frame) {
-	for _, e := range f.Entries {
+	entries := slices.Clip(f.Entries)
+	for _, g := range f.Gaps {
+		entries = append(entries, d.n.w.opsOfGap(g.Last, int(g.Ops))...)
+	}
+	for _, e := range entries {
 		if op := d.n.w.ledger.carried(e); op != nil {
 			op.atCore = op.atCore || d.n.core != nil
 			d.holds.received = append(d.holds.received, op)

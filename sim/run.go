@@ -115,7 +115,7 @@ func newWorld(p *Plan, seed uint64, opt Options) (*world, error) {
 		rotted:     map[rottedOp]protocol.Chain{},
 		damagedOps: map[string]*session.Op{}, lists: map[string]listed{}, followers: map[followerName]*follower{},
 		wroteAt: map[string]time.Duration{},
-		origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}}
+		origins: map[vclock.Origin]bool{}, published: map[protocol.Hash][]byte{}, chains: map[protocol.Chain]chainLink{}}
 	w.chance = chances{net: split(seed, "net"), disk: split(seed, "disk"), stream: split(seed, "stream"),
 		fault: split(seed, "fault"), work: split(seed, "work"), lie: split(seed, "lie"),
 		time: split(seed, "time")}

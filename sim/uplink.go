@@ -240,7 +240,7 @@ func (h *uplink) Rewrite(r loop.Rewrite, then func(loop.Reissued, error)) {
 	leaves := r.Kind == loop.KindRenew || r.Kind == loop.KindReissue // the origin, or what was written under it
 	n.author(bulk, func(tx session.Tx) (err error) {
 		if r.Kind == loop.KindReissue {
-			old = n.ownOps(filledIn{tx, n}, r.At.Space)
+			old = n.ownOps(n.filled(tx), r.At.Space)
 			h.branch = vclock.Dot{Origin: r.At.Origin, Seq: lengthOf(tx, r.At.Feed)}
 		}
 		now := n.now()

@@ -81,12 +81,13 @@ type world struct {
 	rotted       map[rottedOp]protocol.Chain // the chains that those records had
 	hashesRotted bool                        // a second copy of hashes was damaged
 
-	lists      map[string]listed        // ops as they are shown, by their bytes
-	wroteAt    map[string]time.Duration // true times of writes, by stampedName
-	packs      int                      // that core nodes have made
-	issued     []issued                 // see checkVersions
-	published  map[protocol.Hash][]byte // ops, where edges leave history out
-	origins    map[vclock.Origin]bool   // that any node began to write under
+	lists      map[string]listed            // ops as they are shown, by their bytes
+	wroteAt    map[string]time.Duration     // true times of writes, by stampedName
+	packs      int                          // that core nodes have made
+	issued     []issued                     // see checkVersions
+	published  map[protocol.Hash][]byte     // ops, where edges leave history out
+	chains     map[protocol.Chain]chainLink // likewise, by the chain after each op
+	origins    map[vclock.Origin]bool       // that any node began to write under
 	followers  map[followerName]*follower
 	upgrades   int
 	forgedLate int                          // answers, since the faults ended

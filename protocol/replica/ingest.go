@@ -31,7 +31,8 @@ type Ingested struct {
 // differs from what is held, [ErrForeign] or [session.ErrMalformed] for ops
 // that cannot be of this feed; in all these cases nothing was written. Ops
 // that are held already are skipped, also where they were folded elsewhere. Stamps of
-// the ops move our clock unless they are too far ahead.
+// the ops move our clock unless they are too far ahead. After [session.ErrStubMisfit], for a sparse frame, the
+// transaction must not be kept.
 func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, error) {
 	a, err := r.newAppender(tx, f.Feed)
 	if err != nil {
@@ -41,24 +42,34 @@ func (r *Replica) Ingest(tx session.Tx, now Now, f *protocol.Frame) (Ingested, e
 	if err != nil || a.head.Seq >= f.To() {
 		return Ingested{Head: a.head}, err
 	}
-	if f.Folded > 0 {
+	if f.Folded > 0 && !f.Sparse() {
 		return a.fold(f)
+	}
+	left, err := a.sparseOf(f)
+	if err != nil {
+		return Ingested{}, err
 	}
 	ops, err := decodeOps(f, skip)
 	if err != nil {
 		return Ingested{}, err
 	}
-	done := Ingested{Added: len(ops)}
+	done := Ingested{Added: len(ops) + int(f.Folded)}
 	came := now.Wall
 	if f.Origin == r.origin { // written here, to a session that is shown ahead of its space
 		came = 0
 	}
 	for i, op := range ops {
+		if err := left.takeBefore(a, &ops[i]); err != nil {
+			return Ingested{}, err
+		}
 		if err := a.take(f.Entries[skip+i], op, came, &done); err != nil {
 			return Ingested{}, err
 		}
 		// A stamp too far ahead is applied causally and does not move our clock.
 		_ = r.clock.Observe(op.Made(), now.Wall)
+	}
+	if err := left.end(); err != nil {
+		return Ingested{}, err
 	}
 	if err := a.save(); err != nil {
 		return Ingested{}, err
@@ -132,8 +143,11 @@ func (a *appender) overlap(f *protocol.Frame) (int, error) {
 
 func decodeOps(f *protocol.Frame, skip int) ([]session.Op, error) {
 	ops := make([]session.Op, 0, len(f.Entries)-skip)
-	for i, e := range f.Entries[skip:] {
-		want := vclock.Dot{Origin: f.Origin, Seq: f.From + vclock.Seq(skip+i)}
+	want, gaps := vclock.Dot{Origin: f.Origin, Seq: f.From + vclock.Seq(skip) - 1}, f.Gaps
+	for _, e := range f.Entries[skip:] {
+		for want.Seq++; len(gaps) > 0 && gaps[0].From == want.Seq; gaps = gaps[1:] {
+			want.Seq += vclock.Seq(gaps[0].Ops)
+		}
 		op, err := session.DecodeOp(e.Bytes)
 		if err != nil {
 			return nil, fmt.Errorf("op %v of %s: %w", want, f.Space, err)

@@ -84,6 +84,7 @@ type cutting struct {
 	ops     map[vclock.Origin][]session.Op
 	count   int
 	stay    []vclock.Origin
+	gaps    []vclock.Dot // first ops of the gaps that are taken out
 
 	branchEnd vclock.Seq // the head of the feed that forked
 }
@@ -92,7 +93,7 @@ func newCutting(tx session.Tx, space string) *cutting {
 	return &cutting{tx: tx, space: space, after: make(map[vclock.Origin]vclock.Seq), ops: make(map[vclock.Origin][]session.Op)}
 }
 
-// cut has the ops of a feed behind a number taken out. A fold that reaches beyond it
+// cut has the ops of a feed behind a number taken out. A fold or gap that reaches beyond it
 // is taken out whole.
 func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 	f := protocol.Feed{Space: c.space, Origin: o}
@@ -106,6 +107,13 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 	}
 	if folded {
 		after = min(after, fold.First-1)
+	}
+	gaps, err := gapsBehind(c.tx, f, after)
+	if err != nil {
+		return err
+	}
+	if c.gaps = append(c.gaps, gaps...); len(gaps) > 0 {
+		after = min(after, gaps[0].Seq-1)
 	}
 	var list []session.Op
 	err = eachOp(c.tx, f, after+1, head.Seq, func(op session.Op) error {
@@ -126,15 +134,18 @@ func (c *cutting) cut(o vclock.Origin, after vclock.Seq) error {
 	return nil
 }
 
-// whole returns an error if an op that is taken out is only an outline: it cannot be made again.
+// whole returns an error if an op that is taken out is only an outline or in a gap: it cannot be made again.
 func (c *cutting) whole() error {
+	dots := slices.Clone(c.gaps)
 	for _, o := range c.origins {
 		for i := range c.ops[o] {
-			dot := c.ops[o][i].Dot
-			rec, err := record(c.tx, protocol.Feed{Space: c.space, Origin: o}, dot.Seq)
-			if err := cmp.Or(err, rec.Away(c.space, dot)); err != nil {
-				return err
-			}
+			dots = append(dots, c.ops[o][i].Dot)
+		}
+	}
+	for _, dot := range dots {
+		rec, err := record(c.tx, protocol.Feed{Space: c.space, Origin: dot.Origin}, dot.Seq)
+		if err := cmp.Or(err, rec.Away(c.space, dot)); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -212,6 +223,11 @@ func (c *cutting) firstDependent(h protocol.FeedHead) (vclock.Seq, error) {
 // first that is taken out must stay readable: its record has the chain to go on
 // from.
 func (c *cutting) takeOut() ([]protocol.FeedHead, error) {
+	for _, first := range c.gaps {
+		if err := session.DropRecord(c.tx, c.space, first); err != nil {
+			return nil, err
+		}
+	}
 	var heads []protocol.FeedHead
 	for _, o := range c.origins {
 		if slices.Contains(c.stay, o) {

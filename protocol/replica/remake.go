@@ -76,6 +76,9 @@ func LastOf(r session.Reader, f protocol.Feed) (last vclock.Seq, err error) {
 			return 0, damaged(key, errors.New("key of an op is malformed"))
 		}
 		last = vclock.Seq(binary.BigEndian.Uint64(key[len(prefix):]))
+		if rec, err := session.ParseRecord(key, e.Value); err == nil && rec.InGap() { // the feed was cut there
+			last = rec.Fold.Last
+		}
 		break
 	}
 	packed, err := session.LastPacked(r, f.Space, f.Origin)
@@ -153,7 +156,9 @@ func RemakeSpace(tx session.Tx, space string) error {
 	}
 	err := walk(tx, session.OpsPrefix(space), func(key, value []byte) {
 		rec, err := session.ParseRecord(key, value)
-		note(rec.Arrival, err)
+		if note(rec.Arrival, err); rec.InGap() {
+			ops += uint64(rec.Fold.Last - rec.Fold.First)
+		}
 	})
 	if err == nil {
 		err = walk(tx, session.PacksPrefix(space), func(key, value []byte) { session.Arrivals(key, value, note) })

@@ -38,6 +38,9 @@ func Restore(tx session.Tx, f *protocol.Frame, own bool) error {
 		}
 		return err
 	}
+	if gap, err := session.GapAt(tx, f.Space, dot); gap != nil || err != nil {
+		return err // a gap is no damage
+	}
 	if f.Folded > 0 {
 		if _, err := record(tx, f.Feed, f.From); !errors.Is(err, session.ErrCorrupt) {
 			return err // it is sound again
@@ -268,7 +271,7 @@ func emptyThrough(r session.Reader, f *protocol.Frame, head vclock.Seq) (last vc
 	last = f.From
 	for f.Folded > 0 && last < min(f.To(), head, f.From+refoldOps) {
 		rec, err := record(r, f.Feed, last+1)
-		if err != nil && !errors.Is(err, session.ErrCorrupt) || err == nil && !rec.Hollow {
+		if err != nil && !errors.Is(err, session.ErrCorrupt) || err == nil && (!rec.Hollow || rec.InGap()) {
 			return last, chain, err
 		}
 		last, chain = last+1, rec.Chain

@@ -100,6 +100,8 @@ var facts = [...]struct{ names, noticed string }{
 	{"version_expanded deps_shortened", "a node read a short version; wrote a message with short dependencies"},
 	{"attach_shortened checkpoint_lacking", "a core node read an attach that names a checkpoint; it lacked that one"},
 	{"history_fetched", "an edge got contents that it had left at the core"},
+	{"history_gap", "an edge had stretches of old messages only as stubs"},
+	{"history_sparse", "a core node left old messages out of a delivery"},
 	{"told_away", "a client was told that something is not here and may exist at another node"},
 	{"guest_taken guest_served_offline guest_turned_away",
 		"an edge carries a space for a visitor; served an older copy; had none"},

@@ -440,6 +440,9 @@ func OpAt(r session.Reader, space string, d vclock.Dot) (op session.Op, err erro
 	if err != nil {
 		return op, err
 	}
+	if rec.InGap() {
+		return op, rec.Away(space, d)
+	}
 	if !ok {
 		err = errors.New("record is gone")
 	} else if op, err = session.DecodeOp(rec.Known()); err == nil {

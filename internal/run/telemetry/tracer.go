@@ -101,7 +101,7 @@ func (t *Tracer) Wrote(call *Call, from int64, ops []session.Op) {
 
 // Passed tells that the last ops of a frame were published to the core, or applied here.
 func (t *Tracer) Passed(what string, from int64, f *protocol.Frame, last int) {
-	if t == nil {
+	if t == nil || f.Sparse() { // the place of an entry in a sparse frame does not tell its number
 		return
 	}
 	for i := max(len(f.Entries)-last, 0); i < len(f.Entries); i++ {

@@ -39,7 +39,7 @@ func SessionOpsWithin(r session.Reader, ask protocol.SessionAsk, l *limits.Set) 
 			break
 		}
 		rec, held, err := session.RecordAt(r, told.Space, dot)
-		if err != nil {
+		if err := cmp.Or(err, rec.Away(told.Space, dot)); err != nil {
 			return told, fmt.Errorf("session %s ahead of its space: %w", told.Session, err)
 		}
 		if !held || rec.Fold != nil {

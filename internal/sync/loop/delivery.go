@@ -240,8 +240,10 @@ func (d *Delivery) read(m protocol.ReadMissing) {
 	}
 	var got Missed
 	err := d.host.ViewAround(func(r session.Reader) (damage, err error) {
-		if got, err = d.reads.Missing(r, m); err == nil && m.History > 0 {
-			got, err = Outlined(r, d.store.Node, got, SweepCutoff(d.host.Wall(), m.History))
+		if m.History > 0 {
+			got, err = d.reads.ForHistory(r, d.store.Node, m, SweepCutoff(d.host.Wall(), m.History))
+		} else {
+			got, err = d.reads.Missing(r, m)
 		}
 		return got.Damage, err
 	})

@@ -19,10 +19,10 @@ import (
 // The longest pauses between two rounds through all sessions.
 const (
 	leaveOutEvery = time.Hour
-	leaveOutAgain = 5 * time.Minute // if the core stores had to be asked
+	leaveOutAgain = 5 * time.Minute // if the core stores had to be asked, or a space was not current
 )
 
-// leaveOut replaces the messages of idle sessions by their outlines; see [Sweep.Settings].
+// leaveOut replaces the messages of idle sessions by stubs and outlines; see [Sweep.Settings].
 func (s *Sweep) leaveOut(then func()) {
 	if s.Settings.History == 0 || s.Alone || s.Host.Ran() < s.nextRound {
 		then()
@@ -43,6 +43,13 @@ func (s *Sweep) leaveOut(then func()) {
 	if err != nil {
 		s.putOff(err)
 	}
+	// A delivery that repeats a message in a stub fails, has the stub fetched, and comes again after a pause. The space is
+	// not current until then, so the fetched messages cannot be left out again before the delivery has used them.
+	list = slices.DeleteFunc(list, func(one Idling) bool {
+		behind := !s.Host.Current(one.Space)
+		s.unsure = s.unsure || behind
+		return behind
+	})
 	if s.more = s.more || !end; end {
 		pause := min(s.Settings.History/4, leaveOutEvery)
 		if s.unsure {
@@ -52,7 +59,7 @@ func (s *Sweep) leaveOut(then func()) {
 	}
 	each(list, func(one Idling, next func()) {
 		s.inSteps(func(tx session.Tx) (bool, error) {
-			return session.LeaveOut(tx, one.Space, one.Session, one.Version, before, PurgeBatch)
+			return session.Shed(tx, one.Space, one.Session, one.Version, before, PurgeBatch)
 		}, next)
 	}, then)
 }
@@ -92,7 +99,13 @@ func (r *Repairs) fillIn(key []byte, then func()) {
 			return
 		}
 		now := r.Host.Wall()
-		r.Host.Update(func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, done)
+		r.Host.Update(func(tx session.Tx) error { return FillIn(tx, ask.Space, answer, now) }, func(err error) {
+			if err != nil {
+				done(err)
+				return
+			}
+			r.fillByFrames(key, done)
+		})
 	})
 }
 
@@ -264,7 +277,7 @@ type Idling struct {
 // IdleSessions goes through the sessions of a store. The zero value begins.
 type IdleSessions struct{ space, session string } // the last one that was looked at
 
-// Next looks at [SweepBatch] sessions, and lists those for [session.LeaveOut]. holds tells what the core has, as
+// Next looks at [SweepBatch] sessions, and lists those for [session.Shed]. holds tells what the core has, as
 // for [Purgeable]. After the last session it begins again, and says so. A damaged session is passed over.
 func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space string, d vclock.Dot) bool) (
 	list []Idling, end bool, damage, err error,
@@ -300,14 +313,20 @@ func (s *IdleSessions) Next(r session.Reader, before uint64, holds func(space st
 }
 
 // ContentsQuestion gives what to ask a core node for when the op at key is only an outline: with it, the outlines
-// near it in its session. It has no ops if that one is whole by now.
+// near it in its session. For an op in a gap it lists whole gaps. It has no ops if that one is whole by now.
 func ContentsQuestion(r session.Reader, key []byte) (ask protocol.ContentsAsk, err error) {
 	what, err := RepairOf(key)
 	if err != nil || what.Op == nil {
 		return ask, errors.Join(err, ErrNoRepair)
 	}
 	ask.Space = what.Op.Space
-	ask.Ops, err = session.OutlinesNear(r, ask.Space, vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq}, (protocol.MaxContents-1)/2)
+	dot := vclock.Dot{Origin: what.Op.Origin, Seq: what.Op.Seq}
+	rec, held, err := session.RecordAt(r, ask.Space, dot)
+	if rec.InGap() {
+		ask.Ops, err = gapsNear(r, what.Op.Feed, rec.Fold)
+	} else if held { // else the op was met in a delivery that was not committed
+		ask.Ops, err = session.OutlinesNear(r, ask.Space, dot, (protocol.MaxContents-1)/2)
+	}
 	return ask, err
 }
 
@@ -343,15 +362,19 @@ func FillIn(tx session.Tx, space string, answer []byte, now uint64) error {
 	if err != nil || !ok {
 		return errors.Join(err, protocol.ErrUnexpected)
 	}
-	for _, e := range told.Ops {
-		if e.Hollow {
-			err = replica.LoseContent(tx, space, e)
-		} else {
-			err = session.FillIn(tx, space, e.Bytes, now)
+	for ops := told.Ops; len(ops) > 0; {
+		used, err := fillGapFrom(tx, space, ops, now)
+		switch {
+		case err != nil || used > 0:
+		case ops[0].Hollow:
+			err = replica.LoseContent(tx, space, ops[0])
+		default:
+			err = session.FillIn(tx, space, ops[0].Bytes, now)
 		}
 		if err != nil {
 			return err
 		}
+		ops = ops[max(used, 1):]
 	}
 	return nil
 }

@@ -164,7 +164,7 @@ func differing(p, q *peer) (keys []string) {
 	all := maps.Clone(a)
 	maps.Copy(all, b)
 	for _, key := range slices.Sorted(maps.Keys(all)) {
-		if !bytes.Equal(a[key], b[key]) && !strings.HasPrefix(key, "n/") && !strings.HasSuffix(key, "\x00z") {
+		if !bytes.Equal(a[key], b[key]) && !strings.HasPrefix(key, "n/") && !strings.HasSuffix(key, "\x00z2") {
 			keys = append(keys, key)
 		}
 	}

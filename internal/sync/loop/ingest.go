@@ -25,11 +25,11 @@ type Commit func(frames []*protocol.Frame, beside func(session.Tx) error, then I
 func Ingest(commit Commit, frames []*protocol.Frame, beside func(session.Tx) error, then Ingested) {
 	commit(frames, beside, func(done []replica.Ingested, refused []error, err error) {
 		switch {
-		case !errors.Is(err, session.ErrTooBig) && !errors.Is(err, session.ErrCorrupt):
+		case !errors.Is(err, session.ErrTooBig) && !errors.Is(err, session.ErrCorrupt) && !errors.Is(err, session.ErrStubMisfit):
 			then(done, refused, err)
 		case len(frames) > 1:
 			ingestParts(commit, frames, beside, then)
-		case errors.Is(err, session.ErrTooBig) && len(frames) == 1 && len(frames[0].Entries) > 1:
+		case errors.Is(err, session.ErrTooBig) && len(frames) == 1 && len(frames[0].Entries) > 1 && !frames[0].Sparse():
 			ingestHalves(commit, frames[0], beside, then)
 		default:
 			then(nil, nil, err)

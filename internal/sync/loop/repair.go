@@ -73,7 +73,7 @@ const maxDamaged = 64
 // Met says that a record is damaged.
 func (r *Repairs) Met(c *session.CorruptError) {
 	if isAway(c) {
-		r.fillIn(c.Key, func() {})
+		r.fillAll(session.KeysAway(c))
 		return
 	}
 	key := string(c.Key)

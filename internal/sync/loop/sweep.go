@@ -75,7 +75,7 @@ type Sweep struct {
 
 	idle         IdleSessions
 	nextRound    time.Duration // through all sessions, for History
-	unsure       bool          // this round met ops that too few core stores are known to hold
+	unsure       bool          // this round passed over idle sessions that may be left out soon
 	more         bool          // a step of this pass had more to do than it takes at a time
 	failed       bool          // or was put off
 	waits        waitClocks

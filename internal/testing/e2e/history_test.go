@@ -136,3 +136,48 @@ func TestWorkBesideHistory(t *testing.T) {
 		return strings.Contains(string(list), file.ID)
 	})
 }
+
+// TestWritesToOldMessages: without the core, an edge that has only stubs of old messages takes writes that name them, and
+// shows the instructions and the new turn.
+func TestWritesToOldMessages(t *testing.T) {
+	t.Parallel()
+	c := e2etest.NewFounded(t, 0)
+	s := c.AddSiteWith("edge-1", shortHistory)
+	messages := s.URL + e2etest.Sessions + "/s/messages"
+	talk := []map[string]any{{"id": "rules", "role": "system", "content": "be brief"}}
+	for i := range 40 {
+		talk = append(talk, map[string]any{"id": fmt.Sprint("m", i), "role": []string{"user", "assistant"}[i%2], "content": "old"})
+	}
+	e2etest.Call(t, "POST", s.URL+e2etest.Sessions, map[string]any{"id": "s"}, http.StatusCreated, nil)
+	talk[20]["content"] = strings.Repeat("long", 20)
+	e2etest.Call(t, "POST", messages, map[string]any{"messages": talk}, http.StatusCreated, nil)
+	awaitHistoryAway(t, s.URL)
+	cutAll(t, c)
+	call := []any{map[string]any{"id": "c1", "type": "function", "function": map[string]any{"name": "f", "arguments": "{}"}}}
+	one := func(message map[string]any) any { return map[string]any{"messages": []any{message}} }
+	for _, step := range []struct {
+		method, path string
+		body         any
+	}{
+		{"GET", "/rules", nil},
+		{"POST", "", one(map[string]any{"role": "user", "content": "new"})},
+		{"POST", "", one(map[string]any{"role": "assistant", "tool_calls": call})},
+		{"POST", "", one(map[string]any{"role": "tool", "name": "f", "content": "done"})},
+		{"GET", "?view=model&limit=3", nil},
+		{"GET", "?tail=true&limit=3", nil},
+		{"PATCH", "/m5", map[string]any{"content": "edited"}},
+		{"DELETE", "/m7", nil},
+		{"POST", "", one(map[string]any{"role": "user", "content": "branch", "parent": "m9"})},
+	} {
+		if status, code := e2etest.Do(t, step.method, messages+step.path, step.body, nil); status >= 300 {
+			t.Errorf("%+v without the core: %d %s", step, status, code)
+		}
+	}
+	s.Cut(true)
+	e2etest.Await(t, "the edge to show what the core shows", func() bool {
+		var got, want e2etest.Digest
+		e2etest.Do(t, "GET", s.URL+e2etest.Sessions+"/s/digest", nil, &got)
+		e2etest.Call(t, "GET", c.CoreURL+e2etest.Sessions+"/s/digest", nil, http.StatusOK, &want)
+		return got.Digest == want.Digest
+	})
+}
