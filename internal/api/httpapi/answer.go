@@ -141,6 +141,14 @@ var encoders = sync.Pool{New: func() any {
 	return e
 }}
 
+// release returns the encoder to the pool.
+func (e *encoder) release() {
+	if e.buf.Cap() <= maxPooled {
+		e.buf.Reset()
+		encoders.Put(e)
+	}
+}
+
 // reply writes v as JSON.
 func reply(w http.ResponseWriter, status int, v any) error {
 	if r, ok := w.(*recorder); ok && r.brief {
@@ -148,12 +156,7 @@ func reply(w http.ResponseWriter, status int, v any) error {
 		return nil
 	}
 	e := encoders.Get().(*encoder)
-	defer func() {
-		if e.buf.Cap() <= maxPooled {
-			e.buf.Reset()
-			encoders.Put(e)
-		}
-	}()
+	defer e.release()
 	if err := e.encode(v); err != nil {
 		e.buf.Reset()
 		return fmt.Errorf("encode answer: %w", err)
@@ -204,14 +207,15 @@ type wireListing struct {
 
 // encodeListing writes the n messages itself: json.Encoder would check each one again, byte by byte.
 func (e *encoder) encodeListing(page any, n int, message func(i int) ([]byte, error)) error {
+	start := e.buf.Len()
 	if err := e.enc.Encode(page); err != nil {
 		return err
 	}
-	rest, ok := strings.CutPrefix(e.buf.String(), `{"messages":null`)
+	rest, ok := strings.CutPrefix(string(e.buf.Bytes()[start:]), `{"messages":null`)
 	if !ok {
 		return fmt.Errorf("%T does not begin with messages", page)
 	}
-	e.buf.Reset()
+	e.buf.Truncate(start)
 	e.buf.WriteString(`{"messages":[`)
 	for i := range n {
 		if i > 0 {
@@ -274,24 +278,32 @@ func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error
 }
 
 func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error {
-	if len(ans.Messages) != 1 {
-		return fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
-	}
-	_, status = writeStatus(w, ans, status)
-	m := &ans.Messages[0]
-	m.Durability = string(ans.Durability)
-	if !ans.Degraded && ans.Fallback == "" {
-		return reply(w, status, m)
-	}
-	return reply(w, status, &messageAnswer{*m, ans.Degraded, ans.Fallback})
+	return replyMessages(w, ans, status, false)
 }
 
-func replyBatch(w http.ResponseWriter, ans *service.Answer) error {
-	version, status := writeStatus(w, ans, http.StatusCreated)
+func replyMessages(w http.ResponseWriter, ans *service.Answer, status int, batch bool) error {
+	body, err := messagesBody(ans, batch)
+	if err != nil {
+		return err
+	}
+	_, status = writeStatus(w, ans, status)
+	return reply(w, status, body)
+}
+
+// messagesBody returns the answer to a write of one message, or of a batch.
+func messagesBody(ans *service.Answer, batch bool) (any, error) {
 	for i := range ans.Messages {
 		ans.Messages[i].Durability = string(ans.Durability)
 	}
-	return reply(w, status, listing{ans.Messages, &batchAnswer{nil, version, ans.Durability, ans.Degraded, ans.Fallback}})
+	switch {
+	case batch:
+		return listing{ans.Messages, &batchAnswer{nil, ans.Token, ans.Durability, ans.Degraded, ans.Fallback}}, nil
+	case len(ans.Messages) != 1:
+		return nil, fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
+	case !ans.Degraded && ans.Fallback == "":
+		return &ans.Messages[0], nil
+	}
+	return &messageAnswer{ans.Messages[0], ans.Degraded, ans.Fallback}, nil
 }
 
 // list makes an empty list of nil, which JSON would show as null.

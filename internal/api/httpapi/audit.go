@@ -25,6 +25,7 @@ type details struct {
 	erasure  string // id of a request to erase by label
 	removals []service.Removal
 	read     []string // sessions of which a list has shown a message
+	viewed   bool     // an append has returned the model view
 }
 
 // begin returns the request with a place for the details of its call.
@@ -77,7 +78,7 @@ func (a auditor) note(r *http.Request, call string, want scope, space, id string
 		a.log.Act(line)
 	case d.token != nil:
 		a.log.Token(line)
-	case err == nil && want == toRead && space != "":
+	case err == nil && (want == toRead || d.viewed) && space != "":
 		a.log.Read(line)
 		for _, name := range d.read {
 			line.Session, _ = session.NameOf(name)

@@ -58,8 +58,8 @@ func (a *api) sessionRoutes() []route {
 func (a *api) messageRoutes() []route {
 	return []route{
 		{method: http.MethodPost, path: sessionPath + "/messages", name: "append-messages",
-			summary: `Append a message, or all or none of {"messages":[…]}`,
-			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, query: briefQuery, serve: a.appendMessages},
+			summary: `Append a message, or all or none of {"messages":[…]}; with view=model also return the model view`,
+			body:    messageSchema{}, answer: messageAnswer{}, status: 201, scope: toWrite, write: true, query: appendQuery, serve: a.appendMessages},
 		{method: http.MethodGet, path: sessionPath + "/messages", name: "list-messages", summary: "List messages in the session's order",
 			query:  []string{"limit", "before", "after", "tail", "view", "repair", "last", "tokens", "step", "explain", "for", "system", "files", "branch", "brief", "missing"},
 			answer: messagesPage{}, status: 200, scope: toRead, serve: a.listMessages},
@@ -237,5 +237,5 @@ func (a *api) nodeRoutes() []route {
 var (
 	sinceQuery   = []string{"since", "limit", "wait", "brief", "missing"} // of calls that list changes
 	missingQuery = []string{"missing"}                                    // of reads that take no other parameter
-	briefQuery   = []string{"brief"}                                      // of writes that show the session, and of appends
+	briefQuery   = []string{"brief"}                                      // of writes that show the session
 )

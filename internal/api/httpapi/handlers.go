@@ -179,34 +179,44 @@ func readClear(body []byte, _ *session.Command) (session.Action, error) {
 }
 
 func (a *api) appendMessages(w http.ResponseWriter, r *http.Request) error {
+	if wantsView(r) {
+		return a.appendAndView(w, r)
+	}
 	brief, err := briefWrite(w, r)
 	if err != nil {
 		return err
 	}
-	if brief {
-		r = withBrief(r)
-	}
-	batch := false
-	ans, err := a.write(w, r, func(b []byte, _ *session.Command) (session.Action, error) {
-		add, many, err := readAppend(b)
-		batch = many
-		return add, err
-	})
+	ans, batch, err := a.writeMessages(w, r, brief, readAppend)
 	if err != nil {
 		return err
-	}
-	for i := range ans.Messages {
-		a.hub.Final(r.PathValue("space"), r.PathValue("session"), ans.Messages[i].ID)
 	}
 	if brief {
 		_, status := writeStatus(w, &ans, http.StatusCreated)
 		w.WriteHeader(status)
 		return nil
 	}
-	if batch {
-		return replyBatch(w, &ans)
+	return replyMessages(w, &ans, http.StatusCreated, batch)
+}
+
+// writeMessages appends the messages that read finds in the body, and reports whether they came as a batch.
+func (a *api) writeMessages(
+	w http.ResponseWriter, r *http.Request, brief bool, read func([]byte) (session.Append, bool, error),
+) (ans service.Answer, batch bool, err error) {
+	if brief {
+		r = withBrief(r)
 	}
-	return replyMessage(w, &ans, http.StatusCreated)
+	ans, err = a.write(w, r, func(b []byte, _ *session.Command) (session.Action, error) {
+		add, many, err := read(b)
+		batch = many
+		return add, err
+	})
+	if err != nil {
+		return ans, batch, err
+	}
+	for i := range ans.Messages {
+		a.hub.Final(r.PathValue("space"), r.PathValue("session"), ans.Messages[i].ID)
+	}
+	return ans, batch, nil
 }
 
 func (a *api) getMessage(w http.ResponseWriter, r *http.Request) error {

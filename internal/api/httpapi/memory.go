@@ -149,15 +149,20 @@ func (a *api) allowance(w http.ResponseWriter, copies int) *session.Allowance {
 // keepAnswer counts an answer of n bytes against its client for as long as the client reads it.
 // The answer to a change cannot be refused, for the change is made: its connection is broken off.
 func keepAnswer(w http.ResponseWriter, n int) error {
-	if n <= limits.SmallHold {
-		return nil
-	}
 	c := accountOf(w)
-	err := c.hold.Stretch(n - limits.SmallHold - c.hold.Bytes())
+	err := c.reserveAnswer(n)
 	if err != nil && c.changes {
 		panic(http.ErrAbortHandler)
 	}
 	return err
+}
+
+// reserveAnswer counts an answer of n bytes, unless the request holds that much already.
+func (c *account) reserveAnswer(n int) error {
+	if n <= limits.SmallHold {
+		return nil
+	}
+	return c.hold.Stretch(n - limits.SmallHold - c.hold.Bytes())
 }
 
 // keepTransfer counts the buffers of a file that comes or goes against its client.

@@ -30,7 +30,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"after":      {"string", "next of the page before; for messages: a message id"},
 	"before":     {"string", "message id: list what stands before it"},
 	"tail":       {"boolean", "list the last messages instead of the first"},
-	"view":       {"string", "linear, tree, or model: the last turns as a model is to be told them"},
+	"view":       {"string", "linear, tree, or model: the last turns as a model is to be told them. An append takes only model"},
 	"for":        {"string", "with view=model: openai, responses, anthropic, gemini or interactions: messages that this API takes as they are"},
 	"files":      {"string", "with for: inline (default), or named: a file that a message names is not put into it"},
 	"branch":     {"string", "with view=model: a message that is to be shown, whatever replaced it"},
@@ -43,7 +43,7 @@ var queryParams = map[string]struct{ kind, doc string }{
 	"since":      {"string", "version token; absent: from the beginning"},
 	"wait":       {"string", "wait so long for something to list, like 30s; at most 5m"},
 	"missing":    {"string", "if the node lacks a large value: mark gives a placeholder and missing_files, fail gives 503 file_away"},
-	"brief":      {"boolean", "true: a write is answered without a body; in a page the version of each item is empty, in a run of digests that of the space"},
+	"brief":      {"boolean", "true: a write is answered without a body, or with its view alone; in a page the version of each item is empty, in a run of digests that of the space"},
 	"signals":    {"boolean", "false: changes only"},
 	"at":         {"string", "core for any core node, or the name of one: its digest, asked for over the link"},
 	"through":    {"string", "the last session of the run; absent: as many as fit"},
@@ -111,6 +111,7 @@ func describe(routes []route) description {
 			s.AdditionalProperties = true
 		}
 	}
+	describeView(registry)
 	text, err := json.Marshal(doc)
 	if err != nil {
 		panic("httpapi: want an OpenAPI document that encodes, have " + err.Error())

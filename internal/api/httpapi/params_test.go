@@ -58,6 +58,10 @@ func TestMisspeltParameters(t *testing.T) {
 			}
 		}
 		method, path, _ := strings.Cut(fill.Replace(call), " ")
+		view := ""
+		if method == "POST" && strings.HasSuffix(path, "/messages") {
+			view = "&view=model" // an append has most of its parameters only beside this one
+		}
 		for _, name := range known {
 			if len(name) < 4 {
 				continue
@@ -66,7 +70,7 @@ func TestMisspeltParameters(t *testing.T) {
 			for _, wrong := range []string{
 				name[:n-1], name + "s", name[:n-2] + name[n-1:] + name[n-2:n-1], strings.ToUpper(name), "_" + name, name + "[]",
 			} {
-				w := f.do(request(method, path+"?"+wrong+"=1", ""))
+				w := f.do(request(method, path+"?"+wrong+"=1"+view, ""))
 				p := decode[httpapi.Problem](t, w)
 				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != wrong || p.Hint != "use "+name {
 					t.Errorf("%s with %s: %d %s, want bad_query and the hint %q", call, wrong, w.Code, w.Body, "use "+name)

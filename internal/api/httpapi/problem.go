@@ -235,10 +235,10 @@ func asProblem(err error) *Problem {
 	return p
 }
 
-// writeProblem answers with err. Details of what is the node's own fault go to
+// reportProblem returns err for the client. Details of what is the node's own fault go to
 // the log; that it is short of something is told once, as a degraded mode, and
 // not by each of the thousands of requests that it turns away.
-func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err error) {
+func reportProblem(r *http.Request, log *slog.Logger, err error) *Problem {
 	err = cutShort(r.Context(), err)
 	p := asProblem(err)
 	if id := r.PathValue("session"); id != "" && errors.Is(err, session.ErrNoSession) {
@@ -252,6 +252,12 @@ func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err 
 			slog.String("method", r.Method), slog.String("path", r.URL.Path),
 			slog.String("code", p.Code), slog.String("err", err.Error()))
 	}
+	return p
+}
+
+// writeProblem answers with err.
+func writeProblem(w http.ResponseWriter, r *http.Request, log *slog.Logger, err error) {
+	p := reportProblem(r, log, err)
 	abortIfBegun(w)
 	h := w.Header()
 	h.Set("Content-Type", "application/problem+json")

@@ -76,7 +76,7 @@ func (a *api) mount() {
 
 // serving wraps a route's handler: Accept, errors, counters.
 func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
-	marks := slices.Contains(rt.query, "missing")
+	marks := slices.Contains(rt.query, "missing") && !rt.write // an append marks only in its view
 	return func(w http.ResponseWriter, r *http.Request) {
 		begun, status := time.Now(), rt.status
 		if name := r.PathValue("rollout"); name != "" {
@@ -93,7 +93,7 @@ func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
 		if err == nil && rt.destroys {
 			err = checkDestructive(r, &rt)
 		} else if err == nil {
-			r, err = checkParams(w, r, rt.query)
+			r, err = checkParams(w, r, rt.paramsOf(r))
 		}
 		if err == nil && marks {
 			r, err = marking(r, rt.name)

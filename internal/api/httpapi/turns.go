@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"encoding/json"
 	"math"
 	"net/http"
@@ -27,19 +28,28 @@ type modelPage struct {
 
 // listForModel answers a call for view=model.
 func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id string, mq service.MessageQuery, brief bool) error {
-	mq.Allowance = a.allowance(w, viewCopies)
-	p, err := a.svc.ModelView(r.Context(), space, id, mq)
+	page, err := a.modelListing(r.Context(), w, space, id, mq, brief)
 	if err != nil {
-		return badPage(err)
+		return err
+	}
+	return reply(w, http.StatusOK, page)
+}
+
+// modelListing reads the model view, as a value for [encoder.encode].
+func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id string, mq service.MessageQuery, brief bool) (any, error) {
+	mq.Allowance = a.allowance(w, viewCopies)
+	p, err := a.svc.ModelView(ctx, space, id, mq)
+	if err != nil {
+		return nil, badPage(err)
 	}
 	page := modelPage{System: p.System, Next: p.Next, Tokens: p.Tokens, LastRole: p.Last, Open: p.Open, Left: p.Left, Missing: p.MissingFiles}
 	if page.Version, err = a.pageVersions(space, id, p.Messages, brief); err != nil {
-		return err
+		return nil, err
 	}
 	if mq.For == "" {
-		return reply(w, http.StatusOK, listing{p.Messages, &page})
+		return listing{p.Messages, &page}, nil
 	}
-	return reply(w, http.StatusOK, wireListing{p.Wire, &page})
+	return wireListing{p.Wire, &page}, nil
 }
 
 // openTools lists the tool calls that are to be run now.

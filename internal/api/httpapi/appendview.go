@@ -1,0 +1,170 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"reflect"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// appendQuery are the parameters of an append. All after the first two describe the view.
+var appendQuery = []string{"brief", "view", "limit", "after", "repair", "last", "tokens", "step", "explain", "for", "system", "files", "branch", "missing"}
+
+// paramsOf returns the parameters that a request may have. An append without a view ignores those of the view and
+// names like them, such as a proxy's "token".
+func (rt *route) paramsOf(r *http.Request) []string {
+	if rt.name == "append-messages" && !wantsView(r) {
+		return appendQuery[:2]
+	}
+	return rt.query
+}
+
+// wantsView reports whether an append has the parameter "view". It decodes the query only if that has escapes.
+func wantsView(r *http.Request) bool {
+	raw := r.URL.RawQuery
+	return strings.HasPrefix(raw, "view=") || strings.Contains(raw, "&view=") || strings.Contains(raw, "%") && r.URL.Query().Has("view")
+}
+
+// viewRequest is the read that follows an append.
+type viewRequest struct {
+	query service.MessageQuery
+	brief bool
+	marks bool // see [marking]
+}
+
+// readViewRequest refuses bad parameters, and a client that may not read the session.
+func readViewRequest(r *http.Request) (viewRequest, error) {
+	q := newQuery(r)
+	v := viewRequest{
+		query: service.MessageQuery{Limit: q.limit(), After: q.str("after"), Explain: q.oneOf("explain", "false", "true") == "true"},
+		brief: q.brief(), marks: q.oneOf("missing", "mark", "fail") == "mark",
+	}
+	if q.values.Get("view") != "model" {
+		q.fail("view", "model")
+	}
+	if after := v.query.After; after != "" && checkName(after, "after") != nil {
+		q.fail("after", "a message id")
+	}
+	q.view(&v.query)
+	return v, cmp.Or(q.err, may(whoOf(r), toRead, r.PathValue("space"), called(r)))
+}
+
+// appendAndView serves an append with view=model. After the write, a failure of the read is only a member of the answer.
+func (a *api) appendAndView(w http.ResponseWriter, r *http.Request) error {
+	view, err := readViewRequest(r)
+	if err != nil {
+		return err
+	}
+	ans, batch, err := a.writeMessages(w, r, view.brief, func(b []byte) (session.Append, bool, error) {
+		add, batch, err := readAppend(b)
+		if err == nil && !batch && !view.brief {
+			err = checkViewMembers(&add.Messages[0])
+		}
+		return add, batch, err
+	})
+	if err != nil {
+		return err
+	}
+	accountOf(w).leavePlace() // the read may wait for the core
+	var written any = struct{}{}
+	if !view.brief {
+		if written, err = messagesBody(&ans, batch); err != nil {
+			return err
+		}
+	}
+	e := encoders.Get().(*encoder)
+	defer e.release()
+	if err := e.encode(written); err != nil {
+		return fmt.Errorf("encode answer: %w", err)
+	}
+	if e.buf.Truncate(e.buf.Len() - len("}\n")); !view.brief {
+		e.buf.WriteByte(',')
+	}
+	end := e.buf.Len()
+	if err := a.encodeView(w, r, e, &view); err != nil {
+		e.buf.Truncate(end)
+		err = cmp.Or(tokenwatch.Ended(r.Context()), visitOf(r).judge(err))
+		if err := e.encodeLast(`"view_error":`, reportProblem(r, a.log, err)); err != nil {
+			return err
+		}
+	}
+	if err := keepAnswer(w, e.buf.Len()); err != nil {
+		return err
+	}
+	_, status := writeStatus(w, &ans, http.StatusCreated)
+	send(w, status, "application/json", e.buf.Bytes())
+	return nil
+}
+
+// checkViewMembers refuses a message whose own members could be taken for the view in the answer.
+func checkViewMembers(d *session.Draft) error {
+	if len(d.More) == 0 {
+		return nil
+	}
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(d.More, &members); err != nil {
+		return fmt.Errorf("read the members of a message: %w", err)
+	}
+	for _, name := range []string{"view", "view_error"} {
+		if members[name] != nil {
+			return problem("invalid_body", `the answer needs the name %s; send this message in {"messages":[…]}`, name).at(name)
+		}
+	}
+	return nil
+}
+
+// encodeView reads the view and ends the answer with it.
+func (a *api) encodeView(w http.ResponseWriter, r *http.Request, e *encoder, view *viewRequest) error {
+	page, err := a.modelListing(view.context(r), w, r.PathValue("space"), r.PathValue("session"), view.query, view.brief)
+	if err != nil {
+		return err
+	}
+	if err := e.encodeLast(`"view":`, page); err != nil {
+		return err
+	}
+	// The answer to a write is sent also after the end of its token, but must not show the session then.
+	if err := cmp.Or(tokenwatch.Ended(r.Context()), accountOf(w).reserveAnswer(e.buf.Len())); err != nil {
+		return err
+	}
+	detailsOf(r.Context()).viewed = true
+	return nil
+}
+
+func (v *viewRequest) context(r *http.Request) context.Context {
+	if v.marks {
+		return service.WithMarks(r.Context(), service.PagePatience)
+	}
+	return r.Context()
+}
+
+// encodeLast writes the last member of an object, and closes the object.
+func (e *encoder) encodeLast(name string, value any) error {
+	e.buf.WriteString(name)
+	if err := e.encode(value); err != nil {
+		return fmt.Errorf("encode answer: %w", err)
+	}
+	e.buf.Truncate(e.buf.Len() - len("\n"))
+	e.buf.WriteString("}\n")
+	return nil
+}
+
+// describeView adds the members of the view to the answers of an append.
+func describeView(registry huma.Registry) {
+	view, failure := registry.Schema(reflect.TypeFor[messagesPage](), true, ""), registry.Schema(reflect.TypeFor[Problem](), true, "")
+	view.Description = "of an append with view=model: what GET …/messages gives after the write; with brief=true the only member"
+	failure.Description = "in place of view: the messages are stored, but the view could not be read"
+	for _, name := range []string{"MessageAnswer", "MessagesAnswer"} {
+		if s := registry.Map()[name]; s != nil {
+			s.Properties["view"], s.Properties["view_error"] = view, failure
+		}
+	}
+}
