@@ -4,8 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -91,5 +94,40 @@ func TestAppendOutlastsAFailedView(t *testing.T) {
 			t.Errorf("append = %d %s, want 201 with view_error", w.Code, w.Body)
 		}
 		f.must(t, "GET", at("s-1", "messages/"+brief), "")
+	}
+}
+
+// lateView is a node that returns the model view only when the request has ended.
+type lateView struct{ service.Service }
+
+func (s lateView) ModelView(ctx context.Context, space, id string, q service.MessageQuery) (session.ModelPage, error) {
+	<-ctx.Done()
+	return s.Service.ModelView(context.WithoutCancel(ctx), space, id, q)
+}
+
+func TestAppendShowsNoViewAfterItsToken(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f, k := newFixture(t), newTokens()
+		f.h = httpapi.NewServer(lateView{f.svc}, httpapi.Options{Tokens: k}).HTTP.Handler
+		time.AfterFunc(time.Second, func() { k.pass(24 * time.Hour) })
+		w := f.must(t, "POST", at("s-1", "messages?view=model"), hello, "Authorization", "Bearer "+k.of("write:default"))
+		if got := decode[viewedAnswer](t, w); w.Code != 201 || got.View != nil || got.Error == nil || got.Error.Code != "token_expired" {
+			t.Errorf("append = %d %s, want 201 with token_expired", w.Code, w.Body)
+		}
+	})
+}
+
+func TestAppendWithAViewIsAuditedAsARead(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	log, lines := auditLog(t)
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Audit: log}).HTTP.Handler
+	f.must(t, "POST", sessionsURL, `{"id":"unread"}`)
+	f.must(t, "POST", at("unread", "messages"), hello)
+	f.must(t, "POST", at("s-1", "messages?view=model"), hello)
+	log.Flush()
+	if got := lines(); len(got) != 1 || got[0].Kind != audit.KindRead || got[0].Session != "s-1" {
+		t.Errorf("the log has %+v, want one read of s-1", got)
 	}
 }

@@ -4,8 +4,23 @@ import (
 	lists "container/list"
 	"net"
 	"net/http"
+	"strconv"
+	"strings"
 	"sync"
+	"time"
 )
+
+// tellKeepAlive tells a client that asks to keep its connection how long the connection may be idle. Without the header,
+// the fetch of Node closes a connection after 4 s. The margin lets the client close before the node does.
+func tellKeepAlive(next http.Handler) http.Handler {
+	value := "timeout=" + strconv.Itoa(wholeSeconds(idleTimeout-10*time.Second))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if asked := r.Header["Connection"]; len(asked) == 1 && strings.EqualFold(asked[0], "keep-alive") {
+			w.Header().Set("Keep-Alive", value)
+		}
+		next.ServeHTTP(w, r)
+	})
+}
 
 // idleConns ends the connection that has been idle for longest when there are too many:
 // each takes memory and a file descriptor that others may need.

@@ -103,7 +103,7 @@ func NewServer(svc service.Service, o Options) *Server {
 	a := newAPI(svc, o)
 	clients := cmp.Or(o.MaxClients, service.MaxConns)
 	return &Server{Clients: a.hub, api: a, HTTP: &http.Server{
-		Handler:           shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded())),
+		Handler:           tellKeepAlive(shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded()))),
 		ReadHeaderTimeout: HeaderTimeout,
 		ReadTimeout:       BodyTimeout,
 		WriteTimeout:      AnswerTimeout,
