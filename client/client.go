@@ -26,11 +26,12 @@ import (
 const (
 	firstPause     = 50 * time.Millisecond
 	longestPause   = 2 * time.Second
-	longestAsked   = 5 * time.Second  // that a node may ask to wait
-	unheardRounds  = 6                // that a refusal is doubted while some node does not answer: some seconds
-	dialPatience   = 5 * time.Second  // until a connection stands
-	answerPatience = 30 * time.Second // until an answer begins
-	maxAnswerBytes = 512 << 20        // several times a page, a whole context, or a file of the usual limit
+	longestAsked   = 5 * time.Second   // that a node may ask to wait
+	unheardRounds  = 6                 // that a refusal is doubted while some node does not answer: some seconds
+	dialPatience   = 5 * time.Second   // until a connection stands
+	answerPatience = 30 * time.Second  // until an answer begins
+	idlePatience   = 110 * time.Second // until an unused connection is closed; a node waits for 120 s
+	maxAnswerBytes = 512 << 20         // several times a page, a whole context, or a file of the usual limit
 	problemBytes   = 64 << 10
 	maxIdle        = 1024 // connections that are kept; there are as many as calls were made at a time
 )
@@ -80,7 +81,7 @@ func New(nodes ...string) (*Client, error) {
 	if t.TLSClientConfig != nil {
 		t.TLSClientConfig.NextProtos = nil // the copy offers HTTP/2
 	}
-	t.MaxIdleConns, t.MaxIdleConnsPerHost = 0, maxIdle
+	t.MaxIdleConns, t.MaxIdleConnsPerHost, t.IdleConnTimeout = 0, maxIdle, idlePatience
 	// A connection whose other end vanished is noticed in 20 s, also while nothing is said.
 	t.DialContext = (&net.Dialer{Timeout: dialPatience, KeepAliveConfig: net.KeepAliveConfig{
 		Enable: true, Idle: 5 * time.Second, Interval: 5 * time.Second, Count: 3,

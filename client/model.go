@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
 	"net/url"
 	"strconv"
 
@@ -40,6 +42,11 @@ func (s *Session) ForModel(ctx context.Context, api string, tokens int) (ModelPa
 
 // ModelView reads the end of the conversation for a model.
 func (s *Session) ModelView(ctx context.Context, query ModelQuery) (ModelPage, error) {
+	var page ModelPage
+	return page, s.get(ctx, "/messages?"+query.encode(), &page)
+}
+
+func (query ModelQuery) encode() string {
 	q := url.Values{"view": {"model"}, "for": {query.API}, "tokens": {strconv.Itoa(query.Tokens)}}
 	if query.Step != 0 {
 		q.Set("step", strconv.Itoa(query.Step))
@@ -47,20 +54,68 @@ func (s *Session) ModelView(ctx context.Context, query ModelQuery) (ModelPage, e
 	if query.SystemInPlace {
 		q.Set("system", "in_place")
 	}
-	var page ModelPage
-	return page, s.get(ctx, "/messages?"+q.Encode(), &page)
+	return q.Encode()
 }
 
 // AppendAnswer appends what a model's API gave, as it came: a message, or a list of
 // such.
 func (s *Session) AppendAnswer(ctx context.Context, answer json.RawMessage) error {
-	var body any = answer
-	if len(answer) > 0 && answer[0] == '[' {
-		body = map[string]json.RawMessage{"messages": answer}
-	}
-	call, err := s.post("/messages", body)
+	call, err := s.appendingAnswer(answer)
 	if err != nil {
 		return err
 	}
 	return s.client.Do(ctx, call.withoutEcho(), nil)
+}
+
+func (s *Session) appendingAnswer(answer json.RawMessage) (Call, error) {
+	var body any = answer
+	if len(answer) > 0 && answer[0] == '[' {
+		body = map[string]json.RawMessage{"messages": answer}
+	}
+	return s.post("/messages", body)
+}
+
+// ErrViewFailed says that an append is stored, but the conversation could not be read after it. The error also wraps
+// the cause. Call [Session.ModelView] later, and do not append again.
+var ErrViewFailed = errors.New("the messages are stored, but the conversation could not be read")
+
+// AppendForModel is [Session.Append] and then [Session.ModelView], in one request. If the node is older than 0.4.0 or
+// its read fails, a second request reads the page. If that fails too, the error is [ErrViewFailed].
+func (s *Session) AppendForModel(ctx context.Context, d Draft, query ModelQuery) (ModelPage, error) {
+	call, err := s.appending(d)
+	if err != nil {
+		return ModelPage{}, err
+	}
+	return s.appendAndView(ctx, call, query)
+}
+
+// AppendAnswerForModel is [Session.AppendForModel] for what [Session.AppendAnswer] takes.
+func (s *Session) AppendAnswerForModel(ctx context.Context, answer json.RawMessage, query ModelQuery) (ModelPage, error) {
+	call, err := s.appendingAnswer(answer)
+	if err != nil {
+		return ModelPage{}, err
+	}
+	return s.appendAndView(ctx, call, query)
+}
+
+func (s *Session) appendAndView(ctx context.Context, call Call, query ModelQuery) (ModelPage, error) {
+	call = call.withoutEcho()
+	call.Path += "&" + query.encode()
+	got, err := s.client.do(ctx, call, s.client.Tries)
+	if err != nil {
+		return ModelPage{}, err
+	}
+	// An older node sends no body, or echoes the message, which has an id and may have a member "view" of its own.
+	var answer struct {
+		ID   string
+		View *ModelPage
+	}
+	if got.decode(&answer) == nil && answer.ID == "" && answer.View != nil {
+		return *answer.View, nil
+	}
+	page, err := s.ModelView(ctx, query)
+	if err != nil {
+		return ModelPage{}, fmt.Errorf("%w: %w", ErrViewFailed, err)
+	}
+	return page, nil
 }

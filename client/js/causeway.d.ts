@@ -224,6 +224,11 @@ export class Problem extends Error {
   regions?: { region: string; urls: string[] }[];
 }
 
+/** An append is stored, but the conversation could not be read after it. Call forModel later, and do not append again. */
+export class ViewFailed extends Error {
+  constructor(cause: unknown);
+}
+
 /** No node could answer; the same may succeed later. */
 export class Unavailable extends Error {
   constructor(cause: unknown, after?: number, problem?: Problem);
@@ -322,6 +327,12 @@ export class Session {
   /** With an id of your choice it is appended once, however often and wherever you try. */
   append(message: NewMessage, options?: WriteOptions): Promise<Message>;
   append(messages: NewMessage[], options?: WriteOptions): Promise<{ messages: Message[]; version: Version }>;
+  /**
+   * append and then forModel, in one request. If the node is older than 0.4.0 or its read fails, a second request reads
+   * the page. If that fails too, the error is a ViewFailed.
+   */
+  appendForModel(message: NewMessage | NewMessage[], api: Parameters<Session["forModel"]>[0],
+    query?: Record<string, string | number | boolean>, options?: WriteOptions): ReturnType<Session["forModel"]>;
   editMessage(id: string, body: { content: Json; metadata?: Json }, options?: WriteOptions): Promise<Message>;
   redact(id: string, options?: WriteOptions): Promise<Message>;
   move(to: "active" | "paused" | "ended" | "reopened", options?: WriteOptions): Promise<SessionDocument>;

@@ -46,6 +46,14 @@ export class Unavailable extends Error {
   }
 }
 
+/** An append is stored, but the conversation could not be read after it. */
+export class ViewFailed extends Error {
+  constructor(cause) {
+    super(`the messages are stored, but the conversation could not be read: ${cause?.message ?? cause}`, { cause });
+    this.name = "ViewFailed";
+  }
+}
+
 export class Client extends EventTarget {
   space;
   actor;
@@ -242,17 +250,19 @@ export class Client extends EventTarget {
    * @param {string} node
    * @param {any} call
    */
-  async #ask(node, { method, path, body, key, actor, durability, version, signal, brief, seen, onAnswer }) {
+  async #ask(node, { method, path, body, key, actor, durability, version, signal, brief, view, seen, onAnswer }) {
     const limit = AbortSignal.timeout(ANSWER + Math.ceil((body?.length ?? 0) / SLOWEST));
     const stop = AbortSignal.any([limit, this.#closed.signal, signal].filter(Boolean));
     const headers = { ...bearer(await this.#pass(node, stop)), "Content-Type": body && "application/json", "Idempotency-Key": key,
       "Causeway-Actor": actor && bytes(actor), "Causeway-Durability": durability, "If-Match": version, "Causeway-Version": seen };
     for (const name in headers) if (!headers[name]) delete headers[name];
-    const response = await fetch(node + path + (brief ? "?brief=true" : ""), { method, headers: checked(headers), body, signal: stop });
+    const query = brief ? "?brief=true" + (view ? "&" + view : "") : "";
+    const response = await fetch(node + path + query, { method, headers: checked(headers), body, signal: stop });
     onAnswer?.({ node, behind: response.headers.has("Causeway-Behind") });
     if (brief && response.ok && response.headers.has("Causeway-Version")) {
-      await response.arrayBuffer(); // nodes of earlier versions send the echo all the same
-      return { version: response.headers.get("Causeway-Version") };
+      const text = await response.text(); // nodes of earlier versions send the echo all the same
+      const said = view && text ? JSON.parse(text) : {}; // an echo has an id, and may have a member "view" of its own
+      return { version: response.headers.get("Causeway-Version"), ...(said.view && !said.id && { view: said.view }) };
     }
     const answer = await (response.status === 413 ? response.json().catch(() => ({})) : response.json());
     // Each write that a node has made has a version. A call that was claimed before is answered without a write.
@@ -447,6 +457,16 @@ export class Session {
     const body = Array.isArray(message) ? { messages: message.map(named) } : named(message);
     const key = body.id && `message:${body.id}`; // trying it again is no new message, in whatever program
     return this.#write("append", "POST", this.#path("messages"), body, { ...(key && { key }), ...options });
+  }
+
+  async appendForModel(message, api, query = {}, options = undefined) {
+    const view = String(new URLSearchParams({ view: "model", for: api, ...query }));
+    const answer = await this.append(message, { ...options, brief: true, view });
+    try {
+      return answer.view ?? await this.#client.call("GET", `${this.#path("messages")}?${view}`, { seen: answer.version });
+    } catch (error) {
+      throw new ViewFailed(error);
+    }
   }
 
   editMessage(id, body, options) { return this.#write("edit", "PATCH", this.#path("messages", id), body, options); }

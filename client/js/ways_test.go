@@ -38,6 +38,12 @@ func TestPaths(t *testing.T) {
 	runNode(t, "testdata/paths.mjs", "causeway.js", "history.js")
 }
 
+// TestViews: an append gives the model view at new and old nodes, as in the other languages.
+func TestViews(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/views.mjs", "causeway.js", "../testdata/views.json")
+}
+
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
 	node := need.Tool(t, "node")

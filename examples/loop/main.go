@@ -44,11 +44,9 @@ func main() {
 
 // answer goes on until the model has said something and calls no tool.
 func answer(ctx context.Context, s *client.Session, m model, errands string) error {
-	for {
-		page, err := s.ModelView(ctx, client.ModelQuery{API: m.api, Tokens: 100_000, Step: 50_000})
-		if err != nil || page.LastRole == "assistant" && len(page.Open) == 0 {
-			return err
-		}
+	query := client.ModelQuery{API: m.api, Tokens: 100_000, Step: 50_000}
+	page, err := s.ModelView(ctx, query)
+	for err == nil && (page.LastRole != "assistant" || len(page.Open) > 0) {
 		for _, call := range page.Open {
 			tool, err := s.Claim(ctx, call.ID) // from here on no other agent runs it
 			if err != nil {
@@ -66,14 +64,16 @@ func answer(ctx context.Context, s *client.Session, m model, errands string) err
 			}
 		}
 		if len(page.Open) > 0 {
-			continue // the results are in the next page
+			page, err = s.ModelView(ctx, query) // with the results
+			continue
 		}
 		said, err := m.ask(ctx, page)
 		if err != nil {
 			return err
 		}
-		if err := s.AppendAnswer(ctx, said); err != nil {
+		if page, err = s.AppendAnswerForModel(ctx, said, query); err != nil {
 			return err
 		}
 	}
+	return err
 }

@@ -115,7 +115,7 @@ async def main(flags: argparse.Namespace) -> None:
     connect = partial(AsyncClient, flags.causeway, token=token, history_bytes=flags.history_mib << 20)
     async with AsyncExitStack() as stack:
         client = await stack.enter_async_context(connect())
-        with_aiohttp = await stack.enter_async_context(connect(aiohttp=True))
+        with_httpx2 = await stack.enter_async_context(connect(aiohttp=False))
         redis = await stack.enter_async_context(Redis.from_url(f"redis://{flags.redis}"))
         settings = await redis.config_get("append*")
         if (settings["appendonly"], settings["appendfsync"]) != ("yes", "always"):
@@ -123,7 +123,7 @@ async def main(flags: argparse.Namespace) -> None:
         database = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=flags.dir))) / "sessions.db"
         stores: Stores = {
             "causeway": lambda id: CausewaySession(id, client, space=flags.space),
-            "causeway-aiohttp": lambda id: CausewaySession(id + "-aiohttp", with_aiohttp, space=flags.space),
+            "causeway-httpx2": lambda id: CausewaySession(id + "-httpx2", with_httpx2, space=flags.space),
             "redis": lambda id: RedisSession(id, redis_client=redis),
             "sqlite": lambda id: stack.enter_context(closing(SQLiteSession(id, database))),
         }

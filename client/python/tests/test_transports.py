@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import os
 import socket
+import ssl
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -16,7 +17,7 @@ from fake import Handler, Request, serve
 
 from causeway_sync import AsyncClient, Unreachable, _http
 
-pytestmark = pytest.mark.parametrize("aiohttp", [False, True])
+pytestmark = pytest.mark.parametrize("aiohttp", [False, True, None])
 
 
 @pytest.fixture
@@ -34,7 +35,9 @@ def url(asked: list[Request]) -> Iterator[str]:
         yield address
 
 
-async def test_a_proxy_is_used(aiohttp: bool, url: str, asked: list[Request], monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_proxy_is_used(
+    aiohttp: bool | None, url: str, asked: list[Request], monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("http_proxy", url)
     monkeypatch.setenv("no_proxy", "")
     far = url.replace("127.0.0.1", "127.1")  # the same server, by a name that does not count as local
@@ -44,27 +47,28 @@ async def test_a_proxy_is_used(aiohttp: bool, url: str, asked: list[Request], mo
     assert [request.path for request in asked] == [far + "/a", "/a"]
 
 
-async def test_a_password_in_the_address_is_sent(aiohttp: bool, url: str, asked: list[Request]) -> None:
+async def test_a_password_in_the_address_is_sent(aiohttp: bool | None, url: str, asked: list[Request]) -> None:
     async with AsyncClient(url.replace("//", "//a:b@"), token="t", aiohttp=aiohttp, timeout=0) as client:
         await client.call("GET", "/a")
     assert asked[0].headers["authorization"] == "Basic YTpi"
 
 
-async def test_the_cookie_of_a_balancer_is_sent_back(aiohttp: bool, url: str, asked: list[Request]) -> None:
+async def test_the_cookie_of_a_balancer_is_sent_back(aiohttp: bool | None, url: str, asked: list[Request]) -> None:
     async with AsyncClient(url, aiohttp=aiohttp) as client:
         for _ in range(2):
             await client.call("GET", "/a")
-    assert asked[1].headers["cookie"] == "node=a/b="
+        await client.call("POST", "/a", bytes(64 << 10))  # always with httpx2
+    assert [request.headers["cookie"] for request in asked[1:]] == ["node=a/b="] * 2
 
 
 @pytest.mark.parametrize(("path", "token"), [("/moved", "t"), ("/a", "t\n")])
-async def test_redirects_and_unsendable_tokens_fail(aiohttp: bool, url: str, path: str, token: str) -> None:
+async def test_redirects_and_unsendable_tokens_fail(aiohttp: bool | None, url: str, path: str, token: str) -> None:
     async with AsyncClient(url, token=token, aiohttp=aiohttp, timeout=0) as client:
         with pytest.raises(Unreachable):
             await client.call("GET", path)
 
 
-async def test_a_token_is_fetched_again_after_an_error_of_httpx2(aiohttp: bool, url: str) -> None:
+async def test_a_token_is_fetched_again_after_an_error_of_httpx2(aiohttp: bool | None, url: str) -> None:
     errors = [httpx2.ConnectError("the issuer is away")]
 
     def token() -> str:
@@ -76,7 +80,7 @@ async def test_a_token_is_fetched_again_after_an_error_of_httpx2(aiohttp: bool, 
         assert await client.call("GET", "/a") == {}
 
 
-async def test_a_call_outlasts_a_close(aiohttp: bool, url: str) -> None:
+async def test_a_call_outlasts_a_close(aiohttp: bool | None, url: str) -> None:
     async def token() -> str:
         await client.aclose()
         return "t"
@@ -86,7 +90,9 @@ async def test_a_call_outlasts_a_close(aiohttp: bool, url: str) -> None:
 
 
 @pytest.mark.parametrize("size", [48 << 10, 1 << 20])
-async def test_a_node_that_does_not_read_is_left(aiohttp: bool, size: int, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_node_that_does_not_read_is_left(
+    aiohttp: bool | None, size: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setattr(_http, "TIMEOUT", httpx2.Timeout(0.1, connect=5))
     with socket.create_server(("127.0.0.1", 0)) as deaf:
         deaf.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
@@ -96,15 +102,73 @@ async def test_a_node_that_does_not_read_is_left(aiohttp: bool, size: int, monke
                 await asyncio.wait_for(client.call("POST", "/a", bytes(size)), 20)
 
 
-def test_a_program_need_not_close_its_client(aiohttp: bool, url: str) -> None:
+def test_a_program_need_not_close_its_client(aiohttp: bool | None, url: str) -> None:
     program = f"""
 import asyncio, sys
 from causeway_sync import AsyncClient
 client = AsyncClient({url!r}, aiohttp={aiohttp})
 for _ in range(2):
     asyncio.run(client.call("GET", "/a"))
-assert ("aiohttp" in sys.modules) == {aiohttp}
+assert ("aiohttp" in sys.modules) == {aiohttp is not False}
+asyncio.run(AsyncClient({url!r}, aiohttp={aiohttp}).call("GET", "/a"))
+asyncio.new_event_loop().run_until_complete(client.call("GET", "/a"))
 """
     env = {**os.environ, "PYTHONPATH": str(Path(__file__).parents[1] / "src")}
     done = subprocess.run([sys.executable, "-c", program], env=env, capture_output=True, text=True, timeout=120)
     assert (done.returncode, done.stderr) == (0, "")
+
+
+async def test_aiohttp_is_the_default(aiohttp: bool | None, url: str, asked: list[Request]) -> None:
+    async with AsyncClient(url, aiohttp=aiohttp) as client:
+        await client.call("GET", "/a")
+    assert ("aiohttp" in asked[0].headers["user-agent"]) == (aiohttp is not False)
+
+
+async def test_a_transport_of_the_program_is_used(
+    aiohttp: bool | None, url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    mock = httpx2.MockTransport(lambda _: httpx2.Response(200, json="mocked"))
+    async with AsyncClient(url, aiohttp=aiohttp) as client:
+        monkeypatch.setattr(httpx2.AsyncHTTPTransport, "handle_async_request", mock.handle_async_request)
+        assert await client.call("GET", "/a") == ({} if aiohttp else "mocked")
+
+
+async def test_a_cancelled_call_closes_its_connection(aiohttp: bool | None) -> None:
+    accepted: asyncio.Queue[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = asyncio.Queue()
+    node = await asyncio.start_server(lambda *ends: accepted.put_nowait(ends), "127.0.0.1", 0)
+    url = f"http://127.0.0.1:{node.sockets[0].getsockname()[1]}"
+    async with asyncio.timeout(20), node, AsyncClient(url, aiohttp=aiohttp) as client:
+        call = asyncio.create_task(client.call("GET", "/a"))
+        reader, writer = await accepted.get()
+        await reader.readuntil(b"\r\n\r\n")
+        call.cancel()
+        with pytest.raises(asyncio.CancelledError):
+            await call
+        assert await reader.read() == b""
+        writer.close()
+
+
+@pytest.fixture
+def certificate(tmp_path: Path) -> Path:
+    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout node.key -out node.pem"
+    names = ["-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1"]
+    subprocess.run([*command.split(), *names], cwd=tmp_path, check=True, capture_output=True)
+    return tmp_path / "node.pem"
+
+
+async def test_only_a_trusted_node_is_asked(aiohttp: bool | None, certificate: Path) -> None:
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(certificate, certificate.with_suffix(".key"))
+
+    async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        await reader.readuntil(b"\r\n\r\n")
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}")
+        writer.close()
+
+    async with await asyncio.start_server(answer, "127.0.0.1", 0, ssl=tls) as node:
+        url = f"https://127.0.0.1:{node.sockets[0].getsockname()[1]}"
+        async with AsyncClient(url, aiohttp=aiohttp, timeout=0, trust=certificate) as client:
+            assert await client.call("GET", "/a") == {}
+        async with AsyncClient(url, aiohttp=aiohttp, timeout=0) as client:
+            with pytest.raises(Unreachable, match="CERTIFICATE_VERIFY_FAILED"):
+                await client.call("GET", "/a")

@@ -12,7 +12,7 @@ import (
 
 const (
 	sdkMessages = 200
-	aiohttpEdge = "edge, `aiohttp=True`"
+	httpx2Edge  = "edge, `aiohttp=False`"
 )
 
 func sdkTitle(sessions int) string {
@@ -51,7 +51,7 @@ func pythonPart(ctx context.Context, s *stage) error {
 	for _, sessions := range []int{1, clients} {
 		sec := section{title: sdkTitle(sessions)}
 		for _, store := range [][2]string{
-			{"causeway", plainEdge}, {"causeway-aiohttp", aiohttpEdge}, {"redis", localRedis}, {"sqlite", "SQLite"},
+			{"causeway", plainEdge}, {"causeway-httpx2", httpx2Edge}, {"redis", localRedis}, {"sqlite", "SQLite"},
 		} {
 			i := slices.IndexFunc(told.Rows, func(r sdkRow) bool { return r.Store == store[0] && r.Sessions == sessions })
 			if i < 0 {

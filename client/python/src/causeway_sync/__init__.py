@@ -11,7 +11,7 @@
 from ._answer import Answer, AsyncAnswer
 from ._async_client import AsyncClient, AsyncSession
 from ._client import Client, Session
-from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable
+from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox, Sent
 from ._session import apply_edits
@@ -61,6 +61,7 @@ __all__ = [
     "Tool",
     "Turn",
     "Unreachable",
+    "ViewFailed",
     "apply_edits",
     "incomplete",
     "missed_takeover",

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import socket
 import ssl
 import time
+import weakref
 from collections.abc import AsyncGenerator, Sequence
 from urllib.parse import quote, urlsplit
 from urllib.request import getproxies, proxy_bypass
 
 import aiohttp
+import httpx2
 from yarl import URL
 
 from . import _http
@@ -34,36 +37,58 @@ class Connections:
 
     def __init__(self, nodes: Sequence[str], verify: ssl.SSLContext | bool) -> None:
         self._nodes = set(filter(is_plain, nodes))
-        self._life = _session_of_loop(verify)
+        self._verify = verify
+        self._life: AsyncGenerator[aiohttp.ClientSession, None] | None = None
         self._session: aiohttp.ClientSession | None = None
 
     def takes(self, node: str, content: bytes | None) -> bool:
         """Whether aiohttp makes a request as httpx2 would."""
         return node in self._nodes and len(content or b"") <= MOST_BODY
 
-    async def send(self, step: Ask, content: bytes | None, token: str | None) -> Outcome:
-        self._session = self._session or await anext(self._life)
+    async def send(self, step: Ask, content: bytes | None, token: str | None, cookies: httpx2.Cookies) -> Outcome:
+        """Makes a request with the cookies of httpx2, so that a balancer takes both libraries for one client."""
+        if not self._session or self._session.closed:
+            self._life = _session_of_loop(self._verify)
+            self._session = await anext(self._life)
+            weakref.finalize(self, self._session.detach)  # or aiohttp logs an error for a client that was not closed
         headers = step.headers()
         if token:
             headers["Authorization"] = "Bearer " + token
         method, url = step.call.method, URL(step.node + quote(step.call.path, safe=IN_URLS), encoded=True)
+        if cookies and (cookie := httpx2.Request(method, str(url), cookies=cookies).headers.get("cookie")):
+            headers["Cookie"] = cookie
         try:
             async with self._session.request(method, url, data=content, headers=headers, allow_redirects=False) as got:
+                if "set-cookie" in got.headers:
+                    request = httpx2.Request(method, str(url))
+                    cookies.extract_cookies(httpx2.Response(got.status, headers=got.raw_headers, request=request))
                 return Reply(got.status, got.headers, await got.read(), _http.retry_after(got.headers, time.time()))
         except (aiohttp.ClientError, OSError, ValueError) as error:  # the last is for a token that no header can hold
             return _http.failure(step.node, error)
 
     async def aclose(self) -> None:
-        await self._life.aclose()
+        if self._life:
+            await self._life.aclose()
+
+
+class _Connector(aiohttp.TCPConnector):
+    def __del__(self, _warnings: object = None) -> None:
+        """Logs no error: a program need not close its client, and the sockets close when they are collected."""
+
+
+def _socket(address: aiohttp.AddrInfoType) -> socket.socket:
+    connection = socket.socket(*address[:3])
+    _http.keep_alive(connection)
+    return connection
 
 
 async def _session_of_loop(verify: ssl.SSLContext | bool) -> AsyncGenerator[aiohttp.ClientSession, None]:
     """A generator, because an event loop closes its generators before it ends."""
-    async with aiohttp.ClientSession(
-        connector=aiohttp.TCPConnector(ssl=verify, limit=0, keepalive_timeout=_http.IDLE),
-        timeout=aiohttp.ClientTimeout(total=None, connect=_http.TIMEOUT.connect, sock_read=_http.TIMEOUT.read),
-        cookie_jar=aiohttp.CookieJar(unsafe=True, quote_cookie=False),  # "unsafe": also those of an IP address
-        skip_auto_headers=["Content-Type"],
-        max_field_size=MOST_HEADER,
-    ) as session:
-        yield session
+    async with _Connector(ssl=verify, limit=0, keepalive_timeout=_http.IDLE, socket_factory=_socket) as connector:
+        yield aiohttp.ClientSession(
+            connector=connector,
+            timeout=aiohttp.ClientTimeout(total=None, connect=_http.TIMEOUT.connect, sock_read=_http.TIMEOUT.read),
+            cookie_jar=aiohttp.DummyCookieJar(),
+            skip_auto_headers=["Content-Type"],
+            max_field_size=MOST_HEADER,
+        )

@@ -8,6 +8,7 @@ import os
 import threading
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import aclosing
+from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any, Literal, Self, Unpack
 
 import httpx2
@@ -21,7 +22,7 @@ from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._kept import HISTORY_BYTES
 from ._lanes import Lanes
 from ._serve import Agent
-from ._session import SessionCalls, decoded, path_of, sessions_call
+from ._session import SessionCalls, decoded, path_of, sessions_call, view_query
 from ._turn import AsyncTurn, ServeOptions, Settings
 from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
@@ -43,7 +44,8 @@ class AsyncClient:
     called for each try. ``trust`` is a file of certificates in PEM, such as the root of a cluster, that count beside
     those of the machine. ``history_bytes`` bounds the memory of the histories that the client keeps; 0 keeps none.
 
-    With ``aiohttp``, calls take less processor time. That needs the extra ``causeway-sync[aiohttp]``.
+    Calls are made with aiohttp, which is faster than httpx2, unless the program mocks or instruments httpx2.
+    ``aiohttp=True`` uses aiohttp even then, and ``aiohttp=False`` never does.
     """
 
     def __init__(
@@ -53,18 +55,19 @@ class AsyncClient:
         timeout: float | None = 30.0,
         trust: str | os.PathLike[str] | None = None,
         history_bytes: int = HISTORY_BYTES,
-        aiohttp: bool = False,
+        aiohttp: bool | None = None,
     ) -> None:
-        self._begin(_http.setup(nodes, token, timeout, trust, history_bytes))
-        if aiohttp:
-            from ._aiohttp import Connections  # an optional dependency
+        self._begin(_http.setup(nodes, token, timeout, trust, history_bytes), aiohttp)
 
-            self._aiohttp: type[Connections] | None = Connections
-
-    def _begin(self, setup: _http.Setup) -> None:
+    def _begin(self, setup: _http.Setup, aiohttp: bool | None = None) -> None:
         self._setup, self._core = setup, setup.core
         self._pools: dict[asyncio.AbstractEventLoop, Lanes] = {}  # a connection belongs to one event loop
-        self._aiohttp = None
+        self._aiohttp: type[Connections] | None = None
+        self._always_aiohttp = bool(aiohttp)
+        if aiohttp or (aiohttp is None and find_spec("aiohttp")):  # a copy of the sources works with httpx2 alone
+            from . import _aiohttp  # takes long, and `Client` does not need it
+
+            self._aiohttp = _aiohttp.Connections
         self._twin: Client | None = None
         self._lock = threading.Lock()  # guards the pools and the twin
 
@@ -175,8 +178,12 @@ class AsyncClient:
         try:
             token, content = await self._token(), step.call.content()
             lanes = self._http  # after the wait for the token, during which the client may have been closed
-            if lanes.aiohttp and lanes.aiohttp.takes(step.node, content):
-                return await lanes.aiohttp.send(step, content, token)
+            if (
+                lanes.aiohttp
+                and lanes.aiohttp.takes(step.node, content)
+                and (self._always_aiohttp or not _http.is_patched())
+            ):
+                return await lanes.aiohttp.send(step, content, token, lanes.shared.cookies)
             request = lanes.shared.build_request(**_http.request(step, token), content=content)
             if len(request.content) > LARGE:
                 # A node that refuses a body closes the connection while the body is being sent. asyncio then drops
@@ -299,6 +306,17 @@ class AsyncSession:
         self, api: Api, tokens: int | None = None, *, step: int | None = None, system_in_place: bool = False
     ) -> ModelPage:
         return await self._run(self._calls.for_model(api, tokens, step, system_in_place))
+
+    async def append_for_model(
+        self,
+        messages: NewMessage | Sequence[NewMessage],
+        api: Api,
+        tokens: int | None = None,
+        *,
+        step: int | None = None,
+        system_in_place: bool = False,
+    ) -> ModelPage:
+        return await self._run(self._calls.append_for_model(messages, view_query(api, tokens, step, system_in_place)))
 
     async def message(self, id: str) -> Message:
         return await self._run(self._calls.ask("GET", "messages", id))

@@ -19,7 +19,7 @@ from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._kept import HISTORY_BYTES
 from ._serve import serve_threads
-from ._session import SessionCalls, decoded, path_of, sessions_call
+from ._session import SessionCalls, decoded, path_of, sessions_call, view_query
 from ._turn import ServeOptions, Settings, Turn
 from ._types import Change, Document, FilePart, Heard, LabelErased, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
@@ -50,7 +50,14 @@ class Client:
 
     def _begin(self, setup: _http.Setup) -> None:
         self._setup, self._core = setup, setup.core
-        self._http = httpx2.Client(**setup.options)
+        self._pool, self._process = httpx2.Client(**setup.options), os.getpid()
+
+    @property
+    def _http(self) -> httpx2.Client:
+        """The connections of this process. After a fork, a child must not read the answers to its parent."""
+        if self._process != os.getpid() and not self._pool.is_closed:
+            self._begin(self._setup)
+        return self._pool
 
     def __enter__(self) -> Self:
         return self
@@ -266,6 +273,22 @@ class Session:
         caches need. ``system_in_place`` keeps later system messages in the conversation, for models that take that.
         """
         return self._run(self._calls.for_model(api, tokens, step, system_in_place))
+
+    def append_for_model(
+        self,
+        messages: NewMessage | Sequence[NewMessage],
+        api: Api,
+        tokens: int | None = None,
+        *,
+        step: int | None = None,
+        system_in_place: bool = False,
+    ) -> ModelPage:
+        """Appends a message, or a list of them, and returns `for_model`, in one request.
+
+        If the node is older than 0.4.0 or its read fails, a second request reads the page. If that fails too, the
+        error is `ViewFailed`.
+        """
+        return self._run(self._calls.append_for_model(messages, view_query(api, tokens, step, system_in_place)))
 
     def message(self, id: str) -> Message:
         """Reads one message."""

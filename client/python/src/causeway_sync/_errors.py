@@ -14,6 +14,10 @@ class Unreachable(CausewayError):
     """No node gave an answer. Whether a write was made is unknown; trying it again under its key is harmless."""
 
 
+class ViewFailed(CausewayError):
+    """An append is stored, but the read after it failed. Call ``for_model`` later, and do not append again."""
+
+
 class OutboxFull(CausewayError):
     """A message was not taken: too much waits already."""
 

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import os
+import socket
 import ssl
+import sys
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from email.utils import parsedate_to_datetime
 from pathlib import Path
+from types import FunctionType
 from typing import Any
 
 import httpx2
@@ -17,10 +21,27 @@ from ._errors import CausewayError, Unreachable
 from ._follow import SILENCE, Event, Listen, Silent
 
 MOST_EVENT = 16 << 20  # bytes
-IDLE = 5.0  # seconds after which a connection is not used again
+IDLE = 110.0  # seconds after which a connection is not used again; a node waits for 120
 TIMEOUT = httpx2.Timeout(30, connect=5, pool=None)
 STREAMING = httpx2.Timeout(SILENCE, connect=5, pool=None)
 LIMITS = httpx2.Limits(max_connections=None, max_keepalive_connections=1024, keepalive_expiry=IDLE)
+# The system closes a connection whose other end has acknowledged nothing for about 10 s. Each system has some of these.
+TCP_OPTIONS = {
+    "TCP_KEEPIDLE": 5,
+    "TCP_KEEPALIVE": 5,  # the same on macOS
+    "TCP_KEEPINTVL": 2,
+    "TCP_KEEPCNT": 3,
+    "TCP_USER_TIMEOUT": 10_000,  # milliseconds; also while a request is on its way
+}
+# Where mocks, recorders and tracers replace a part of httpx2, or give it a transport of their own.
+PATCHED = (
+    ("httpx2", "AsyncClient", "__init__"),
+    ("httpx2", "AsyncClient", "send"),
+    ("httpx2", "AsyncClient", "_send_single_request"),
+    ("httpx2", "AsyncClient", "_transport_for_url"),
+    ("httpx2", "AsyncHTTPTransport", "handle_async_request"),
+    ("httpcore2", "AsyncConnectionPool", "handle_async_request"),
+)
 
 
 @dataclass(frozen=True)
@@ -72,7 +93,33 @@ def request(step: Ask | Listen, token: str | None) -> dict[str, Any]:
     return {"method": step.call.method, "url": step.node + step.call.path, "headers": headers, "timeout": timeout}
 
 
+def is_patched() -> bool:
+    """Whether the program has replaced a part of httpx2, and so expects calls to pass through it."""
+    for module, kind, name in PATCHED:
+        method = getattr(getattr(sys.modules.get(module), kind, None), name, None)
+        if method and not (
+            type(method) is FunctionType and method.__globals__.get("__name__", "").startswith(module + ".")
+        ):
+            return True
+    return False
+
+
+def keep_alive(connection: socket.socket) -> None:
+    """Has the system notice a node that vanishes while the connection is kept."""
+    with suppress(OSError):  # the connection is closed, or the system lacks an option; `TIMEOUT` still holds
+        if connection.fileno() < 0 or connection.getsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE):
+            return
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for name, value in TCP_OPTIONS.items():
+            if hasattr(socket, name):
+                connection.setsockopt(socket.IPPROTO_TCP, getattr(socket, name), value)
+
+
 def reply(response: httpx2.Response, content: bytes) -> Reply:
+    # httpx2 takes socket options only with a transport, and would then ignore the proxies of the environment.
+    stream = response.extensions.get("network_stream")
+    if stream and response.is_closed and (connection := stream.get_extra_info("socket")):
+        keep_alive(connection)
     return Reply(response.status_code, response.headers, content, retry_after(response.headers, time.time()))
 
 

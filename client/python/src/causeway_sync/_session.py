@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import json
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, TypeAlias, cast
 from urllib.parse import quote, urlencode
 
 from ._core import DOUBTED, Call, Core, Reply, Seen, Steps, T
-from ._errors import Problem
+from ._errors import CausewayError, Problem, ViewFailed
 from ._missing import MARK
 from ._types import Document, FilePart, Message, ModelPage, NewMessage, Text, TextEdit, Tool
 
@@ -27,6 +29,10 @@ def path_of(space: str, session: str = "", *rest: str) -> str:
 def with_query(path: str, parts: Query) -> str:
     given = {name: value for name, value in parts.items() if value is not None}
     return f"{path}?{urlencode(given)}" if given else path
+
+
+def view_query(api: str, tokens: int | None, step: int | None, in_place: bool) -> Query:
+    return {"view": "model", "for": api, "tokens": tokens, "step": step, "system": "in_place" if in_place else None}
 
 
 def decoded(reply: Reply) -> Any:
@@ -110,14 +116,25 @@ class SessionCalls:
         return (yield from self.ask("GET", "changes", query={"since": since, "limit": PAGE}))
 
     def for_model(self, api: str, tokens: int | None, step: int | None, in_place: bool) -> Steps[ModelPage]:
-        query = {
-            "view": "model",
-            "for": api,
-            "tokens": tokens,
-            "step": step,
-            "system": "in_place" if in_place else None,
-        }
-        return (yield from self.ask("GET", "messages", query=query))
+        return (yield from self.ask("GET", "messages", query=view_query(api, tokens, step, in_place)))
+
+    def append_for_model(self, messages: NewMessage | Sequence[NewMessage], query: Query) -> Steps[ModelPage]:
+        body: Mapping[str, Any]
+        if isinstance(messages, Sequence):
+            body, key = {"messages": list(messages)}, ""
+        else:
+            body, key = messages, keyed(messages)
+        call = self.call("POST", "messages", body=body, key=key, query={"brief": "true", **query})
+        reply = yield from self.core.call(replace(call, brief=True))
+        # An older node sends no body, or echoes the message, which has an id and may have a member "view" of its own.
+        with suppress(ValueError):
+            answer = json.loads(reply.content)
+            if "view" in answer and "id" not in answer:
+                return cast(ModelPage, answer["view"])
+        try:
+            return (yield from self.ask("GET", "messages", query=query))
+        except CausewayError as error:
+            raise ViewFailed(f"the messages are stored, but the conversation could not be read: {error}") from error
 
     def put_file(self, content: bytes, name: str) -> Steps[FilePart]:
         sum = hashlib.sha256(content).digest()
