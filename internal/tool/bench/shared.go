@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -39,21 +41,35 @@ type sharer struct {
 	took    time.Duration // until it was attached
 	told    atomic.Int64  // ops
 	plain   atomic.Int64  // messages to everybody
-	packer  string        // core node that packs its frames; empty: none does
+	core    string        // name of the core node that it is connected to
+	secure  bool          // it has a certificate
+	packed  bool          // the core node packs its frames
+	stored  uint64        // number of its last frame in the stream
 }
 
-func newSharer(i int, url, space string) (*sharer, error) {
-	s := &sharer{name: fmt.Sprintf("till-%d", i), granted: make(chan struct{})}
+func sharerName(i int) string { return fmt.Sprint("till-", i) }
+
+// newSharer connects an edge. secure has its certificate, or is nil in a cluster without certificates.
+func newSharer(i int, url, space string, secure *tls.Config) (*sharer, error) {
+	s := &sharer{name: sharerName(i), secure: secure != nil, granted: make(chan struct{}, 1)}
 	s.feed = protocol.Feed{Space: space, Origin: vclock.Origin(fmt.Sprintf("%s~%08d", s.name, i))}
 	var err error
 	if s.ops, err = makeOps(s.feed, 1+sharedTold); err != nil {
 		return nil, err
 	}
-	if s.nc, err = nats.Connect(url, nats.Name(s.name), nats.CustomInboxPrefix("_INBOX."+s.name), nats.Timeout(sharedLimit)); err != nil {
+	options := []nats.Option{nats.Name(s.name), nats.CustomInboxPrefix(trust.Inbox(s.name)), nats.Timeout(sharedLimit)}
+	if s.secure {
+		options = append(options, nats.Secure(secure), nats.TLSHandshakeFirst(), nats.Token(trust.RegionsToken))
+	}
+	if s.nc, err = nats.Connect(url, options...); err != nil {
 		return nil, err
 	}
+	s.core = s.nc.ConnectedServerName()
 	if _, err = s.nc.Subscribe(protocol.DeliverSubject(s.name), s.take); err != nil {
 		return nil, err
+	}
+	if s.secure { // a certificate does not allow the subjects of plain messages
+		return s, nil
 	}
 	if _, err = s.nc.Subscribe(everybody, func(*nats.Msg) { s.plain.Add(1) }); err != nil {
 		return nil, err
@@ -70,18 +86,29 @@ func (s *sharer) take(m *nats.Msg) {
 	}
 	switch msg := msg.(type) {
 	case protocol.Attached:
-		close(s.granted)
+		select {
+		case s.granted <- struct{}{}:
+		default: // the answer to a repeated request
+		}
 	case protocol.Deliver:
 		for _, f := range msg.Frames {
 			s.told.Add(int64(len(f.Entries)))
 		}
-		s.say(protocol.Send{Place: protocol.ToCredit, Name: "core-1", Message: protocol.Credit{Attachment: msg.Attachment, N: msg.N}})
+		s.say(protocol.Send{Place: protocol.ToCredit, Name: s.core, Message: protocol.Credit{Attachment: msg.Attachment, N: msg.N}})
 	}
+}
+
+// via returns the subject to publish at. An edge with a certificate sends everything through its core node's relay.
+func (s *sharer) via(subject string) string {
+	if s.secure {
+		return trust.ViaSubject(s.core, s.name, subject)
+	}
+	return subject
 }
 
 func (s *sharer) say(m protocol.Send) {
 	if data, err := protocol.AppendMessage(nil, m.Message); err == nil {
-		_ = s.nc.Publish(m.Subject(s.name), data) // a lost message ends the wait
+		_ = s.nc.Publish(s.via(m.Subject(s.name)), data) // a lost message ends the wait
 	}
 }
 
@@ -89,7 +116,7 @@ func (s *sharer) say(m protocol.Send) {
 // processors that this program shares with the core.
 func (s *sharer) attach(ctx context.Context, held []protocol.OriginHead) error {
 	began := time.Now()
-	s.say(protocol.Send{Place: protocol.ToCore, Name: "core-1", Message: protocol.Attach{Request: 1, Node: s.name, Instance: s.name,
+	s.say(protocol.Send{Place: protocol.ToCore, Name: s.core, Message: protocol.Attach{Request: 1, Node: s.name, Instance: s.name,
 		Cluster: "causeway", Origin: s.feed.Origin, Quiet: protocol.MaxQuiet,
 		Spaces: []protocol.SpaceHeads{{Space: s.feed.Space, Feeds: held}}}})
 	select {
@@ -108,14 +135,17 @@ func (s *sharer) publish(ctx context.Context, js jetstream.JetStream) error {
 	if err != nil {
 		return err
 	}
-	s.head = frame.Head()
-	if s.packer != "" {
-		_, err = js.Publish(ctx, protocol.PackSubject(s.packer), data)
+	m := &nats.Msg{Subject: s.via(protocol.PackSubject(s.core)), Data: data}
+	if !s.packed {
+		m.Subject = s.via(protocol.OpSubject(s.feed, partitions))
+		m.Header = nats.Header{trust.HeaderID: {protocol.MsgID(&frame, 0)}, trust.HeaderExpected: {fmt.Sprint(s.stored)}}
+	}
+	ack, err := js.PublishMsg(ctx, m)
+	if err != nil {
 		return err
 	}
-	_, err = js.PublishMsg(ctx, &nats.Msg{Subject: protocol.OpSubject(s.feed, partitions), Data: data,
-		Header: nats.Header{nats.MsgIdHdr: {protocol.MsgID(&frame, 0)}}})
-	return err
+	s.head, s.stored = frame.Head(), ack.Sequence
+	return nil
 }
 
 func eachSharer(all []*sharer, do func(i int, s *sharer) error) error {
@@ -132,17 +162,20 @@ func eachSharer(all []*sharer, do func(i int, s *sharer) error) error {
 func (b *bench) withSharers(ctx context.Context, n int, space func(i int) string,
 	do func(ctx context.Context, cores []*process, all []*sharer) error,
 ) error {
-	return b.withCores(ctx, filepath.Join(b.dir, fmt.Sprint(space(0), "-", n)), 1, connectSharers(ctx, n, space, do))
+	return b.withCores(ctx, filepath.Join(b.dir, fmt.Sprint(space(0), "-", n)), 1, connectSharers(ctx, make([]*tls.Config, n), space, do))
 }
 
-// connectSharers gives what connects n edges to core nodes, in turns, and calls do.
-func connectSharers(ctx context.Context, n int, space func(i int) string,
+// maxConnecting bounds the handshakes under way. A handshake fails if it lasts until the server's first ping.
+const maxConnecting = 8
+
+// connectSharers gives what connects edges to core nodes, in turns, and calls do. secure has an entry for each edge.
+func connectSharers(ctx context.Context, secure []*tls.Config, space func(i int) string,
 	do func(ctx context.Context, cores []*process, all []*sharer) error,
 ) func([]*process) error {
 	return func(cores []*process) error {
 		ctx, cancel := context.WithTimeout(ctx, 3*sharedLimit)
 		defer cancel()
-		all := make([]*sharer, n)
+		all := make([]*sharer, len(secure))
 		defer func() {
 			for _, s := range all {
 				if s != nil && s.nc != nil {
@@ -150,8 +183,11 @@ func connectSharers(ctx context.Context, n int, space func(i int) string,
 				}
 			}
 		}()
+		connecting := make(chan struct{}, maxConnecting)
 		if err := eachSharer(all, func(i int, _ *sharer) (err error) {
-			all[i], err = newSharer(i, cores[i%len(cores)].nats, space(i))
+			connecting <- struct{}{}
+			defer func() { <-connecting }()
+			all[i], err = newSharer(i, cores[i%len(cores)].nats, space(i), secure[i])
 			return err
 		}); err != nil {
 			return err
