@@ -84,7 +84,11 @@ func runNode[T interface{ Validate() error }](
 	if ownsProcess(ctx) {
 		process.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
-		defer node.RelaxWhenBusy(key.limits)()
+		relax := node.RelaxWhenBusy
+		if role == "core" {
+			relax = node.RelaxCoreWhenBusy
+		}
+		defer relax(key.limits)()
 		defer node.ReleaseWhenIdle()()
 	}
 	lines := newLogQueue(std.err)
