@@ -197,8 +197,9 @@ limits:
   # group. Writes are refused with an eighth of it left, imports with a quarter.
   memory: 0B
   # Memory that keeps recently read messages ready to send; at most an eighth of
-  # the memory above. 0 switches the cache off.
-  read_cache: 32MiB
+  # the memory above. 0 switches the cache off. Without a limit, this default stays
+  # within an eighth of the machine's memory. It is at most 32MiB where the memory is 1GiB or less.
+  read_cache: 2000MiB
 
 # Where the node gets the time from. The system clock is read and never set;
 # stamps use a corrected time. See docs/operations/clocks.md.

@@ -37,6 +37,8 @@ type EdgeConfig struct {
 	// Unchecked says that the link has no TLS, so the stream may store and acknowledge a frame that was damaged on its
 	// way. An op is then at level core only when a store has given a receipt for it. Not for core nodes, as Packs.
 	Unchecked bool
+	// Paces has a busy feed of the node share frames between its writes. The driver must then call [Edge.Hurry].
+	Paces bool
 	// History is that of the node's [Attach].
 	History time.Duration
 	// Checkpoint gives the latest checkpoint of a space that the store has, of those with at most so many ops; nil: there

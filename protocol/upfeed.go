@@ -38,15 +38,17 @@ type upFeed struct {
 	attempt  uint64
 	overdue  uint64     // the attempt before, if it was a publish that was not answered in time
 	flight   vclock.Seq // where the frame in flight begins
+	through  vclock.Seq // the head when it was sent
 	sent     Instant    // when that was
 	packed   bool       // it goes into a pack, and not onto the feed's subject
 	deadline Instant    // of the attempt
 	again    Instant    // when asking: put the question again
 	hold     Instant    // nothing begins before
-	failures int        // in a row
-	expect   uint64     // last stream number of the subject
-	expected bool       // expect is known
-	doubts   int        // times that the stores were asked about another chain in the stream
+	pace     pace
+	failures int    // in a row
+	expect   uint64 // last stream number of the subject
+	expected bool   // expect is known
+	doubts   int    // times that the stores were asked about another chain in the stream
 
 	marks  []Head  // chains of ours at numbers, ascending
 	claims []claim // chains of others that wait for ours
@@ -114,10 +116,13 @@ func (f *upFeed) deadlines(at Instant, w *earliest) {
 		if f.phase == asking && f.pending() {
 			w.add(f.again)
 		}
-	case f.pending() && f.hold > at:
-		w.add(f.hold)
+	case f.pending() && f.due() > at:
+		w.add(f.due())
 	}
 }
+
+// due returns when the next attempt may begin.
+func (f *upFeed) due() Instant { return max(f.hold, f.pace.next()) }
 
 func (f *upFeed) mustHold() {
 	if f.released > f.head.Seq || f.next == 0 || f.next > f.head.Seq+1 ||

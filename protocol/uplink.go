@@ -136,7 +136,7 @@ func (e *Edge) pumpFeeds(at Instant, out *EdgeOutput) {
 			break
 		}
 		f := e.busy[(e.turn+i)%len(e.busy)]
-		if f.phase == idle && f.pending() && at >= f.hold && e.admitted(f.Space) && !e.waitsForFormer(f, awaited) {
+		if f.phase == idle && f.pending() && at >= f.due() && e.admitted(f.Space) && !e.waitsForFormer(f, awaited) {
 			e.begin(at, f, out)
 			inFlight++
 		}
@@ -246,7 +246,10 @@ func (e *Edge) begin(at Instant, f *upFeed, out *EdgeOutput) {
 		out.Ask = append(out.Ask, AskSubject{Feed: f.Feed, Attempt: f.attempt})
 		return
 	}
-	f.phase, f.flight, f.sent, f.overdue = publishing, f.next, at, 0
+	f.phase, f.flight, f.through, f.sent, f.overdue = publishing, f.next, f.head.Seq, at, 0
+	if e.cfg.Paces && f.Origin == e.cfg.Origin {
+		f.pace.sent(at)
+	}
 	f.deadline = at.Later(min(e.cfg.PublishTimeout, 2*e.patience()<<min(f.failures, 10)))
 	p := Publish{Feed: f.Feed, Attempt: f.attempt, From: f.next, Expect: f.expect,
 		// The store may hold more already than we were told.
@@ -274,6 +277,9 @@ func (e *Edge) published(at Instant, in Published, out *EdgeOutput) error {
 	e.measure(took)
 	e.frame = nextBudget(e.frame, took) // on a thin link a big one would hold up all behind it
 	f.failures, f.overdue = 0, 0
+	if in.Head.Seq < f.through { // the frame was full, so waiting gains nothing
+		f.pace = pace{}
+	}
 	switch {
 	case late:
 		f.hold = at // the subject is asked all the same: others may have written since

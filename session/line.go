@@ -58,7 +58,7 @@ const originBytes = 32
 
 func (rd *reading) readGroupAt(slot uint64) (g group, ok bool, err error) {
 	at := stop{slot: slot}
-	e, err := entryAt(rd.r, rd.space, rd.session, at.slot)
+	e, err := rd.entry(at.slot)
 	if err != nil || !e.message {
 		return group{}, false, err
 	}
@@ -79,7 +79,7 @@ func (rd *reading) standsWith(e *entry) (uint64, error) {
 	if e.caller == 0 {
 		return 0, nil
 	}
-	c, err := entryAt(rd.r, rd.space, rd.session, e.caller)
+	c, err := rd.entry(e.caller)
 	if err != nil || c.caller != 0 {
 		return 0, err
 	}
@@ -99,15 +99,15 @@ func (rd *reading) results(slot uint64) ([]stop, error) {
 	}
 	all := make([]ranked, len(list))
 	for i, one := range list {
-		e, err := entryAt(rd.r, rd.space, rd.session, one.slot)
+		e, err := rd.entry(one.slot)
 		if err != nil {
 			return nil, err
 		}
-		op, _, err := outlineAt(rd.r, rd.space, e.shown)
-		if err != nil {
-			return nil, err
+		if all[i].result, all[i].stop = one, (stop{slot: one.slot, entry: &e, call: one.index}); len(list) > 1 {
+			if all[i].rank, err = rankAt(rd.r, rd.space, e.shown, nil); err != nil {
+				return nil, err
+			}
 		}
-		all[i] = ranked{one, stop{slot: one.slot, entry: &e, call: one.index}, rankOf(&op)}
 	}
 	slices.SortFunc(all, func(a, b ranked) int { return cmp.Or(cmp.Compare(a.index, b.index), a.rank.Compare(b.rank)) })
 	stops := make([]stop, len(all))
@@ -180,7 +180,7 @@ func (rd *reading) within(slot uint64, back bool) (head uint64, rest []stop, err
 
 // headOf gives the slot of the message that heads the group of the one at slot.
 func (rd *reading) headOf(slot uint64) (uint64, error) {
-	e, err := entryAt(rd.r, rd.space, rd.session, slot)
+	e, err := rd.entry(slot)
 	if err != nil {
 		return 0, err
 	}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"iter"
 	"reflect"
@@ -53,8 +54,9 @@ type pieces struct {
 	table memo.Table // nil: pieces are not kept
 
 	computing bool
-	volatile  bool // the piece that is being computed depends on more than its records and the basis
-	taken     int  // what that piece has taken of the allowance
+	volatile  bool   // the piece that is being computed depends on more than its records and the basis
+	taken     int    // what that piece has taken of the allowance
+	buffer    []byte // for packing
 }
 
 // usePieces has the reading keep its pieces, if its reader can. form tells this kind of read from others.
@@ -78,13 +80,28 @@ type keptPiece[T any] struct {
 // piece returns what compute returns, or what it returned to an earlier read. Nobody may change the result. compute also
 // says how many bytes its result points to.
 func piece[T any](rd *reading, key memo.Key, compute func() (T, int, error)) (*T, error) {
+	return packedPiece(rd, key, nil, compute)
+}
+
+// packer turns pieces into bytes and back. pack may refuse a piece, which is then kept as it is.
+type packer[T any] interface {
+	pack(b []byte, value *T) (_ []byte, ok bool)
+	unpack(b []byte) *T
+}
+
+// packedPiece is [piece] with a packer, which may be nil.
+func packedPiece[T any](rd *reading, key memo.Key, with packer[T], compute func() (T, int, error)) (*T, error) {
 	p := &rd.pieces
 	if p.table == nil || p.computing { // what is read counts for the outer piece
 		value, _, err := compute()
 		return &value, err
 	}
-	if kept, ok := p.table.Find(key).(*keptPiece[T]); ok {
+	found, b := p.table.Find(key)
+	if kept, ok := found.(*keptPiece[T]); ok {
 		return &kept.value, rd.allowance.take(kept.taken)
+	}
+	if taken, size := binary.Uvarint(b); size > 0 {
+		return with.unpack(b[size:]), rd.allowance.take(int(taken))
 	}
 	whole := rd.m
 	if p.head == nil {
@@ -98,11 +115,19 @@ func piece[T any](rd *reading, key memo.Key, compute func() (T, int, error)) (*T
 	kept := &keptPiece[T]{p.taken, value}
 	if err != nil || p.volatile {
 		p.table.End(key, nil, 0)
+		return &kept.value, err
+	}
+	isPacked := false
+	if with != nil {
+		p.buffer, isPacked = with.pack(binary.AppendUvarint(p.buffer[:0], uint64(p.taken)), &kept.value)
+	}
+	if isPacked {
+		p.table.EndPacked(key, p.buffer)
 	} else {
 		size += bytesOf[keptPiece[T]](1)
 		p.table.End(key, kept, size+size/16) // the allocator rounds the sizes of strings and structs up
 	}
-	return &kept.value, err
+	return &kept.value, nil
 }
 
 // bytesOf returns the memory of n values, without what they point to.

@@ -91,7 +91,7 @@ func (v *modelView) modelGroupAt(slot uint64) (*modelGroup, error) {
 		_, heads, err := v.groupOf(stop{slot: slot})
 		return &modelGroup{heads: heads}, err
 	}
-	return piece(&v.reading, memo.Key{Kind: pieceModelGroup, Slot: slot}, func() (g modelGroup, size int, err error) {
+	return packedPiece(&v.reading, memo.Key{Kind: pieceModelGroup, Slot: slot}, v.packer, func() (g modelGroup, size int, err error) {
 		instruction, list, heads, err := v.readGroup(slot)
 		g.heads = heads
 		for i := range list {

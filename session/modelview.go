@@ -68,6 +68,7 @@ func viewForModel(r Reader, space, session string, q Query, usePieces bool) (Mod
 	v.hidesOvertaken = q.For != ""
 	if usePieces {
 		v.usePieces(modelapi.API(strings.Clone(q.For)))
+		v.packer = packerFor(v.pieces.table)
 	}
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.take)
 	var before, after, through uint64
@@ -114,6 +115,7 @@ type modelView struct {
 	reading
 	q      Query
 	files  *modelapi.Shown
+	packer *groupPacker
 	line   thought
 	system []unit // instructions
 	kept   []unit // the turns, nearest first
@@ -135,6 +137,9 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	}
 	if err := v.instructions(before, after); err != nil {
 		return err
+	}
+	if before == 0 && after == 0 {
+		v.readLogEnd(cmp.Or(v.q.Last, v.q.Limit))
 	}
 	v.recount()
 	v.kept = make([]unit, 0, min(cmp.Or(v.q.Last, max(v.q.Limit, 0)), int(v.m.messages), usualUnits))

@@ -27,6 +27,7 @@ type reading struct {
 	firsts map[string]string // by id of a call; see firstWith
 
 	segments []conflict.Segment // of the line, once spotOf has needed them or orderAnswers has changed their order
+	ahead    logAhead
 }
 
 func (rd *reading) loadLine() error { return rd.m.loadLine(rd.r, rd.space, rd.session) }

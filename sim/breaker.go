@@ -39,6 +39,9 @@ func (h writeHost) AwaitAck(space string, needs vclock.Vector, then func(held bo
 		then(held)
 	})}
 	h.waiting.writes = append(h.waiting.writes, w)
+	if h.half.loop != nil {
+		h.half.loop.Hurry(space)
+	}
 	h.later(coreTimeout, func() {
 		if i := slices.Index(h.waiting.writes, w); i >= 0 {
 			h.waiting.writes = slices.Delete(h.waiting.writes, i, i+1)

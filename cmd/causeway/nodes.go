@@ -84,11 +84,7 @@ func runNode[T interface{ Validate() error }](
 	if ownsProcess(ctx) {
 		process.RaiseMaxProcs()
 		defer node.LimitCollector(key.limits)()
-		relax := node.RelaxWhenBusy
-		if role == "core" {
-			relax = node.RelaxCoreWhenBusy
-		}
-		defer relax(key.limits)()
+		defer node.RelaxWhenBusy()()
 		defer node.ReleaseWhenIdle()()
 	}
 	lines := newLogQueue(std.err)

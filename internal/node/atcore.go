@@ -53,6 +53,9 @@ func (n *Node) storedOf(f protocol.Feed) vclock.Seq {
 func (n *Node) awaitCore(ctx context.Context, space string, version vclock.Vector) bool {
 	timer := time.NewTimer(n.cfg.CoreTimeout)
 	defer timer.Stop()
+	if s := n.uplink; s != nil {
+		s.call(func(u *loop.Uplink) { u.Hurry(space) })
+	}
 	for {
 		n.mu.Lock()
 		done, moved := n.acked.HoldsAll(n.cfg.Name, space, version), n.ackers

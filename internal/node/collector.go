@@ -52,7 +52,7 @@ func ReleaseWhenIdle() (stop func()) {
 // RelaxWhenBusy lets the heap grow further between two collections while the process allocates fast, until stop is
 // called. A node's live heap is small, so a load of writes would start dozens of collections a second. The memory
 // limit holds all the same. GOGC, if set, stays as it is.
-func RelaxWhenBusy(c *admission.LimitsConfig) (stop func()) {
+func RelaxWhenBusy() (stop func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
@@ -61,7 +61,7 @@ func RelaxWhenBusy(c *admission.LimitsConfig) (stop func()) {
 	stopWatching := every(admission.Every, func() {
 		metrics.Read(samples)
 		total, live := samples[0].Value.Uint64(), samples[1].Value.Uint64()
-		if next := growth(total-last, live, uint64(c.ReadCache)+store.BuilderBytes); next != percent {
+		if next := growth(total-last, live, admission.CachedBytes()+store.BuilderBytes); next != percent {
 			percent = next
 			debug.SetGCPercent(percent)
 		}

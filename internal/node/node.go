@@ -149,7 +149,7 @@ type Node struct {
 
 	compactor *compaction.Compactor
 
-	guests *Sync // nil: there are none; set before the API is served
+	guests        *Sync        // nil: there are none; set before the API is served
 	coreRetention atomic.Int64 // the retention that an edge's core has told, as a time.Duration
 
 	uplink *Sync // of an edge, else nil; set before the API is served

@@ -28,10 +28,10 @@ func (rt *route) paramsOf(r *http.Request) []string {
 	return rt.query
 }
 
-// wantsView reports whether an append has the parameter "view". It decodes the query only if that has escapes.
+// wantsView reports whether an append has view=model. It ignores other views, as earlier releases do.
 func wantsView(r *http.Request) bool {
 	raw := r.URL.RawQuery
-	return strings.HasPrefix(raw, "view=") || strings.Contains(raw, "&view=") || strings.Contains(raw, "%") && r.URL.Query().Has("view")
+	return (strings.Contains(raw, "view=") || strings.Contains(raw, "%")) && r.URL.Query().Get("view") == "model"
 }
 
 // viewRequest is the read that follows an append.
@@ -47,9 +47,6 @@ func readViewRequest(r *http.Request) (viewRequest, error) {
 	v := viewRequest{
 		query: service.MessageQuery{Limit: q.limit(), After: q.str("after"), Explain: q.oneOf("explain", "false", "true") == "true"},
 		brief: q.brief(), marks: q.oneOf("missing", "mark", "fail") == "mark",
-	}
-	if q.values.Get("view") != "model" {
-		q.fail("view", "model")
 	}
 	if after := v.query.After; after != "" && checkName(after, "after") != nil {
 		q.fail("after", "a message id")

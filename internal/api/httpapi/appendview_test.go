@@ -56,7 +56,7 @@ func TestAppendWithABadViewWritesNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	before := f.must(t, "GET", at("s-1", "messages"), "").Body.String()
-	for _, query := range []string{"tree", "", "model&for=x", "model&limit=0", "model&step=5", "model&missing=x", "model&brief=x", "model&after=!"} {
+	for _, query := range []string{"model&for=x", "model&limit=0", "model&step=5", "model&missing=x", "model&brief=x", "model&after=!"} {
 		if w := f.do(request("POST", at("s-1", "messages?view="+query), hello)); w.Code != 400 {
 			t.Errorf("append with view=%s = %d %s, want 400", query, w.Code, w.Body)
 		}
@@ -71,7 +71,7 @@ func TestAppendWithABadViewWritesNothing(t *testing.T) {
 
 func TestAppendWithoutAViewIgnoresItsParameters(t *testing.T) {
 	t.Parallel()
-	w := newFixture(t).must(t, "POST", at("s-1", "messages?token=a&missing=x"), hello)
+	w := newFixture(t).must(t, "POST", at("s-1", "messages?token=a&missing=x&view=tree"), hello)
 	if got := w.Header().Get("Causeway-Ignored"); got != "missing, token" || decode[viewedAnswer](t, w).View != nil {
 		t.Errorf("append = %s, ignored %q", w.Body, got)
 	}

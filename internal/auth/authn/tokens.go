@@ -15,8 +15,10 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -34,7 +36,7 @@ import (
 )
 
 const (
-	tokensKnown  = 8 << 20          // bytes of tokens that are remembered as checked; each open connection asks for its token every second
+	tokensKnown  = 16 << 20         // bytes of tokens that are remembered as checked; each open connection asks for its token every second
 	tokensTaken  = 10_000           // revocations that are kept
 	timeKeptFor  = 10 * time.Minute // after which the trusted time is written again
 	tokensFile   = "tokens.json"    // in the directory of credentials
@@ -72,7 +74,8 @@ type Tokens struct {
 	mu         sync.Mutex // guards what follows
 	known      map[[sha256.Size]byte]knownToken
 	knownBytes int
-	trusted    map[string][]crypto.PublicKey // see keys; nil: to be looked up
+	trusted    map[string][]crypto.PublicKey // see lookUpKeys
+	issuers    uint64                        // how often trusted has changed
 	kept       keptTokens
 	revoked    token.Revoked // by the whole cluster, and by this node alone
 	time       token.Vouched
@@ -83,7 +86,15 @@ type Tokens struct {
 type knownToken struct {
 	claims *token.Claims
 	bytes  int
-	placed *region.Map // under which it was checked
+	under  basis
+}
+
+// basis is what the check of a token depends on. A token is checked again when that has changed.
+type basis struct {
+	placed    *region.Map
+	issuers   uint64 // [Tokens.issuers]
+	providers uint64 // [provider.Set.KeyChanges]
+	timed     bool   // a source vouched for the time; without one, dates in the future cannot be refused
 }
 
 // keptTokens is what outlives a restart.
@@ -185,7 +196,8 @@ func (t *Tokens) Run(ctx context.Context) error {
 		case <-tick.C:
 		}
 		t.mu.Lock()
-		t.forget()
+		t.lookUpKeys()
+		t.forgetExpired()
 		t.mu.Unlock()
 		if err := t.keepTime(timeKeptFor); err != nil {
 			t.log.Warn("trusted time not kept", slog.Any("error", err))
@@ -240,17 +252,18 @@ func sameRevocation(a, b token.Revocation) bool {
 	return a.ID == b.ID && a.Subject == b.Subject && a.Before.Equal(b.Before) && a.Until.Equal(b.Until)
 }
 
-// keys are, by region, those whose tokens hold here: of the issuers, whose certificates are checked for that,
-// and of this node. The caller holds the lock.
-func (t *Tokens) keys() map[string][]crypto.PublicKey {
-	if t.trusted == nil {
-		t.trusted = map[string][]crypto.PublicKey{t.own.Rights().Region: {t.own.Key.Public()}}
-		for _, issuer := range t.own.Issuers() {
-			by := trust.RegionOf(issuer)
-			t.trusted[by] = append(t.trusted[by], issuer.PublicKey)
-		}
+// lookUpKeys finds, by region, the keys whose tokens hold here: those of the issuers, whose certificates are checked for
+// that, and that of this node. The caller holds the lock.
+func (t *Tokens) lookUpKeys() {
+	keys := map[string][]crypto.PublicKey{t.own.Rights().Region: {t.own.Key.Public()}}
+	for _, issuer := range t.own.Issuers() {
+		by := trust.RegionOf(issuer)
+		keys[by] = append(keys[by], issuer.PublicKey)
 	}
-	return t.trusted
+	if !reflect.DeepEqual(keys, t.trusted) {
+		t.trusted = keys
+		t.issuers++
+	}
 }
 
 // checkOwn checks a token that a node of the cluster has made, and finds out in which region that was.
@@ -270,16 +283,22 @@ func (t *Tokens) checkOwn(text string, keys map[string][]crypto.PublicKey, place
 	return token.Check(text, insiders, t.own.Who.Cluster, now)
 }
 
-// forget has tokens checked again: the issuers may be others. The caller holds the lock.
-func (t *Tokens) forget() {
-	clear(t.known)
-	t.knownBytes, t.trusted = 0, nil
+// forgetExpired frees the memory of tokens that are over. The caller holds the lock.
+func (t *Tokens) forgetExpired() {
+	now := t.clock()
+	maps.DeleteFunc(t.known, func(_ [sha256.Size]byte, k knownToken) bool {
+		over := now.Passed(k.claims.Expires)
+		if over {
+			t.knownBytes -= k.bytes
+		}
+		return over
+	})
 }
 
 // remember keeps a checked token, in the place of arbitrary others if there is no room. The caller holds the lock.
 func (t *Tokens) remember(name [sha256.Size]byte, k knownToken) {
 	if _, ok := t.known[name]; ok {
-		t.known[name] = k // it may have been checked under a newer map of regions
+		t.known[name] = k // it may have been checked under a newer basis
 		return
 	}
 	t.knownBytes += k.bytes
@@ -297,18 +316,15 @@ func (t *Tokens) remember(name [sha256.Size]byte, k knownToken) {
 func (t *Tokens) Check(text string) (*token.Claims, error) {
 	name := sha256.Sum256([]byte(text))
 	t.mu.Lock()
-	c, now := t.known[name].claims, t.clock()
-	placed := t.own.Map()
-	if t.known[name].placed != placed {
+	moment := t.moment()
+	c, now := t.known[name].claims, t.time.See(moment, t.elapsed())
+	keys, under := t.trusted, basis{t.own.Map(), t.issuers, t.providers.KeyChanges(), moment.Known && moment.Trust != clocksync.Unsynced}
+	if t.known[name].under != under {
 		c = nil
-	}
-	var keys map[string][]crypto.PublicKey
-	if c == nil {
-		keys = t.keys()
 	}
 	t.mu.Unlock()
 	if c == nil {
-		read, err := t.providers.Check(text, t.own.Who.Cluster, now, func() (token.Claims, error) { return t.checkOwn(text, keys, placed, now) })
+		read, err := t.providers.Check(text, t.own.Who.Cluster, now, func() (token.Claims, error) { return t.checkOwn(text, keys, under.placed, now) })
 		if err != nil {
 			return nil, err
 		}
@@ -322,7 +338,7 @@ func (t *Tokens) Check(text string) (*token.Claims, error) {
 	if t.revoked.Hits(c) {
 		return nil, fmt.Errorf("of %q: %w", c.Subject, token.ErrRevoked)
 	}
-	t.remember(name, knownToken{c, len(text), placed})
+	t.remember(name, knownToken{c, len(text), under})
 	return c, nil
 }
 
@@ -461,5 +477,5 @@ func (t *Tokens) Reread() {
 	t.revoked = token.Revoked{}
 	t.revoked.Add(slices.DeleteFunc(shared, func(r token.Revocation) bool { return clock.Passed(r.Until) })...)
 	t.revoked.Add(t.kept.Revoked...)
-	t.forget()
+	t.lookUpKeys()
 }

@@ -61,6 +61,28 @@ func TestTrustedTime(t *testing.T) {
 	}
 }
 
+func TestTokenIsCheckedAgainOnlyUnderOtherKeys(t *testing.T) {
+	t.Parallel()
+	data, own := founded(t)
+	_, tokens := openOnNode(t, own, data)
+	text, err := own.Administer("root", tokens.Now())
+	first, failed := tokens.Check(text)
+	if err := errors.Join(err, failed); err != nil {
+		t.Fatal(err)
+	}
+	tokens.Reread()
+	tokens.forgetExpired()
+	if again, err := tokens.Check(text); again != first {
+		t.Errorf("the token was forgotten: %v", err)
+	}
+	_, other := founded(t)
+	own.Key = other.Key
+	tokens.Reread()
+	if _, err := tokens.Check(text); !errors.Is(err, token.ErrInvalid) {
+		t.Errorf("under another key: %v, want ErrInvalid", err)
+	}
+}
+
 // openOnNode opens the tokens in data with the clock of a new node.
 func openOnNode(t *testing.T, own *credentials.Set, data string) (*node.Node, *Tokens) {
 	t.Helper()
@@ -132,8 +154,8 @@ func TestTokenIsRememberedUnderTheNewMap(t *testing.T) {
 	tokens := &Tokens{known: map[[sha256.Size]byte]knownToken{}}
 	name, placed := sha256.Sum256([]byte("token")), &region.Map{}
 	tokens.remember(name, knownToken{bytes: 5})
-	tokens.remember(name, knownToken{bytes: 5, placed: placed})
-	if tokens.known[name].placed != placed || tokens.knownBytes != 5 {
+	tokens.remember(name, knownToken{bytes: 5, under: basis{placed: placed}})
+	if tokens.known[name].under.placed != placed || tokens.knownBytes != 5 {
 		t.Errorf("remembered %+v in %d bytes, want the new map in 5", tokens.known[name], tokens.knownBytes)
 	}
 }

@@ -12,8 +12,10 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
@@ -41,6 +43,8 @@ const (
 // providerKeys holds the public keys of one identity provider. Only Run fetches them, so there is
 // one fetch at a time.
 type providerKeys struct {
+	changes atomic.Uint64 // of keys
+
 	from   string // file or URL
 	kept   string // file with a copy of what was fetched last; empty if from is a file
 	log    *slog.Logger
@@ -180,8 +184,9 @@ func (k *providerKeys) update(ctx context.Context) error {
 
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.current = err == nil; k.current {
+	if k.current = err == nil; k.current && !reflect.DeepEqual(keys, k.keys) {
 		k.keys = keys
+		k.changes.Add(1)
 	}
 	close(k.fetched)
 	k.fetched = nil

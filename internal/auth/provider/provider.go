@@ -100,3 +100,11 @@ func (p *Provider) Check(text, cluster string, now token.Clock) (token.Claims, e
 			rules.Issuer, refusal.ErrUnavailable)
 	}
 }
+
+// KeyChanges returns a number that grows whenever the keys of a provider change.
+func (all Set) KeyChanges() (changes uint64) {
+	for _, p := range all {
+		changes += p.keys.changes.Load()
+	}
+	return changes
+}

@@ -4,7 +4,8 @@ package memo
 
 // Source is a reader of the store that can keep results between reads.
 type Source interface {
-	// Memo returns the results of a scope as this reader may see them, or nil if none are kept.
+	// Memo returns the results of a scope as this reader may see them, or nil if none are kept. It ends the
+	// use of the table that it returned before.
 	Memo(Scope) Table
 }
 
@@ -24,10 +25,15 @@ type Key struct {
 
 // Table has the results of a scope. It belongs to one goroutine and one read.
 type Table interface {
-	// Find returns a result, or nil. Readers share the result, so nobody may change it.
-	Find(Key) any
+	// Find returns a result as a value or as bytes, or neither. Readers share the result, so nobody may change it.
+	Find(Key) (value any, packed []byte)
 	// Begin starts the computation of a result. Computations do not nest.
 	Begin()
 	// End offers the result, which takes so many bytes, and depends on the records read since Begin. A nil result is not kept.
 	End(key Key, result any, bytes int)
+	// EndPacked is End for a result that is bytes. It copies them.
+	EndPacked(key Key, packed []byte)
+	// Scratch returns a variable that may have what an earlier read left there, so that its memory can be used again.
+	// Nothing that a read returns may point into that memory.
+	Scratch() *any
 }

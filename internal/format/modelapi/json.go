@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
@@ -16,7 +17,11 @@ func Members(object []byte) iter.Seq2[string, json.RawMessage] {
 		if len(object) == 0 { // most messages have no further members
 			return
 		}
-		d := json.NewDecoder(bytes.NewReader(object))
+		if opensWith(object, '{') {
+			validMembers(object, yield)
+			return
+		}
+		d := json.NewDecoder(bytes.NewReader(object)) // it begins with a space, or is cut off
 		if t, err := d.Token(); err != nil || t != json.Delim('{') {
 			return
 		}
@@ -31,12 +36,40 @@ func Members(object []byte) iter.Seq2[string, json.RawMessage] {
 	}
 }
 
+// validMembers is [Members] for valid JSON that begins with its brace.
+func validMembers(object []byte, yield func(string, json.RawMessage) bool) {
+	var name []byte
+	for value := range rawjson.Inner(object) {
+		switch {
+		case name == nil:
+			name = value
+		case yield(str(name), bytes.Clone(value)):
+			name = nil
+		default:
+			return
+		}
+	}
+}
+
 // Elements lists the elements of a JSON array; ok is false for anything else.
 func Elements(array []byte) (list []json.RawMessage, ok bool) {
-	if len(array) == 0 || array[0] != '[' || json.Unmarshal(array, &list) != nil {
+	if !opensWith(array, '[') {
 		return nil, false
 	}
+	list = []json.RawMessage{}
+	for value := range rawjson.Inner(array) {
+		list = append(list, bytes.Clone(value))
+	}
 	return list, true
+}
+
+// opensWith reports whether raw is valid JSON that begins with a bracket.
+func opensWith(raw []byte, bracket byte) bool {
+	if len(raw) == 0 || raw[0] != bracket {
+		return false
+	}
+	_, ok := rawjson.Scan(raw, rawjson.DepthLimit)
+	return ok || json.Valid(raw) // which allows more depth
 }
 
 // Object builds a JSON object member by member.
@@ -44,7 +77,7 @@ type Object struct{ b []byte }
 
 // Raw adds a member whose value is JSON.
 func (o *Object) Raw(name string, value []byte) {
-	if len(o.b) == 0 {
+	if o.b = slices.Grow(o.b, len(name)+len(value)+len(`,"":`)); len(o.b) == 0 {
 		o.b = append(o.b, '{')
 	} else {
 		o.b = append(o.b, ',')
@@ -53,14 +86,17 @@ func (o *Object) Raw(name string, value []byte) {
 }
 
 // Text adds a member that is text.
-func (o *Object) Text(name, value string) { o.Raw(name, text(value)) }
+func (o *Object) Text(name, value string) {
+	o.Raw(name, nil)
+	o.b = rawjson.AppendString(o.b, value)
+}
 
 // JSON gives the object.
 func (o *Object) JSON() json.RawMessage {
 	if len(o.b) == 0 {
 		return json.RawMessage("{}")
 	}
-	return append(o.b[:len(o.b):len(o.b)], '}')
+	return slices.Concat(o.b, []byte("}"))
 }
 
 // Joined is an object with the members of another behind its own.
@@ -97,10 +133,14 @@ func str(raw []byte) string {
 
 // object gives the members of a JSON object, nil for anything else.
 func object(raw []byte) map[string]json.RawMessage {
-	var members map[string]json.RawMessage
-	if len(raw) == 0 || raw[0] != '{' || json.Unmarshal(raw, &members) != nil {
+	if !opensWith(raw, '{') {
 		return nil
 	}
+	members := map[string]json.RawMessage{}
+	validMembers(raw, func(name string, value json.RawMessage) bool {
+		members[name] = value
+		return true
+	})
 	return members
 }
 

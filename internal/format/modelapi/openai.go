@@ -36,7 +36,8 @@ func joinOpenAI(steps []Placed) Page {
 }
 
 func (c *Completion) json() json.RawMessage {
-	var o Object
+	const names = 64 // bytes, with the role
+	o := Object{make([]byte, 0, names+len(c.Content)+len(c.Name)+len(c.ToolCalls)+len(c.ToolCallID))}
 	o.Text("role", c.Role)
 	o.Raw("content", c.Content)
 	if c.Name != "" {
@@ -48,7 +49,7 @@ func (c *Completion) json() json.RawMessage {
 	if c.ToolCallID != "" {
 		o.Text("tool_call_id", c.ToolCallID)
 	}
-	return Joined(o.JSON(), c.More)
+	return Joined(append(o.b, '}'), c.More)
 }
 
 // Completion gives the message without the results of its calls.

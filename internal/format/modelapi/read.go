@@ -200,6 +200,9 @@ func toolCalls(raw []byte) (calls []Call) {
 				calls = append(calls, c)
 			}
 		}
+		if len(calls) == len(list) { // no two readers take the same element
+			break
+		}
 	}
 	return calls
 }

@@ -1,7 +1,9 @@
 package rawjson
 
 import (
+	"bytes"
 	"encoding/binary"
+	"iter"
 	"math/bits"
 )
 
@@ -59,4 +61,27 @@ func Depth(b []byte) int {
 		}
 	}
 	return deepest
+}
+
+// Inner yields the elements of an array, or in turns the names and the values of an object. b must be valid JSON that
+// begins with its bracket.
+func Inner(b []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for i, from, depth := 1, 1, 1; depth > 0; i++ {
+			switch b[i] {
+			case '"':
+				i = StringEnd(b, i) - 1
+			case '{', '[':
+				depth++
+			case '}', ']':
+				depth--
+			}
+			if depth == 0 || depth == 1 && (b[i] == ',' || b[i] == ':') {
+				if value := bytes.TrimSpace(b[from:i]); len(value) > 0 && !yield(value) {
+					return
+				}
+				from = i + 1
+			}
+		}
+	}
 }

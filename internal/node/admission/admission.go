@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/degraded"
@@ -60,11 +61,11 @@ func New(c LimitsConfig, s Store, reserveBytes uint64, modes *degraded.Modes) *C
 	if memory == 0 {
 		memory = process.MemoryLimit()
 	}
-	s.ReadCache().Resize(c.readCacheIn(memory))
+	s.ReadCache().Resize(c.readCacheBytes())
 	return &Controller{
 		store: s, reserveBytes: reserveBytes, modes: modes,
 		maxWait: time.Duration(c.MaxWait), memory: memory, buckets: intake.NewBuckets(c.quotas()),
-		budget: limits.NewBudget(memory), readCache: c.readCacheIn(memory),
+		budget: limits.NewBudget(memory), readCache: c.readCacheBytes(),
 		gate:    intake.NewGate(intake.GateConfig{Room: c.Writes, Waiting: c.Waiting, MaxWait: time.Duration(c.MaxWait)}),
 		waiting: make(map[intake.Ticket]chan bool), limited: make(map[intake.Scope]uint64),
 	}
@@ -187,15 +188,26 @@ const shedFor = 10 * time.Second
 func (a *Controller) Run(ctx context.Context) error {
 	tick := time.NewTicker(Every)
 	defer tick.Stop()
-	for {
+	for idle := time.Tick(cacheIdle); ; {
 		a.noteIntake(process.MemoryUsed(), time.Now())
+		cachedBytes.Store(uint64(a.store.ReadCache().Stats().Bytes))
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
+		case <-idle:
+			a.store.ReadCache().DropIdle()
 		case <-tick.C:
 		}
 	}
 }
+
+var cachedBytes atomic.Uint64
+
+// CachedBytes is what the read cache holds, for the garbage collector of a process that runs one node.
+func CachedBytes() uint64 { return cachedBytes.Load() }
+
+// cacheIdle is how long the read cache keeps a session that nobody reads, at least. It may keep it twice as long.
+const cacheIdle = 15 * time.Minute
 
 // Every is the pause between two looks at memory and disk.
 const Every = 250 * time.Millisecond

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -47,12 +48,12 @@ type LimitsConfig struct {
 	Memory config.Bytes `yaml:"memory" help:"memory that the process may take; 0: GOMEMLIMIT or that of the control group"`
 	// ReadCache bounds the memory that keeps recently read messages ready to send. The cache takes at
 	// most an eighth of Memory, and nothing while memory is short.
-	ReadCache config.Bytes `yaml:"read_cache" help:"memory for recently read messages, at most an eighth of limits.memory; 0: no cache"`
+	ReadCache config.Bytes `yaml:"read_cache" help:"memory for recently read messages, at most an eighth of limits.memory; the default follows the machine; 0: no cache"`
 }
 
 // DefaultLimitsConfig limits no rates.
 func DefaultLimitsConfig() LimitsConfig {
-	return LimitsConfig{FileBytes: 64 << 20, ReadCache: 32 << 20, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
+	return LimitsConfig{FileBytes: 64 << 20, ReadCache: defaultReadCache, Writes: 256, Waiting: 1024, MaxWait: config.Duration(time.Second)}
 }
 
 // Validate reports everything that is wrong at once.
@@ -100,9 +101,26 @@ func (c LimitsConfig) Validate() error {
 	return errors.Join(errs...)
 }
 
-// readCacheIn returns the size of the read cache in a process that may take so much memory, 0 for not known.
-func (c LimitsConfig) readCacheIn(memory uint64) int {
-	return int(min(uint64(c.ReadCache), cmp.Or(memory/8, math.MaxInt), math.MaxInt))
+const (
+	defaultReadCache = 2000 << 20
+	smallReadCache   = 32 << 20 // in place of the default on a small device
+	smallDevice      = 1 << 30  // bytes of memory, at most
+)
+
+// readCacheBytes returns the size of the read cache in this process.
+func (c LimitsConfig) readCacheBytes() int {
+	return c.readCacheIn(cmp.Or(uint64(c.Memory), process.MemoryLimit()), process.MachineMemory())
+}
+
+// readCacheIn is readCacheBytes for a memory limit and the memory of a machine. Either is 0 if it is not known.
+func (c LimitsConfig) readCacheIn(limit, machine uint64) int {
+	size := uint64(c.ReadCache)
+	if size == defaultReadCache {
+		if limit = cmp.Or(limit, machine); limit <= smallDevice || math.MaxInt == math.MaxInt32 {
+			size = smallReadCache
+		}
+	}
+	return int(min(size, cmp.Or(limit/8, math.MaxInt), math.MaxInt))
 }
 
 func (c LimitsConfig) quotas() intake.Quotas {

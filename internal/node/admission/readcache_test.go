@@ -15,8 +15,9 @@ func TestReadCacheTakesAnEighthAtMost(t *testing.T) {
 		setting config.Bytes
 		memory  uint64
 		want    int
-	}{{32 << 20, 0, 32 << 20}, {32 << 20, 1 << 30, 32 << 20}, {32 << 20, 64 << 20, 8 << 20}, {0, 1 << 30, 0}, {0, 0, 0}} {
-		if got := (LimitsConfig{ReadCache: c.setting}).readCacheIn(c.memory); got != c.want {
+	}{{32 << 20, 0, 32 << 20}, {32 << 20, 1 << 30, 32 << 20}, {32 << 20, 64 << 20, 8 << 20}, {0, 1 << 30, 0}, {0, 0, 0},
+		{defaultReadCache, 0, 512 << 20}, {defaultReadCache, 2 << 30, 256 << 20}, {defaultReadCache, 1 << 30, 32 << 20}, {1 << 30, 0, 1 << 30}} {
+		if got := (LimitsConfig{ReadCache: c.setting}).readCacheIn(c.memory, 4<<30); got != c.want {
 			t.Errorf("%+v: got %d", c, got)
 		}
 	}

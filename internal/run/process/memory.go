@@ -24,6 +24,16 @@ func MemoryLimit() uint64 {
 	return groupLimit(os.DirFS("/"))
 }
 
+// MachineMemory is the memory of the machine, or 0 for not known.
+func MachineMemory() uint64 {
+	var kilobytes uint64
+	text, err := os.ReadFile("/proc/meminfo")
+	if _, unknown := fmt.Sscanf(string(text), "MemTotal: %d kB", &kilobytes); err != nil || unknown != nil {
+		return 0
+	}
+	return kilobytes << 10
+}
+
 // MemoryUsed is the anonymous memory of the process that is resident. Where the system does not tell, it is what
 // the Go runtime holds. That is more: Badger allocates large buffers and touches a part of them.
 func MemoryUsed() uint64 { return memoryUsed(os.DirFS("/")) }

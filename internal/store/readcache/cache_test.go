@@ -35,7 +35,10 @@ func (b bench) write(keys ...string) {
 // offer offers a result of so many bytes, also if its computation has met an error. It returns that error.
 func (b bench) offer(name string, bytes int, compute func(session.Reader) error) error {
 	return b.CachedView(func(v *readcache.View) error {
-		table := v.Memo(memo.Scope{})
+		table := v.Memo(memo.Scope{Session: name})
+		if table == nil {
+			return nil
+		}
 		table.Begin()
 		defer table.End(memo.Key{Name: name}, name, bytes)
 		return compute(v)
@@ -50,7 +53,9 @@ func (b bench) want(name string, kept bool) {
 	b.t.Helper()
 	var found any
 	must(b.t, b.CachedView(func(v *readcache.View) error {
-		found = v.Memo(memo.Scope{}).Find(memo.Key{Name: name})
+		if table := v.Memo(memo.Scope{Session: name}); table != nil {
+			found, _ = table.Find(memo.Key{Name: name})
+		}
 		return nil
 	}))
 	if (found == name) != kept {
@@ -176,10 +181,14 @@ func TestEvictionSparesWhatIsUsed(t *testing.T) {
 	b := newBench(t)
 	b.keep("used", gets("shared"))
 	for i := range 300 {
-		b.keep(strconv.Itoa(i), gets("shared", strconv.Itoa(i)))
+		for range 2 { // a full cache takes a session at its second read
+			b.keep(strconv.Itoa(i), gets("shared", strconv.Itoa(i)))
+		}
 		b.want("used", true)
 	}
-	must(t, b.offer("huge", 1<<19, gets("shared")))
+	for range 2 {
+		must(t, b.offer("huge", 1<<19, gets("shared")))
+	}
 	b.want("huge", false)
 	b.want("0", false)
 	b.want("299", true)
@@ -201,11 +210,11 @@ func TestResize(t *testing.T) {
 	b.want("40", false)
 	b.want("49", true)
 	must(t, b.CachedView(func(v *readcache.View) error {
-		begun := v.Memo(memo.Scope{})
+		begun := v.Memo(memo.Scope{Session: "49"})
 		begun.Begin()
 		b.cache.Resize(0)
 		begun.End(memo.Key{}, "late", 1)
-		if begun.Find(memo.Key{Name: "49"}) != nil || v.Memo(memo.Scope{}) != nil || b.cache.Stats().Bytes != 0 {
+		if found, _ := begun.Find(memo.Key{Name: "49"}); found != nil || v.Memo(memo.Scope{}) != nil || b.cache.Stats().Bytes != 0 {
 			t.Errorf("a cache without room is in use: %+v", b.cache.Stats())
 		}
 		return nil
@@ -213,4 +222,64 @@ func TestResize(t *testing.T) {
 	b.cache.Resize(1 << 20)
 	b.keep("again", gets("a"))
 	b.want("again", true)
+}
+
+func TestSessionsThatTakeTurnsKeepTheirPlace(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	round := func(first int) (hits int) {
+		for i := first; i < first+200; i++ { // twice as many as fit
+			must(t, b.CachedView(func(v *readcache.View) error {
+				if table := v.Memo(memo.Scope{Session: strconv.Itoa(i)}); table != nil {
+					if found, _ := table.Find(memo.Key{}); found != nil {
+						hits++
+					}
+					table.Begin()
+					table.End(memo.Key{}, i, 10_000)
+				}
+				return nil
+			}))
+		}
+		return hits
+	}
+	for _, first := range []int{0, 1000} { // then other sessions are active
+		for range 4 {
+			round(first)
+		}
+		if hits := round(first); hits < 90 {
+			t.Errorf("%d of 200 reads from session %d on were hits", hits, first)
+		}
+	}
+}
+
+func TestWindowMovesWithTheConversation(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	for last := uint64(50); last < 1000; last += 2 {
+		must(t, b.CachedView(func(v *readcache.View) error {
+			table := v.Memo(memo.Scope{})
+			for slot := last; slot > last-50; slot-- {
+				if _, packed := table.Find(memo.Key{Slot: slot}); packed == nil {
+					table.Begin()
+					table.EndPacked(memo.Key{Slot: slot}, make([]byte, 500))
+				}
+			}
+			return nil
+		}))
+	}
+	if s := b.cache.Stats(); s.Bytes > 33_000 || s.Misses != 998 {
+		t.Errorf("%+v, want one page, and one miss for each message", s)
+	}
+}
+
+func TestIdleSessionsAreDropped(t *testing.T) {
+	t.Parallel()
+	b := newBench(t)
+	b.keep("idle", gets("a"))
+	b.keep("active", gets("a"))
+	b.cache.DropIdle()
+	b.want("active", true)
+	b.cache.DropIdle()
+	b.want("active", true)
+	b.want("idle", false)
 }

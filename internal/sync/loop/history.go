@@ -43,13 +43,6 @@ func (s *Sweep) leaveOut(then func()) {
 	if err != nil {
 		s.putOff(err)
 	}
-	// A delivery that repeats a message in a stub fails, has the stub fetched, and comes again after a pause. The space is
-	// not current until then, so the fetched messages cannot be left out again before the delivery has used them.
-	list = slices.DeleteFunc(list, func(one Idling) bool {
-		behind := !s.Host.Current(one.Space)
-		s.unsure = s.unsure || behind
-		return behind
-	})
 	if s.more = s.more || !end; end {
 		pause := min(s.Settings.History/4, leaveOutEvery)
 		if s.unsure {
@@ -189,6 +182,9 @@ func (s *storeHeads) note(in protocol.EdgeInput, facts []protocol.Fact) {
 
 // Stored reports whether as many core stores hold an op as release an outbox. If that is not known, they are asked
 // with the next [Uplink.Tick].
+//
+// It reports false while a delivery of the space may be due. A delivery that repeats a message in a stub fails, has the
+// stub fetched, and comes again after a pause. The sweep must not leave the fetched messages out again before that.
 func (u *Uplink) Stored(space string, d vclock.Dot) bool {
 	s, f, count := &u.stores, protocol.Feed{Space: space, Origin: d.Origin}, 0
 	for _, seq := range s.heads[f] { // in any order
@@ -197,7 +193,7 @@ func (u *Uplink) Stored(space string, d vclock.Dot) bool {
 		}
 	}
 	if s.required > 0 && count >= s.required {
-		return true
+		return !u.takes(space) || u.CatchUp(space).Level
 	}
 	if s.heads == nil {
 		s.heads, s.wanted = map[protocol.Feed]map[string]vclock.Seq{}, map[protocol.Feed]bool{}

@@ -85,6 +85,7 @@ type Uplink struct {
 func NewUplink(host Host, cfg Config, rng *rand.Rand) (*Uplink, error) {
 	u := &Uplink{host: host, cfg: cfg, refill: cfg.Refill, origin: cfg.Machine.Origin}
 	cfg.Machine.Checkpoint, cfg.Machine.Confirms = u.latestCheckpoint, u.atEdge()
+	cfg.Machine.Paces = u.atEdge()
 	var err error
 	if u.machine, err = protocol.NewEdge(cfg.Machine, rng); err != nil {
 		return nil, err
@@ -143,6 +144,13 @@ func (u *Uplink) Input(in protocol.EdgeInput) {
 
 // Wake goes on with what is due, and with feeds that have moved.
 func (u *Uplink) Wake() { u.Input(protocol.Wake{}) }
+
+// Hurry is [protocol.Edge.Hurry].
+func (u *Uplink) Hurry(space string) {
+	if u.machine.Hurry(u.host.Now(), space) {
+		u.Wake()
+	}
+}
 
 // Waiting is how many inputs and deliveries wait.
 func (u *Uplink) Waiting() (inputs, deliveries int) { return len(u.inputs), len(u.deliveries) }

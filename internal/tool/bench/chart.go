@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"image/color"
 	"math"
 	"strconv"
@@ -67,28 +68,60 @@ func newPanel(title, xLabel, yLabel string) *plot.Plot {
 
 // panel plots one figure of the curves on logarithmic axes, and tells named how each curve looks.
 func panel(title string, curves []curve, figure func(writes) time.Duration, named func(string, ...plot.Thumbnailer)) (*plot.Plot, error) {
-	colours := []color.RGBA{{0, 114, 178, 255}, {0, 158, 115, 255}, {213, 94, 0, 255}, {90, 90, 90, 255}}
-	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
 	p := newPanel(title, "turns offered per second", "time of a turn, ms")
 	for i, c := range curves {
 		var xys plotter.XYs
 		for _, w := range c.points {
 			xys = append(xys, plotter.XY{X: w.rate, Y: figure(w).Seconds() * 1000})
 		}
-		line, points, err := plotter.NewLinePoints(xys)
+		look, err := addLine(p, i, xys)
 		if err != nil {
 			return nil, err
 		}
-		line.Color, line.Width = colours[i%len(colours)], 1.5
-		points.Color, points.Shape, points.Radius = line.Color, shapes[i%len(shapes)], 3
-		p.Add(line, points)
-		named(c.name, line, points)
+		named(c.name, look...)
 	}
 	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
 		axis.Scale, axis.Tick.Marker = plot.LogScale{}, plot.TickerFunc(roundTicks)
 		axis.Min, axis.Max, axis.Padding = axis.Min/1.3, axis.Max*1.3, 0
 	}
 	return p, nil
+}
+
+// addLine draws the i-th curve of a panel, and returns its look for a legend.
+func addLine(p *plot.Plot, i int, xys plotter.XYs) ([]plot.Thumbnailer, error) {
+	colours := []color.RGBA{{0, 114, 178, 255}, {0, 158, 115, 255}, {213, 94, 0, 255}, {90, 90, 90, 255}}
+	shapes := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{}}
+	line, points, err := plotter.NewLinePoints(xys)
+	if err != nil {
+		return nil, err
+	}
+	line.Color, line.Width = colours[i%len(colours)], 1.5
+	points.Color, points.Shape, points.Radius = line.Color, shapes[i%len(shapes)], 3
+	p.Add(line, points)
+	return []plot.Thumbnailer{line, points}, nil
+}
+
+// sessionsChart draws the rate and the processor time of a turn over the number of active sessions, as SVG.
+func sessionsChart(curves []sessionsCurve) ([]byte, error) {
+	legend := plot.NewLegend()
+	left, right := newPanel("Rate", "active sessions", "turns per second"), newPanel("Processor time", "active sessions", "ms for a turn")
+	for i, c := range curves {
+		var rates, times plotter.XYs
+		for _, p := range c.points {
+			x := float64(p.sessions)
+			rates, times = append(rates, plotter.XY{X: x, Y: p.rate}), append(times, plotter.XY{X: x, Y: p.processor.Seconds() * 1000})
+		}
+		look, err1 := addLine(left, i, rates)
+		_, err2 := addLine(right, i, times)
+		if err := errors.Join(err1, err2); err != nil {
+			return nil, err
+		}
+		legend.Add(c.name, look...)
+	}
+	for _, p := range []*plot.Plot{left, right} {
+		p.X.Scale, p.X.Tick.Marker, p.Y.Min = plot.LogScale{}, plot.LogTicks{Prec: -1}, 0
+	}
+	return sideBySide(left, right, legend)
 }
 
 // roundTicks marks 1, 2 and 5 times the powers of ten.

@@ -29,8 +29,8 @@ type part struct {
 }
 
 func parts() []part {
-	return []part{{"turn", turnPart}, {"alone", alonePart}, {"cold", coldPart}, {"python", pythonPart},
-		{"reads", readPart}, {"writes", writePart}, {"curve", curvePart}}
+	return []part{{"many", manyPart}, {"turn", turnPart}, {"alone", alonePart}, {"python", pythonPart},
+		{"reads", readPart}, {"writes", writePart}, {"curve", curvePart}, {"sessions", sessionsPart}}
 }
 
 // runParts runs the chosen parts and prints their table. If a part fails, the others still run, but no page is written.
@@ -66,7 +66,7 @@ func (b *bench) runParts(ctx context.Context) error {
 	if err = errors.Join(err, ctx.Err()); err != nil || !b.write {
 		return err
 	}
-	return writePages(text, c.curves)
+	return c.writePages(text)
 }
 
 var (

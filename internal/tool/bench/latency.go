@@ -14,7 +14,7 @@ import (
 
 const (
 	samples   = 150                    // of a latency, in each round
-	pauseTime = 3 * time.Millisecond   // between samples, so that nothing queues
+	pauseTime = 30 * time.Millisecond  // between samples, so that the feed is not busy
 	parkTime  = 500 * time.Microsecond // for a poll to arrive and wait
 )
 

@@ -9,8 +9,9 @@ import (
 
 // What -write changes, from the root of the module.
 const (
-	tablePage = "docs/BENCHMARKS.md"
-	chartFile = "docs/images/latency.svg"
+	tablePage         = "docs/BENCHMARKS.md"
+	chartFile         = "docs/images/latency.svg"
+	sessionsChartFile = "docs/images/sessions.svg"
 
 	blockBegin = "<!-- written by make bench -->\n"
 	blockEnd   = "<!-- end of what make bench writes -->\n"
@@ -43,11 +44,11 @@ func replaceBlock(file, block string) error {
 
 // headline sums up the turn. It reads the table as a page has it, so that a test can hold the pages against each other.
 func headline(table string) (string, error) {
-	_, turn, _ := strings.Cut(table, "| **"+turnTitle+"** |")
-	turn, _, _ = strings.Cut(turn, "| **")
 	const rate, p50 = 0, 2 // columns after the name
 	var err error
-	cell := func(name string, column int) string {
+	cell := func(title, name string, column int) string {
+		_, turn, _ := strings.Cut(table, "| **"+title+"** |")
+		turn, _, _ = strings.Cut(turn, "| **")
 		_, rest, _ := strings.Cut(turn, "\n| "+name+" | ")
 		if cells := strings.Split(rest, " | "); column+1 < len(cells) {
 			return cells[column]
@@ -55,22 +56,24 @@ func headline(table string) (string, error) {
 		err = fmt.Errorf("the table has no turn of %q", name)
 		return ""
 	}
-	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes. One node serves %s turns a second to %d clients, or %s with\n"+
-		"TLS, tokens, encryption and a core. On the same machine, Redis serves %s and PostgreSQL %s. Under that load a turn takes\n"+
-		"%s at the node, and %s with Redis in a data centre %d ms away.\n",
-		pageMessages, cell(plainEdge, rate), clients, cell(productionEdge, rate), cell(localRedis, rate), cell(localPostgres, rate),
-		cell(plainEdge, p50), cell(farName(localRedis), p50), farTrip.Milliseconds())
+	text := fmt.Sprintf("An agent's turn is one read of %d messages and two durable writes, in two round trips. With %s active conversations, TLS,\n"+
+		"a token for each user, idempotency keys, encryption and a core node on the same machine, one edge serves %s turns a second to %d clients.\n"+
+		"Without TLS or a replica, Redis serves %s on that machine and PostgreSQL %s. For one client alone, a turn of three round trips\n"+
+		"takes %s at that edge. At a lightly loaded PostgreSQL %d ms away it takes %s.\n",
+		pageMessages, grouped(manySessions), cell(shortTitle, productionEdge, rate), clients, cell(shortTitle, localRedis, rate),
+		cell(shortTitle, localPostgres, rate), cell(aloneTitle, productionEdge, p50), farTrip.Milliseconds(), cell(turnTitle, farName(localPostgres), p50))
 	return text, err
 }
 
-// writePages puts the table, its headline and the chart into the manual.
-func writePages(table string, curves []curve) error {
+// writePages puts the table, its headline and the charts into the manual.
+func (r *report) writePages(table string) error {
 	summary, err1 := headline(table)
-	svg, err2 := chart(curves)
-	if err := errors.Join(err1, err2); err != nil {
+	svg, err2 := chart(r.curves)
+	bySessions, err3 := sessionsChart(r.bySessions)
+	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
-	err := errors.Join(replaceBlock(tablePage, table), os.WriteFile(chartFile, svg, 0o644))
+	err := errors.Join(replaceBlock(tablePage, table), os.WriteFile(chartFile, svg, 0o644), os.WriteFile(sessionsChartFile, bySessions, 0o644))
 	for _, page := range headlinePages() {
 		err = errors.Join(err, replaceBlock(page, summary))
 	}

@@ -11,6 +11,7 @@ import (
 // Titles of the sections that the goals and the headline refer to.
 const (
 	turnTitle   = "Turn"
+	aloneTitle  = "Turn, one client alone"
 	readTitle   = "Read of 50 messages"
 	appendTitle = "Append"
 	setTitle    = "`SET` of 1,000 keys"
@@ -101,7 +102,7 @@ func alonePart(ctx context.Context, s *stage) error {
 	if err := s.alternate(ctx, trials...); err != nil {
 		return err
 	}
-	s.addSection("Turn, one client alone", trials, localRedis, localPostgres)
+	s.addSection(aloneTitle, trials, localRedis, localPostgres)
 	return nil
 }
 

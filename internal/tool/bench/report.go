@@ -11,6 +11,8 @@ type report struct {
 	sections []section
 	notes    []string // sentences below the table
 	curves   []curve
+
+	bySessions []sessionsCurve
 }
 
 // section has the results of one load.

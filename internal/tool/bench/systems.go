@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
 	"github.com/causeway-sync/causeway/internal/tool/launch"
@@ -46,8 +47,10 @@ type system struct {
 	addr   string // where it speaks the protocol of Redis or PostgreSQL
 	edge   bool
 
-	core   *process                            // of an edge that has one
-	synced func(context.Context) (bool, error) // that core has all writes
+	core    *process                            // of an edge that has one
+	synced  func(context.Context) (bool, error) // that core has all writes
+	cache   func(context.Context) (readCache, error)
+	restart func(ctx context.Context, flags ...string) error // the edge, with further flags
 }
 
 // as gives the same server with another kind of client.
@@ -86,17 +89,19 @@ func (s *stage) systems(ctx context.Context, names ...string) ([]system, error) 
 }
 
 // startEdge starts an edge without a core, with default settings and the Redis endpoint.
-func (s *stage) startEdge(ctx context.Context) (system, error) {
+func (s *stage) startEdge(ctx context.Context) (system, error) { return s.startEdgeWith(ctx) }
+
+func (s *stage) startEdgeWith(ctx context.Context, flags ...string) (system, error) {
 	addr, err := s.ports.Address(ports.Loopback)
 	if err != nil {
 		return system{}, err
 	}
-	p, err := s.edge(ctx, filepath.Join(s.dir, fmt.Sprint("plain-", len(s.stops))), "", "--redis.listen", addr)
+	p, err := s.edge(ctx, filepath.Join(s.dir, fmt.Sprint("plain-", len(s.stops))), "", append(flags, "--redis.listen", addr)...)
 	s.stops = append(s.stops, p.stop)
 	if err != nil {
 		return system{}, err
 	}
-	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true}, nil
+	return system{server: p, dial: apiOf(p).dial, addr: addr, edge: true, cache: apiOf(p).readCache}, nil
 }
 
 func (s *stage) startBare(ctx context.Context) (system, error) {
@@ -122,7 +127,8 @@ func (s *stage) startBare(ctx context.Context) (system, error) {
 	return system{server: p, dial: apiOf(p).dial}, nil
 }
 
-// startProduction starts a core node and an edge with certificates and encrypted stores. Clients use HTTPS and a token.
+// startProduction starts a core node and an edge with certificates and encrypted stores. Clients use HTTPS,
+// idempotency keys, and a token for each session.
 func (s *stage) startProduction(ctx context.Context) (system, error) {
 	atCore, data, key := filepath.Join(s.dir, "core-1"), filepath.Join(s.dir, "edge-1"), filepath.Join(s.dir, "store.key")
 	_, err := credentials.Found(atCore, "bench", "core-1", credentials.Settings{})
@@ -141,25 +147,44 @@ func (s *stage) startProduction(ctx context.Context) (system, error) {
 	if err != nil {
 		return system{}, err
 	}
-	p, err := s.startNode(ctx, launch.Node{Role: "edge", Node: "edge-1", Data: data, API: "0.0.0.0:" + portOf(api.host),
-		Core: []string{cores[0].nats}, Flags: []string{"--store-key", key, "--tokens.require", "always"}})
-	if err != nil {
-		return system{}, err
+	edge := &process{}
+	start := func(ctx context.Context, flags ...string) error {
+		if edge.Process != nil {
+			edge.stop()
+		}
+		p, err := s.startNode(ctx, launch.Node{Role: "edge", Node: "edge-1", Data: data, API: "0.0.0.0:" + portOf(api.host),
+			Core: []string{cores[0].nats}, Flags: append(flags, "--store-key", key, "--tokens.require", "always")})
+		if err != nil {
+			return err
+		}
+		if edge.Process == nil {
+			s.stops = append(s.stops, edge.stop)
+		}
+		*edge = *p
+		var why error // HTTPS fails until the core has made the edge's certificate
+		err = until(ctx, time.Minute, func() (ok bool, _ error) {
+			ok, why = api.synced(ctx)
+			return ok, nil
+		})
+		return errors.Join(err, why)
 	}
-	s.stops = append(s.stops, p.stop)
-	var why error // HTTPS fails until the core has made the edge's certificate
-	if err := until(ctx, time.Minute, func() (ok bool, _ error) {
-		ok, why = api.synced(ctx)
-		return ok, nil
-	}); err != nil {
-		return system{}, errors.Join(err, why)
-	}
-	return system{server: p, dial: api.dial, edge: true, core: cores[0], synced: api.synced}, nil
+	return system{server: edge, dial: api.dial, edge: true, core: cores[0], synced: api.synced, cache: api.readCache, restart: start}, start(ctx)
 }
 
 // secureAPI gives a free address, and what a client needs for an edge of the cluster there.
 func (s *stage) secureAPI(ctx context.Context, atCore string) (httpAPI, error) {
-	token, err := output(exec.CommandContext(ctx, s.binary, "token", "create", "agent", "--scope", "write:default,status", "--data", atCore))
+	own, err := credentials.Load(atCore)
+	if err != nil {
+		return httpAPI{}, err
+	}
+	authorize := func(subject, allowed string) (string, error) {
+		now := time.Now().Truncate(time.Second)
+		scope, err := token.ParseScope(allowed)
+		text, failed := token.Sign(&token.Claims{ID: rand.Text(), Subject: subject, Scope: scope, Cluster: own.Who.Cluster,
+			Issued: now, Expires: now.Add(12 * time.Hour)}, own.Issuer.Key, rand.Reader)
+		return "Authorization: Bearer " + text + "\r\n", errors.Join(err, failed)
+	}
+	monitor, err := authorize("monitor", "status")
 	if err != nil {
 		return httpAPI{}, err
 	}
@@ -172,23 +197,30 @@ func (s *stage) secureAPI(ctx context.Context, atCore string) (httpAPI, error) {
 		return httpAPI{}, fmt.Errorf("no root certificate in %q", root)
 	}
 	host, err := s.ports.Address(ports.Loopback)
-	return httpAPI{host: host, view: viewFor("openai"), header: "Authorization: Bearer " + token + "\r\n",
+	return httpAPI{host: host, view: viewFor("openai"), header: monitor, authorize: authorize,
 		tls: &tls.Config{RootCAs: roots, ServerName: "localhost"}}, err
 }
 
-// synced reports whether the edge is attached to its core and has an empty outbox.
-func (a httpAPI) synced(ctx context.Context) (bool, error) {
+func (a httpAPI) status(ctx context.Context) ([]byte, error) {
 	c, err := a.connect(ctx)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	defer c.Conn.Close()
 	status, err := c.Do(c.Request("GET", "/v1/status", nil))
 	if err != nil || status != http.StatusOK {
-		return false, errors.Join(err, fmt.Errorf("status of the edge: %d: %s", status, c.Body))
+		return nil, errors.Join(err, fmt.Errorf("status of the edge: %d: %s", status, c.Body))
 	}
+	return c.Body, nil
+}
+
+// synced reports whether the edge is attached to its core and has an empty outbox.
+func (a httpAPI) synced(ctx context.Context) (bool, error) {
 	var st nodeStatus
-	err = json.Unmarshal(c.Body, &st)
+	body, err := a.status(ctx)
+	if err == nil {
+		err = json.Unmarshal(body, &st)
+	}
 	return st.Link != nil && st.Link.State == "attached" && st.backlog() == 0, err
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"fmt"
 	"net"
@@ -15,9 +16,11 @@ import (
 type httpAPI struct {
 	host   string
 	tls    *tls.Config // nil for plain HTTP
-	header string      // whole lines that each request has
-	view   string      // parameters of the model view
-	echo   bool        // appends are answered with the whole message
+	header string      // whole lines for a request of the status
+	// authorize returns the header line with a new token. If it is nil, requests have neither tokens nor idempotency keys.
+	authorize func(subject, scope string) (string, error)
+	view      string // parameters of the model view
+	echo      bool   // appends are answered with the whole message
 }
 
 func viewFor(model string) string { return fmt.Sprintf("for=%s&limit=%d", model, pageMessages) }
@@ -60,19 +63,36 @@ type httpTalker struct {
 
 func (c *httpTalker) Close() error { return c.client.Conn.Close() }
 
-func (c *httpTalker) do(method, path string, body []byte, want int) error {
-	status, err := c.client.Do(c.client.Request(method, sessionsPath+path, body))
+func (c *httpTalker) do(t *talk, method, path string, body []byte, want int) error {
+	header := t.authorization
+	if header != "" && method != "GET" {
+		header += "Idempotency-Key: " + rand.Text() + "\r\n"
+	}
+	status, err := c.client.Do(c.client.RequestWith(header, method, sessionsPath+path, body))
 	if err == nil && status != want {
 		err = fmt.Errorf("%s %s: status %d: %.300s", method, sessionsPath+path, status, c.client.Body)
 	}
 	return err
 }
 
-func (c *httpTalker) begin(t *talk) error {
-	if err := c.do("POST", "", fmt.Appendf(nil, `{"id":%q}`, t.name), http.StatusCreated); err != nil {
+func (c *httpTalker) begin(t *talk) (err error) {
+	if c.api.authorize != nil {
+		if t.authorization, err = c.api.authorize("user-"+t.name, "write:default/"+t.name); err != nil {
+			return err
+		}
+	}
+	if err := c.do(t, "POST", "", fmt.Appendf(nil, `{"id":%q}`, t.name), http.StatusCreated); err != nil {
 		return err
 	}
-	return c.write(t, historyMessages)
+	if t.branches {
+		if err := c.write(t, branchAt); err != nil {
+			return err
+		}
+	}
+	if err := c.write(t, t.history()-t.length); err != nil || !t.edited {
+		return err
+	}
+	return c.do(t, "PATCH", "/"+t.name+"/messages/"+namedID, fmt.Appendf(nil, `{"content":"%c%s"}`, markSign, longProse), http.StatusOK)
 }
 
 func (c *httpTalker) write(t *talk, n int) error {
@@ -88,11 +108,18 @@ func (c *httpTalker) write(t *talk, n int) error {
 	if c.api.echo {
 		route = "/messages"
 	}
-	return c.do("POST", "/"+t.name+route, body, http.StatusCreated)
+	return c.do(t, "POST", "/"+t.name+route, body, http.StatusCreated)
 }
 
 func (c *httpTalker) read(t *talk) error {
-	if err := c.do("GET", "/"+t.name+"/messages?view=model&"+c.api.view, nil, http.StatusOK); err != nil {
+	if err := c.do(t, "GET", "/"+t.name+"/messages?view=model&"+c.api.view, nil, http.StatusOK); err != nil {
+		return err
+	}
+	return t.check(bytes.Count(c.client.Body, []byte{markSign}), c.client.Body)
+}
+
+func (c *httpTalker) ask(t *talk) error {
+	if err := c.do(t, "POST", "/"+t.name+"/messages?brief=true&view=model&"+c.api.view, t.next(), http.StatusCreated); err != nil {
 		return err
 	}
 	return t.check(bytes.Count(c.client.Body, []byte{markSign}), c.client.Body)

@@ -57,7 +57,7 @@ type tableTalker struct {
 
 func (c *tableTalker) Close() error { return c.conn.Close(context.Background()) }
 
-func (c *tableTalker) begin(t *talk) error { return c.write(t, historyMessages) }
+func (c *tableTalker) begin(t *talk) error { return c.write(t, t.history()) }
 
 func (c *tableTalker) write(t *talk, n int) error {
 	var batch pgconn.Batch // one transaction
@@ -68,7 +68,23 @@ func (c *tableTalker) write(t *talk, n int) error {
 }
 
 func (c *tableTalker) read(t *talk) error {
-	rows := c.conn.ExecPrepared(context.Background(), "read", [][]byte{[]byte(t.name)}, nil, nil)
+	return c.checkPage(t, c.conn.ExecPrepared(context.Background(), "read", [][]byte{[]byte(t.name)}, nil, nil))
+}
+
+func (c *tableTalker) ask(t *talk) error {
+	var batch pgconn.Batch
+	batch.ExecPrepared("write", [][]byte{[]byte(t.name), t.next()}, nil, nil)
+	batch.ExecPrepared("read", [][]byte{[]byte(t.name)}, nil, nil)
+	results, err := c.conn.ExecBatch(context.Background(), &batch), errors.New("the batch returned no rows")
+	for results.NextResult() {
+		if rows := results.ResultReader(); len(rows.FieldDescriptions()) > 0 {
+			err = c.checkPage(t, rows)
+		}
+	}
+	return errors.Join(err, results.Close())
+}
+
+func (c *tableTalker) checkPage(t *talk, rows *pgconn.ResultReader) error {
 	n := 0
 	for ; rows.NextRow(); n++ {
 		if n == 0 {

@@ -35,13 +35,19 @@ type listTalker struct {
 	out []byte
 }
 
-// do sends a command, and gives the first line of the reply without its kind.
-func (c *listTalker) do(kind byte, command, key string, args ...[]byte) ([]byte, error) {
-	c.out = fmt.Appendf(c.out[:0], "*%d\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n", 2+len(args), len(command), command, len(key), key)
+// queue adds a command to those that go out before the next reply is read.
+func (c *listTalker) queue(command, key string, args ...[]byte) {
+	c.out = fmt.Appendf(c.out, "*%d\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n", 2+len(args), len(command), command, len(key), key)
 	for _, a := range args {
 		c.out = fmt.Appendf(c.out, "$%d\r\n%s\r\n", len(a), a)
 	}
-	if _, err := c.Write(c.out); err != nil {
+}
+
+// do sends a command behind the queued ones, and gives the first line of the first reply without its kind.
+func (c *listTalker) do(kind byte, command, key string, args ...[]byte) ([]byte, error) {
+	c.queue(command, key, args...)
+	_, err := c.Write(c.out)
+	if c.out = c.out[:0]; err != nil {
 		return nil, err
 	}
 	return c.line(kind)
@@ -65,7 +71,7 @@ func numberIn(line []byte, err error) (int, error) {
 	return strconv.Atoi(string(line))
 }
 
-func (c *listTalker) begin(t *talk) error { return c.write(t, historyMessages) }
+func (c *listTalker) begin(t *talk) error { return c.write(t, t.history()) }
 
 func (c *listTalker) write(t *talk, n int) error {
 	messages := make([][]byte, n)
@@ -80,10 +86,31 @@ func (c *listTalker) write(t *talk, n int) error {
 }
 
 func (c *listTalker) read(t *talk) error {
-	n, err := numberIn(c.do('*', "LRANGE", t.name, strconv.AppendInt(nil, -pageMessages, 10), []byte("-1")))
+	n, err := numberIn(c.lastPage('*', t))
 	if err != nil {
 		return err
 	}
+	return c.checkPage(t, n)
+}
+
+func (c *listTalker) lastPage(firstReply byte, t *talk) ([]byte, error) {
+	return c.do(firstReply, "LRANGE", t.name, strconv.AppendInt(nil, -pageMessages, 10), []byte("-1"))
+}
+
+func (c *listTalker) ask(t *talk) error {
+	c.queue("RPUSH", t.name, t.next())
+	if _, err := c.lastPage(':', t); err != nil {
+		return err
+	}
+	n, err := numberIn(c.line('*'))
+	if err != nil {
+		return err
+	}
+	return c.checkPage(t, n)
+}
+
+// checkPage reads the n elements of a reply.
+func (c *listTalker) checkPage(t *talk, n int) error {
 	var last []byte
 	for range n {
 		size, err := numberIn(c.line('$'))

@@ -15,7 +15,8 @@ const (
 	// markSign begins the mark in the text of a message, and occurs nowhere else in an answer.
 	markSign = '#'
 	// proseJSON has the quotes and line ends of real text.
-	proseJSON = `The order left the depot on Monday, and the driver noted \"gate closed\" at the second stop.\nShall I book it again? `
+	proseJSON     = `The order left the depot on Monday, and the driver noted \"gate closed\" at the second stop.\nShall I book it again? `
+	japaneseProse = "荷物は月曜日に倉庫を出ました。"
 )
 
 var longProse = strings.Repeat(proseJSON, payloadBytes/len(proseJSON)+1)
@@ -25,6 +26,10 @@ type talk struct {
 	name   string
 	tools  bool // every turn has a tool call and its result
 	length int  // messages so far
+
+	varied, japanese, edited, branches bool   // see variedTalks
+	callAt                             int    // within variedPeriod
+	authorization                      string // a line of the header, or empty
 }
 
 func newTalks(prefix string, n int, tools bool) []talk {
@@ -40,31 +45,78 @@ func (t *talk) appendMark(to []byte) []byte {
 	return fmt.Appendf(to, "%c%s-%d ", markSign, t.name, t.length)
 }
 
+// In a varied session, five turns have twelve messages, because one of them has a tool call. The system prompt is message 0.
+const (
+	variedPeriod = 12
+	namedAt      = 3 * variedPeriod // the answer that is edited, or to which two questions reply
+	namedID      = "named"
+	branchAt     = namedAt + variedPeriod + 1 // the second of those questions
+)
+
+// variedTalks returns sessions as applications have them. A fifth are in Japanese, a tenth have an edited message, and a
+// tenth have two branches, as a cut leaves them.
+func variedTalks(n int) []talk {
+	talks := newTalks("s", n, false)
+	for i := range talks {
+		t := &talks[i]
+		t.varied, t.callAt, t.japanese, t.edited, t.branches = true, 2+i/10%5*2, i%5 == 0, i%10 == 1, i%10 == 2
+	}
+	return talks
+}
+
+// history is how many messages the session has before the load.
+func (t *talk) history() int {
+	if t.varied {
+		return historyMessages + 1
+	}
+	return historyMessages
+}
+
+// calls reports whether the message with a number is a tool call.
+func (t *talk) calls(number int) bool {
+	return t.tools && number%4 == 1 || t.varied && number%variedPeriod == t.callAt
+}
+
 // next makes the next message: payloadBytes of JSON in the form of Chat Completions.
 func (t *talk) next() []byte {
 	m := make([]byte, 0, payloadBytes)
 	switch {
-	case t.tools && t.length%4 == 1:
+	case t.varied && t.length == 0:
+		m = append(m, `{"role":"system"`...)
+	case t.calls(t.length):
 		m = fmt.Appendf(m, `{"role":"assistant","tool_calls":[{"id":"call_%d","type":"function",`+
-			`"function":{"name":"find","arguments":"{\"order\":7}"}}]`, t.length/4)
-	case t.tools && t.length%4 == 2:
-		m = fmt.Appendf(m, `{"role":"tool","tool_call_id":"call_%d"`, t.length/4)
-	case t.length%2 == 0:
+			`"function":{"name":"find","arguments":"{\"order\":7}"}}]`, t.length)
+	case t.calls(t.length - 1):
+		m = fmt.Appendf(m, `{"role":"tool","tool_call_id":"call_%d"`, t.length-1)
+	case t.length%2 == t.history()%2:
 		m = append(m, `{"role":"user"`...)
 	default:
 		m = append(m, `{"role":"assistant"`...)
 	}
+	switch {
+	case (t.edited || t.branches) && t.length == namedAt:
+		m = append(m, `,"id":"`+namedID+`"`...)
+	case t.branches && t.length == branchAt:
+		m = append(m, `,"parent":"`+namedID+`"`...)
+	}
 	t.length++
 	m = t.appendMark(append(m, `,"content":"`...))
 	const end = `n"}` // the letter completes an escape that was cut
+	for t.japanese && len(m)+len(japaneseProse)+len(end) <= payloadBytes {
+		m = append(m, japaneseProse...)
+	}
 	return append(append(m, longProse[:payloadBytes-len(m)-len(end)]...), end...)
 }
 
 // check fails unless an answer with so many messages is a full page whose latest message is the one written last.
 // That message is the last one in text.
 func (t *talk) check(messages int, text []byte) error {
-	if messages < shortestPage || messages > pageMessages {
-		return fmt.Errorf("a page of %s has %d messages, want %d to %d", t.name, messages, shortestPage, pageMessages)
+	least := shortestPage
+	if t.varied {
+		least-- // a turn of four messages may not have fitted beside the system prompt
+	}
+	if messages < least || messages > pageMessages {
+		return fmt.Errorf("a page of %s has %d messages, want %d to %d", t.name, messages, least, pageMessages)
 	}
 	last := text[max(0, bytes.LastIndexByte(text, markSign)):]
 	if want := t.appendMark(nil); !bytes.HasPrefix(last, want) {
@@ -78,6 +130,7 @@ type talker interface {
 	begin(t *talk) error        // makes the session, with historyMessages
 	write(t *talk, n int) error // appends n messages durably, in one round trip
 	read(t *talk) error         // gets the last pageMessages
+	ask(t *talk) error          // is a write of one message and a read, in one round trip
 	Close() error
 }
 
@@ -91,6 +144,21 @@ func takeTurn(c talker, t *talk) error {
 	}
 	if err := c.read(t); err != nil {
 		return err
+	}
+	return answer(c, t)
+}
+
+// takeShortTurn is [takeTurn] in two round trips.
+func takeShortTurn(c talker, t *talk) error {
+	if err := c.ask(t); err != nil {
+		return err
+	}
+	return answer(c, t)
+}
+
+func answer(c talker, t *talk) error {
+	if t.calls(t.length) {
+		return c.write(t, 3) // the call, its result and the answer
 	}
 	return c.write(t, 1)
 }

@@ -17,6 +17,7 @@ type trial struct {
 	talks   []talk // client i has the talks i, i+clients, …, and goes round them
 	clients int
 	span    time.Duration
+	least   int // steps of each client in a round
 
 	at     [clients]int // for each client, how far behind its first talk the next one is
 	rounds []outcome
@@ -48,7 +49,7 @@ func atOnce(n int, do func(i int) error) error {
 
 // connected calls do with a new connection for each client.
 func (t *trial) connected(ctx context.Context, do func([]talker) error) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute+10*t.span)
+	ctx, cancel := context.WithTimeout(ctx, 15*time.Minute+10*t.span)
 	defer cancel()
 	conns := make([]talker, t.clients)
 	err := atOnce(t.clients, func(i int) error {
@@ -145,7 +146,7 @@ func (t *trial) round(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		w, err := t.drive(conns, flatOut(t.span, 1))
+		w, err := t.drive(conns, flatOut(t.span, max(t.least, 1)))
 		if err != nil {
 			return err
 		}

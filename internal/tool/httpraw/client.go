@@ -38,8 +38,13 @@ func New(conn net.Conn, host, more string) *Client {
 
 // Request makes the bytes of a request.
 func (c *Client) Request(method, path string, body []byte) []byte {
+	return c.RequestWith(c.more, method, path, body)
+}
+
+// RequestWith is Request with other lines in the header than those of [New].
+func (c *Client) RequestWith(more, method, path string, body []byte) []byte {
 	head := fmt.Sprintf("%s %s HTTP/1.1\r\nHost: %s\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\n\r\n",
-		method, path, c.host, c.more, len(body))
+		method, path, c.host, more, len(body))
 	return append([]byte(head), body...)
 }
 
