@@ -82,6 +82,10 @@ pack_frames: false
 # The same at all core nodes. See docs/API.md, "Versions".
 versions: auto
 
+# Whether the node keeps the records that make a search fast. With off a search still works,
+# but reads the messages themselves. See docs/SEARCH.md.
+search: "on"
+
 # How long a session is kept after it expired; then it is forgotten, at all nodes,
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose

@@ -82,6 +82,10 @@ file_cache: 0
 # without a core; else the core decides. See docs/API.md, "Versions".
 versions: auto
 
+# Whether the node keeps the records that make a search fast. With off a search still works,
+# but reads the messages themselves. See docs/SEARCH.md.
+search: "on"
+
 # Idle time after which sessions expire that are opened at this node without a ttl
 # of their own. 0s: they never do.
 session_ttl: 0s

@@ -19,6 +19,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/compaction"
+	"github.com/causeway-sync/causeway/internal/node/searcher"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/peers"
@@ -80,6 +81,8 @@ type Config struct {
 	// Versions is "short", "long" or "auto": whether versions that name many origins are shortened. Nodes of release
 	// 0.1.0 refuse short ones, so "auto" shortens only if that release has never written to this store.
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
+	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
+	Search string `yaml:"search" help:"records that make a search fast: on, or off to save their disk space"`
 	// Retention is how long a session is kept after it expired: then it is forgotten,
 	// everywhere. One that ended expires after this time. 0 keeps all sessions. It must
 	// be longer than any edge is away. The same at all core nodes.
@@ -138,7 +141,7 @@ func DefaultConfig() Config {
 	return Config{
 		Node: "core-1", ClusterName: "causeway", Data: "data/core-1",
 		API: "127.0.0.1:7001", NATS: "127.0.0.1:7201", Cluster: "127.0.0.1:7301",
-		Versions: node.AutoVersions, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
+		Versions: node.AutoVersions, Search: searcher.On, Partitions: 4, StreamBytes: 16 << 30, StreamAge: config.Duration(30 * 24 * time.Hour),
 		CoreTimeout: config.Duration(2 * time.Second), Reserve: 256 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
 		Clock: clock.DefaultConfig(), Log: "info", Sync: syncconfig.Default(), Privacy: compaction.DefaultConfig(),
@@ -167,7 +170,7 @@ func (c Config) Validate() error {
 	if c.Data == "" {
 		errs = append(errs, bad("data", `""`, "a directory"))
 	}
-	errs = append(errs, c.checkSize(), c.checkWebSocket(), node.CheckVersions(c.Versions))
+	errs = append(errs, c.checkSize(), c.checkWebSocket(), node.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
 	for i, p := range c.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
 			errs = append(errs, bad(fmt.Sprintf("peers[%d]", i), fmt.Sprintf("%q", p), "HOST:PORT"))

@@ -137,7 +137,7 @@ func (c *Core) open(ctx context.Context, version string) (err error) {
 		Name: cfg.Node, Role: "core", Cluster: cfg.ClusterName, Version: version, Spaces: []string{node.AllSpaces},
 		Data: cfg.Data, Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, SweepGrace: loop.CoreSweepGrace, Log: log,
 		Clock: cfg.Clock, Limits: cfg.Limits, Policy: policy, Sync: cfg.syncSettings(),
-		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions,
+		SessionTTL: time.Duration(cfg.SessionTTL), Cores: cfg.Nodes(), Versions: cfg.Versions, Search: cfg.Search,
 		EraseWithin: cfg.Privacy.Within(), CompactStreams: c.compactStreams,
 	})
 	if err != nil {

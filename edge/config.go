@@ -17,6 +17,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/node/compaction"
+	"github.com/causeway-sync/causeway/internal/node/searcher"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol"
@@ -75,6 +76,8 @@ type Config struct {
 	Sync syncconfig.Keys `yaml:",inline" role:"edge"`
 	// Versions is as at a core node, for an edge that has no core: "short", "long" or "auto".
 	Versions string `yaml:"versions" help:"versions of many origins: short, long, or auto (short unless the store was upgraded)"`
+	// Search is "on" or "off": whether the node keeps search records. Without them a search reads the messages themselves.
+	Search string `yaml:"search" help:"records that make a search fast: on, or off to save their disk space"`
 	// Settings is the space from which the edge takes durability, session_ttl and limits, as versions of
 	// the rollout settings: whoever may write there decides. Empty: nowhere.
 	Settings string `yaml:"settings" help:"space whose rollout settings replaces durability, session_ttl and the rates of limits"`
@@ -137,7 +140,7 @@ type Config struct {
 func DefaultConfig() Config {
 	return Config{
 		Node: "edge-1", ClusterName: "causeway", Data: "data/edge-1",
-		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions,
+		API: "127.0.0.1:7101", Core: []string{"nats://127.0.0.1:7201"}, Spaces: []string{"default"}, Versions: node.AutoVersions, Search: searcher.On,
 		GuestIdle: config.Duration(10 * time.Minute),
 		Compress:  "auto", LinkTimeout: config.Duration(15 * time.Second), CoreTimeout: config.Duration(2 * time.Second), Reserve: 64 << 20,
 		Durability: []string{}, AllowOrigins: []string{}, Hosts: []string{}, Tokens: authn.DefaultConfig(), Redis: front.DefaultRedisConfig(), Limits: admission.DefaultLimitsConfig(),
@@ -180,7 +183,7 @@ func (c Config) Validate() error {
 	if c.LinkTimeout != 0 { // else as soon as while something is sent
 		errs = append(errs, config.CheckRange("link_timeout", time.Duration(c.LinkTimeout), 5*time.Second, time.Hour))
 	}
-	errs = append(errs, node.CheckVersions(c.Versions))
+	errs = append(errs, node.CheckVersions(c.Versions), searcher.CheckSetting(c.Search))
 	if c.History != 0 {
 		errs = append(errs, config.CheckRange("history", time.Duration(c.History), time.Second, protocol.MaxHistory))
 	}

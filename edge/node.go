@@ -104,7 +104,7 @@ func Open(ctx context.Context, cfg Config, version string, log *slog.Logger) (e 
 		Name: cfg.Node, Role: "edge", Cluster: cfg.ClusterName, Version: version, Spaces: cfg.Spaces,
 		Store: opts, CoreTimeout: time.Duration(cfg.CoreTimeout), Sweep: loop.SweepEvery, Log: log,
 		Clock: cfg.Clock, ProbeCore: cfg.hasCore(), Limits: cfg.Limits, Policy: policy, Alone: !cfg.hasCore(),
-		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions,
+		SessionTTL: time.Duration(cfg.SessionTTL), Sync: cfg.syncSettings(), Rights: e.rights(), Versions: cfg.Versions, Search: cfg.Search,
 		EraseWithin: cfg.Privacy.Within(),
 	})
 	if err != nil {

@@ -64,21 +64,9 @@ func (q *ListQuery) start(after place) place {
 // session that is written to between two pages moves to the front. Such sessions follow
 // at the end, by name, and may be listed twice.
 func List(r Reader, space string, q ListQuery) (docs []Document, next string, err error) {
-	after, err := parsePlace(r, space, q.After)
-	if err != nil {
-		return nil, "", err
-	}
 	q.Allowance.begin()
-	page := listPage{r: r, space: space, q: q, docs: []Document{}, last: after}
-	switch {
-	case q.Name != "":
-		err = page.addNamed()
-	case q.ByName || after.named:
-		err = page.fillByName(after.session)
-	default:
-		err = page.fillByActivity(after)
-	}
-	switch {
+	page := listPage{r: r, space: space, q: q, docs: []Document{}}
+	switch err := page.fill(); {
 	case err != nil:
 		return nil, "", err
 	case page.more:
@@ -92,6 +80,7 @@ type listPage struct {
 	r     Reader
 	space string
 	q     ListQuery
+	visit func(p place, wanted bool) (more bool, err error) // takes the sessions in place of docs; may be nil
 
 	docs    []Document
 	skipped int   // sessions that were read and did not match
@@ -99,8 +88,25 @@ type listPage struct {
 	more    bool  // the page has ended before the list
 }
 
+func (page *listPage) fill() (err error) {
+	switch page.last, err = parsePlace(page.r, page.space, page.q.After); {
+	case err != nil:
+		return err
+	case page.q.Name != "":
+		return page.addNamed()
+	case page.q.ByName || page.last.named:
+		return page.fillByName(page.last.session)
+	}
+	return page.fillByActivity(page.last)
+}
+
 // add takes the next session of the list if it is wanted, or ends the page before that session.
 func (page *listPage) add(p place, wanted bool) error {
+	if page.visit != nil {
+		more, err := page.visit(p, wanted)
+		page.more = !more
+		return err
+	}
 	q := &page.q
 	if wanted {
 		page.more = q.Limit > 0 && len(page.docs) == q.Limit || len(page.docs) > 0 && q.Allowance.Spent()

@@ -95,7 +95,11 @@ func outlinedAt(r Reader, space, session string) (outlined, error) {
 	return h, p.end(key)
 }
 
+// put is called whenever contents have left or come back, so it drops the search records, which must follow them.
 func (h outlined) put(tx Tx, space, session string) error {
+	if err := DropSearch(tx, space, session); err != nil {
+		return err
+	}
 	return tx.Put(outlinedKey(space, session), binary.AppendUvarint(binary.AppendUvarint(nil, h.through), h.fetched))
 }
 

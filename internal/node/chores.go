@@ -173,6 +173,7 @@ func (n *Node) changed(space string, sessions ...string) {
 	n.idle.mu.Unlock()
 	n.files.Changed(space, sessions...)
 	n.rollouts.Changed(space, sessions...)
+	n.searcher.Changed(space, sessions...)
 	n.hub.Notify(space, sessions...)
 }
 

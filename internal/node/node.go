@@ -24,6 +24,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/recent"
 	"github.com/causeway-sync/causeway/internal/node/restored"
 	"github.com/causeway-sync/causeway/internal/node/rollouts"
+	"github.com/causeway-sync/causeway/internal/node/searcher"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -61,6 +62,8 @@ type Config struct {
 	SweepGrace time.Duration
 	// Versions says whether the node writes the checkpoints with which all nodes shorten versions; see [CheckVersions].
 	Versions string
+	// Search says whether the node keeps search records; see [searcher.CheckSetting].
+	Search string
 	// SessionTTL is the idle time of sessions that are opened here without one; zero: none.
 	SessionTTL time.Duration
 	Log        *slog.Logger
@@ -149,7 +152,9 @@ type Node struct {
 
 	compactor *compaction.Compactor
 
-	guests        *Sync        // nil: there are none; set before the API is served
+	guests   *Sync // nil: there are none; set before the API is served
+	searcher *searcher.Searcher
+
 	coreRetention atomic.Int64 // the retention that an edge's core has told, as a time.Duration
 
 	uplink *Sync // of an edge, else nil; set before the API is served
@@ -190,7 +195,7 @@ func Open(cfg Config) (*Node, error) {
 		damage: make(chan func(*loop.Repairs), damageQueue), regions: oneRegion{},
 		acked: loop.Acks{Near: cfg.Sync.Neighbours}, ackers: make(chan struct{}), releasedTo: make(map[protocol.Feed]vclock.Seq),
 	}
-	n.modes = degraded.New(n.Wall, cfg.Log)
+	n.modes, n.searcher = degraded.New(n.Wall, cfg.Log), n.openSearcher()
 	if n.clock, err = n.openClock(); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
@@ -274,6 +279,7 @@ func (n *Node) Run(ctx context.Context) error {
 		lifecycle.Part{Name: "released spaces", Run: n.refreshGuests},
 		lifecycle.Part{Name: "deleted spaces", Run: n.removeDeleted},
 		lifecycle.Part{Name: "lists", Run: n.store.RunFills},
+		lifecycle.Part{Name: "search records", Run: n.searcher.Run},
 		lifecycle.Part{Name: "migrations", Run: n.runMigrations})...)
 }
 

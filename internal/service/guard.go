@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
@@ -136,6 +137,21 @@ func (g *Guard) ModelView(ctx context.Context, space, id string, q MessageQuery)
 		return session.ModelPage{}, err
 	}
 	return g.node.ModelView(ctx, space, id, q)
+}
+
+// Search is [Service.Search] in the sessions that the client may read.
+func (g *Guard) Search(ctx context.Context, space string, q search.Query) (search.Answer, error) {
+	var needed Action = Enter{Right: token.Read, Space: space}
+	if q.Session != "" {
+		needed = Read{space, q.Session}
+	}
+	if err := Check(ctx, needed); err != nil {
+		return search.Answer{}, err
+	}
+	if Check(ctx, Read{Space: space}) != nil {
+		q.Readable = func(id string) bool { return Check(ctx, Read{space, id}) == nil }
+	}
+	return g.node.Search(ctx, space, q)
 }
 
 // Copy is [Service.Copy].

@@ -6,6 +6,7 @@ import (
 
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -33,6 +34,8 @@ type Service interface {
 	Messages(ctx context.Context, space, id string, q MessageQuery) (msgs []session.Message, next string, err error)
 	// ModelView gives the end of a conversation for a model.
 	ModelView(ctx context.Context, space, id string, q MessageQuery) (session.ModelPage, error)
+	// Search finds text in the messages that the node has of a space. The query must have passed its Check.
+	Search(ctx context.Context, space string, q search.Query) (search.Answer, error)
 	// Copy gives the part of a session behind a message, as it goes into a file.
 	Copy(ctx context.Context, space, id, after string, limit int) (session.Copy, error)
 	// Text gives a named text of a session.

@@ -36,12 +36,16 @@ const (
 	toAdmin                   //
 	toJudge                   // to read a rollout, with the right to the node's own state
 	toSteer                   // to write one, likewise
+	toSearch                  // to read somewhere in the space
 )
 
 // String is what the description of the API says.
 func (s scope) String() string {
-	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write"}[s]
+	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write", "read"}[s]
 }
+
+// reads reports whether the answers of a route show sessions.
+func (s scope) reads() bool { return s == toRead || s == toSearch }
 
 // protocol is what WebSockets speak. A browser cannot send headers with them, and offers its
 // token as the name of another protocol, as with Kubernetes.
@@ -127,6 +131,8 @@ func may(who *token.Claims, want scope, space, name string) error {
 		action = service.Administer{}
 	case toOpen:
 		action = service.Enter{Right: token.Write, Space: space}
+	case toSearch:
+		action = service.Enter{Right: token.Read, Space: space}
 	case toRead:
 		action = service.Read{Space: space, Session: name}
 	case toWrite:

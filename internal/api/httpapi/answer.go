@@ -63,7 +63,7 @@ type (
 		Found    []foundMessage     `json:"found,omitempty" doc:"with words: the messages in which they stand"`
 		Previews []preview          `json:"previews,omitempty" doc:"with preview=true: the last message of each session that has one"`
 
-		Incomplete []string `json:"incomplete,omitempty" doc:"with words: sessions that did not match, but of which a large value could not be searched"`
+		Incomplete []string `json:"incomplete,omitempty" doc:"with words: sessions that did not match, but of which some text could not be searched"`
 	}
 	messagesPage struct {
 		Messages []session.Message `json:"messages"`

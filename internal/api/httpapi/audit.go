@@ -78,7 +78,7 @@ func (a auditor) note(r *http.Request, call string, want scope, space, id string
 		a.log.Act(line)
 	case d.token != nil:
 		a.log.Token(line)
-	case err == nil && (want == toRead || d.viewed) && space != "":
+	case err == nil && (want.reads() || d.viewed) && space != "":
 		a.log.Read(line)
 		for _, name := range d.read {
 			line.Session, _ = session.NameOf(name)

@@ -22,6 +22,8 @@ func (a *api) sessionRoutes() []route {
 			body: togetherSchema{}, answer: togetherAnswer{}, status: 200, scope: toOpen, write: true, serve: a.writeTogether},
 		{method: http.MethodGet, path: spacePath + "/sessions", name: "list-sessions", summary: "List sessions, newest activity first",
 			query: []string{"state", "label", "sort", "limit", "after", "words", "from", "until", "conflicts", "pending", "preview", "missing"}, answer: sessionsPage{}, status: 200, scope: toRead, serve: a.listSessions},
+		{method: http.MethodPost, path: spacePath + "/search", name: "search-messages", summary: "Find text in the messages that this node has",
+			body: searchSchema{}, answer: searchAnswer{}, status: 200, scope: toSearch, serve: a.searchMessages},
 		{method: http.MethodGet, path: sessionPath, name: "get-session", summary: "Show a session; the entity tag is its version",
 			query: missingQuery, answer: session.Document{}, status: 200, scope: toRead, serve: a.getSession},
 		{method: http.MethodDelete, path: sessionPath, name: "erase-session", summary: "Erase a session for good, with the earlier sessions of its name",

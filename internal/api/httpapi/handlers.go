@@ -309,7 +309,7 @@ func (a *api) listSessions(w http.ResponseWriter, r *http.Request) error {
 }
 
 // sessionsOf reads a page of the list; wanted is nil unless it is searched.
-func (a *api) sessionsOf(ctx context.Context, space string, lq service.ListQuery, wanted *search) (*sessionsPage, error) {
+func (a *api) sessionsOf(ctx context.Context, space string, lq service.ListQuery, wanted *listSearch) (*sessionsPage, error) {
 	if wanted != nil {
 		return a.searchSessions(ctx, space, lq, wanted)
 	}

@@ -131,7 +131,7 @@ func (h *held) WriteHeader(status int) {
 	}
 	h.interrupt() // the grace begins anew
 	h.Header().Set("Connection", "close")
-	wrote := h.r.Method != http.MethodGet && h.r.Method != http.MethodHead && h.r.URL.Path != agentsPath
+	wrote := !onlyReads(h.r) && h.r.URL.Path != agentsPath
 	if h.passes = h.passes || wrote || status >= http.StatusBadRequest; h.passes {
 		h.ResponseWriter.WriteHeader(status)
 		return

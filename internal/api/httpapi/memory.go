@@ -51,7 +51,7 @@ func (a *api) openAccount(w http.ResponseWriter, r *http.Request) *account {
 	if !ok {
 		return &account{}
 	}
-	own.hold, own.changes = a.budget.Hold(clientOf(r)), r.Method != http.MethodGet && r.Method != http.MethodHead
+	own.hold, own.changes = a.budget.Hold(clientOf(r)), !onlyReads(r)
 	return &own.account
 }
 

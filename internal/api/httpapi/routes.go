@@ -82,7 +82,7 @@ func (a *api) serving(rt route, count *metrics.Route) http.HandlerFunc {
 		if name := r.PathValue("rollout"); name != "" {
 			r.SetPathValue("session", rollout.Prefix+name)
 		}
-		if rt.scope == toRead { // a browser would keep messages after their erasure, and a 410 after the name is used again
+		if rt.scope.reads() { // a browser would keep messages after their erasure, and a 410 after the name is used again
 			w.Header().Set("Cache-Control", "no-store")
 		}
 		r, call := a.traces.Call(a.audit.begin(r))

@@ -87,10 +87,13 @@ func (w *writer) records(r session.Reader, prefix []byte) error {
 func readBatch(r session.Reader, prefix, from []byte) (batch []session.Entry, next []byte, _ error) {
 	size := 0
 	for e, err := range r.Scan(prefix, from, false) {
+		if bad, ok := errors.AsType[*session.CorruptError](err); ok && session.IsSearchKey(bad.Key) {
+			return batch, append(slices.Clone(bad.Key), 0), nil
+		}
 		if err != nil || size >= batchBytes {
 			return batch, e.Key, err
 		}
-		if !store.Own(e.Key) {
+		if !store.Own(e.Key) && !session.IsSearchKey(e.Key) {
 			batch, size = append(batch, e), size+len(e.Key)+len(e.Value)
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/causeway-sync/causeway/session"
 )
 
 // Fate says what a backup does with a kind of data.
@@ -48,6 +50,8 @@ const CoreStore = "store"
 // NodeKeys begins the keys of all records that are about the node and not about a space. Each must be listed in [Kinds].
 const NodeKeys = "n/"
 
+const searchKey = "n/search"
+
 // Kinds lists everything that a node stores. A path or a key belongs to the first kind that names it.
 var Kinds = []Kind{
 	{Name: Ops, Fate: Restored, Paths: []string{"db", "db-gen-?", "db-chosen", "journal-*", "highwater"},
@@ -59,6 +63,8 @@ var Kinds = []Kind{
 	{Name: "own", Fate: Personal, Keys: []string{"n/origin", "n/near", "n/contests", "n/guest/", "n/rollout/"}},
 	// JetStream, and how far the store has read it. The other core nodes have the streams; new ones begin empty.
 	{Name: "streams", Fate: Remade, Paths: []string{"streams"}, Keys: []string{"n/stream/"}},
+	// The folded text of messages. Its other keys are among those of the sessions; see [session.IsSearchKey].
+	{Name: "search", Fate: Remade, Keys: []string{searchKey}},
 	{Name: "keys", Fate: Secret, Paths: []string{"trust/*.key", "trust/*.crt", "trust/settings.json", "joining.key", "vault-secret-id*"}},
 	// What describes this copy of the store, and what the node has heard of addresses, of other nodes and of providers.
 	{Name: "notes", Fate: Remade, Keys: []string{"n/commit", "n/journal", "n/padding", "n/restored/", "n/erased/", "n/filled"},
@@ -69,6 +75,9 @@ var Kinds = []Kind{
 // OfKey returns the kind of a record of the store. It reports false for a record under [NodeKeys] that no kind lists;
 // such a record is treated like [Ops].
 func OfKey(key string) (kind Kind, listed bool) {
+	if session.IsSearchKey([]byte(key)) {
+		key = searchKey
+	}
 	if !strings.HasPrefix(key, NodeKeys) {
 		return Kinds[0], true
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -92,6 +93,15 @@ func (s *Service) ModelView(_ context.Context, space, id string, q service.Messa
 		return err
 	})
 	return p, err
+}
+
+// Search reads the messages themselves.
+func (s *Service) Search(_ context.Context, space string, q search.Query) (answer search.Answer, err error) {
+	err = s.view(func(r session.Reader) error {
+		answer, err = (&search.Space{Source: search.Source{Reader: r, Space: space}}).Run(q)
+		return err
+	})
+	return answer, err
 }
 
 // Copy gives a part of a session.

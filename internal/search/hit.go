@@ -1,0 +1,181 @@
+package search
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Answer is one page of a search.
+type Answer struct {
+	Hits     []Hit    `json:"hits"`
+	Next     string   `json:"next,omitempty" doc:"goes back in as after; a page may be short or empty before the end"`
+	Complete bool     `json:"complete" doc:"nothing was omitted; an empty, complete answer means that this node has no further match"`
+	Omitted  []string `json:"omitted,omitempty" doc:"why text was not searched: budget, history_away, file_away, large or behind"`
+
+	Stale []Stale `json:"-"`
+	Work  int64   `json:"-"` // see [Budget]
+}
+
+// Hit is a message with a term.
+type Hit struct {
+	Session string      `json:"session"`
+	Message string      `json:"message,omitempty" doc:"for a result in the ledger the message that made the call; absent if no message did"`
+	Role    string      `json:"role"`
+	At      time.Time   `json:"at"`
+	Score   float64     `json:"score" doc:"BM25 among the messages that this call has searched"`
+	Snippet string      `json:"snippet" doc:"a part of the text as it was written; … marks a cut"`
+	Ranges  [][2]int    `json:"ranges" doc:"the matches in the snippet, each from and to, in code points; to is not included"`
+	Before  []Neighbour `json:"before,omitempty" doc:"with around: the messages before the hit, in the session's order"`
+	After   []Neighbour `json:"after,omitempty" doc:"with around: the messages behind it"`
+}
+
+// Neighbour is a message beside a hit.
+type Neighbour struct {
+	Message string    `json:"message"`
+	Role    string    `json:"role"`
+	At      time.Time `json:"at"`
+	Text    string    `json:"text" doc:"its first 500 characters; … follows if there are more"`
+}
+
+// Lengths in code points.
+const (
+	leadRunes      = 80  // of a snippet, before the match
+	trailRunes     = 160 // behind it
+	neighbourRunes = 500
+)
+
+// confirm makes a hit of the message itself, so that no text of a record is ever shown. It returns nil if the message
+// has no term, or cannot be read here.
+func (r *running) confirm(c *candidate) (*Hit, error) {
+	t, err := session.TranscriptOf(r, r.Source.Space, c.session)
+	if t == nil {
+		return nil, err
+	}
+	said, _, err := t.At(c.slot)
+	if said == nil || err != nil {
+		return nil, r.unlessAway(err)
+	}
+	text, omitted, err := r.textOf(c.session, said)
+	r.omitted |= omitted
+	rarest := slices.MinFunc(c.counts, func(a, b termCount) int { return cmp.Compare(r.having[a.term], r.having[b.term]) })
+	hit := &Hit{Message: said.ID, Role: said.Role, At: said.At, Score: math.Round(r.score(c)*1e4) / 1e4}
+	if hit.Snippet, hit.Ranges = snippet(text, r.terms[rarest.term], r.terms); hit.Ranges == nil || err != nil {
+		return nil, err
+	}
+	if hit.Session, err = session.ShownName(r, r.Source.Space, c.session); err != nil || r.q.Around == 0 || said.ID == "" {
+		return hit, err
+	}
+	if hit.Before, err = r.neighbours(c.session, session.Query{Before: said.ID, Limit: r.q.Around}); err != nil {
+		return nil, err
+	}
+	hit.After, err = r.neighbours(c.session, session.Query{After: said.ID, Limit: r.q.Around})
+	return hit, err
+}
+
+func (r *running) unlessAway(err error) error {
+	if errors.Is(err, session.ErrHistoryAway) {
+		r.omitted |= omitHistory
+		return nil
+	}
+	return err
+}
+
+func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ error) {
+	page, _, err := session.Messages(r, r.Source.Space, id, q)
+	if errors.Is(err, session.ErrNoMessage) { // the key of a claim only looked like a call
+		return nil, nil
+	}
+	for i := 0; i < len(page) && err == nil; i++ {
+		var text string
+		text, _, err = r.textOf(id, &page[i])
+		list = append(list, Neighbour{page[i].ID, page[i].Role, page[i].At, excerpt(text, span{0, forward(text, 0, neighbourRunes)})})
+	}
+	return list, r.unlessAway(err)
+}
+
+// snippet cuts out what stands around the first occurrence of one term, and finds all terms in that.
+func snippet(text string, anchor []byte, terms [][]byte) (_ string, ranges [][2]int) {
+	at := bytes.Index(Fold(text), anchor)
+	if at < 0 {
+		return "", nil
+	}
+	shown := unfold(text, []span{{at, at + len(anchor)}})[0]
+	for range leadRunes {
+		_, size := utf8.DecodeLastRuneInString(text[:shown.from])
+		shown.from -= size
+	}
+	shown.to = forward(text, shown.to, trailRunes)
+	part, ellipsis := text[shown.from:shown.to], min(shown.from, 1)
+	for _, s := range unfold(part, occurrences(Fold(part), terms)) {
+		from, to := ellipsis+utf8.RuneCountInString(part[:s.from]), ellipsis+utf8.RuneCountInString(part[:s.to])
+		if n := len(ranges); n > 0 && from <= ranges[n-1][1] { // one character was folded to several
+			ranges[n-1][1] = to
+		} else {
+			ranges = append(ranges, [2]int{from, to})
+		}
+	}
+	return excerpt(text, shown), ranges
+}
+
+// occurrences returns the stretches of a folded text that terms cover, in order.
+func occurrences(folded []byte, terms [][]byte) (all []span) {
+	for at := range folded {
+		for _, term := range terms {
+			switch n := len(all); {
+			case !bytes.HasPrefix(folded[at:], term):
+			case n > 0 && at <= all[n-1].to:
+				all[n-1].to = max(all[n-1].to, at+len(term))
+			default:
+				all = append(all, span{at, at + len(term)})
+			}
+		}
+	}
+	return all
+}
+
+// unfold returns where ordered stretches of the folded text stand in the text itself.
+func unfold(text string, folded []span) []span {
+	spans := make([]span, len(folded))
+	begun, ended, end := 0, 0, 0
+	for original, piece := range foldedPieces(text) {
+		for end += len(piece); begun < len(folded) && folded[begun].from < end; begun++ {
+			spans[begun].from = original.from
+		}
+		for ; ended < begun && folded[ended].to <= end; ended++ {
+			spans[ended].to = original.to
+		}
+		if ended == len(folded) {
+			break
+		}
+	}
+	return spans
+}
+
+// forward returns the place so many code points behind another, or the end of the text.
+func forward(text string, at, runes int) int {
+	for range runes {
+		_, size := utf8.DecodeRuneInString(text[at:])
+		at += size
+	}
+	return at
+}
+
+// excerpt copies a part of a text, and marks the cuts.
+func excerpt(text string, s span) string {
+	part := strings.Clone(text[s.from:s.to])
+	if s.from > 0 {
+		part = "…" + part
+	}
+	if s.to < len(text) {
+		part += "…"
+	}
+	return part
+}

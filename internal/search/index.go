@@ -1,0 +1,144 @@
+package search
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Records are made in three steps, so that the committer never waits for texts to be folded:
+//
+//  1. [Begin] commits a mark among the session's search records.
+//  2. [Source.Prepare] reads a later snapshot.
+//  3. [Update.Commit] stores the result if the mark is still there.
+//
+// Whatever deletes the search records in between, such as an erasure or a repair, deletes the mark too. Writes in between
+// do no harm, because their slots lie behind the new records. Only one goroutine may take these steps for a store.
+const markSlot = 0
+
+// stepWork bounds what one [Source.Prepare] reads, and so the size of its commit.
+const stepWork = 4 << 20
+
+// Due reports whether the records of a session end before its log does, or are of no use.
+func (s *Source) Due(id string) (due, anew bool, err error) {
+	t, err := session.TranscriptOf(s, s.Space, id)
+	if t == nil || !searched(t) {
+		return false, false, err
+	}
+	last, err := s.chunkBefore(t, t.Slots())
+	if errors.Is(err, errStaleRecords) {
+		return true, true, nil
+	}
+	return err == nil && last.last < t.Slots(), false, err
+}
+
+// Begin is the first step.
+func Begin(tx session.Tx, space string, stale Stale) error {
+	t, err := session.TranscriptOf(tx, space, stale.Session)
+	if t != nil && stale.Anew {
+		err = session.DropSearch(tx, space, stale.Session)
+	}
+	if t == nil || err != nil {
+		return err
+	}
+	return tx.Put(session.SearchKey(space, stale.Session, markSlot), []byte{1})
+}
+
+// Update has new records of a session.
+type Update struct {
+	More bool // further steps are needed
+
+	space, session string
+	records        map[uint64][]byte
+	drop           bool
+}
+
+// Spent reports whether the updates that were prepared from this source should be committed before more are prepared.
+func (s *Source) Spent() bool { return s.work >= stepWork }
+
+// Prepare is the second step.
+func (s *Source) Prepare(id string) (*Update, error) {
+	u := &Update{space: s.Space, session: id, records: map[uint64][]byte{}}
+	t, err := session.TranscriptOf(s, s.Space, id)
+	if t == nil || !searched(t) {
+		return u, err
+	}
+	chunks, err := s.extend(t)
+	if errors.Is(err, errStaleRecords) {
+		u.More, u.drop = true, true
+		return u, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range chunks {
+		c.encode(u.records)
+	}
+	u.More = chunks[0].last < t.Slots()
+	return u, nil
+}
+
+// extend returns the last chunk with further slots, and then the other chunks that these slots have changed.
+func (s *Source) extend(t *session.Transcript) ([]*chunk, error) {
+	last, err := s.chunkBefore(t, t.Slots())
+	if err != nil {
+		return nil, err
+	}
+	chunks, before := []*chunk{last}, last.last
+	for limit := s.work + stepWork; last.last < t.Slots() && s.work < limit; {
+		e, changed, err := s.entryAt(t, last.last+1)
+		if err != nil {
+			return nil, err
+		}
+		if last.entries, last.last = append(last.entries, e), e.slot; changed == 0 || changed > before {
+			continue
+		}
+		at := slices.IndexFunc(chunks, func(c *chunk) bool { return c.first <= changed && changed <= c.last })
+		if at < 0 {
+			c, err := s.chunkBefore(t, changed)
+			if err != nil || c.last < changed {
+				return nil, cmp.Or(err, errStaleRecords)
+			}
+			s.work += textWork * chunkBytes // it is written again
+			at, chunks = len(chunks), append(chunks, c)
+		}
+		if e, _, err = s.entryAt(t, changed); err != nil {
+			return nil, err
+		}
+		chunks[at].set(e)
+	}
+	return chunks, nil
+}
+
+func (c *chunk) set(e entry) {
+	at, found := slices.BinarySearchFunc(c.entries, e.slot, func(e entry, slot uint64) int { return cmp.Compare(e.slot, slot) })
+	if found {
+		c.entries[at] = e
+	} else {
+		c.entries = slices.Insert(c.entries, at, e)
+	}
+}
+
+// Commit is the third step.
+func (u *Update) Commit(tx session.Tx) error {
+	mark := session.SearchKey(u.space, u.session, markSlot)
+	if b, err := tx.Get(mark); b == nil || err != nil {
+		return err
+	}
+	t, err := session.TranscriptOf(tx, u.space, u.session)
+	if err != nil {
+		return err
+	}
+	if t == nil || u.drop {
+		return session.DropSearch(tx, u.space, u.session)
+	}
+	for _, first := range slices.Sorted(maps.Keys(u.records)) {
+		if err := tx.Put(session.SearchKey(u.space, u.session, first), u.records[first]); err != nil {
+			return err
+		}
+	}
+	return tx.Delete(mark)
+}

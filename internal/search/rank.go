@@ -1,0 +1,75 @@
+package search
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"slices"
+)
+
+// candidate is a message with at least one term.
+type candidate struct {
+	session string
+	slot    uint64
+	at      int64
+	length  int
+	counts  []termCount
+	score   float64
+}
+
+type termCount struct{ term, count int32 }
+
+func newestFirst(a, b candidate) int {
+	return cmp.Or(cmp.Compare(b.at, a.at), cmp.Compare(a.session, b.session), cmp.Compare(b.slot, a.slot))
+}
+
+// ranking counts terms, and scores by BM25 over the messages that it has seen.
+type ranking struct {
+	terms           [][]byte
+	having          []int // messages, for each term
+	messages, bytes int
+}
+
+// The usual parameters of BM25.
+const saturation, lengthWeight = 1.2, 0.75
+
+// count returns how often each term occurs in a text, for those that do.
+func (r *ranking) count(text []byte) (counts []termCount) {
+	r.messages, r.bytes = r.messages+1, r.bytes+len(text)
+	for i, term := range r.terms {
+		if n := bytes.Count(text, term); n > 0 {
+			r.having[i]++
+			counts = append(counts, termCount{int32(i), int32(n)})
+		}
+	}
+	return counts
+}
+
+func (r *ranking) score(c *candidate) (sum float64) {
+	length := 1 - lengthWeight + lengthWeight*float64(c.length)*float64(r.messages)/float64(r.bytes)
+	for _, t := range c.counts {
+		having, count := float64(r.having[t.term]), float64(t.count)
+		sum += math.Log(1+(float64(r.messages)-having+0.5)/(having+0.5)) * count * (saturation + 1) / (count + saturation*length)
+	}
+	return sum
+}
+
+// best returns the first n candidates in an order.
+func (r *ranking) best(list []candidate, order string, n int) []candidate {
+	for i := 0; i < len(list) && order == ByRelevance; i++ {
+		list[i].score = r.score(&list[i])
+	}
+	slices.SortFunc(list, func(a, b candidate) int { return cmp.Or(cmp.Compare(b.score, a.score), newestFirst(a, b)) })
+	return list[:min(len(list), n)]
+}
+
+// keptCandidates bounds the memory of a search. Scores move a little as more is scanned, so it is far more than a page.
+const keptCandidates = 2048
+
+// add appends candidates to a list, and drops the worst of a long list.
+func (r *ranking) add(list []candidate, order string, more ...candidate) []candidate {
+	if list = append(list, more...); len(list) > 2*keptCandidates {
+		return r.best(list, order, keptCandidates)
+	}
+	return list
+}

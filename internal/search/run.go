@@ -1,0 +1,218 @@
+package search
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// Space is what a search reads.
+type Space struct {
+	Source                // as clients see it
+	Stored session.Reader // without the sessions in Ahead; nil if there are none
+	Ahead  []string       // sessions that have come ahead of the space, which no index lists yet
+	Held   vclock.Vector  // see [session.ListQuery]
+	Behind bool           // the node has yet to get parts of the space
+}
+
+// cursor says where the next page begins: in a session, or behind it. That is always a session which the client may read.
+type cursor struct {
+	List    string `json:"l,omitempty"` // empty among the sessions that are ahead
+	Session string `json:"s"`
+	At      int64  `json:"t,omitempty"` // of the last hit
+	Slot    uint64 `json:"n,omitempty"` // of that hit; 0 if the session has no more
+}
+
+func errCursor() error { return &QueryError{Field: "after", Want: "next of an earlier answer"} }
+
+func parseCursor(text string) (c cursor, _ error) {
+	b, err := base64.RawURLEncoding.DecodeString(text)
+	if text != "" && (err != nil || json.Unmarshal(b, &c) != nil || !session.ValidName(c.Session)) {
+		return c, errCursor()
+	}
+	return c, nil
+}
+
+// running is one call.
+type running struct {
+	*Space
+	ranking
+	q      *Query
+	filter session.ListQuery
+	first  chunk // memory for [scan.run]
+
+	found   []candidate
+	omitted omission
+	stale   []Stale
+	last    func() cursor // behind what was searched; nil if nothing was
+	ended   bool          // before the last session
+}
+
+// Run answers a query that has passed [Query.Check].
+func (s *Space) Run(q Query) (Answer, error) {
+	q.Limit = cmp.Or(q.Limit, defaultHits)
+	r := running{Space: s, q: &q, filter: session.ListQuery{Label: q.Label, From: q.From, Held: &s.Held}}
+	r.terms = q.terms()
+	r.having = make([]int, len(r.terms))
+	if s.Behind {
+		r.omitted = omitBehind
+	}
+	after, err := parseCursor(q.After)
+	if err == nil {
+		err = r.walk(after)
+	}
+	if err != nil {
+		return Answer{}, err
+	}
+	return r.answer()
+}
+
+// walk searches the rest of the cursor's session, then the sessions that are named or ahead, and then the list.
+func (r *running) walk(after cursor) error {
+	named := slices.Sorted(slices.Values(r.Ahead))
+	if r.q.Session != "" {
+		id, err := session.Locate(r, r.Source.Space, r.q.Session)
+		if err != nil {
+			return err
+		}
+		if named = []string{id}; after.Session != id {
+			after.Slot = 0
+		}
+	}
+	if after.Slot != 0 {
+		if err := r.searchNamed(after); err != nil {
+			return err
+		}
+	}
+	for _, id := range named {
+		if after.List == "" && id > after.Session && r.goesOn() {
+			if err := r.searchNamed(cursor{Session: id}); err != nil {
+				return err
+			}
+		}
+	}
+	if r.q.Session != "" || r.ended {
+		return nil
+	}
+	list, stored := r.filter, r.Reader
+	if list.After = after.List; r.Stored != nil {
+		stored = r.Stored
+	}
+	err := session.Transcripts(stored, r.Source.Space, list, r.visit)
+	if errors.Is(err, session.ErrInvalid) && !errors.Is(err, session.ErrCorrupt) {
+		return errCursor()
+	}
+	return err
+}
+
+// visit takes the next session of the list.
+func (r *running) visit(t *session.Transcript) (more bool, err error) {
+	if r.work += sessionWork; t == nil || !r.readable(t.Session()) || slices.Contains(r.Ahead, t.Session()) {
+		return r.work < Budget || r.goesOn(), nil // a full page ends only where there is more for this client
+	}
+	if !r.goesOn() {
+		return false, nil
+	}
+	err = r.search(t, cursor{}, t.Next)
+	return !r.ended, err
+}
+
+// goesOn reports whether the call may begin another session, and else ends it.
+func (r *running) goesOn() bool {
+	if r.q.Order != ByRelevance && len(r.found) == r.q.Limit {
+		r.ended = true
+	} else if r.work >= Budget {
+		r.ended, r.omitted = true, r.omitted|omitBudget
+	}
+	return !r.ended
+}
+
+func (r *running) readable(id string) bool { return r.q.Readable == nil || r.q.Readable(id) }
+
+func (r *running) searchNamed(at cursor) error {
+	if !r.readable(at.Session) {
+		return nil
+	}
+	t, err := session.TranscriptOf(r, r.Source.Space, at.Session)
+	if t == nil || !t.Matches(r.filter) {
+		return err
+	}
+	return r.search(t, at, func() string { return at.List })
+}
+
+// search takes the hits of a session that are behind a cursor. next gives the place in the list behind the session.
+func (r *running) search(t *session.Transcript, after cursor, next func() string) error {
+	found, err := r.candidates(t, after)
+	var cut candidate
+	if room := r.q.Limit - len(r.found); r.q.Order != ByRelevance {
+		if found = r.best(found, ByRecent, room+1); len(found) > room {
+			found, cut, r.ended = found[:room], found[room-1], true
+		}
+	}
+	r.found = r.add(r.found, r.q.Order, found...)
+	r.last = func() cursor { return cursor{next(), t.Session(), cut.at, cut.slot} }
+	return err
+}
+
+// candidates scans a session.
+func (r *running) candidates(t *session.Transcript, after cursor) (found []candidate, _ error) {
+	if !searched(t) {
+		return nil, nil
+	}
+	before, given := slices.Clone(r.having), candidate{session: t.Session(), slot: after.Slot, at: after.At}
+	s := scan{Source: &r.Source, t: t, visit: func(e *entry) {
+		if e.omitted != omitHistory && !r.q.admits(e) {
+			return
+		}
+		if r.omitted |= e.omitted; len(e.text) == 0 {
+			return
+		}
+		r.work += int64(len(e.text)) * int64(len(r.terms)/4)
+		c := candidate{session: t.Session(), slot: e.slot, at: e.at, length: len(e.text), counts: r.count(e.text)}
+		if len(c.counts) > 0 && (r.q.Words == nil || len(c.counts) == len(r.terms)) && (after.Slot == 0 || newestFirst(given, c) < 0) {
+			found = r.add(found, r.q.Order, c)
+		}
+	}}
+	whole, err := s.run(&r.first)
+	if !whole {
+		r.omitted |= omitLarge
+	}
+	if s.stale {
+		r.stale = append(r.stale, Stale{t.Session(), s.anew})
+	}
+	for i := range before {
+		if r.having[i] == before[i] && r.q.Match != MatchAny {
+			return nil, err
+		}
+	}
+	return found, err
+}
+
+func (r *running) answer() (Answer, error) {
+	a := Answer{Hits: []Hit{}, Stale: r.stale}
+	if r.q.Order == ByRelevance {
+		r.found = r.best(r.found, ByRelevance, r.q.Limit)
+	} else if r.ended && r.last != nil {
+		b, err := json.Marshal(r.last())
+		if err != nil {
+			return a, err
+		}
+		a.Next = base64.RawURLEncoding.EncodeToString(b)
+	}
+	for i := range r.found {
+		hit, err := r.confirm(&r.found[i])
+		if err != nil {
+			return a, err
+		}
+		if hit != nil {
+			a.Hits = append(a.Hits, *hit)
+		}
+	}
+	a.Complete, a.Omitted, a.Work = r.omitted == 0, r.omitted.names(), r.work
+	return a, nil
+}

@@ -1,0 +1,128 @@
+package search
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// What is searched of one message.
+const (
+	MaxTextBytes  = 256 << 10
+	maxValueBytes = 8 << 20 // of its large values together; further ones are not read
+)
+
+// Work is counted in bytes of records that could be scanned in the same time.
+const (
+	// Budget is the work after which a call begins no further session. One session gets as much.
+	Budget      = 256 << 20
+	sessionWork = 2 << 10 // for a head
+	slotWork    = 8 << 10 // for a slot that is read directly
+	textWork    = 8       // for a byte of such a slot
+)
+
+// Source is one snapshot of a space.
+type Source struct {
+	session.Reader
+	Space string
+	// Value reads a large value, or returns [large.ErrMissing]. It fetches nothing. If it is nil, all are missing.
+	Value func(session string, ref large.Ref) ([]byte, error)
+
+	work int64
+}
+
+// searched reports whether a session is a conversation. The other sessions of the node itself have no messages.
+func searched(t *session.Transcript) bool {
+	name, _ := session.NameOf(t.Session())
+	return t.Slots() > 0 && !rollout.Is(t.Session()) && !rollout.IsUpdates(name)
+}
+
+// entryAt reads a slot directly; see [session.Transcript.At].
+func (s *Source) entryAt(t *session.Transcript, slot uint64) (e entry, changed uint64, err error) {
+	s.work += slotWork
+	said, changed, err := t.At(slot)
+	if errors.Is(err, session.ErrHistoryAway) {
+		return entry{slot: slot, omitted: omitHistory}, 0, nil
+	}
+	if said == nil || err != nil {
+		return entry{slot: slot}, changed, err
+	}
+	text, omitted, err := s.textOf(t.Session(), said)
+	folded := Fold(text)
+	if len(folded) > 2*MaxTextBytes { // a few characters are folded to many
+		folded, omitted = folded[:2*MaxTextBytes], omitted|omitLarge
+	}
+	return entry{slot: slot, at: said.At.UnixMilli(), omitted: omitted, role: []byte(said.Role), text: folded}, 0, err
+}
+
+// textOf returns the text of a message as it was written.
+func (s *Source) textOf(id string, m *session.Message) (text string, omitted omission, err error) {
+	if m.Redacted {
+		return "", 0, nil
+	}
+	stored := modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,
+		More: m.More, Metadata: m.Metadata, Edited: m.EditedAt != nil && len(m.Content) > 0}
+	room := maxValueBytes
+	value := func(ref large.Ref) (value []byte, err error) {
+		if ref.Size > room || s.work > 4*Budget {
+			omitted |= omitLarge
+			return nil, nil
+		}
+		if err = large.ErrMissing; s.Value != nil {
+			value, err = s.Value(id, ref)
+		}
+		if room -= len(value); errors.Is(err, large.ErrMissing) {
+			omitted |= omitFile
+			return nil, nil
+		}
+		return value, err
+	}
+	for _, raw := range [...]*json.RawMessage{&stored.Content, &stored.ToolCalls, &stored.More, &stored.Metadata} {
+		if *raw, err = large.Expand(*raw, value); err != nil {
+			return "", 0, err
+		}
+		s.work += textWork * int64(len(*raw))
+	}
+	if text = modelapi.SearchText(stored); len(text) > MaxTextBytes {
+		return strings.ToValidUTF8(text[:MaxTextBytes], ""), omitted | omitLarge, nil
+	}
+	return text, omitted, nil
+}
+
+// chunkFrom reads the chunk that begins at a slot into c, and reports whether there is one.
+func (s *Source) chunkFrom(t *session.Transcript, first uint64, c *chunk) (bool, error) {
+	b, err := s.Get(session.SearchKey(s.Space, t.Session(), first))
+	if errors.Is(err, session.ErrCorrupt) {
+		return false, errStaleRecords
+	}
+	if b == nil || err != nil {
+		return false, err
+	}
+	s.work += int64(len(b))
+	err = c.decode(first, t.Slots(), b)
+	return err == nil, err
+}
+
+// chunkBefore reads the last chunk that begins at a slot or before it. The chunk is empty if there is none.
+func (s *Source) chunkBefore(t *session.Transcript, slot uint64) (*chunk, error) {
+	c, prefix := &chunk{first: 1}, session.SearchPrefix(s.Space, t.Session())
+	for e, err := range s.Scan(prefix, session.SearchKey(s.Space, t.Session(), slot), true) {
+		if errors.Is(err, session.ErrCorrupt) || err == nil && len(e.Key) != len(prefix)+8 {
+			err = errStaleRecords
+		}
+		if err != nil {
+			return nil, err
+		}
+		if first := binary.BigEndian.Uint64(e.Key[len(prefix):]); first != markSlot {
+			s.work += int64(len(e.Value))
+			return c, c.decode(first, t.Slots(), e.Value)
+		}
+	}
+	return c, nil
+}
