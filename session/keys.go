@@ -31,7 +31,7 @@ const (
 	recHoles       = 'H' // missing causes of applied ops, see holes.go
 	recOutlined    = 'z' // how far contents were left out
 	recStub        = 'G' // + first slot, see Stub
-	recSearch      = 'Q' // + first slot, see SearchKey
+	recSearch      = '~' // + first slot, see SearchKey; last, so that a scan for the next session does not read one
 	recRuns        = 'x' // older runs of the timeline
 	recEpoch       = 'p' // + epoch of the owner, from 2: the first message in it
 	recSystem      = 'y' // + slot of a message of the system

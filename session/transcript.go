@@ -3,6 +3,7 @@ package session
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 )
 
 // Transcript reads what was said in a session, by the slots of this node's log. It serves the node's search.
@@ -80,7 +81,7 @@ func (t *Transcript) At(slot uint64) (said *Message, changed uint64, err error) 
 		claim, _, err := claimAt(rd.r, rd.space, rd.session, op.Deps, x.Claim)
 		said = &Message{Role: roleTool, Content: x.Result, At: op.Stamp.Time(), Synthetic: SyntheticRecorded}
 		if message, _, ok := ParseCallName(claim.Key); ok {
-			said.ID = message
+			said.ID, said.ToolCallID = message, claim.Key
 		}
 		return said, 0, err
 	} else if x, ok := op.Body.(Edit); ok {
@@ -94,6 +95,24 @@ func (t *Transcript) At(slot uint64) (said *Message, changed uint64, err error) 
 	}
 	at, _, err := rd.find(id)
 	return nil, at.slot, err
+}
+
+// Withdrawn reports whether said is a result in the ledger that must not be shown, because the message with the call was
+// redacted, or a message with the result was redacted or edited.
+func (t *Transcript) Withdrawn(said *Message) (bool, error) {
+	id, index, called := ParseCallName(said.ToolCallID)
+	if said.Synthetic != SyntheticRecorded || !called || !t.rd.m.edits {
+		return false, nil
+	}
+	at, ok, err := t.rd.find(id)
+	if !ok {
+		return false, err
+	}
+	if caller, _, err := t.rd.message(stop{slot: at.slot}, false); caller.Redacted || err != nil {
+		return true, err
+	}
+	results, err := t.rd.results(at.slot)
+	return slices.ContainsFunc(results, func(s stop) bool { return s.call == index && s.entry.edited }), err
 }
 
 // SearchKey is where a search record of a session lies. These records are among the session's own, so each purge and each

@@ -23,12 +23,14 @@ func (n *Node) Search(ctx context.Context, space string, q search.Query) (search
 		behind, set := n.Behind(space), n.ahead.Load() // first, as in show
 		err = n.read(ctx, func(r session.Reader) (err error) {
 			s := search.Space{Source: n.searchSource(set.Over(r), space), Stored: r, Behind: behind}
+			s.Withheld = func(id string) (bool, error) { return set.RemovalWaits(r, n.cfg.Name, space, id) }
 			for _, one := range set.All() {
 				if one.Space == space {
 					s.Ahead = append(s.Ahead, one.ID)
 				}
 			}
-			if q.Session == "" && q.Order != search.ByRelevance { // only a cursor in the list needs it
+			// Only a cursor in the list needs the vector, which counts the writes to all sessions.
+			if q.Session == "" && q.Order != search.ByRelevance && q.Readable == nil {
 				s.Held, err = replica.Vector(r, space)
 			}
 			if err == nil {
@@ -36,7 +38,7 @@ func (n *Node) Search(ctx context.Context, space string, q search.Query) (search
 			}
 			return err
 		})
-		return answer, err
+		return answer, errors.Join(err, n.unlessDamage(answer.Damage))
 	})
 }
 

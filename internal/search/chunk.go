@@ -16,13 +16,14 @@ const (
 	omitFile
 	omitLarge
 	omitBehind
+	omitDamage
 )
 
 // Behind is the one reason in [Answer].Omitted that is about the space, and not about a session.
 const Behind = "behind"
 
 func (o omission) names() (names []string) {
-	for bit, name := range [...]string{"budget", "history_away", "file_away", "large", Behind} {
+	for bit, name := range [...]string{"budget", "history_away", "file_away", "large", Behind, "record_damaged"} {
 		if o&(1<<bit) != 0 {
 			names = append(names, name)
 		}

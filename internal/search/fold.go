@@ -2,6 +2,7 @@ package search
 
 import (
 	"iter"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 
@@ -80,11 +81,19 @@ func foldSegment(segment string, known *map[string]string) string {
 		} else if bare {
 			continue
 		}
-		kept = append(kept, r)
+		kept = append(kept, unstroked(r))
 	}
 	if *known == nil {
 		*known = map[string]string{}
 	}
 	(*known)[segment] = norm.NFC.String(string(kept))
 	return (*known)[segment]
+}
+
+// unstroked folds the common letters that Unicode does not split into a letter and a mark.
+func unstroked(r rune) rune {
+	if at := slices.Index([]rune("łøđ"), r); at >= 0 {
+		return rune("lod"[at])
+	}
+	return r
 }

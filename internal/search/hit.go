@@ -18,10 +18,11 @@ type Answer struct {
 	Hits     []Hit    `json:"hits"`
 	Next     string   `json:"next,omitempty" doc:"goes back in as after; a page may be short or empty before the end"`
 	Complete bool     `json:"complete" doc:"nothing was omitted; an empty, complete answer means that this node has no further match"`
-	Omitted  []string `json:"omitted,omitempty" doc:"why text was not searched: budget, history_away, file_away, large or behind"`
+	Omitted  []string `json:"omitted,omitempty" doc:"why text was not searched: budget, history_away, file_away, large, behind or record_damaged"`
 
-	Stale []Stale `json:"-"`
-	Work  int64   `json:"-"` // see [Budget]
+	Stale  []Stale `json:"-"`
+	Work   int64   `json:"-"` // see [Budget]
+	Damage error   `json:"-"` // one of the damaged records that were passed over
 }
 
 // Hit is a message with a term.
@@ -53,15 +54,24 @@ const (
 )
 
 // confirm makes a hit of the message itself, so that no text of a record is ever shown. It returns nil if the message
-// has no term, or cannot be read here.
+// has no term, or must not be shown.
 func (r *running) confirm(c *candidate) (*Hit, error) {
+	if r.Withheld != nil {
+		if withheld, err := r.Withheld(c.session); withheld || err != nil {
+			r.omitted |= omitBehind
+			return nil, err
+		}
+	}
 	t, err := session.TranscriptOf(r, r.Source.Space, c.session)
 	if t == nil {
 		return nil, err
 	}
 	said, _, err := t.At(c.slot)
 	if said == nil || err != nil {
-		return nil, r.unlessAway(err)
+		return nil, err
+	}
+	if withdrawn, err := t.Withdrawn(said); withdrawn || err != nil {
+		return nil, err
 	}
 	text, omitted, err := r.textOf(c.session, said)
 	r.omitted |= omitted
@@ -70,20 +80,16 @@ func (r *running) confirm(c *candidate) (*Hit, error) {
 	if hit.Snippet, hit.Ranges = snippet(text, r.terms[rarest.term], r.terms); hit.Ranges == nil || err != nil {
 		return nil, err
 	}
-	if hit.Session, err = session.ShownName(r, r.Source.Space, c.session); err != nil || r.q.Around == 0 || said.ID == "" {
-		return hit, err
-	}
-	if hit.Before, err = r.neighbours(c.session, session.Query{Before: said.ID, Limit: r.q.Around}); err != nil {
-		return nil, err
-	}
-	hit.After, err = r.neighbours(c.session, session.Query{After: said.ID, Limit: r.q.Around})
+	hit.Session, err = session.ShownName(r, r.Source.Space, c.session)
 	return hit, err
 }
 
-func (r *running) unlessAway(err error) error {
-	if errors.Is(err, session.ErrHistoryAway) {
-		r.omitted |= omitHistory
+func (r *running) addNeighbours(hit *Hit, id string) (err error) {
+	if r.q.Around == 0 || hit.Message == "" {
 		return nil
+	}
+	if hit.Before, err = r.neighbours(id, session.Query{Before: hit.Message, Limit: r.q.Around}); err == nil {
+		hit.After, err = r.neighbours(id, session.Query{After: hit.Message, Limit: r.q.Around})
 	}
 	return err
 }
@@ -98,7 +104,7 @@ func (r *running) neighbours(id string, q session.Query) (list []Neighbour, _ er
 		text, _, err = r.textOf(id, &page[i])
 		list = append(list, Neighbour{page[i].ID, page[i].Role, page[i].At, excerpt(text, span{0, forward(text, 0, neighbourRunes)})})
 	}
-	return list, r.unlessAway(err)
+	return list, r.omit(err)
 }
 
 // snippet cuts out what stands around the first occurrence of one term, and finds all terms in that.

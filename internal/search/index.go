@@ -125,7 +125,7 @@ func (c *chunk) set(e entry) {
 // Commit is the third step.
 func (u *Update) Commit(tx session.Tx) error {
 	mark := session.SearchKey(u.space, u.session, markSlot)
-	if b, err := tx.Get(mark); b == nil || err != nil {
+	if b, err := tx.Get(mark); b == nil && !errors.Is(err, session.ErrCorrupt) { // a damaged mark is still there
 		return err
 	}
 	t, err := session.TranscriptOf(tx, u.space, u.session)

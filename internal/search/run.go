@@ -18,6 +18,8 @@ type Space struct {
 	Ahead  []string       // sessions that have come ahead of the space, which no index lists yet
 	Held   vclock.Vector  // see [session.ListQuery]
 	Behind bool           // the node has yet to get parts of the space
+	// Withheld reports whether a session must not be shown, because an erasure or a redaction waits for other ops. It may be nil.
+	Withheld func(session string) (bool, error)
 }
 
 // cursor says where the next page begins: in a session, or behind it. That is always a session which the client may read.
@@ -49,6 +51,7 @@ type running struct {
 	found   []candidate
 	omitted omission
 	stale   []Stale
+	damage  error
 	last    func() cursor // behind what was searched; nil if nothing was
 	ended   bool          // before the last session
 }
@@ -179,6 +182,9 @@ func (r *running) candidates(t *session.Transcript, after cursor) (found []candi
 		}
 	}}
 	whole, err := s.run(&r.first)
+	if err != nil {
+		return nil, r.omit(err)
+	}
 	if !whole {
 		r.omitted |= omitLarge
 	}
@@ -187,10 +193,10 @@ func (r *running) candidates(t *session.Transcript, after cursor) (found []candi
 	}
 	for i := range before {
 		if r.having[i] == before[i] && r.q.Match != MatchAny {
-			return nil, err
+			return nil, nil
 		}
 	}
-	return found, err
+	return found, nil
 }
 
 func (r *running) answer() (Answer, error) {
@@ -204,15 +210,34 @@ func (r *running) answer() (Answer, error) {
 		}
 		a.Next = base64.RawURLEncoding.EncodeToString(b)
 	}
-	for i := range r.found {
-		hit, err := r.confirm(&r.found[i])
-		if err != nil {
+	var sessions []string // of the hits
+	for _, c := range r.found {
+		hit, err := r.confirm(&c)
+		if err := r.omit(err); err != nil {
 			return a, err
 		}
-		if hit != nil {
-			a.Hits = append(a.Hits, *hit)
+		if hit != nil && err == nil {
+			a.Hits, sessions = append(a.Hits, *hit), append(sessions, c.session)
 		}
 	}
-	a.Complete, a.Omitted, a.Work = r.omitted == 0, r.omitted.names(), r.work
+	for i, id := range sessions { // last, so that the hits get the budget for large values
+		if err := r.addNeighbours(&a.Hits[i], id); err != nil {
+			return a, err
+		}
+	}
+	a.Complete, a.Omitted, a.Work, a.Damage = r.omitted == 0, r.omitted.names(), r.work, r.damage
 	return a, nil
+}
+
+// omit notes an error that is about one session only, and returns any other.
+func (r *running) omit(err error) error {
+	switch {
+	case errors.Is(err, session.ErrHistoryAway):
+		r.omitted |= omitHistory
+	case errors.Is(err, session.ErrCorrupt):
+		r.omitted, r.damage = r.omitted|omitDamage, err
+	default:
+		return err
+	}
+	return nil
 }

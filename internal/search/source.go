@@ -84,7 +84,9 @@ func (s *Source) textOf(id string, m *session.Message) (text string, omitted omi
 		return value, err
 	}
 	for _, raw := range [...]*json.RawMessage{&stored.Content, &stored.ToolCalls, &stored.More, &stored.Metadata} {
-		if *raw, err = large.Expand(*raw, value); err != nil {
+		if *raw, err = large.Expand(*raw, value); errors.Is(err, large.ErrMismatch) {
+			return "", omitFile, nil
+		} else if err != nil {
 			return "", 0, err
 		}
 		s.work += textWork * int64(len(*raw))

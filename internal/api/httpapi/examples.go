@@ -11,6 +11,7 @@ const examples = `
 open-session {"id": "hello", "labels": {"shop": "42"}, "ttl": "720h"}
 write-together {"writes": [{"session": "hello", "type": "append", "body": {"role": "user", "content": "Hi"}}]}
 list-sessions ?state=active&label=shop=42&limit=10
+search-messages {"query": "parcel", "label": "shop=42", "around": 1}
 import-session {"messages": []}
 move-session {"to": "active"}
 patch-labels {"user": "ann", "guest": null}

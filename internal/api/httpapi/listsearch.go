@@ -15,8 +15,9 @@ import (
 
 // What one call looks at when it searches; then it gives the page that it has, and where to go on.
 const (
-	maxSearched  = 1000 // sessions
-	listedAtOnce = 250  // sessions that are in memory
+	maxSearched  = 1000              // sessions
+	maxListWork  = search.Budget / 3 // as for about 10,000 messages without search records
+	listedAtOnce = 250               // sessions that are in memory
 )
 
 // MaxSearchWords bounds the words of a search: each is looked for in every message.
@@ -128,7 +129,7 @@ func (a *api) searchSessions(ctx context.Context, space string, lq service.ListQ
 func (a *api) scanSessions(ctx context.Context, space string, lq service.ListQuery, s *listSearch) (*sessionsPage, error) {
 	page := &sessionsPage{Sessions: []session.Document{}}
 	limit, work := lq.Limit, int64(0)
-	for looked := 0; looked < maxSearched && work < search.Budget && len(page.Sessions) < limit; {
+	for looked := 0; looked < maxSearched && work < maxListWork && len(page.Sessions) < limit; {
 		lq.Limit = listedAtOnce
 		docs, next, err := a.svc.Sessions(ctx, space, lq)
 		if err != nil {
@@ -148,7 +149,7 @@ func (a *api) scanSessions(ctx context.Context, space string, lq service.ListQue
 			if found.Message != "" {
 				page.Found = append(page.Found, found)
 			}
-			if (work >= search.Budget || len(page.Sessions) == limit) && i+1 < len(docs) {
+			if (work >= maxListWork || len(page.Sessions) == limit) && i+1 < len(docs) {
 				lq.Limit = i + 1 // the next call goes on behind this one
 				if docs, next, err = a.svc.Sessions(ctx, space, lq); err != nil {
 					return nil, badPage(err)

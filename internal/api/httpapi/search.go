@@ -68,6 +68,9 @@ func readSearch(b []byte) (q search.Query, err error) {
 		if !known {
 			return unknownField(name)
 		}
+		if (name == "label" || name == "session") && string(value) == `""` { // an unset variable must not widen a search
+			return wrongType(name, "a string that is not empty")
+		}
 		if json.Unmarshal(value, field.into) != nil {
 			return wrongType(name, field.want)
 		}
@@ -88,5 +91,5 @@ func badSearch(err error) error {
 	if !ok {
 		return err
 	}
-	return problem("invalid_body", "want %s", bad.Want).at(bad.Field).limit(bad.Limit)
+	return problem("invalid_body", "%v", bad).at(bad.Field).limit(bad.Limit)
 }

@@ -95,6 +95,15 @@ func erases(op session.Op) bool {
 	return yes
 }
 
+// RemovalWaits reports whether the store r still shows something of a session that the node itself has erased or redacted.
+func (s *Set) RemovalWaits(r session.Reader, node, space, id string) (bool, error) {
+	if s.Of(space, id) != nil { // the set has applied those ops
+		return false, nil
+	}
+	own, err := ownRemovals(r, node, space, id)
+	return len(own) > 0, err
+}
+
 // ownRemovals lists the erasures and redactions that a node wrote to a session and that wait in the store r.
 func ownRemovals(r session.Reader, node, space, id string) (list []session.Op, err error) {
 	waits, err := replica.Waiting(r, space, id, func(o vclock.Origin) bool { return o.Node() == node })

@@ -54,6 +54,7 @@ func benchmarks() []benchmark {
 		{"storage", measureStorage},
 		{"steady", measureSteady},
 		{"encryption", measureEncryption},
+		{"search", measureSearch},
 		{"latency", measureLatency},
 		{"subscribers", measureSubscribers},
 		{"catch-up", measureCatchUp},

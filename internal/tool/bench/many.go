@@ -34,6 +34,11 @@ func manyPart(ctx context.Context, s *stage) error {
 		}
 	}
 	edge, postgres := trials[0], trials[2]
+	if !s.quick { // the records of the seeded messages must not count for the turns
+		if _, err := edge.awaitRecords(ctx, 2*time.Minute); err != nil {
+			return err
+		}
+	}
 	var short []*trial
 	for _, t := range trials {
 		same := *t // with the same sessions, but far from those that the other trial has just used
@@ -79,7 +84,7 @@ const plottedCache = "512MiB"
 
 // sessionsPart measures the rate of turns over the number of active sessions, in stores that grow with that number.
 func sessionsPart(ctx context.Context, s *stage) error {
-	edge, err := s.startEdgeWith(ctx, "--limits.read-cache", plottedCache)
+	edge, err := s.startEdgeWith(ctx, "--limits.read-cache", plottedCache, "--search", "off")
 	if err != nil {
 		return err
 	}

@@ -162,6 +162,11 @@ func httpRequests(s *scene) (list []request) {
 	for _, rest := range []string{"/digest", "/status", "/tools"} {
 		list = append(list, s.reading("GET …"+rest, false, get(s.path(rest))))
 	}
+	search := func(query object) func() answer {
+		return func() answer { return s.user.call("POST", shopPath+"/search", query) }
+	}
+	list = append(list, s.reading("search the session", false, search(object{"query": s.marker, "session": s.address})),
+		request{name: "search the space", probe: true, send: search(object{"query": s.marker[:3], "around": 1})})
 	since := "?since=" + url.QueryEscape(s.since)
 	for _, rest := range []string{"/sessions?limit=2", "/changes" + since, "/events" + since} {
 		name, _, _ := strings.Cut(rest, "?")
@@ -441,6 +446,11 @@ func mcpRequests(s *scene) []request {
 	return []request{
 		{name: "find_sessions", needs: []effect{readSpace}, send: tool("find_sessions", object{"limit": 2})},
 		s.reading("read_session", true, tool("read_session", object{})),
+		s.reading("search_messages", false, tool("search_messages", object{"query": s.marker})),
+		{name: "search_messages in the space", probe: true, send: func() answer {
+			return s.user.mcp("tools/call",
+				object{"name": "search_messages", "arguments": object{"space": shop, "query": s.marker, "around": 1}})
+		}},
 		s.reading("read_context", true, tool("read_context", object{})),
 		s.reading("read_file", true, tool("read_file", object{"file": fileID(s.marker)})),
 		s.reading("the resource", true, func() answer {
