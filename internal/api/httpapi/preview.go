@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -95,24 +96,11 @@ func previewText(m *session.Message) (text, omitted string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	var parts []json.RawMessage
-	if json.Unmarshal(raw, &parts) != nil { // the content is not a list
-		parts = []json.RawMessage{raw}
+	text, files := modelapi.Spoken(modelapi.Stored{Role: m.Role, Content: raw})
+	if files {
+		omitted = "attachment"
 	}
-	var texts []string
-	for _, raw := range parts {
-		var part struct{ Type, Text string }
-		if json.Unmarshal(raw, &part.Text) != nil && json.Unmarshal(raw, &part) != nil {
-			continue // a content may be any JSON
-		}
-		switch part.Type {
-		case "", "text", "input_text", "output_text":
-			texts = append(texts, part.Text)
-		case "file", "input_file", "document", "image", "image_url", "input_image", "input_audio":
-			omitted = "attachment"
-		}
-	}
-	if text = strings.TrimSpace(strings.Join(texts, "\n")); text == "" {
+	if text = strings.TrimSpace(text); text == "" {
 		return "", omitted, nil
 	}
 	return shortened(text), "", nil

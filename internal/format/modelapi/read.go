@@ -63,6 +63,8 @@ type Part struct {
 	Media *File
 	Call  int // of CallAt: index of the call
 
+	unread json.RawMessage // the part as it was stored, if it has no original; no model gets it
+
 	original
 }
 

@@ -35,7 +35,7 @@ func (m *Message) content(raw json.RawMessage, from API) {
 		m.Parts = append(m.Parts, Part{Text: str(raw)})
 		return
 	}
-	m.Parts = append(m.Parts, Part{Text: string(raw)})
+	m.asText(raw)
 }
 
 // anthropicBlock reports whether a block shows by itself that it is Anthropic's. A whole answer needs no such
@@ -127,7 +127,7 @@ func (m *Message) part(raw json.RawMessage, p map[string]json.RawMessage, from A
 		case m.wholeAnswer && kind != "" && unambiguous(raw): // its type only looks like another API's
 			one = Part{Kind: Other, original: original{Anthropic, raw}}
 		case modelsBlock(kind) || m.Role == Assistant && frameworksNote(kind):
-			one = Part{Kind: Other}
+			one = Part{Kind: Other, unread: raw}
 		case given.api != "" && (m.Role == Tool || m.Role == User && (usersBlock(kind) || kind == "document")):
 			one.Text = string(raw) // for the other APIs
 		case m.completionPart(raw, p) && m.Role == Assistant:
@@ -160,7 +160,7 @@ func (m *Message) completionPart(raw json.RawMessage, p map[string]json.RawMessa
 
 // asText takes a part that no API knows as text, and returns false.
 func (m *Message) asText(raw json.RawMessage) bool {
-	m.Parts = append(m.Parts, Part{Text: string(raw)})
+	m.Parts = append(m.Parts, Part{Text: string(raw), unread: raw})
 	return false
 }
 

@@ -11,6 +11,9 @@ func (m *Message) gemini(raw json.RawMessage) {
 	for _, one := range list {
 		p := geminiMembers(one)
 		part := Part{original: m.geminiOriginal(one, p, "")}
+		if part.raw == nil {
+			part.unread = one
+		}
 		switch call, result := object(p["functionCall"]), object(p["functionResponse"]); {
 		case string(p["thought"]) == "true":
 			part.Kind = Thought

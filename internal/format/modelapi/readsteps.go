@@ -106,7 +106,7 @@ func stepContent(content json.RawMessage, role string) (parts []Part, listed boo
 		case fileOf(str(p["type"]), p) != nil: // as a kept file is named
 			part = Part{Kind: Media, Media: fileOf(str(p["type"]), p)}
 		default:
-			part = Part{Text: string(one)}
+			part = Part{Text: string(one), unread: one}
 		}
 		m.Parts = append(m.Parts, part)
 	}
