@@ -78,7 +78,11 @@ func TestErasureLeavesNothingOnAnyDisk(t *testing.T) {
 			restart(here, here.Config.Core)
 			restart(away, here.Config.Core)
 			erased, kept := confide(t, here.URL(), "ann"), confide(t, here.URL(), "bob")
+			erased, kept = append(erased, shout(t, here.URL(), "ann")), append(kept, shout(t, here.URL(), "bob"))
 			f.Converge()
+			for _, node := range f.URLs() {
+				hitsOf(t, node, "shout")
+			}
 			for _, p := range f.All() {
 				for _, id := range []string{"ann", "bob"} {
 					file := p.URL() + e2etest.Sessions + "/" + id + "/files/" + e2etest.FilesAt(t, here.URL(), id)[0]
