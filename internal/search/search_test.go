@@ -325,6 +325,7 @@ func TestQueries(t *testing.T) {
 	claim := s.do("ann", session.ClaimTool{Tool: "pay", By: "till"}).Ops[0]
 	s.do("ann", session.CompleteTool{Claim: claim.Dot, Result: quoted("refunded")})
 	s.talk("bob", "the lid")
+	s.do("bob", session.Append{Messages: []session.Draft{{Role: "checkpoint", Content: quoted("a copy of the lid")}}})
 	s.talk("gone", "the lid")
 	s.do("gone", session.ExpireSession{})
 	for want, q := range map[string]Query{

@@ -61,9 +61,15 @@ func (s *Source) entryAt(t *session.Transcript, slot uint64) (e entry, changed u
 	return entry{slot: slot, at: said.At.UnixMilli(), omitted: omitted, role: []byte(said.Role), text: folded}, 0, err
 }
 
+// isState reports whether the adapters keep state under a role: checkpoints of release 0.2.0, and items of the memory
+// store. Those may hold copies of redacted messages, or have an expiry that only the adapter knows.
+func isState(role string) bool {
+	return role == "checkpoint" || role == "writes" || role == "part" || role == "memory"
+}
+
 // textOf returns the text of a message as it was written.
 func (s *Source) textOf(id string, m *session.Message) (text string, omitted omission, err error) {
-	if m.Redacted {
+	if m.Redacted || isState(m.Role) {
 		return "", 0, nil
 	}
 	stored := modelapi.Stored{ID: m.ID, Role: m.Role, Name: m.Name, ToolCallID: m.ToolCallID, Content: m.Content, ToolCalls: m.ToolCalls,

@@ -80,7 +80,10 @@ func (b *bench) searches(ctx context.Context, edge system, dir string, from, to 
 		return nil, err
 	}
 	figures := []sample{duration("a first search, and making the records of the new sessions", after.server-before.server),
-		bytesEach("disk of the records, for a message", grown-size, (to-from)*searchedMessages), duration("a rare word, SQLite's FTS5", reference)}
+		duration("a rare word, SQLite's FTS5", reference)}
+	if from > 0 { // the records of the small store fit into its journal
+		b.add(row{what: "disk of the records", measured: fmt.Sprint((grown-size)/int64((to-from)*searchedMessages), " B a message")})
+	}
 	for i, q := range []search.Query{whole, {Query: rareWord, Label: "user=u0"}} {
 		var times []time.Duration
 		for range 3 * b.rounds {
@@ -98,7 +101,7 @@ func (b *bench) searches(ctx context.Context, edge system, dir string, from, to 
 // awaitRecords waits until a system has made the search records that become due within some time.
 func (s system) awaitRecords(ctx context.Context, due time.Duration) (now usage, err error) {
 	begun := time.Now().Add(due + 3*time.Second) // a node looks for due records every two seconds
-	err = until(ctx, due+catchUpLimit, func() (idle bool, err error) {
+	err = until(ctx, due+10*catchUpLimit, func() (idle bool, err error) {
 		before := now
 		time.Sleep(time.Second)
 		now, err = s.usage()
