@@ -262,6 +262,9 @@ export class Client extends EventTarget {
   /** Follows a session, or a whole space. */
   follow(options?: FollowOptions & { space?: string; session?: string }): AsyncGenerator<Followed, void, void>;
   status(): Promise<any>;
+  /** Finds text in the messages that the node holds, and returns one page. Like other reads, it asks each node at most
+   * once, and does not wait for queued writes. */
+  search(query: string, options?: SearchOptions): Promise<SearchPage>;
   /** Erases all sessions with a label, such as "user=ann", also those that a cut-off site sends later. It asks each node
    * once. The id names the request in its report; sessions counts those that the node had. */
   eraseLabel(label: string, options?: WriteOptions & { space?: string; key?: string }):
@@ -278,6 +281,60 @@ export class Client extends EventTarget {
   /** Stops sending and following. What waits in the storage is sent by the next client; its promises here stay open.
    * Without a storage, the writes that wait and later ones are rejected. */
   close(): void;
+}
+
+/** docs/SEARCH.md has the rules. */
+export interface SearchOptions {
+  space?: string;
+  /** With "all", the default, each term occurs somewhere in the session. */
+  match?: "all" | "any";
+  /** The default is "recent". "relevance" has one page. */
+  order?: "recent" | "relevance";
+  /** Only sessions with this key=value. */
+  label?: string;
+  session?: string;
+  roles?: string[];
+  from?: Date | string;
+  until?: Date | string;
+  /** 0 to 5 neighbouring messages on each side of a hit. */
+  around?: number;
+  /** Hits in a page: 20 by default, at most 100. */
+  limit?: number;
+  /** next of the page before. */
+  after?: string;
+  signal?: AbortSignal;
+}
+
+export interface SearchPage {
+  hits: SearchHit[];
+  /** Absent at the end. A page before the end may have no hits. */
+  next?: string;
+  complete: boolean;
+  /** Why text was not searched, such as "history_away". */
+  omitted?: string[];
+}
+
+export interface SearchHit {
+  session: string;
+  /** Absent for a tool's result that no message has asked for. */
+  message?: string;
+  role: string;
+  at: string;
+  score: number;
+  /** As it was written: show it as text, never as HTML. */
+  snippet: string;
+  /** In code points, not UTF-16 units: a match is [...snippet].slice(from, to).join(""). */
+  ranges: [from: number, to: number][];
+  before?: SearchNeighbour[];
+  after?: SearchNeighbour[];
+}
+
+/** A message beside a hit, with its first 500 characters. */
+export interface SearchNeighbour {
+  message: string;
+  role: string;
+  at: string;
+  text: string;
 }
 
 export interface FileOptions {

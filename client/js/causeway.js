@@ -120,6 +120,11 @@ export class Client extends EventTarget {
 
   status() { return this.call("GET", "/v1/status"); }
 
+  search(query, { space = this.space, signal = undefined, ...fields } = {}) {
+    const request = { body: { ...fields, query }, signal };
+    return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/search`, request);
+  }
+
   eraseLabel(label, { space = this.space, ...options } = {}) {
     const request = { body: { label }, key: random(), ...options };
     return this.call("POST", `/v1/spaces/${encodeURIComponent(space)}/erasures`, request);

@@ -44,6 +44,12 @@ func TestViews(t *testing.T) {
 	runNode(t, "testdata/views.mjs", "causeway.js", "../testdata/views.json")
 }
 
+// TestSearch: a search has its query in the body, and fails over like a read.
+func TestSearch(t *testing.T) {
+	t.Parallel()
+	runNode(t, "testdata/search.mjs", "causeway.js")
+}
+
 // runNode runs a program, which reads the files.
 func runNode(t *testing.T, program string, files ...string) {
 	node := need.Tool(t, "node")

@@ -160,7 +160,7 @@ func TestConsole(t *testing.T) {
 	o.Eval(`document.querySelector("[name=words]").focus()`)
 	o.Type("corner wet")
 	o.Enter()
-	o.sees("… A corner is wet.")
+	o.sees("assistant: A corner is wet.")
 	o.seesNo("1 conflict")
 	o.looksRight("found")
 
@@ -169,7 +169,7 @@ func TestConsole(t *testing.T) {
 	o.Go(url(2) + "/console/#sessions?words=user%3Ddora")
 	o.sees("long-ago", "Show more")
 	o.Eval(`{ const real = fetch, now = Date.now; window.searches = 0; Date.now = () => now() + 31000;
-		window.fetch = (url, how) => (window.searches += String(url).includes("words="), real(url, how));
+		window.fetch = (url, how) => (window.searches += /words=|label=|search$/.test(url), real(url, how));
 		window.undo = () => { window.fetch = real; Date.now = now }; 0 }`)
 	say(t, "DELETE", url(2)+"/v1/spaces/default/sessions/long-ago", "Dora", "")
 	o.seesNo("long-ago")

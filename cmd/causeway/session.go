@@ -25,6 +25,7 @@ func runSession(ctx context.Context, args []string, std streams) error {
 		{"explain", "say why each message stands where it does", sessionExplain},
 		{"tail", "show the last messages and follow", sessionTail},
 		{"list", "list sessions, newest activity first", sessionList},
+		{"search", "find text in the messages of a space", sessionSearch},
 		{"transition", "move a session to another state", sessionTransition},
 		{"patch", "change the context by a merge patch", sessionPatch},
 		{"delete", "erase a session for good, everywhere", sessionDelete},

@@ -12,7 +12,7 @@ import sys
 from dataclasses import dataclass
 from hashlib import sha256
 
-from causeway_sync import AsyncClient
+from causeway_sync import AsyncClient, AsyncTurn, CausewayError
 from causeway_sync.langgraph import CausewaySaver, CausewayStore, GraphHandler, ToolClaims
 from langchain_core.messages import AIMessage, BaseMessage, SystemMessage, trim_messages
 from langchain_core.tools import tool
@@ -36,7 +36,12 @@ class Run:
     """What the graph knows while it answers one question."""
 
     model: ChatOpenAI
-    user: str
+    client: AsyncClient
+    turn: AsyncTurn
+
+    @property
+    def user(self) -> str:
+        return self.turn.document["labels"]["user"]
 
     @property
     def memories(self) -> tuple[str, str]:
@@ -60,7 +65,22 @@ async def remember(fact: str) -> str:
     return f"Saved: {fact}"
 
 
-TOOLS = [find_parcel, remember]
+@tool
+async def recall(words: str) -> str:
+    """Search what this customer has said in all conversations for words, such as a product or an order number."""
+    run = get_runtime(Run).context
+    label = f"user={run.user}"  # never an argument: the model must not choose whose conversations it reads
+    try:
+        found = await run.client.search(words, label=label, roles=["user"], match="any", order="relevance")
+    except CausewayError as error:
+        return f"The search failed: {error}"
+    question = (run.turn.session.id, run.turn.question["id"])
+    hits = [hit for hit in found["hits"] if (hit["session"], hit.get("message")) != question]
+    text = "\n".join(f"{hit['at'][:10]} {hit['role']}: {hit['snippet']}" for hit in hits) or "Nothing was found."
+    return text if found["complete"] else f"{text}\nSome messages could not be searched."
+
+
+TOOLS = [find_parcel, remember, recall]
 
 
 async def prompt(state: MessagesState, run: Run) -> list[BaseMessage]:
@@ -96,7 +116,7 @@ async def run_agent(site: str, node: str, model: ChatOpenAI) -> None:
         graph = builder.compile(checkpointer=saver, store=store)
 
         # serve picks one agent for each question, and cancels its run at a takeover or an erasure.
-        handler = GraphHandler(graph, context=lambda turn: Run(model, turn.document["labels"]["user"]), config=LIMITS)
+        handler = GraphHandler(graph, context=lambda turn: Run(model, client, turn), config=LIMITS)
         await client.serve(handler, name=f"assistant-{site}", label="app=assistant")
 
 

@@ -15,6 +15,7 @@ HELP = """I am a script, not a language model. Try:
 - Remember that I am allergic to nuts.
 - What do you know about me?
 - What did I say?
+- What did I say about nuts?
 - Count to 200."""
 
 
@@ -25,6 +26,8 @@ def decide(messages: list[dict[str, Any]]) -> str | dict[str, str]:
         return f"**{said}**"
     if found := re.search(r"remember that (.+)", said, re.I):
         return {"name": "remember", "arguments": json.dumps({"fact": found[1]})}
+    if found := re.search(r"say about (.+)", said, re.I):
+        return {"name": "recall", "arguments": json.dumps({"words": found[1]})}
     if found := re.search(r"parcel (\d+)", said, re.I):
         return {"name": "find_parcel", "arguments": json.dumps({"number": found[1]})}
     if found := re.search(r"count to (\d{1,4})", said, re.I):

@@ -128,6 +128,17 @@ def test_first_page_and_desk(context: BrowserContext) -> None:
     expect(rows).to_have_count(2)
 
 
+def test_recall_finds_only_the_customers_own_words(context: BrowserContext) -> None:
+    page = context.new_page()
+    page.goto("/?user=ida")
+    ask(page, "My kettle is in parcel 17.", "Parcel 17")
+    new_chat(page)
+    say(page, "What did I say about kettle?")
+    expect(page.locator(ANSWERS)).to_contain_text(["user: My kettle is in parcel 17."])
+    page.goto("/?user=jon")
+    ask(page, "What did I say about kettle?", "Nothing was found.")
+
+
 def test_the_prompt_has_the_newest_memories(context: BrowserContext, base: int) -> None:
     program = f"""from causeway_sync import Client, langgraph
 store = langgraph.CausewayStore(Client("http://127.0.0.1:{base + 101}"))

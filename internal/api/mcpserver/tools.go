@@ -109,6 +109,8 @@ func (n *node) addTools(s *mcp.Server) {
 	}
 	addTool(s, &mcp.Tool{Name: "find_sessions", Annotations: reads("Find conversations"),
 		Description: "List conversations, the latest first."}, n.find)
+	addTool(s, &mcp.Tool{Name: "search_messages", Annotations: reads("Search messages"),
+		Description: "Find what was said in past conversations, by words or a question. The best matches come first."}, n.search)
 	addTool(s, &mcp.Tool{Name: "read_session", Annotations: reads("Read a conversation"),
 		Description: "Read the last turns of a conversation."}, n.read)
 	addTool(s, &mcp.Tool{Name: "append_message", Annotations: writes("Say something", false),

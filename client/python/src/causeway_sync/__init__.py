@@ -14,6 +14,7 @@ from ._client import Client, Session
 from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox, Sent
+from ._search import SearchHit, SearchNeighbour, SearchPage
 from ._session import apply_edits
 from ._takeover import missed_takeover, taken_over
 from ._turn import AsyncTurn, Turn
@@ -52,6 +53,9 @@ __all__ = [
     "Outbox",
     "OutboxFull",
     "Problem",
+    "SearchHit",
+    "SearchNeighbour",
+    "SearchPage",
     "Sent",
     "Session",
     "Signal",

@@ -21,6 +21,7 @@ from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._kept import HISTORY_BYTES
 from ._lanes import Lanes
+from ._search import SearchOptions, SearchPage, search_body
 from ._serve import Agent
 from ._session import SessionCalls, decoded, path_of, sessions_call, view_query
 from ._turn import AsyncTurn, ServeOptions, Settings
@@ -135,6 +136,11 @@ class AsyncClient:
                 yield session
             if not (after := page.get("next")):
                 return
+
+    async def search(self, query: str, space: str = "default", **options: Unpack[SearchOptions]) -> SearchPage:
+        """Finds text in the messages that the node holds. For the following page, pass ``next`` as ``after``."""
+        page: SearchPage = await self.call("POST", path_of(space, "", "search"), search_body(query, options))
+        return page
 
     async def erase_label(self, label: str, space: str = "default") -> LabelErased:
         """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""

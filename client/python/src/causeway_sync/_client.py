@@ -18,6 +18,7 @@ from ._core import Ask, Call, Outcome, Pause, Steps, T
 from ._errors import CausewayError
 from ._follow import Event, Follower, Following, Found, Hear, Listen
 from ._kept import HISTORY_BYTES
+from ._search import SearchOptions, SearchPage, search_body
 from ._serve import serve_threads
 from ._session import SessionCalls, decoded, path_of, sessions_call, view_query
 from ._turn import ServeOptions, Settings, Turn
@@ -95,6 +96,11 @@ class Client:
             yield from page["sessions"]
             if not (after := page.get("next")):
                 return
+
+    def search(self, query: str, space: str = "default", **options: Unpack[SearchOptions]) -> SearchPage:
+        """Finds text in the messages that the node holds. For the following page, pass ``next`` as ``after``."""
+        page: SearchPage = self.call("POST", path_of(space, "", "search"), search_body(query, options))
+        return page
 
     def erase_label(self, label: str, space: str = "default") -> LabelErased:
         """Erases all sessions with a label, such as ``user=ann``, also those that a cut-off site sends later."""

@@ -40,7 +40,8 @@ export function drawMessage(message, results, talk) {
   const { id, role, content, tool_calls: calls, explain } = message,
     open = talk.why.has(id);
   const missed = missedTakeover(message, talk.about);
-  const kinds = { says: true, user: role === "user", missed, found: id === talk.start };
+  const shown = [message, ...(Array.isArray(calls) ? calls : []).map((call) => results.get(call?.id))];
+  const kinds = { says: true, user: role === "user", missed, found: shown.some((one) => one && one.id === talk.start) };
   return h(
     "article",
     {
@@ -119,13 +120,13 @@ function drawFile({ file_id: id, filename, media_type: media }, { missing_files:
   return h("p", {}, h("a", { href: address, download: name }, name));
 }
 
-function drawCall({ id, name, arguments: given, function: made }, message, result, { calls }) {
+function drawCall({ id, name, arguments: given, function: made }, message, result, { calls, start }) {
   const open = calls.find((one) => one.id === id && one.message === message);
   let state = "done";
   if (open && !result) state = open.status === "claimed" ? `${open.by} runs it` : "waits for somebody to run it";
   return h(
     "details",
-    {},
+    { open: Boolean(start) && [message, result?.id].includes(start) },
     h("summary", {}, "⚙ ", name ?? made?.name, " ", h("small", {}, state)),
     h("pre", {}, plain(given ?? made?.arguments ?? {})),
     result && ["gave", h("pre", {}, plain(result.content))],

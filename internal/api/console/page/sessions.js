@@ -3,12 +3,12 @@ import { takenOver } from "./causeway.js";
 import { Eraser } from "./labels.js";
 import { unformatted } from "./markdown.js";
 import { rightsOf } from "./rights.js";
+import { drawHit, drawOmitted, GONE, Search } from "./search.js";
 import { disputes, h, labels, moment, plain, plural, titleOf } from "./ui.js";
 
 const PAGE = 30; // conversations that are fetched at a time
 const ROUNDS = 20; // calls of one search, each of which looks at a bounded part of the space
 const COSTLY_EVERY = 30000; // ms after which a long list is read again, or the results of a search are checked
-const GONE = ["session_not_found", "session_erased", "session_expired"];
 const DAY = 86400000;
 const MEMORY = ["langgraph-memory", "langgraph-store"]; // the label "kind" of the namespaces of a LangGraph store
 const states = { "": "any state", initialized: "new", active: "active", paused: "paused", ended: "ended" };
@@ -31,6 +31,9 @@ export class Sessions {
   #spaces = [];
   #list; // undefined until something was read
   #next; // where the list goes on
+  /** @type {Search} */ #search; // undefined without words, and if the list itself searches all names and labels
+  #incomplete = false; // the list could not search all messages
+  #failure = ""; // of a search by words, which only a person starts again
   #searching = false;
   #refreshing = false;
   #calls = 0; // that the list took
@@ -39,6 +42,7 @@ export class Sessions {
   constructor(app, _, query) {
     this.#app = app;
     this.#asked = Object.fromEntries(query);
+    this.#asked.words = this.#asked.words?.trim();
     this.#space = query.get("space") ?? "default";
   }
 
@@ -48,48 +52,65 @@ export class Sessions {
     if (!this.#asked.space && !this.#spaces.includes(this.#space)) this.#space = this.#spaces[0] ?? this.#space;
     this.#app.lists.set(this.#space, this.#address);
     this.#eraser ??= new Eraser(this.#app, this.#space, () => {
+      if (this.#asked.words) return this.#recheck().then(() => this.#app.draw());
       this.#list = undefined; // if this read fails, the next look reads all again
       return this.#more([], "");
     });
-    await this.#more([], "");
+    if (!this.#list && !this.#searching) await this.#more([], ""); // another look may have been faster
   }
 
-  async #page(after) {
-    const { words, state, days, until, conflicts, pending, memories } = this.#asked;
+  #filters() {
+    const { state, days, until, conflicts, pending } = this.#asked;
     const day = (time) => new Date(time).toISOString();
-    const page = await this.#app.ask(`spaces/${encodeURIComponent(this.#space)}/sessions`, {
-      limit: PAGE,
-      after,
-      words,
+    return {
       state,
       conflicts,
       pending,
-      preview: true,
-      from: days && day(Date.now() - days * DAY),
-      until: until && day(Date.parse(until) + DAY), // the day itself counts
-    });
+      from: days ? day(Date.now() - days * DAY) : undefined,
+      until: until ? day(Date.parse(until) + DAY) : undefined, // the day itself counts
+    };
+  }
+
+  async #listed(query) {
+    const path = `spaces/${encodeURIComponent(this.#space)}/sessions`;
+    const page = await this.#app.ask(path, { limit: PAGE, ...this.#filters(), ...query });
+    if (query.words && (page.incomplete?.length || page.behind)) this.#incomplete = true;
     const of = (list, { id }) => list?.find(({ session }) => session === id);
-    const sessions = page.sessions
-      .filter((one) => memories || !MEMORY.includes(one.labels.kind))
-      .map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
+    const sessions = page.sessions.map((one) => ({ ...one, found: of(page.found, one), preview: of(page.previews, one) }));
     return { sessions, next: page.next, exact: page.exact };
+  }
+
+  async #page(after) {
+    const { words, names, memories } = this.#asked;
+    if (words && !names && !after) {
+      this.#search = new Search(this.#app, this.#space, words, this.#filters(), (query) => this.#listed(query));
+    }
+    const { sessions, next, exact } = await (this.#search?.page() ?? this.#listed({ after, words, preview: true }));
+    return { sessions: sessions.filter((one) => memories || !MEMORY.includes(one.labels.kind)), next, exact };
   }
 
   /** Adds what follows to a list, until a page is full, a name or label has matched exactly, or the end is reached. */
   async #more(list, after) {
     this.#searching = true;
-    if (!after) [this.#calls, this.#readAt] = [0, Date.now()];
+    if (!after) [this.#calls, this.#readAt, this.#failure, this.#incomplete] = [0, Date.now(), "", false];
+    this.#app.draw();
     const wanted = list.length + PAGE;
     try {
       for (let round = 0; round < ROUNDS && list.length < wanted; round++) {
-        const { sessions, next, exact } = await this.#page(after),
-          there = new Set(list.map(({ id }) => id));
-        list.push(...sessions.filter(({ id }) => !there.has(id)));
+        const { sessions, next, exact } = await this.#page(after);
+        for (const one of sessions) {
+          const at = list.findIndex(({ id }) => id === one.id);
+          if (at < 0) list.push(one);
+          else if (one.found) list[at] = one;
+        }
         [this.#list, this.#next, after] = [list, next, next];
         this.#calls++;
         if (!next || (exact && sessions.length)) break;
         this.#app.draw();
       }
+    } catch (error) {
+      if (!this.#asked.words) throw error;
+      [this.#list, this.#next, this.#failure] = [list, undefined, error.message];
     } finally {
       this.#searching = false;
     }
@@ -110,7 +131,7 @@ export class Sessions {
    */
   async #recheck() {
     const [list, calls, fresh] = [this.#list, this.#calls, []];
-    for (const one of list) {
+    for (const one of list ?? []) {
       const path = `spaces/${encodeURIComponent(one.space)}/sessions/${encodeURIComponent(one.id)}`;
       try {
         const now = await this.#app.ask(path, { missing: "mark" });
@@ -144,6 +165,7 @@ export class Sessions {
       const form = new FormData(event.target.form ?? event.target);
       const given = [...form].map(([name, value]) => [name, String(value)]).filter(([, value]) => value);
       location.hash = `sessions?${new URLSearchParams(given)}`;
+      if (location.hash === this.#address && asked.words && !this.#searching) this.#more([], "");
     };
     const choice = (name, options, label) =>
       h(
@@ -192,15 +214,33 @@ export class Sessions {
     );
   }
 
+  /** What a search by words has left out. */
+  #gaps() {
+    const omitted = [...(this.#search?.omitted ?? [])];
+    return [
+      this.#failure && h("p", { className: "card bad", role: "alert" }, `The search failed: ${this.#failure}. Press Find to try again.`),
+      (omitted.length > 0 || this.#incomplete) && drawOmitted(omitted),
+      this.#search?.older &&
+        h(
+          "p",
+          { className: "soft find" },
+          "Older conversations may match by name or label.",
+          h("a", { href: `${this.#address}&names=all` }, "Search all names and labels"),
+        ),
+    ];
+  }
+
   draw() {
     const list = this.#list ?? [],
-      next = this.#next;
+      next = this.#next,
+      partial = next || this.#failure || this.#incomplete || this.#search?.omitted.size;
     return [
       h("h1", {}, "Conversations"),
       this.#form(),
       rightsOf(this.#app.identity, this.#space).eraseByLabel && this.#eraser?.draw(),
+      this.#gaps(),
       list.length > 0 && h("ul", { className: "list inbox" }, list.map(row)),
-      this.#list && !list.length && !this.#searching && h("p", {}, next ? "Nothing so far." : "There are none."),
+      this.#list && !list.length && !this.#searching && h("p", {}, partial ? "Nothing so far." : "There are none."),
       this.#searching && h("p", { role: "status" }, "Searching …"),
       next &&
         !this.#searching &&
@@ -226,11 +266,12 @@ function row(about) {
   return h(
     "li",
     { key: id },
-    h("a", { href: found ? `${to}?at=${encodeURIComponent(found.message)}` : to }, h("b", {}, titleOf(about))),
+    h("a", { href: found?.message ? `${to}?at=${encodeURIComponent(found.message)}` : to }, h("b", {}, titleOf(about))),
     " ",
     labels(marks),
     conflicts.length > 0 && h("span", { className: "label warn" }, plural(conflicts.length, "conflict")),
     human && h("span", { className: "label human" }, `${plain(human.by || "A person")} took over`),
+    found?.snippet && drawHit(found),
     found?.text ? h("p", {}, "… ", found.text, " …") : preview && lastMessage(preview),
     h(
       "p",

@@ -142,9 +142,9 @@ export class Talk {
       return page.messages;
     }
     const before = await this.#session.messages({ before: this.start, limit: PAGE / 3 });
-    const after = before.messages.length ? { after: before.messages[0].id } : {};
+    const after = before.next ? { after: before.messages[0].id } : {};
     const page = await this.#session.messages({ ...query, ...after });
-    [this.#earlier, this.#later] = [before.next, page.next];
+    [this.#earlier, this.#later] = [before.next && page.messages[0]?.id, page.next];
     return page.messages;
   }
 
