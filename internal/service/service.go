@@ -320,6 +320,8 @@ type Status struct {
 	Regions []region.Status `json:"regions,omitempty" doc:"at core nodes"`
 	Crossed *CrossedStatus  `json:"crossed,omitempty" doc:"what this core node has pulled from other regions since its start"`
 
+	Models []ModelServer `json:"models,omitempty" doc:"the configured model servers, in the order in which they are tried"`
+
 	Inventory []Stock           `json:"inventory" doc:"what the node holds of each kind of data that other nodes hold too"`
 	Disk      map[string]uint64 `json:"disk_bytes" doc:"what each kind of stored data takes on the disk"`
 }
