@@ -1,0 +1,218 @@
+package responses
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+)
+
+// chunk is one event of Chat Completions.
+type chunk struct {
+	Error   json.RawMessage
+	Choices []struct {
+		Finish string `json:"finish_reason"`
+		Delta  struct {
+			Content, Refusal string
+			Calls            []callDelta `json:"tool_calls"`
+		}
+	}
+	Usage *struct {
+		Input        int `json:"prompt_tokens"`
+		Output       int `json:"completion_tokens"`
+		InputDetails struct {
+			Cached int `json:"cached_tokens"`
+		} `json:"prompt_tokens_details"`
+		OutputDetails struct {
+			Reasoning int `json:"reasoning_tokens"`
+		} `json:"completion_tokens_details"`
+	}
+}
+
+type callDelta struct {
+	Index    int
+	ID       string
+	Function struct{ Name, Arguments string }
+}
+
+// The kinds of items, named as in their events.
+const (
+	kindText    = "output_text"
+	kindRefusal = "refusal"
+	kindCall    = "function_call_arguments"
+)
+
+// item is a function call, or a message with one part.
+type item struct {
+	index        int
+	kind, id     string
+	callID, name string
+	content      []byte          // the text or the arguments
+	done         json.RawMessage // nil while the item is open
+}
+
+func (it *item) part() object {
+	if it.kind == kindRefusal {
+		return object{"type": it.kind, "refusal": string(it.content)}
+	}
+	return object{"type": it.kind, "text": string(it.content), "annotations": []any{}, "logprobs": []any{}}
+}
+
+func (it *item) whole(status string) object {
+	if it.kind == kindCall {
+		return object{"type": "function_call", "id": it.id, "status": status, "call_id": it.callID, "name": it.name,
+			"arguments": string(it.content)}
+	}
+	parts := []object{}
+	if status != "in_progress" {
+		parts = append(parts, it.part())
+	}
+	return object{"type": "message", "id": it.id, "status": status, "role": "assistant", "content": parts}
+}
+
+type chatStream struct {
+	unique  string
+	items   []*item
+	message *item         // the open message, if any
+	calls   map[int]*item // by the server's index; all stay open to the end, because their deltas may alternate
+	finish  string
+	usage   json.RawMessage
+	events  []Event // of the current step
+}
+
+// FromChat reads a stream of Chat Completions. unique goes into the ids of items, and of calls that come without one.
+func FromChat(unique string) Stream { return &chatStream{unique: unique, calls: map[int]*item{}} }
+
+func (s *chatStream) Take(data []byte) ([]Event, bool, error) {
+	if string(data) == "[DONE]" {
+		return nil, true, nil
+	}
+	var c chunk
+	if json.Unmarshal(data, &c) != nil {
+		return nil, false, ErrMalformed
+	}
+	if !absent(c.Error) {
+		return nil, false, streamError(data)
+	}
+	if u := c.Usage; u != nil {
+		s.usage = encode(object{"input_tokens": u.Input, "output_tokens": u.Output, "total_tokens": u.Input + u.Output,
+			"input_tokens_details": u.InputDetails, "output_tokens_details": u.OutputDetails})
+	}
+	if len(c.Choices) == 0 {
+		return nil, false, nil
+	}
+	choice := c.Choices[0]
+	s.events, s.finish = nil, cmp.Or(choice.Finish, s.finish)
+	s.say(kindText, choice.Delta.Content)
+	s.say(kindRefusal, choice.Delta.Refusal)
+	for _, d := range choice.Delta.Calls {
+		if len(s.items) <= MaxItems {
+			s.call(d)
+		}
+	}
+	if len(s.items) > MaxItems {
+		return nil, false, ErrTooMany
+	}
+	return s.events, false, nil
+}
+
+func (s *chatStream) say(kind, delta string) {
+	if delta == "" {
+		return
+	}
+	if s.message == nil || s.message.kind != kind {
+		s.message = s.open("msg", &item{kind: kind})
+	}
+	s.extend(s.message, delta)
+}
+
+func (s *chatStream) call(d callDelta) {
+	it := s.calls[d.Index]
+	if it == nil || d.ID != "" && d.ID != it.callID && d.Function.Name != "" { // some servers give every call the index 0
+		it = s.open("fc", &item{kind: kindCall, callID: cmp.Or(d.ID, s.nextID("call")), name: d.Function.Name})
+		s.calls[d.Index] = it
+	}
+	it.name = cmp.Or(it.name, d.Function.Name)
+	if d.Function.Arguments != "" {
+		s.extend(it, d.Function.Arguments)
+	}
+}
+
+func (s *chatStream) nextID(prefix string) string {
+	return fmt.Sprintf("%s_%s%d", prefix, s.unique, len(s.items))
+}
+
+func (s *chatStream) open(prefix string, it *item) *item {
+	if s.message != nil {
+		s.close(s.message, "completed")
+		s.message = nil
+	}
+	it.index, it.id = len(s.items), s.nextID(prefix)
+	s.items = append(s.items, it)
+	s.events = append(s.events, event("output_item.added", it.index, object{"item": it.whole("in_progress")}))
+	if it.kind != kindCall {
+		s.tell(it, "content_part.added", object{"part": it.part()})
+	}
+	return it
+}
+
+func (s *chatStream) extend(it *item, delta string) {
+	it.content = append(it.content, delta...)
+	fields := object{"delta": delta}
+	if it.kind == kindText {
+		fields["logprobs"] = []any{}
+	}
+	s.tell(it, it.kind+".delta", fields)
+}
+
+func (s *chatStream) close(it *item, status string) {
+	switch content := string(it.content); it.kind {
+	case kindCall:
+		s.tell(it, it.kind+".done", object{"arguments": content, "name": it.name})
+	case kindRefusal:
+		s.tell(it, it.kind+".done", object{"refusal": content})
+	default:
+		s.tell(it, it.kind+".done", object{"text": content, "logprobs": []any{}})
+	}
+	if it.kind != kindCall {
+		s.tell(it, "content_part.done", object{"part": it.part()})
+	}
+	it.done = encode(it.whole(status))
+	s.events = append(s.events, event("output_item.done", it.index, object{"item": it.done}))
+}
+
+// tell adds an event about the content of an item.
+func (s *chatStream) tell(it *item, kind string, fields object) {
+	fields["item_id"] = it.id
+	if it.kind != kindCall {
+		fields["content_index"] = 0
+	}
+	s.events = append(s.events, event(kind, it.index, fields))
+}
+
+func (s *chatStream) End() ([]Event, Answer, error) {
+	a := Answer{Status: "completed", Output: []json.RawMessage{}, Usage: s.usage}
+	switch s.finish {
+	case "":
+		return nil, Answer{}, ErrCutShort
+	case "error", "abort":
+		return nil, Answer{}, ErrFailed
+	case "length":
+		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": "max_output_tokens"})
+	case "content_filter":
+		a.Status, a.IncompleteDetails = "incomplete", encode(object{"reason": s.finish})
+	}
+	s.events = nil
+	for _, it := range s.items {
+		if it.kind == kindCall && it.name == "" {
+			return nil, Answer{}, ErrMalformed
+		}
+		if it.kind == kindCall && len(it.content) == 0 && a.Status == "completed" {
+			s.extend(it, "{}") // clients parse the arguments
+		}
+		if it.done == nil {
+			s.close(it, a.Status)
+		}
+		a.Output = append(a.Output, it.done)
+	}
+	return s.events, a, nil
+}

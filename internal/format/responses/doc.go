@@ -1,0 +1,133 @@
+// Package responses translates a request of OpenAI's Responses API for a model server, and the server's stream into
+// the events of Responses. The server speaks Chat Completions or Responses. Package modelapi translates the history.
+package responses
+
+import (
+	"encoding/json"
+	"errors"
+	"strings"
+)
+
+// MaxItems bounds the output items of one answer.
+const MaxItems = 1024
+
+// Faults of a server's stream. They quote nothing of the stream, so they may be logged.
+var (
+	ErrMalformed = errors.New("the stream has a malformed event")
+	ErrCutShort  = errors.New("the answer is no event stream, or ends too early")
+	ErrFailed    = errors.New("the stream reports an error")
+	ErrTooMany   = errors.New("the answer has too many items")
+)
+
+// Fields are the members of a JSON object.
+type Fields = map[string]json.RawMessage
+
+// Event is a streaming event about an output item. Fields has all members but type and sequence_number, and always
+// has output_index.
+type Event struct {
+	Type   string
+	Fields Fields
+}
+
+// Answer is what a whole stream amounts to.
+type Answer struct {
+	Status                   string            // completed or incomplete
+	Output                   []json.RawMessage // by output_index
+	Usage, IncompleteDetails json.RawMessage   // nil if there are none
+}
+
+// Stream reads one answer of a server.
+type Stream interface {
+	// Take reads the data of one server-sent event. last says that nothing more is to come.
+	Take(data []byte) (events []Event, last bool, err error)
+	// End closes the items that are still open. It returns [ErrCutShort] if the server did not finish.
+	End() ([]Event, Answer, error)
+}
+
+// FieldError names a field of a request that a server cannot honour.
+type FieldError struct{ Field, Reason string }
+
+func (e *FieldError) Error() string { return e.Field + ": " + e.Reason }
+
+// RefusedError says that a server found fault with a request.
+//
+// HAZARD: Message may quote the conversation. It is for the client, not for logs, so Error leaves it out.
+type RefusedError struct {
+	Status               int
+	Code, Param, Message string
+}
+
+func (e *RefusedError) Error() string { return "the model server refused the request" }
+
+// Refusal reads the body of an error. Servers put the details at the top, or under "error", or only a text there.
+func Refusal(status int, body []byte) *RefusedError {
+	details := errorDetails(body)
+	e := &RefusedError{Status: status, Code: text(details["code"]), Param: text(details["param"]), Message: text(details["message"])}
+	if e.Message == "" {
+		e.Message = text(details["error"])
+	}
+	if e.Message == "" {
+		e.Message = e.Error()
+	}
+	return e
+}
+
+func errorDetails(body []byte) Fields {
+	outer := members(body)
+	if inner := members(outer["error"]); inner != nil {
+		return inner
+	}
+	return outer
+}
+
+// streamError tells a fault of the request from a fault of the server. OpenAI reports both inside the stream.
+func streamError(body []byte) error {
+	e := Refusal(400, body)
+	if text(errorDetails(body)["type"]) == "invalid_request_error" || e.Code == "context_length_exceeded" ||
+		e.Code == "invalid_prompt" || strings.HasPrefix(e.Code, "invalid_image") {
+		return e
+	}
+	return ErrFailed
+}
+
+type object = map[string]any
+
+// encode takes only plain values, and JSON that has been parsed before.
+func encode(v any) json.RawMessage {
+	b, err := json.Marshal(v)
+	if err != nil {
+		panic("responses: " + err.Error())
+	}
+	return b
+}
+
+func absent(v json.RawMessage) bool { return len(v) == 0 || string(v) == "null" }
+
+// text returns the string that v is, or "".
+func text(v json.RawMessage) (s string) {
+	if json.Unmarshal(v, &s) != nil {
+		return ""
+	}
+	return s
+}
+
+// members returns the members of v that are not null, or nil if v is no object.
+func members(v json.RawMessage) (f Fields) {
+	if json.Unmarshal(v, &f) != nil {
+		return nil
+	}
+	for name, value := range f {
+		if absent(value) {
+			delete(f, name)
+		}
+	}
+	return f
+}
+
+func event(kind string, index int, more object) Event {
+	e := Event{Type: "response." + kind, Fields: Fields{"output_index": encode(index)}}
+	for name, v := range more {
+		e.Fields[name] = encode(v)
+	}
+	return e
+}

@@ -1,0 +1,192 @@
+// Package scripted is a model server without a model, for causeway dev and for tests.
+//
+// Its text says that it is scripted, and what history it got. Given function tools, it calls the first or the chosen
+// one, unless the last message is the result of a tool. Arguments and structured output are made from their schema.
+package scripted
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/responses"
+)
+
+const (
+	maxRequestBytes = 64 << 20
+	maxWords        = 1000 // the rest of a longer answer comes as one piece
+	maxValues       = 200  // in an example of a schema
+)
+
+// Model answers requests whose path ends with /chat/completions or /responses.
+type Model struct {
+	Delay time.Duration // between two words
+}
+
+// ServeHTTP implements [http.Handler].
+func (m Model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c := &call{w: w, delay: m.Delay, id: rand.Text()}
+	answer := c.chat
+	if strings.HasSuffix(r.URL.Path, "/responses") {
+		answer = c.responses
+	} else if !strings.HasSuffix(r.URL.Path, "/chat/completions") {
+		http.NotFound(w, r)
+		return
+	}
+	err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequestBytes)).Decode(&c.asked)
+	if err == nil {
+		c.reply, err = c.asked.reply()
+	}
+	w.Header().Set("Content-Type", "application/json")
+	if err != nil {
+		w.WriteHeader(http.StatusBadRequest)
+		err = json.NewEncoder(w).Encode(object{"error": object{"type": "invalid_request_error", "message": err.Error()}})
+	} else {
+		if c.asked.Stream {
+			w.Header().Set("Content-Type", "text/event-stream")
+		}
+		err = answer(r.Context())
+	}
+	if err != nil {
+		panic(http.ErrAbortHandler) // the client is gone
+	}
+}
+
+// call is one request with its reply.
+type call struct {
+	reply
+	asked    request
+	w        http.ResponseWriter
+	delay    time.Duration
+	id       string
+	sequence int
+}
+
+// message returns a message of Chat Completions, or a piece of one.
+func (c *call) message(text string, first bool) object {
+	if c.tool == "" {
+		return object{"role": "assistant", "content": text}
+	}
+	function := object{"arguments": text}
+	toolCall := object{"index": 0, "function": function}
+	if first {
+		toolCall["id"], toolCall["type"], function["name"] = "call_"+c.id, "function", c.tool
+	}
+	return object{"role": "assistant", "tool_calls": []any{toolCall}}
+}
+
+func (c *call) completion(kind string, choice object, last bool) object {
+	o := object{"id": "chatcmpl-" + c.id, "object": kind, "created": time.Now().Unix(), "model": c.asked.Model, "choices": []any{choice}}
+	choice["index"] = 0
+	if last {
+		choice["finish_reason"] = c.finish
+		o["usage"] = object{"prompt_tokens": c.input, "completion_tokens": len(c.words), "total_tokens": c.input + len(c.words)}
+	}
+	return o
+}
+
+// chunks gives take a chunk of Chat Completions for each word, and a last one with the usage.
+func (c *call) chunks(ctx context.Context, take func([]byte) error) error {
+	for i := range len(c.words) + 1 {
+		delta, last := object{}, i == len(c.words)
+		if !last {
+			delta = c.message(c.words[i], i == 0)
+		}
+		if i > 0 && !last && c.delay > 0 {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(c.delay):
+			}
+		}
+		chunk, err := json.Marshal(c.completion("chat.completion.chunk", object{"delta": delta}, last))
+		if err == nil {
+			err = take(chunk)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *call) send(head string, data []byte) error {
+	_, err := fmt.Fprintf(c.w, "%sdata: %s\n\n", head, data)
+	if f, ok := c.w.(http.Flusher); ok {
+		f.Flush()
+	}
+	return err
+}
+
+func (c *call) chat(ctx context.Context) error {
+	if !c.asked.Stream {
+		choice := object{"message": c.message(strings.Join(c.words, ""), true)}
+		return json.NewEncoder(c.w).Encode(c.completion("chat.completion", choice, true))
+	}
+	if err := c.chunks(ctx, func(chunk []byte) error { return c.send("", chunk) }); err != nil {
+		return err
+	}
+	return c.send("", []byte("[DONE]"))
+}
+
+func (c *call) responses(ctx context.Context) error {
+	response := object{"id": "resp_" + c.id, "object": "response", "created_at": time.Now().Unix(), "model": c.asked.Model,
+		"status": "in_progress", "output": []any{}}
+	if err := c.event("response.created", object{"response": response}); err != nil {
+		return err
+	}
+	stream := responses.FromChat(c.id)
+	err := c.chunks(ctx, func(chunk []byte) error {
+		events, _, err := stream.Take(chunk)
+		if err != nil {
+			return err
+		}
+		return c.events(events)
+	})
+	if err != nil {
+		return err
+	}
+	events, a, err := stream.End()
+	if err == nil {
+		err = c.events(events)
+	}
+	if err != nil {
+		return err
+	}
+	response["status"], response["output"], response["usage"], response["incomplete_details"] = a.Status, a.Output, a.Usage, a.IncompleteDetails
+	if !c.asked.Stream {
+		return json.NewEncoder(c.w).Encode(response)
+	}
+	return c.event("response."+a.Status, object{"response": response})
+}
+
+func (c *call) events(list []responses.Event) error {
+	for _, e := range list {
+		fields := object{}
+		for name, v := range e.Fields {
+			fields[name] = v
+		}
+		if err := c.event(e.Type, fields); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// event sends an event of Responses, if the client asked for a stream.
+func (c *call) event(kind string, fields object) error {
+	if !c.asked.Stream {
+		return nil
+	}
+	fields["type"], fields["sequence_number"] = kind, c.sequence
+	c.sequence++
+	data, err := json.Marshal(fields)
+	if err != nil {
+		return err
+	}
+	return c.send("event: "+kind+"\n", data)
+}
