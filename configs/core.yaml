@@ -187,6 +187,13 @@ root_key: ""
 # refusal: see docs/AUDIT.md. It is rotated, and may be moved away at any time.
 audit: ""
 
+# The models that clients of the OpenAI endpoint may ask for, each with its servers in the order in
+# which they are tried. Without this key the node calls no model. See docs/operations/models.md.
+#models:
+#  assistant:
+#    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"]}
+#    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000}
+
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their
 # SELECT 0, 1, … are these spaces. See docs/integrations/redis.md.
 redis:

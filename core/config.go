@@ -21,6 +21,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/compaction"
 	"github.com/causeway-sync/causeway/internal/node/searcher"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -128,6 +129,8 @@ type Config struct {
 	Audit string `yaml:"audit" help:"file that gets a JSON line for each refusal, act of an administrator and reader"`
 	// Redis says where clients of Redis are served.
 	Redis front.RedisConfig `yaml:"redis"`
+	// Models has the servers of each model that clients of the OpenAI endpoint may ask for. Empty: the node calls no model.
+	Models modelserver.Config `yaml:"models"`
 	// Limits bounds what clients may ask of the node.
 	Limits admission.LimitsConfig `yaml:"limits"`
 	// Clock says where the node gets the time from.
@@ -163,6 +166,7 @@ func (c Config) Validate() error {
 		config.CheckOrigins("allow_origins", c.AllowOrigins), c.Vault.Validate(),
 		secret.Check(c.Vault.Address != "", c.TLS.KeyRef(), gossip.KeyRef(c.GossipKey)), c.Privacy.Validate(c.Vault.Address != ""),
 		secret.CheckKey(c.Vault.Address != "", c.RootKeyRef()),
+		c.Models.Validate(c.Vault.Address != ""),
 	}
 	if _, err := admission.ParsePolicy(c.Durability); err != nil {
 		errs = append(errs, err)

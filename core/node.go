@@ -193,7 +193,7 @@ func (c *Core) accessConfig() front.AccessConfig {
 	cfg := c.cfg
 	return front.AccessConfig{Administer: c.administer,
 		API: cfg.API, Listener: c.listener, Monitor: c.monitor, Data: cfg.Data, Own: c.own, Insecure: cfg.Insecure,
-		TLS: cfg.TLS, Secrets: c.secrets, Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts}
+		TLS: cfg.TLS, Secrets: c.secrets, Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts, Models: cfg.Models}
 }
 
 func (c *Core) openGossip(ctx context.Context) (err error) {

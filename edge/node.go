@@ -141,7 +141,7 @@ func (e *Edge) accessConfig() front.AccessConfig {
 	cfg := e.cfg
 	return front.AccessConfig{API: cfg.API, Listener: e.listener, Monitor: e.monitor, Data: cfg.Data, Own: e.own,
 		Insecure: cfg.Insecure, TLS: cfg.TLS, Secrets: e.secrets,
-		Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts}
+		Tokens: cfg.Tokens, Audit: cfg.Audit, AllowOrigins: cfg.AllowOrigins, Hosts: cfg.Hosts, Models: cfg.Models}
 }
 
 // openWays opens what leads to other nodes.

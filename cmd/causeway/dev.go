@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 )
 
 // devOptions are the flags of causeway dev.
@@ -33,6 +34,7 @@ type devOptions struct {
 	log          string
 	safe         bool   // nodes have certificates, clients need a token
 	token        string // likewise
+	model        devModel
 }
 
 const (
@@ -52,7 +54,7 @@ var devOrigins = []string{
 }
 
 func (o devOptions) check() error {
-	var errs []error
+	errs := []error{o.model.check()}
 	if o.cores != 1 && o.cores != 3 && o.cores != 5 {
 		errs = append(errs, &config.FieldError{Path: "--cores", Got: fmt.Sprint(o.cores), Rule: "1, 3 or 5"})
 	}
@@ -88,6 +90,9 @@ func runDev(ctx context.Context, args []string, stdout, stderr io.Writer) error 
 	fs.IntVar(&o.base, "base-port", 7000, "first port; the others are counted from it")
 	fs.BoolVar(&o.safe, "secure", false, "give the nodes certificates, ask clients for a token, and print one")
 	fs.StringVar(&o.log, "log", "warn", "log level: debug, info, warn or error")
+	fs.StringVar(&o.model.url, "model-url", "", "base URL of a server of Chat Completions, such as http://127.0.0.1:8080/v1; none: a scripted model")
+	fs.StringVar(&o.model.name, "model", "", "name of the model at that server; clients ask for "+devModelName)
+	fs.StringVar(&o.model.key, "model-key", "", "reference to that server's API key, such as env:OPENAI_API_KEY")
 	if err := parseFlags(fs, args); err != nil {
 		return err
 	}
@@ -157,7 +162,7 @@ func (d *devCluster) coreConfig(c devCore) core.Config {
 	cfg := core.DefaultConfig()
 	cfg.Node, cfg.Data = c.name, d.opts.dir(c.name)
 	cfg.API, cfg.NATS, cfg.Cluster = c.api, c.nats, c.cluster
-	cfg.AllowOrigins = devOrigins
+	cfg.AllowOrigins, cfg.Models = devOrigins, d.opts.models(c.name)
 	cfg.Gossip, cfg.Site = c.gossip, cmp.Or(c.region, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
 	if peers := d.opts.coresIn(c.region); len(peers) > 1 {
@@ -176,6 +181,7 @@ func (d *devCluster) openEdge(ctx context.Context, i int, log *slog.Logger) erro
 	cfg.Core, cfg.Spaces, cfg.AllowOrigins = nil, []string{node.AllSpaces}, devOrigins
 	cfg.Gossip, cfg.Join, cfg.Site = d.opts.addr(450+i), []string{d.opts.coresIn(in)[0].gossip}, cmp.Or(in, devSite)
 	cfg.Tokens.Require = d.opts.require(cfg.Tokens.Require)
+	cfg.Models = d.opts.models(name)
 	through := make(map[string]string) // the link of this edge to each core node
 	for _, c := range d.opts.allCores() {
 		addr, err := d.openWay(ctx, name, c, c.region)
@@ -257,6 +263,8 @@ func (d *devCluster) control() http.Handler {
 	mux.HandleFunc("GET /{$}", nodes)
 	mux.HandleFunc("PUT /links/{link}", d.network.setLink)
 	mux.HandleFunc("PUT /regions/{region}", d.setRegion)
+	mux.Handle("POST /scripted/site/", scripted.Model{})
+	mux.HandleFunc("POST /scripted/cloud/{node}/", d.cloudModel)
 	var urls []string
 	for _, n := range d.nodes() {
 		urls = append(urls, n.API)
@@ -306,6 +314,7 @@ func (d *devCluster) greet(w io.Writer) {
 	} else {
 		fmt.Fprintf(w, "  %-8s %s/chat/\n\n", "chat", control)
 	}
+	d.greetModel(w)
 	if len(d.edges) < 2 {
 		return
 	}

@@ -146,6 +146,7 @@ func printStatus(out io.Writer, s *service.Status) error {
 		row("link", "%s", describeLink(l))
 	}
 	printToCome(row, s)
+	printModels(row, s.Models)
 	row("backlog", "%s", describeBacklog(s))
 	if len(s.Inventory) > 0 {
 		row("holds", "%s", describeInventory(s))
@@ -361,4 +362,15 @@ func describeFreeable(r *service.RetentionStatus) string {
 		return over + "; they are forgotten after " + r.After
 	}
 	return over + "; only `retention` at the core nodes frees that"
+}
+
+func printModels(row func(name, format string, args ...any), servers []service.ModelServer) {
+	for _, s := range servers {
+		down := ""
+		if s.DownSince != nil {
+			down = " is down"
+		}
+		row("model", "%s: %s at %s%s; answers: %d, as a fallback: %d, failures: %d",
+			s.Model, s.Serves, s.Host, down, s.Answers, s.Fallbacks, s.Failures)
+	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -40,6 +41,7 @@ type AccessConfig struct {
 	Administer   httpapi.Administer // nil: the node does not answer for the cluster's nodes
 	AllowOrigins []string
 	Hosts        []string
+	Models       modelserver.Config
 }
 
 // Access is how clients get to a node's API.
@@ -51,6 +53,7 @@ type Access struct {
 	web    *webCertificate  // nil: the API speaks HTTP
 	api    *httpapi.Server  // made by server
 	audit  *audit.Log
+	models *modelserver.Pool // nil: none is configured
 
 	redisConns int // file descriptors that the API leaves to clients of Redis
 
@@ -67,10 +70,13 @@ type Access struct {
 func OpenAccess(ctx context.Context, n *node.Node, c AccessConfig) (*Access, error) {
 	a := &Access{cfg: c, node: n, own: c.Own}
 	a.audit = audit.New(audit.Options{File: c.Audit, Node: n.Name(), Now: n.Wall, Written: a.audited})
+	var err error
+	if a.models, err = modelserver.New(ctx, c.Models, modelserver.Options{Secrets: c.Secrets, Log: n.Log()}); err != nil {
+		return nil, err
+	}
 	if a.own == nil {
 		return a, nil
 	}
-	var err error
 	if a.tokens, err = authn.Open(a.own, c.Data, c.Tokens.Issuers, n.Clock(), n.Log()); err != nil {
 		return nil, err
 	}
@@ -164,8 +170,9 @@ func (a *Access) ByNeighbour(state *tls.ConnectionState, answer []byte) error {
 	return err
 }
 
-// Report adds to the node's status who it is in its cluster.
+// Report adds to the node's status its model servers, and who it is in its cluster.
 func (a *Access) Report(st *service.Status) {
+	a.models.Report(st)
 	if a.own == nil {
 		return
 	}
@@ -182,6 +189,7 @@ func (a *Access) Report(st *service.Status) {
 // Serve answers clients until ctx ends; see [ServeAPI]. Around, unless nil, is asked first.
 func (a *Access) Serve(ctx context.Context, around func(http.Handler) http.Handler) (err error) {
 	defer a.audit.Flush()
+	defer a.models.Close()
 	srv := a.server()
 	a.cfg.Monitor.show(srv.Monitoring())
 	defer func() { err = errors.Join(err, a.cfg.Monitor.Close()) }()
@@ -221,9 +229,13 @@ func (a *Access) newServer() *httpapi.Server {
 		Backup: a.node.Backup, Increment: a.node.Increment,
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
 		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
-	o.Audit = a.audit
+	o.Audit, o.Models = a.audit, a.models
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
+		o.Pinned = func(space string) bool {
+			m := own.Map()
+			return m != nil && m.Rule(space).Pinned
+		}
 		o.Identity = httpapi.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
 		switch {
 		case a.cfg.Tokens.Require == authn.RequireAlways, a.web != nil:

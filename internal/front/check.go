@@ -35,7 +35,7 @@ func CheckAccess(ctx context.Context, c AccessConfig, log *slog.Logger) error {
 			log.Warn("audit: the node starts, but cannot write its audit log", slog.Any("error", err))
 		}
 	}
-	return errors.Join(append(errs, checkData(c.Data))...)
+	return errors.Join(append(errs, c.Models.CheckKeys(ctx, c.Secrets, log), checkData(c.Data))...)
 }
 
 // ifUsed gives an error about the certificate of the API if the API speaks HTTPS. Otherwise it only warns.

@@ -34,6 +34,7 @@ func (s *Snapshot) Collect(ch chan<- prometheus.Metric) {
 	out.intake(&s.Status)
 	out.clock(&s.Status.Clock)
 	out.live(s.Live)
+	out.models(s.Status.Models)
 	out.counter("causeway_refused_total", "Calls that the client had no right to make, by code.", "code").each(s.Refused)
 	if sent, dropped, on := s.Traces.Counts(); on {
 		out.counter("causeway_spans_sent_total", "Spans that the collector of traces took.")(float64(sent))
