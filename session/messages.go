@@ -48,6 +48,9 @@ type Query struct {
 	Files modelapi.Files
 	// Allowance bounds the memory of the page; it may be nil.
 	Allowance *Allowance
+	// Unsaved, with Model, are messages that end the page although they are not stored. Each needs an id. A second result of a
+	// call is shown with that call again; with Before it replaces the first result. Unsaved may be nil.
+	Unsaved *Append
 }
 
 // pageRoom bounds the room that is made for a page before its messages are read.

@@ -87,6 +87,9 @@ func waits(list []toolCount) bool {
 
 // modelGroupAt reads the group at a slot. A group that is not on the line of thought has no messages.
 func (v *modelView) modelGroupAt(slot uint64) (*modelGroup, error) {
+	if g := v.unsaved[slot]; g != nil {
+		return g, nil
+	}
 	if !v.line.has(slot) {
 		_, heads, err := v.groupOf(stop{slot: slot})
 		return &modelGroup{heads: heads}, err

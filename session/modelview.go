@@ -64,6 +64,10 @@ func viewForModel(r Reader, space, session string, q Query, usePieces bool) (Mod
 	if err != nil {
 		return ModelPage{}, err
 	}
+	return viewOfMeta(r, space, session, m, q, usePieces)
+}
+
+func viewOfMeta(r Reader, space, session string, m *meta, q Query, usePieces bool) (_ ModelPage, err error) {
 	v := modelView{q: q, reading: reading{r: r, space: space, session: session, m: m, allowance: q.Allowance.begin()}}
 	v.hidesOvertaken = q.For != ""
 	if usePieces {
@@ -72,7 +76,7 @@ func viewForModel(r Reader, space, session string, q Query, usePieces bool) (Mod
 	}
 	v.files = modelapi.Show(modelapi.API(q.For), q.Files, q.Allowance.take)
 	var before, after, through uint64
-	for mark, slot := range map[string]*uint64{q.Before: &before, q.After: &after, q.Branch: &through} {
+	for slot, mark := range map[*uint64]string{&before: q.Before, &after: q.After, &through: q.Branch} {
 		if mark == "" {
 			continue
 		}
@@ -90,6 +94,9 @@ func viewForModel(r Reader, space, session string, q Query, usePieces bool) (Mod
 	}
 	if err := v.orderAnswers(); err != nil {
 		return ModelPage{}, fmt.Errorf("answers of session %s: %w", session, err)
+	}
+	if err := v.readUnsaved(before); err != nil {
+		return ModelPage{}, err
 	}
 	if err := v.walk(before, after); err != nil {
 		return ModelPage{}, fmt.Errorf("turns of session %s: %w", session, err)
@@ -124,6 +131,9 @@ type modelView struct {
 	left   int
 	moved  []conflict.Segment // answers that stand before those to later questions; see orderAnswers
 	gap    string             // the message before which steps of the last turn were left out for the allowance
+
+	unsaved      map[uint64]*modelGroup // by slot: the groups that [Query].Unsaved adds or changes
+	unsavedSlots []uint64               // of those that it adds
 }
 
 // walk reads the instructions, then as many turns as fit beside them.
@@ -148,7 +158,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 	var held heldGroups
 	var place spot
 	spoke := false
-	for at, err := range v.from(before, true) {
+	for at, err := range v.backwards(before) {
 		if err != nil {
 			return err
 		}
@@ -159,7 +169,7 @@ func (v *modelView) walk(before, after uint64) (err error) {
 		if !g.heads {
 			continue
 		}
-		if place, err = v.spotOf(at.slot); err != nil {
+		if place, err = v.placeOf(at.slot); err != nil {
 			return err
 		}
 		ends := at.slot == after
