@@ -32,7 +32,7 @@ func tokenCreate(ctx context.Context, args []string, std streams) error {
 	}{}
 	fs := newFlags("token create", "[flags] SUBJECT", std)
 	node.bind(fs)
-	fs.StringVar(&body.Scope, "scope", "", "what it allows: read:, write: or erase: with SPACE or SPACE/SESSION, status, admin; with commas")
+	fs.StringVar(&body.Scope, "scope", "", "what it allows: read:, write: or erase: with SPACE or SPACE/SESSION, ask:MODEL, status, admin; with commas")
 	say := fs.String("say", "", "roles that its messages may have, with commas; none: all")
 	actors := fs.String("actors", "", "other names under which may be written, with commas, like agent-*")
 	var life config.Duration

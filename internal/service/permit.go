@@ -47,6 +47,11 @@ type (
 	}
 	// JudgeRollout says whether a version of a rollout works.
 	JudgeRollout struct{ Space, Session string }
+	// Ask calls a model.
+	Ask struct {
+		Model     string
+		Instructs bool // the request has instructions, which speak as the system
+	}
 	// ReadStatus reads the state of the node.
 	ReadStatus struct{}
 	// Administer is an act of an administrator.
@@ -63,6 +68,7 @@ func (Subscribe) isAction()    {}
 func (Publish) isAction()      {}
 func (SteerRollout) isAction() {}
 func (JudgeRollout) isAction() {}
+func (Ask) isAction()          {}
 func (ReadStatus) isAction()   {}
 func (Administer) isAction()   {}
 
@@ -125,6 +131,11 @@ func inScope(who *token.Claims, action Action) error {
 		return need(who, token.Write, a.Space, nameOf(a.Session))
 	case JudgeRollout:
 		return need(who, token.Read, a.Space, nameOf(a.Session))
+	case Ask:
+		if who.Scope.MayAsk(a.Model) {
+			return nil
+		}
+		return lacks(who, "ask:"+a.Model)
 	case ReadStatus:
 		if who.Scope.MayStatus() {
 			return who.Outsider.Bars("")
@@ -160,6 +171,10 @@ func withinRules(who *token.Claims, action Action) error {
 		return cmp.Or(mayUseRollout(who, RightFor(a.Command.Do), a.Space, nameOf(a.Session)), maySpeak(who, a.Command))
 	case JudgeRollout:
 		return mayUseRollout(who, token.Read, a.Space, nameOf(a.Session))
+	case Ask:
+		if a.Instructs {
+			return maySay(who, modelapi.System, "instructions")
+		}
 	case Enter, Reach, Read, Subscribe, ReadStatus, Administer:
 	}
 	return nil

@@ -260,6 +260,11 @@ func (s Scope) granted(entries map[string]Scope, matches func(name string) bool)
 // with gives what either allows.
 func (s Scope) with(other Scope) Scope {
 	both := Scope{places: slices.Clone(s.places), Status: s.Status || other.Status, Admin: s.Admin || other.Admin}
+	for _, p := range slices.Concat(s.models, other.models) {
+		if !slices.Contains(both.models, p) {
+			both.models = append(both.models, p)
+		}
+	}
 	for _, p := range other.places {
 		if !slices.Contains(both.places, p) {
 			both.places = append(both.places, p)

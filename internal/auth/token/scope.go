@@ -34,15 +34,16 @@ var ErrScope = errors.New("scope cannot be read")
 // Scope is what a token allows. The zero value allows nothing.
 //
 // Its text has words with spaces between them: read:, write: and erase:, each with SPACE or
-// SPACE/SESSION, then status and admin. A space or a session may end with *, for all names that
+// SPACE/SESSION, then ask:MODEL, status and admin. A space, a session or a model may end with *, for all names that
 // begin so. Characters of a session's name beyond letters, digits and -._~:@ are written as in
 // an address: %20.
 //
 // Only the end may be open, so that [Scope.Covers] is exact.
 type Scope struct {
 	places []place
-	Status bool // the state of the node, its clock and its counters
-	Admin  bool // everything, and the acts of administrators
+	models []pattern // that may be called
+	Status bool      // the state of the node, its clock and its counters
+	Admin  bool      // everything, and the acts of administrators
 }
 
 type place struct {
@@ -75,13 +76,13 @@ func (p pattern) covers(q pattern) bool {
 
 // Everything but the acts of administrators.
 func Everything() Scope {
-	return Scope{Status: true, places: []place{{right: Erase, space: pattern{open: true}}}}
+	return Scope{Status: true, models: []pattern{{open: true}}, places: []place{{right: Erase, space: pattern{open: true}}}}
 }
 
 // ParseScope reads a scope. Errors are [ErrScope].
-func ParseScope(text string) (Scope, error) {
+func ParseScope(scope string) (Scope, error) {
 	var s Scope
-	words := strings.Fields(text)
+	words := strings.Fields(scope)
 	if len(words) > MaxWords {
 		return s, fmt.Errorf("%d words, want at most %d: %w", len(words), MaxWords, ErrScope)
 	}
@@ -92,6 +93,16 @@ func ParseScope(text string) (Scope, error) {
 			continue
 		case "admin":
 			s.Admin = true
+			continue
+		}
+		if model, asks := strings.CutPrefix(word, "ask:"); asks {
+			p := patternOf(model)
+			if !text(model) || strings.Contains(p.text, "*") {
+				return Scope{}, fmt.Errorf("%.80q: that is no model: %w", word, ErrScope)
+			}
+			if !slices.Contains(s.models, p) {
+				s.models = append(s.models, p)
+			}
 			continue
 		}
 		p, err := parsePlace(word)
@@ -112,7 +123,7 @@ func parsePlace(word string) (place, error) {
 	name, rest, found := strings.Cut(word, ":")
 	right := slices.Index(rights, name)
 	if !found || right <= 0 {
-		return bad("want read:, write: or erase: with SPACE or SPACE/SESSION, status, or admin")
+		return bad("want read:, write: or erase: with SPACE or SPACE/SESSION, ask:MODEL, status, or admin")
 	}
 	p := place{right: Right(right)}
 	space, inner, inside := strings.Cut(rest, "/")
@@ -199,6 +210,13 @@ func (s Scope) String() string {
 		}
 		words = append(words, word)
 	}
+	for _, p := range s.models {
+		word := "ask:" + p.text
+		if p.open {
+			word += "*"
+		}
+		words = append(words, word)
+	}
 	if s.Status {
 		words = append(words, "status")
 	}
@@ -230,6 +248,11 @@ func (s Scope) Enters(r Right, space string) bool {
 	return s.Admin || slices.ContainsFunc(s.places, func(p place) bool { return p.right >= r && p.space.matches(space) })
 }
 
+// MayAsk reports whether a model may be called.
+func (s Scope) MayAsk(model string) bool {
+	return s.Admin || slices.ContainsFunc(s.models, func(p pattern) bool { return p.matches(model) })
+}
+
 // MayStatus reports whether the node's state may be seen.
 func (s Scope) MayStatus() bool { return s.Status || s.Admin }
 
@@ -241,6 +264,11 @@ func (s Scope) Covers(narrower Scope) bool {
 	}
 	if narrower.Admin || narrower.Status && !s.Status {
 		return false
+	}
+	for _, want := range narrower.models {
+		if !slices.ContainsFunc(s.models, func(have pattern) bool { return have.covers(want) }) {
+			return false
+		}
 	}
 	for _, want := range narrower.places {
 		if !slices.ContainsFunc(s.places, func(have place) bool { return have.covers(want) }) {
@@ -255,4 +283,6 @@ func (p place) covers(q place) bool {
 }
 
 // IsEmpty reports whether nothing is allowed.
-func (s Scope) IsEmpty() bool { return len(s.places) == 0 && !s.Status && !s.Admin }
+func (s Scope) IsEmpty() bool {
+	return len(s.places) == 0 && len(s.models) == 0 && !s.Status && !s.Admin
+}
