@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/api/openaiapi"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -46,6 +47,7 @@ type api struct {
 	serves     func() error
 	files      service.FileStore
 	rollouts   service.Rollouts
+	openai     *openaiapi.Endpoint
 	audit      auditor
 	identity   Identity
 	metrics    *metrics.Registry

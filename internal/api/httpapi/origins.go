@@ -13,8 +13,8 @@ const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
 		headerIfMatch + ", " + headerKey + ", " + headerDurability + ", " + headerPriority + ", " + headerActor + ", " + headerVersion + ", " +
-		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range"
-	shownHeaders = "ETag, Location, Retry-After, " + headerVersion + ", " + headerReplayed + ", " + headerSeen + ", " + headerBehind + ", " +
+		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
+	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + headerVersion + ", " + headerReplayed + ", " + headerSeen + ", " + headerBehind + ", " +
 		headerLimit + ", " + headerPolicy + ", " + headerIgnored + ", " + tusShownHeaders
 )
 

@@ -13,6 +13,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
@@ -82,6 +83,10 @@ type Options struct {
 	Compact func(context.Context, string) (service.Compacted, error)
 	// Serving returns an error if the node is a core node that has no quorum, or is incomplete. It may be nil.
 	Serving func() error
+	// Pinned reports whether a space is pinned to its regions; nil: none is.
+	Pinned func(space string) bool
+	// Models answer the requests for responses; nil: the node calls no model.
+	Models *modelserver.Pool
 }
 
 // Server serves the API. Both of its parts run together: HTTP serves, and
@@ -102,7 +107,7 @@ func NewServer(svc service.Service, o Options) *Server {
 	o.Log = log
 	a := newAPI(svc, o)
 	clients := cmp.Or(o.MaxClients, service.MaxConns)
-	return &Server{Clients: a.hub, api: a, HTTP: &http.Server{
+	s := &Server{Clients: a.hub, api: a, HTTP: &http.Server{
 		Handler:           tellKeepAlive(shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded()))),
 		ReadHeaderTimeout: HeaderTimeout,
 		ReadTimeout:       BodyTimeout,
@@ -114,6 +119,8 @@ func NewServer(svc service.Service, o Options) *Server {
 		ConnContext:       countStreams,
 		HTTP2:             http2Config(),
 	}}
+	s.HTTP.RegisterOnShutdown(a.openai.Close)
+	return s
 }
 
 // Handler returns the API of svc. Nobody looks after its clients that stay
@@ -148,6 +155,7 @@ func newAPI(svc service.Service, o Options) *api {
 	a.upgrader = sync.OnceValue(a.sockets)
 	a.routed = Answering(a.log, a.tus(a.mux))
 	a.mount()
+	a.mountOpenAI(svc, &o)
 	a.mux.HandleFunc("GET "+consolePath, a.serveConsole)
 	if o.Agents != nil {
 		a.mux.Handle(agentsPath, a.agents(o.Agents))

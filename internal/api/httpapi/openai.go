@@ -1,0 +1,162 @@
+package httpapi
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/openaiapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/protocol/live"
+)
+
+// openaiPath is the base URL for OpenAI's SDKs.
+const openaiPath = spacePath + "/openai"
+
+// openaiHeaders are what OpenAI's SDK for JavaScript sends from a browser.
+const openaiHeaders = "OpenAI-Organization, OpenAI-Project, User-Agent, X-Stainless-Arch, X-Stainless-Helper-Method, X-Stainless-Lang, " +
+	"X-Stainless-OS, X-Stainless-Package-Version, X-Stainless-Retry-Count, X-Stainless-Runtime, X-Stainless-Runtime-Version, X-Stainless-Timeout"
+
+// mountOpenAI puts the routes of package openaiapi on the mux. Of svc they learn only the node's name and whether it is cut off.
+func (a *api) mountOpenAI(svc service.Service, o *Options) {
+	name, _ := svc.Wire()
+	pinned := o.Pinned
+	if pinned == nil {
+		pinned = func(string) bool { return false }
+	}
+	a.openai = openaiapi.New(openaiapi.Options{
+		Node: a.svc, Name: name, Models: o.Models, Budget: a.budget, Log: a.log, Pinned: pinned, Final: a.hub.Final, Explain: a.explain,
+		Say: func(ctx context.Context, s live.Signal) error { return a.hub.Say(ctx, s, nil) },
+		CutOff: func(ctx context.Context) bool {
+			st, err := svc.Status(ctx)
+			return err != nil || st.Link != nil && st.Link.State != "attached" || st.Core != nil && !st.Core.Quorum
+		},
+	})
+	for _, rt := range a.openai.Routes() {
+		a.mux.HandleFunc(rt.Method+" "+openaiPath+rt.Path, a.servingOpenAI(&rt))
+	}
+	a.mux.HandleFunc(openaiPath+"/", func(w http.ResponseWriter, r *http.Request) {
+		a.refuseOpenAI(w, problem("not_found", "%.10s %.200q is not supported", r.Method, r.URL.Path))
+	})
+}
+
+// servingOpenAI is [api.serving] for a route of package openaiapi.
+func (a *api) servingOpenAI(rt *openaiapi.Route) http.HandlerFunc {
+	path, name, want := openaiPath+rt.Path, "openai-"+rt.Name, toOpen
+	if rt.Method == http.MethodGet {
+		want = toSearch
+	}
+	count := a.metrics.Route(rt.Method, path)
+	return func(w http.ResponseWriter, r *http.Request) {
+		begun, status := time.Now(), http.StatusOK
+		w.Header().Set("Cache-Control", "no-store")
+		r, trace := a.traces.Call(a.audit.begin(r))
+		r, err := a.authorized(r, want)
+		defer a.openAccount(w, r).close()
+		call := &openaiapi.Call{W: w, R: r}
+		if err == nil {
+			call.Detach = a.detacher(r, name)
+			err = a.serveOpenAI(rt, call)
+		}
+		if err = cutShort(r.Context(), err); errors.Is(err, openaiapi.ErrClientGone) {
+			err = nil
+		}
+		detailsOf(r.Context()).viewed = rt.Waits                     // a model's answer tells of the history
+		if watched, ok := w.(answerWatcher); ok && watched.begun() { // the client has read a part, whatever came then
+			a.audit.note(r, name, want, r.PathValue("space"), call.Session, nil)
+		} else {
+			a.audit.note(r, name, want, r.PathValue("space"), call.Session, err)
+		}
+		defer func() { // also if the connection is broken off
+			count.Done(status, time.Since(begun))
+			trace.End(rt.Method, path, call.Session, status)
+		}()
+		if err != nil {
+			status = a.refuseOpenAI(w, err)
+		}
+	}
+}
+
+// serveOpenAI reads the headers and the body of a call, admits it and serves it.
+func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
+	w, r := c.W, c.R
+	for _, name := range []string{headerIfMatch, headerVersion, headerDurability} {
+		if r.Header.Get(name) != "" {
+			return problem("bad_header", "%s is not supported here", name).at(name)
+		}
+	}
+	readAhead(w, r, a.largeBody())
+	if c.Body, err = readBody(w, r); err != nil {
+		return err
+	}
+	if c.Command, _, err = a.command(r, c.Body); err != nil {
+		return err
+	}
+	if bare, quoted := unquoted(c.Command.Key); quoted {
+		c.Command.Key = bare
+	}
+	c.Client, c.Credential, c.Allowance = clientOf(r), clientOf(r), a.allowance(w, viewCopies)
+	if text, ok := bearer(r); ok {
+		c.Credential = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
+	}
+	if rt.Waits {
+		leave, err := a.enter(w, r)
+		if err != nil {
+			return err
+		}
+		defer leave()
+		if err := extendDeadlines(w, openaiapi.MaxRunTime); err != nil {
+			return err
+		}
+	}
+	if rt.Method != http.MethodGet {
+		var leave func()
+		if r, leave, err = a.admitted(w, r); err != nil {
+			return err
+		}
+		defer leave()
+	}
+	c.R = reserving(w, r)
+	return rt.Serve(c)
+}
+
+// detacher returns [openaiapi.Call].Detach for a request. What is removed with its context goes into the audit log.
+func (a *api) detacher(r *http.Request, call string) func() (context.Context, func()) {
+	return func() (context.Context, func()) {
+		ctx := service.WithClient(context.Background(), whoOf(r))
+		client := (&http.Request{RemoteAddr: r.RemoteAddr}).WithContext(ctx)
+		ctx, stop, _ := a.watch(service.WithRemovals(ctx, func(removal service.Removal) {
+			noted := a.audit.begin(client)
+			detailsOf(noted.Context()).removals = []service.Removal{removal}
+			a.audit.note(noted, call, toOpen, removal.Space, removal.Session, nil)
+		}), r)
+		noteGranted(ctx, whoOf(r))
+		return ctx, stop
+	}
+}
+
+// explain is [openaiapi.Options].Explain.
+func (a *api) explain(err error) *openaiapi.Error {
+	p := asProblem(err)
+	if p.Status == http.StatusInternalServerError {
+		a.log.Warn("request failed", slog.String("path", openaiPath), slog.String("code", p.Code), slog.String("err", err.Error()))
+	}
+	return &openaiapi.Error{Status: p.Status, Code: p.Code, Param: p.Field, Message: p.Error(), RetryAfter: p.retryAfter()}
+}
+
+// refuseOpenAI answers with an error in OpenAI's form, and returns its status.
+func (a *api) refuseOpenAI(w http.ResponseWriter, err error) int {
+	told := a.openai.Explain(err)
+	abortIfBegun(w)
+	if told.Status == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", challenge(told.Code))
+	}
+	if err := told.Send(w); err != nil {
+		a.log.Debug("answer not written", slog.Any("error", err))
+	}
+	return told.Status
+}

@@ -1,0 +1,249 @@
+// Package openaiapi serves OpenAI's Conversations and Responses API from ordinary sessions.
+//
+// A conversation is a session, and an item is a message. A response is its items and an empty closing message, whose
+// metadata is a [record]. Responses without a conversation form a chain, which has a session of its own.
+//
+// A [run] makes one response. It outlives its request, calls the model with the model view and the unsaved input, and
+// stores the turn in one commit. Requests only read its events.
+//
+// The HTTP server checks tokens, admits writes and keeps the audit log. The node is reached only through [service.Guard].
+package openaiapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/limits"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// Options are what an [Endpoint] needs. Only Models and Budget may be nil.
+type Options struct {
+	Node   *service.Guard
+	Name   string // of the node
+	Models *modelserver.Pool
+	Budget *limits.Budget
+	Log    *slog.Logger
+	// Pinned reports whether a space is pinned to its regions.
+	Pinned func(space string) bool
+	// CutOff reports whether the node cannot learn what other nodes write.
+	CutOff func(context.Context) bool
+	// Say tells a signal to the followers of a session. Final ends the stream of a message that is stored.
+	Say   func(context.Context, live.Signal) error
+	Final func(space, id, message string)
+	// Explain gives the status and code of an error of the node.
+	Explain func(error) *Error
+}
+
+// Endpoint serves the routes. It is safe for concurrent use.
+type Endpoint struct {
+	o    Options
+	node *service.Guard
+	runs *runs
+}
+
+// New returns an endpoint.
+func New(o Options) *Endpoint {
+	return &Endpoint{o: o, node: o.Node, runs: newRuns(o.Budget.Size() / keptShare)}
+}
+
+// Close ends all runs, and refuses new ones.
+func (e *Endpoint) Close() { e.runs.close() }
+
+// Call is a request whose client is known.
+type Call struct {
+	W    http.ResponseWriter
+	R    *http.Request // its context has the client
+	Body []byte
+
+	Command    session.Command // has the space, the author and the idempotency key
+	Client     string          // as the memory budget calls it
+	Credential string          // tells tokens apart
+	Allowance  *session.Allowance
+	// Detach returns a context of the client that outlives the request, and ends with the token or by stop.
+	Detach func() (ctx context.Context, stop func())
+
+	// Session is set by the endpoint: the session that the call was about, if any.
+	Session string
+
+	source   string   // the session of the first item that the call copies by reference
+	answered bool     // a part of the answer was sent, so no SDK repeats the request
+	leaves   []func() // end the visits of the call
+}
+
+// Route is one call of the API.
+type Route struct {
+	Method, Path, Name string
+	Waits              bool // it may last as long as a run
+
+	query []string
+	serve func(*Call) error
+}
+
+// Routes lists the calls. Paths are relative to the base URL.
+func (e *Endpoint) Routes() []Route {
+	const conversation, response = "/conversations/{conversation}", "/responses/{response}"
+	include, page := []string{"include"}, []string{"after", "limit", "order", "include"}
+	return []Route{
+		{"GET", "/models", "list-models", false, nil, e.listModels},
+		{"POST", "/conversations", "create-conversation", false, nil, e.createConversation},
+		{"GET", conversation, "get-conversation", false, nil, e.getConversation},
+		{"POST", conversation, "update-conversation", false, nil, e.updateConversation},
+		{"DELETE", conversation, "delete-conversation", false, nil, e.deleteConversation},
+		{"GET", conversation + "/items", "list-items", false, page, e.listItems},
+		{"POST", conversation + "/items", "create-items", false, include, e.createItems},
+		{"GET", conversation + "/items/{item}", "get-item", false, include, e.getItem},
+		{"DELETE", conversation + "/items/{item}", "delete-item", false, nil, e.deleteItem},
+		{"POST", "/responses", "create-response", true, nil, e.createResponse},
+		{"GET", response, "get-response", true, []string{"stream", "starting_after", "include"}, e.getResponse},
+		{"DELETE", response, "delete-response", false, nil, e.deleteResponse},
+		{"GET", response + "/input_items", "list-input-items", false, page, e.listInputItems},
+		{"POST", response + "/cancel", "cancel-response", false, nil, e.cancelResponse},
+	}
+}
+
+// Serve answers a call, or returns the error for [Endpoint.Explain].
+func (rt *Route) Serve(c *Call) error {
+	defer func() {
+		for _, leave := range c.leaves {
+			leave()
+		}
+	}()
+	for name, values := range c.R.URL.Query() {
+		if name = strings.TrimSuffix(name, "[]"); !slices.Contains(rt.query, name) {
+			return unsupported(name)
+		}
+		if name == "include" && slices.ContainsFunc(values, func(v string) bool { return !alwaysIncluded(v) }) {
+			return unsupported(name)
+		}
+	}
+	if rt.Method != http.MethodPost {
+		if _, err := readBody(c.Body); err != nil {
+			return err
+		}
+	}
+	return rt.serve(c)
+}
+
+// alwaysIncluded reports whether a value of include names something that items show if they have it.
+func alwaysIncluded(value string) bool {
+	return value == "reasoning.encrypted_content" || value == "message.input_image.image_url" || value == "message.output_text.logprobs"
+}
+
+func (c *Call) ctx() context.Context { return c.R.Context() }
+
+func (c *Call) space() string { return c.Command.Space }
+
+// command returns a command of the client, without the idempotency key.
+func (c *Call) command(id string, do session.Action) session.Command {
+	return session.Command{Space: c.space(), Session: id, Actor: c.Command.Actor, Subject: c.Command.Subject, Do: do}
+}
+
+// keyed is [Call.command] with the idempotency key.
+func (c *Call) keyed(id string, do session.Action) session.Command {
+	cmd := c.command(id, do)
+	cmd.Key, cmd.Request = c.Command.Key, c.Command.Request
+	return cmd
+}
+
+func (c *Call) reply(v any) error {
+	body := encode(v)
+	c.W.Header().Set("Content-Type", "application/json")
+	c.W.Header().Set("Content-Length", strconv.Itoa(len(body)))
+	if _, err := c.W.Write(body); err != nil {
+		return ErrClientGone
+	}
+	return c.flush()
+}
+
+func (c *Call) flush() error {
+	present := c.ctx().Err() == nil // afterwards the client may have left because it has the answer
+	if http.NewResponseController(c.W).Flush() != nil {
+		return ErrClientGone
+	}
+	c.answered = c.answered || present
+	return nil
+}
+
+func (e *Endpoint) write(c *Call, cmds ...session.Command) error {
+	_, err := e.node.WriteAll(c.ctx(), cmds, "")
+	return err
+}
+
+// visit has a guest's space carried until the call ends.
+func (e *Endpoint) visit(c *Call, id string) error {
+	host := e.node.Host()
+	if host == nil {
+		return nil
+	}
+	_, leave, err := host.Visit(c.ctx(), c.space(), id)
+	if err == nil {
+		c.leaves = append(c.leaves, leave)
+	}
+	return err
+}
+
+// await repeats a read of a session while it finds nothing: the client may come from a node that is ahead of this one.
+func (e *Endpoint) await(c *Call, id string, read func() error) error {
+	err := e.visit(c, id)
+	if err != nil {
+		return err
+	}
+	if err = read(); !absent(err) {
+		return err
+	}
+	moved, stop := e.follow(c.space(), id)
+	defer stop()
+	service.Committed(c.ctx()) // a write that waits must not keep others out
+	patience := time.NewTimer(Patience)
+	defer patience.Stop()
+	for err = read(); absent(err); err = read() {
+		select {
+		case <-moved:
+		case <-c.ctx().Done():
+			return c.ctx().Err()
+		case <-patience.C:
+			if host := e.node.Host(); e.node.Behind(c.space()) || host != nil && host.MayLack(c.space(), id) || e.o.CutOff(c.ctx()) {
+				return fmt.Errorf("this node is cut off or behind: %w", refusal.ErrSessionAway)
+			}
+			return err
+		}
+	}
+	return err
+}
+
+// follow returns a channel that has a value after a change of a session. Nobody closes it.
+func (e *Endpoint) follow(space, id string) (moved <-chan struct{}, stop func()) {
+	changed := make(chan struct{}, 1)
+	return changed, e.node.Follow(space, id, func() {
+		select {
+		case changed <- struct{}{}:
+		default:
+		}
+	})
+}
+
+func absent(err error) bool {
+	return errors.Is(err, session.ErrNoSession) || errors.Is(err, session.ErrNoMessage) || errors.Is(err, refusal.ErrSessionAway)
+}
+
+func (e *Endpoint) listModels(c *Call) error {
+	models := []object{}
+	for _, name := range e.o.Models.Models(c.space(), e.o.Pinned(c.space())) {
+		if service.Check(c.ctx(), service.Ask{Model: name}) == nil {
+			models = append(models, object{"id": name, "object": "model", "created": 0, "owned_by": "causeway"})
+		}
+	}
+	return c.reply(object{"object": "list", "data": models})
+}

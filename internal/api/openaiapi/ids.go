@@ -1,0 +1,98 @@
+package openaiapi
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
+	"encoding/base64"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/causeway-sync/causeway/session"
+)
+
+// A message that the endpoint writes has an id like msg_cwKEY. Clients get that id with the session behind it, so that an
+// id alone finds its message at every node. The ids of other messages are encoded together with their session.
+
+var ownID = regexp.MustCompile(`^([a-z]+_cw[a-z0-9]{16})(?:_([\w-]+))?$`)
+
+const (
+	responsePrefix = "resp_cw" // of the message that closes a response
+	startPrefix    = "run_cw"  // of the message behind the input of a background response
+	chainPrefix    = "chain_"  // of a session without a conversation
+	foreignPrefix  = "item_x"
+)
+
+// keyOf returns 16 letters and digits that follow from the parts.
+func keyOf(parts ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
+	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:10]))
+}
+
+// newKey names what a call makes. With an idempotency key a retry gets the same name, at every node.
+func (c *Call) newKey() string {
+	return keyOf(c.R.URL.Path, c.Command.Subject, cmp.Or(c.Command.Key, rand.Text()))
+}
+
+// itemID returns the id of the message for an item of a type, at an index of the input or output that key names.
+func itemID(kind, key string, index int) string {
+	prefix := "item"
+	switch kind {
+	case "message":
+		prefix = "msg"
+	case "reasoning":
+		prefix = "rs"
+	case "function_call", "function_call_output":
+		prefix = "fc"
+	}
+	return prefix + "_cw" + keyOf(key, strconv.Itoa(index))
+}
+
+func isOwn(message string) bool {
+	m := ownID.FindStringSubmatch(message)
+	return m != nil && m[2] == ""
+}
+
+// ref says where an item or a response is stored.
+type ref struct {
+	session, message string
+	part             int // a message of another API may be several items
+}
+
+// String is the id that clients get.
+func (r ref) String() string {
+	if r.part == 0 && isOwn(r.message) {
+		return r.message + "_" + base64.RawURLEncoding.EncodeToString([]byte(r.session))
+	}
+	return foreignPrefix + base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, "%s %s %d", r.session, r.message, r.part))
+}
+
+// parseRef is the inverse of [ref.String].
+func parseRef(id string) (r ref, ok bool) {
+	if m := ownID.FindStringSubmatch(id); m != nil {
+		name, err := base64.RawURLEncoding.DecodeString(m[2])
+		return ref{session: string(name), message: m[1]}, err == nil && session.ValidName(string(name))
+	}
+	rest, ok := strings.CutPrefix(id, foreignPrefix)
+	text, err := base64.RawURLEncoding.DecodeString(rest)
+	if !ok || err != nil {
+		return r, false
+	}
+	_, err = fmt.Sscanf(string(text), "%s %s %d", &r.session, &r.message, &r.part)
+	return r, err == nil && r.part >= 0 && session.ValidName(r.session) && session.ValidName(r.message)
+}
+
+// parseResponse is [parseRef] for the id of a response.
+func parseResponse(id string) (ref, error) {
+	r, ok := parseRef(id)
+	if !ok || r.part != 0 || !isOwn(r.message) || !strings.HasPrefix(r.message, responsePrefix) {
+		return ref{}, notFound("response")
+	}
+	return r, nil
+}
+
+// start returns the id of the message that says that a background response has begun.
+func (r ref) start() string { return startPrefix + strings.TrimPrefix(r.message, responsePrefix) }

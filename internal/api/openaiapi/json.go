@@ -1,0 +1,156 @@
+package openaiapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// object is a JSON object that is written.
+type object = map[string]any
+
+// fields is a JSON object whose values stay as they came.
+type fields map[string]json.RawMessage
+
+// fieldsOf splits valid JSON. It has no members if that is no object.
+func fieldsOf(raw []byte) fields { return maps.Collect(modelapi.Members(raw)) }
+
+// text returns a member that is a string, or "".
+func (f fields) text(name string) string {
+	var s string
+	if kindOf(f[name]) != aString || json.Unmarshal(f[name], &s) != nil {
+		return ""
+	}
+	return s
+}
+
+func (f fields) isTrue(name string) bool { return string(f[name]) == "true" }
+
+// withoutNulls removes the members that are null, as libraries write what is absent.
+func (f fields) withoutNulls() fields {
+	maps.DeleteFunc(f, func(_ string, v json.RawMessage) bool { return string(v) == "null" })
+	return f
+}
+
+// orElse sets a member that is absent to a JSON text.
+func (f fields) orElse(name, value string) {
+	if f[name] == nil {
+		f[name] = json.RawMessage(value)
+	}
+}
+
+// The kinds of JSON values, as errors name them.
+const (
+	aString  = "a string"
+	aNumber  = "a number"
+	aBoolean = "a boolean"
+	anArray  = "an array"
+	anObject = "an object"
+)
+
+// kindOf returns the kind of a valid JSON value, or "" if it is absent or null.
+func kindOf(raw []byte) string {
+	if len(raw) == 0 {
+		return ""
+	}
+	switch raw[0] {
+	case 'n':
+		return ""
+	case '"':
+		return aString
+	case 't', 'f':
+		return aBoolean
+	case '[':
+		return anArray
+	case '{':
+		return anObject
+	}
+	return aNumber
+}
+
+// encode writes a value whose raw parts are valid JSON, on one line.
+func encode(v any) json.RawMessage {
+	var b bytes.Buffer
+	enc := json.NewEncoder(&b)
+	enc.SetEscapeHTML(false)
+	if err := enc.Encode(v); err != nil {
+		panic("openaiapi: want a value that encodes, have " + err.Error())
+	}
+	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
+}
+
+func orNull(s string) any {
+	if s == "" {
+		return nil
+	}
+	return s
+}
+
+// recordDepth is how much deeper a field lies in a [record] than in its request.
+const recordDepth = 2
+
+// readBody reads a request that may have the known members. It may be empty.
+func readBody(body []byte, known ...string) (fields, error) {
+	if body = bytes.TrimSpace(body); len(body) == 0 {
+		return fields{}, nil
+	}
+	if !json.Valid(body) || kindOf(body) != anObject || !utf8.Valid(body) || modelapi.Half(body) >= 0 {
+		return nil, refuse(http.StatusBadRequest, "malformed_json", "", "the body must be a JSON object in UTF-8")
+	}
+	if most := session.MaxJSONDepth - recordDepth; rawjson.Depth(body) > most {
+		return nil, refuse(http.StatusBadRequest, "too_deep", "", "JSON may have %d levels", most)
+	}
+	if countValues(body) > MaxValues { // each takes much more memory than its text
+		return nil, refuse(http.StatusRequestEntityTooLarge, "too_large", "", "a request may have %d JSON values", MaxValues)
+	}
+	f := fields{}
+	for name, value := range modelapi.Members(body) {
+		if kindOf(value) == "" {
+			continue
+		}
+		if !slices.Contains(known, name) {
+			return nil, unsupported(name)
+		}
+		f[name] = bytes.Clone(value) // a run keeps some members for longer than the body
+	}
+	return f, nil
+}
+
+// countValues counts the commas between the values of valid JSON.
+func countValues(b []byte) (n int) {
+	quoted := false
+	for i := 0; i < len(b); i++ {
+		switch {
+		case b[i] == '\\':
+			i++
+		case b[i] == '"':
+			quoted = !quoted
+		case b[i] == ',' && !quoted:
+			n++
+		}
+	}
+	return n
+}
+
+// readLabels reads the member metadata, which may be absent.
+func readLabels(raw json.RawMessage) (map[string]string, error) {
+	labels := map[string]string{}
+	if raw != nil && (len(raw) > session.MaxOpBytes || json.Unmarshal(raw, &labels) != nil) || len(labels) >= session.MaxLabels {
+		return nil, invalid("metadata", fmt.Sprintf("an object of fewer than %d strings", session.MaxLabels))
+	}
+	for name, value := range labels {
+		if name == "" || strings.ContainsRune(name, 0) || len(name)+len(value) > session.MaxLabelBytes {
+			return nil, invalid("metadata", fmt.Sprintf("named entries of at most %d bytes", session.MaxLabelBytes))
+		}
+	}
+	return labels, nil
+}

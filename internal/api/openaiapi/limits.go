@@ -1,0 +1,29 @@
+package openaiapi
+
+import (
+	"time"
+)
+
+// Limits of the endpoint.
+const (
+	MaxRuns      = 1024             // responses in progress for one token
+	MaxRunTime   = 10 * time.Minute // of one response
+	MaxRunBytes  = 32 << 20         // of the events of one response
+	KeepEvents   = 5 * time.Minute  // after the end of a response, unless newer ones need the room
+	MaxItems     = 4096             // in the input of one request, and in the output of one response
+	MaxValues    = 100_000          // in the JSON of one request
+	MaxPageItems = 100
+
+	ChainTTL = 30 * 24 * time.Hour // idle time of a session that has responses but no conversation
+	Patience = 5 * time.Second     // for an id that another node may have made
+
+	defaultPageItems = 20
+	keptShare        = 16              // finished runs together keep at most the memory budget divided by this
+	runBytes         = 32 << 10        // what a run takes beside its request and events: stacks and a connection
+	keptRunBytes     = 16 << 10        // likewise, when it has finished
+	recheckTime      = 5 * time.Second // after a change of its session, until a finished run looks for removed content
+	eventBytes       = 32              // what an event takes beside its text
+	inputCopies      = 3               // input is in memory as drafts, as history and as the request to the server
+	storeTime        = time.Minute
+	scanPage         = 256 // messages that are read at once
+)

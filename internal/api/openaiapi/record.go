@@ -1,0 +1,214 @@
+package openaiapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// The states of a response that the endpoint sets. A model's server may also end one as incomplete.
+const (
+	inProgress = "in_progress"
+	completed  = "completed"
+	failed     = "failed"
+	cancelled  = "cancelled"
+)
+
+// recordMember is the member of a closing message's metadata that holds its record.
+const recordMember = "openai_response"
+
+// record is what is stored of a response beside its items. It has none of their text, so redacting an item leaves no copy.
+type record struct {
+	Response fields   `json:"response"`          // without the id, the output and defaults
+	Input    []string `json:"input,omitempty"`   // ids of messages
+	Output   []string `json:"output,omitempty"`  // likewise
+	Request  string   `json:"request,omitempty"` // digest, if the request had an idempotency key
+	Node     string   `json:"node,omitempty"`    // that runs a background response
+
+	message string // that has the record
+}
+
+func (r *record) draft(id string) session.Draft {
+	return session.Draft{ID: id, Role: modelapi.Assistant, Content: []byte(`""`), Metadata: encode(object{recordMember: r})}
+}
+
+func (r *record) status() string { return r.Response.text("status") }
+
+// fail marks the response as failed. SDKs accept only OpenAI's codes here, so ours is in the message.
+func (r *record) fail(why *Error) {
+	r.Response["status"] = encode(failed)
+	r.Response["error"] = encode(object{"code": "server_error", "message": why.Code + ": " + why.Message})
+}
+
+// readRecord reads the record of a response. A background response that no node works on any more has failed.
+func (e *Endpoint) readRecord(c *Call, at ref) (*record, error) {
+	running := func() bool {
+		r := e.runs.find(runKey{c.space(), at})
+		return r != nil && !r.ended()
+	}
+	ran := running() // a run may end or begin during the reads
+	msg, err := e.node.MessageByID(c.ctx(), c.space(), at.session, at.message)
+	if errors.Is(err, session.ErrNoMessage) {
+		msg, err = e.node.MessageByID(c.ctx(), c.space(), at.session, at.start())
+	}
+	if err != nil {
+		return nil, err
+	}
+	rec := &record{message: msg.ID}
+	if json.Unmarshal(fieldsOf(msg.Metadata)[recordMember], rec) != nil || rec.Response == nil || max(len(rec.Input), len(rec.Output)) > MaxItems {
+		return nil, notFound("response") // it was deleted or overwritten
+	}
+	if rec.status() == inProgress && !ran && !running() && (rec.Node == e.o.Name || time.Since(msg.At) > MaxRunTime+storeTime) {
+		rec.fail(&Error{Code: "interrupted", Message: "the node that made the response has stopped, or cannot be reached"})
+	}
+	return rec, nil
+}
+
+// awaitRecord is [Endpoint.readRecord] for an id that may come from another node.
+func (e *Endpoint) awaitRecord(c *Call, at ref) (rec *record, err error) {
+	err = e.await(c, at.session, func() error {
+		rec, err = e.readRecord(c, at)
+		return err
+	})
+	return rec, err
+}
+
+// storedItems reads messages of c.Session as items.
+func (e *Endpoint) storedItems(c *Call, ids []string) (items []fields, err error) {
+	for _, id := range ids {
+		msg, err := e.node.MessageByID(c.ctx(), c.space(), c.Session, id)
+		if err == nil {
+			err = c.Allowance.Reserve(len(msg.Content) + len(msg.More))
+		}
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, itemsOf(c.Session, &msg)...)
+	}
+	return items, nil
+}
+
+// appendItems appends messages to the session of cmd in one commit, after the commands of before. A session takes only
+// one result for a call, so a call that gets another result is stored again.
+func (e *Endpoint) appendItems(ctx context.Context, cmd session.Command, drafts []session.Draft, before ...session.Command) error {
+	write := func(drafts []session.Draft) error {
+		cmd.Do = session.Append{Messages: drafts}
+		_, err := e.node.WriteAll(ctx, append(slices.Clip(before), cmd), "")
+		return err
+	}
+	err := write(drafts)
+	if !errors.Is(err, session.ErrCallAnswered) {
+		return err
+	}
+	if drafts[0].Parent != nil {
+		drafts, err = e.withAnswerAgain(ctx, &cmd, drafts)
+	} else {
+		drafts, err = e.withCallsAgain(ctx, &cmd, drafts)
+	}
+	if err != nil {
+		return err
+	}
+	return write(drafts)
+}
+
+// withAnswerAgain puts copies of the calls of the answer that drafts reply to before them. The copies begin a branch beside
+// their originals, so that each branch shows one result.
+func (e *Endpoint) withAnswerAgain(ctx context.Context, cmd *session.Command, drafts []session.Draft) ([]session.Draft, error) {
+	last, err := e.node.MessageByID(ctx, cmd.Space, cmd.Session, *drafts[0].Parent)
+	if err != nil {
+		return nil, err
+	}
+	var rec record
+	if json.Unmarshal(fieldsOf(last.Metadata)[recordMember], &rec) != nil {
+		return nil, session.ErrCallAnswered
+	}
+	var again []session.Draft
+	var parent *string
+	for _, id := range rec.Output {
+		msg, err := e.node.MessageByID(ctx, cmd.Space, cmd.Session, id)
+		if err != nil {
+			return nil, err
+		}
+		for _, item := range itemsOf(cmd.Session, &msg) {
+			if isCall(item) {
+				parent = cmp.Or(parent, &msg.Parent)
+				again = append(again, copyOf(item, id, repeatID(drafts[0].ID, len(again)), givenID(&msg)))
+			}
+		}
+	}
+	first := len(again)
+	if first == 0 {
+		return nil, session.ErrCallAnswered
+	}
+	again = append(again, drafts...)
+	again[first].Parent = nil
+	again[0].Parent = parent
+	return again, nil
+}
+
+// withCallsAgain puts copies of the answered calls that drafts have results for before them.
+func (e *Endpoint) withCallsAgain(ctx context.Context, cmd *session.Command, drafts []session.Draft) ([]session.Draft, error) {
+	q := session.Query{Tail: true, Limit: scanPage, Allowance: &session.Allowance{Bytes: session.MaxBatchBytes}}
+	msgs, _, err := e.node.Messages(ctx, cmd.Space, cmd.Session, q)
+	if err != nil {
+		return nil, err
+	}
+	calls, answered, callers := map[string]fields{}, map[string]bool{}, map[string]string{}
+	for i := range msgs {
+		for _, item := range itemsOf(cmd.Session, &msgs[i]) {
+			if id := item.text("call_id"); isCall(item) {
+				callers[id] = msgs[i].ID
+				calls[id], answered[id] = item, i+1 < len(msgs) && msgs[i+1].Role == modelapi.Tool // a result stands behind its call
+			}
+		}
+	}
+	var again []session.Draft
+	for i := range drafts {
+		if id := modelapi.CallOf(drafts[i].More); answered[id] {
+			again = append(again, copyOf(calls[id], callers[id], repeatID(drafts[0].ID, len(again)), ""))
+		}
+	}
+	return append(again, drafts...), nil
+}
+
+func isCall(item fields) bool { return strings.HasSuffix(item.text("type"), "_call") }
+
+// copyOf is [draftOf] for a call that the message original has too.
+func copyOf(call fields, original, id, given string) session.Draft {
+	d := draftOf(call, id, given)
+	d.Metadata = modelapi.Joined(d.Metadata, encode(object{"copy_of": original}))
+	return d
+}
+
+// withCopies adds the copies of calls to messages of c.Session, which are in their order. A copy stands behind its original.
+func (e *Endpoint) withCopies(c *Call, ids []string) ([]string, error) {
+	first := slices.IndexFunc(ids, func(id string) bool { return !strings.HasPrefix(id, "msg_cw") && !closing.Is(id) })
+	if first < 0 {
+		return ids, nil
+	}
+	for q := (session.Query{Limit: scanPage, After: ids[first], Allowance: c.Allowance}); q.After != ""; {
+		msgs, next, err := e.node.Messages(service.WithMarks(c.ctx(), 0), c.space(), c.Session, q)
+		if err != nil {
+			return nil, err
+		}
+		for i := range msgs {
+			if slices.Contains(ids, fieldsOf(msgs[i].Metadata).text("copy_of")) && !slices.Contains(ids, msgs[i].ID) {
+				ids = append(ids, msgs[i].ID)
+			}
+		}
+		q.After = next
+	}
+	return ids, nil
+}
+
+// repeatID returns the id of a copy that stands before the message first.
+func repeatID(first string, index int) string { return itemID("", first, index) }

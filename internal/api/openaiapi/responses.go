@@ -1,0 +1,385 @@
+package openaiapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/session"
+)
+
+func (e *Endpoint) createResponse(c *Call) error {
+	service.Committed(c.ctx()) // it was admitted, and must not keep writes out while the model answers
+	t, err := e.newTurn(c)
+	if err != nil {
+		return err
+	}
+	if r := e.liveRun(c, t.at); t.store && (r == nil || r.read(0).err != nil) && (c.Command.Key != "" || !t.exists) {
+		switch rec, err := e.readRecord(c, t.at); { // this also refuses a space that the node does not carry
+		case err == nil && rec.Request != t.rec.Request:
+			return session.ErrKeyReused
+		case err == nil:
+			return e.sendStored(c, t.at, rec, t.stream, 0)
+		case !absent(err):
+			return err
+		}
+	}
+	if err := e.o.Models.Check(e.modelRequest(t)); err != nil {
+		return err
+	}
+	joinable := t.exists || c.Command.Key != ""
+	r, err := e.start(c, t)
+	if err != nil {
+		return err
+	}
+	if r.stream {
+		err = e.sendEvents(c, r, 0)
+	} else {
+		err = sendOutcome(c, r)
+	}
+	if c.answered {
+		r.delivered.Store(true)
+	}
+	resumable := r.store && (r.stream && r.delivered.Load() || r.background)
+	if r.readers.Add(-1) == 0 && !resumable && (r.delivered.Load() || !joinable) { // nobody can ask for it again
+		r.drop(errNotKept)
+	}
+	return err
+}
+
+// sendOutcome answers with the finished response, or with a background response as soon as its input is stored.
+func sendOutcome(c *Call, r *run) error {
+	p, err := r.await(c.ctx(), 0, func(p *progress) bool { return r.background && p.response != nil })
+	if err != nil {
+		return err
+	}
+	if p.response == nil || p.err != nil && !r.background {
+		return p.err
+	}
+	return c.reply(p.response)
+}
+
+// sendEvents streams the events of a run from a number on.
+func (e *Endpoint) sendEvents(c *Call, r *run, from int) error {
+	p, err := r.await(c.ctx(), from, func(p *progress) bool { return p.response != nil })
+	if err != nil || p.response == nil {
+		return cmp.Or(err, p.err)
+	}
+	for {
+		if err := c.sendEvents(p.events...); err != nil || p.ended {
+			return err
+		}
+		from += len(p.events)
+		if p, err = r.await(c.ctx(), from, func(p *progress) bool { return len(p.events) > 0 }); err != nil {
+			return err
+		}
+		if p.response == nil { // it was dropped. SDKs raise the member error.
+			why := e.Explain(p.err)
+			f := fields{"type": encode("server_error"), "code": encode(why.Code), "message": encode(why.Message), "param": encode(nil)}
+			f["error"] = encode(f)
+			return c.sendEvents(eventOf("error", from, f))
+		}
+	}
+}
+
+func (c *Call) sendEvents(events ...[]byte) error {
+	c.W.Header().Set("Content-Type", "text/event-stream")
+	c.W.Header().Set("X-Accel-Buffering", "no")
+	for _, event := range events {
+		if _, err := c.W.Write(event); err != nil {
+			return ErrClientGone
+		}
+	}
+	return c.flush()
+}
+
+// sendStored answers with a response from the store. Its stream has one delta for each text. A stream that resumes gets
+// only the last event.
+func (e *Endpoint) sendStored(c *Call, at ref, rec *record, stream bool, from int) error {
+	output, err := e.storedItems(c, rec.Output)
+	if err != nil {
+		return err
+	}
+	response := responseOf(at, rec.Response, output)
+	if !stream {
+		return c.reply(response)
+	}
+	if rec.status() == inProgress {
+		return runsElsewhere(rec)
+	}
+	var events [][]byte
+	add := func(kind string, f fields) { events = append(events, eventOf(kind, from+len(events), f)) }
+	if from == 0 {
+		first := responseOf(at, rec.Response, nil)
+		first["status"] = encode(inProgress)
+		add("response.created", fields{"response": encode(first)})
+		for i, item := range output {
+			replayItem(i, item, add)
+		}
+	}
+	add(lastEvent(rec.status()), fields{"response": encode(response)})
+	return c.sendEvents(events...)
+}
+
+// replayItem calls add with the events that make the item at an index of the output.
+func replayItem(index int, item fields, add func(kind string, f fields)) {
+	empty := maps.Clone(item)
+	var parts []json.RawMessage
+	if item.text("type") == "message" {
+		parts, _ = modelapi.Elements(item["content"])
+		empty["content"] = json.RawMessage("[]")
+	}
+	add("response.output_item.added", fields{"output_index": encode(index), "item": encode(empty)})
+	for i, whole := range parts {
+		ofPart := func(kind string, f fields) {
+			f["output_index"], f["content_index"], f["item_id"] = encode(index), encode(i), item["id"]
+			add(kind, f)
+		}
+		part := fieldsOf(whole)
+		text := part["text"]
+		if text != nil {
+			part["text"] = encode("")
+		}
+		ofPart("response.content_part.added", fields{"part": encode(part)})
+		if text != nil {
+			ofPart("response.output_text.delta", fields{"delta": text, "logprobs": json.RawMessage("[]")})
+			ofPart("response.output_text.done", fields{"text": text, "logprobs": json.RawMessage("[]")})
+		}
+		ofPart("response.content_part.done", fields{"part": whole})
+	}
+	add("response.output_item.done", fields{"output_index": encode(index), "item": encode(item)})
+}
+
+func runsElsewhere(rec *record) error {
+	return refuse(http.StatusConflict, "response_elsewhere", "", "the response is in progress at node %.140q", rec.Node)
+}
+
+// liveRun returns the run of a response that is to be stored, or nil.
+func (e *Endpoint) liveRun(c *Call, at ref) *run {
+	r := e.runs.find(runKey{c.space(), at})
+	if r == nil || !r.store {
+		return nil
+	}
+	if e.dropIfRemoved(r); r.life.Err() != nil {
+		return nil
+	}
+	return r
+}
+
+// response reads the id of a response, in whose session the client needs a right, and sets c.Session. The run may be nil.
+func (e *Endpoint) response(c *Call, id string, right token.Right) (ref, *run, error) {
+	at, err := parseResponse(id)
+	if err != nil {
+		return at, nil, err
+	}
+	c.Session = at.session
+	if err := service.Check(c.ctx(), service.Reach{Right: right, Space: c.space(), Session: at.session}); err != nil {
+		return at, nil, err
+	}
+	return at, e.liveRun(c, at), nil
+}
+
+func (e *Endpoint) getResponse(c *Call) error {
+	q, from := c.R.URL.Query(), 0
+	stream, err := strconv.ParseBool(cmp.Or(q.Get("stream"), "false"))
+	if err != nil {
+		return invalid("stream", aBoolean)
+	}
+	if q.Has("starting_after") {
+		after, err := strconv.ParseUint(q.Get("starting_after"), 10, 30)
+		if err != nil || !stream {
+			return invalid("starting_after", "the number of an event, and stream=true")
+		}
+		from = int(after) + 1
+	}
+	at, r, err := e.response(c, c.R.PathValue("response"), token.Read)
+	if err != nil {
+		return err
+	}
+	if r != nil {
+		r.readers.Add(1)
+		defer r.readers.Add(-1)
+		if stream && r.stream {
+			return e.sendEvents(c, r, from)
+		}
+		p, err := r.await(c.ctx(), 0, func(p *progress) bool { return !stream && p.response != nil })
+		if err != nil {
+			return err
+		}
+		if !stream && p.response != nil {
+			return c.reply(p.response)
+		}
+	}
+	rec, err := e.awaitRecord(c, at)
+	if err != nil {
+		return err
+	}
+	return e.sendStored(c, at, rec, stream, from)
+}
+
+// stop cancels a run and waits for its end. It returns the response, or nil if r is nil or has none.
+func stop(c *Call, r *run) (json.RawMessage, error) {
+	if r == nil {
+		return nil, nil
+	}
+	end := c.command(c.Session, session.Append{Messages: []session.Draft{{Role: modelapi.Assistant}}})
+	if err := service.Check(c.ctx(), service.Write{Command: &end}); err != nil {
+		return nil, err
+	}
+	service.Committed(c.ctx())
+	r.cancel(errCancelled)
+	p, err := r.await(c.ctx(), 0, func(*progress) bool { return false })
+	return p.response, err
+}
+
+func (e *Endpoint) cancelResponse(c *Call) error {
+	if _, err := readBody(c.Body); err != nil {
+		return err
+	}
+	at, r, err := e.response(c, c.R.PathValue("response"), token.Write)
+	if err != nil {
+		return err
+	}
+	response, err := stop(c, r)
+	if err != nil {
+		return err
+	}
+	if response != nil {
+		return c.reply(response)
+	}
+	rec, err := e.awaitRecord(c, at)
+	if err != nil {
+		return err
+	}
+	if rec.status() == inProgress {
+		return runsElsewhere(rec)
+	}
+	return e.sendStored(c, at, rec, false, 0)
+}
+
+func (e *Endpoint) listInputItems(c *Call) error {
+	p, err := readPaging(c)
+	if err != nil {
+		return err
+	}
+	at, _, err := e.response(c, c.R.PathValue("response"), token.Read)
+	if err != nil {
+		return err
+	}
+	rec, err := e.awaitRecord(c, at)
+	if err != nil {
+		return err
+	}
+	ids := rec.Input
+	if p.backwards {
+		slices.Reverse(ids)
+	}
+	if p.after != "" {
+		after, ok := parseRef(p.after)
+		i := slices.Index(ids, after.message)
+		if !ok || i < 0 {
+			return notFound("the item of after was")
+		}
+		ids = ids[i+1:]
+	}
+	var items []fields
+	for ; len(ids) > 0 && len(items) <= p.limit; ids = ids[1:] {
+		more, err := e.storedItems(c, ids[:1])
+		if err != nil {
+			return err
+		}
+		items = append(items, more...)
+	}
+	return c.reply(listOf(items, p.limit, false))
+}
+
+func (e *Endpoint) deleteResponse(c *Call) error {
+	at, r, err := e.response(c, c.R.PathValue("response"), token.Write)
+	if err != nil {
+		return err
+	}
+	response, err := stop(c, r)
+	if err != nil {
+		return err
+	}
+	if status := fieldsOf(response).text("status"); r == nil || r.background || status != failed && status != cancelled {
+		if err := e.deleteStored(c, at); err != nil {
+			return err
+		}
+	}
+	if r != nil {
+		r.drop(notFound("response"))
+	}
+	return c.reply(object{"id": at.String(), "object": "response", "deleted": true})
+}
+
+// deleteStored redacts the messages of a response. It erases a chain that has no other response, if the client may.
+func (e *Endpoint) deleteStored(c *Call, at ref) error {
+	rec, err := e.awaitRecord(c, at)
+	if err != nil {
+		return err
+	}
+	if rec.status() == inProgress {
+		return runsElsewhere(rec)
+	}
+	ids, err := e.messagesOf(c, at, rec)
+	if err != nil {
+		return err
+	}
+	erase := c.command(at.session, session.EraseSession{})
+	if !strings.HasPrefix(at.session, chainPrefix) || service.Check(c.ctx(), service.Write{Command: &erase}) != nil {
+		return e.redact(c, ids)
+	}
+	version, err := e.node.Held(c.ctx(), c.space(), at.session)
+	if err != nil {
+		return err
+	}
+	for q := (session.Query{Limit: scanPage, Allowance: c.Allowance}); ; {
+		var msgs []session.Message
+		if msgs, q.After, err = e.node.Messages(c.ctx(), c.space(), at.session, q); err != nil {
+			return err
+		}
+		if slices.ContainsFunc(msgs, func(m session.Message) bool { return !m.Redacted && !slices.Contains(ids, m.ID) }) {
+			return e.redact(c, ids)
+		}
+		if q.After == "" {
+			break
+		}
+	}
+	erase.IfMatch = &version
+	if _, err = e.node.Write(c.ctx(), erase, ""); errors.Is(err, session.ErrVersionMoved) { // another turn has come
+		return e.redact(c, ids)
+	}
+	return err
+}
+
+// messagesOf lists the messages that were stored for a response and are not redacted.
+func (e *Endpoint) messagesOf(c *Call, at ref, rec *record) (ids []string, err error) {
+	add := func(id string) error {
+		msg, err := e.node.MessageByID(service.WithBrief(c.ctx()), c.space(), at.session, id)
+		if err == nil && !msg.Redacted {
+			ids = append(ids, id)
+		}
+		return err
+	}
+	for _, id := range slices.Concat(rec.Input, rec.Output, []string{at.start(), at.message}) {
+		if err := add(id); err != nil && !errors.Is(err, session.ErrNoMessage) {
+			return nil, err
+		}
+	}
+	for i := 0; len(rec.Input) > 0 && err == nil; i++ {
+		err = add(repeatID(rec.Input[0], i))
+	}
+	if errors.Is(err, session.ErrNoMessage) {
+		err = nil
+	}
+	return ids, err
+}

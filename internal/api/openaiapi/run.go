@@ -1,0 +1,401 @@
+package openaiapi
+
+import (
+	"cmp"
+	"container/list"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/limits"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/protocol"
+	"github.com/causeway-sync/causeway/protocol/live"
+	"github.com/causeway-sync/causeway/session"
+)
+
+// errNotKept ends the life of a finished run.
+var errNotKept = fmt.Errorf("the events of the response are no longer kept: %w", refusal.ErrUnavailable)
+
+// run makes one response, and keeps its events for the requests that read them.
+type run struct {
+	key                       runKey
+	retry                     retryKey
+	store, background, stream bool
+	hold                      *limits.Hold
+
+	life   context.Context         // ends when the run is dropped
+	drop   context.CancelCauseFunc // ends the work and takes the events away
+	work   context.Context         // of the call to the model
+	cancel context.CancelCauseFunc // ends the work only
+
+	delivered atomic.Bool  // a client has got an answer, or its beginning
+	readers   atomic.Int32 // requests that read it now
+
+	place     *list.Element // guarded by the lock of [runs]
+	keptBytes int           // likewise
+
+	mu    sync.Mutex // guards what follows
+	state progress
+	bytes int // of the events
+}
+
+// progress is how far a run has come.
+type progress struct {
+	events   [][]byte        // as they are sent; nil unless the request asked for a stream
+	response json.RawMessage // nil until it is certain that the request is not refused
+	stored   []string        // the messages whose content the run holds
+	ended    bool
+	err      error         // why it failed or was dropped
+	changed  chan struct{} // closed by the next change
+}
+
+// read returns the progress with the events from a number on. A run that was dropped has only its error.
+func (r *run) read(from int) progress {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.life.Err() != nil {
+		return progress{ended: true, err: context.Cause(r.life)}
+	}
+	p := r.state
+	p.events = p.events[min(from, len(p.events)):]
+	return p
+}
+
+func (r *run) ended() bool { return r.read(0).ended }
+
+// await returns the progress as soon as it is enough, or the run has ended.
+func (r *run) await(ctx context.Context, from int, enough func(*progress) bool) (progress, error) {
+	for {
+		p := r.read(from)
+		if p.ended || enough(&p) {
+			return p, nil
+		}
+		select {
+		case <-p.changed:
+		case <-r.life.Done():
+		case <-ctx.Done():
+			return p, ctx.Err()
+		}
+	}
+}
+
+// change changes the progress under the lock, and wakes the readers.
+func (r *run) change(do func(*progress)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	do(&r.state)
+	close(r.state.changed)
+	r.state.changed = make(chan struct{})
+}
+
+// addEvent numbers and keeps an event, and returns the bytes that it takes. It needs mu.
+func (r *run) addEvent(kind string, f fields) int {
+	if !r.stream {
+		return 0
+	}
+	event := eventOf(kind, len(r.state.events), f)
+	r.state.events = append(r.state.events, event)
+	r.bytes += cap(event) + eventBytes
+	return cap(event) + eventBytes
+}
+
+func eventOf(kind string, number int, f fields) []byte {
+	f["type"], f["sequence_number"] = encode(kind), encode(number)
+	name := f["type"][1 : len(f["type"])-1] // escaped, so it has no line break
+	return slices.Concat([]byte("event: "), name, []byte("\ndata: "), encode(f), []byte("\n\n"))
+}
+
+// lastEvent returns the type of the event that ends a response of a status.
+func lastEvent(status string) string {
+	if status == completed || status == failed {
+		return "response." + status
+	}
+	return "response.incomplete"
+}
+
+// repeated returns the undelivered run that an SDK's retry without an idempotency key is to join, or nil. After the
+// conversation has gone on, the same words are a new question.
+func (e *Endpoint) repeated(c *Call, t *turn, key retryKey) (*run, error) {
+	attempt := cmp.Or(c.R.Header.Get("X-Stainless-Retry-Count"), "0")
+	last := e.runs.latestOf(key)
+	if attempt == "0" || !t.exists || c.Command.Key != "" || last == nil || last.delivered.Load() {
+		return nil, nil
+	}
+	e.dropIfRemoved(last)
+	switch p := last.read(0); {
+	case p.err != nil:
+		return nil, nil
+	case !p.ended || !t.store || t.parent != "":
+		return last, nil
+	}
+	msgs, _, err := e.node.Messages(c.ctx(), c.space(), c.Session, session.Query{Tail: true, Limit: 1, Allowance: c.Allowance})
+	if len(msgs) == 0 || msgs[0].ID != last.key.at.message {
+		return nil, err
+	}
+	return last, nil
+}
+
+// start runs a turn, or finds the run that the request repeats. The caller is counted among the readers.
+func (e *Endpoint) start(c *Call, t *turn) (*run, error) {
+	r := &run{key: runKey{c.space(), t.at}, retry: retryKey{c.Credential, c.Command.Actor, c.space(), sha256.Sum256(c.Body)},
+		store: t.store, background: t.background, stream: t.stream, hold: e.o.Budget.Hold(c.Client)}
+	last, err := e.repeated(c, t, r.retry)
+	if err != nil {
+		return nil, err
+	}
+	if t.background {
+		r.state.stored = t.rec.Input
+	}
+	r.state.changed = make(chan struct{})
+	r.readers.Add(1)
+	size := len(encode(t.request))
+	for i := range t.input {
+		size += len(t.input[i].Content) + len(t.input[i].More)
+	}
+	if err := r.hold.Stretch(runBytes + inputCopies*size); err != nil {
+		return nil, err
+	}
+	client, stop := c.Detach()
+	r.life, r.drop = context.WithCancelCause(client)
+	r.work, r.cancel = context.WithCancelCause(r.life)
+	found, err := e.runs.enter(r, last)
+	if found != r {
+		r.drop(errNotKept)
+		stop()
+		r.hold.Release()
+		if found != nil {
+			found.readers.Add(1)
+		}
+		return found, err
+	}
+	leaves, worked := c.leaves, make(chan struct{})
+	c.leaves = nil // a guest's space stays until the turn is stored
+	moved, unfollow := e.follow(c.space(), t.at.session)
+	go func() {
+		defer close(worked)
+		e.execute(r, t)
+		for _, leave := range leaves {
+			leave()
+		}
+	}()
+	go func() {
+		e.watch(r, moved, worked)
+		<-worked
+		unfollow()
+		stop()
+		e.runs.remove(r)
+		r.change(func(p *progress) { p.events, p.response = nil, nil })
+		r.hold.Release()
+	}()
+	return r, nil
+}
+
+// watch returns when a run is dropped: its token has ended, its content was removed, or it was kept long enough.
+func (e *Endpoint) watch(r *run, moved, worked <-chan struct{}) {
+	var expired, tick <-chan time.Time
+	for {
+		select {
+		case <-r.life.Done():
+			return
+		case <-worked:
+			worked, expired = nil, time.After(KeepEvents)
+		case <-expired:
+			r.drop(errNotKept)
+		case <-moved:
+			if worked != nil {
+				e.dropIfRemoved(r)
+			} else if tick == nil { // a busy session has many finished runs, and requests check for themselves
+				tick = time.After(recheckTime)
+			}
+		case <-tick:
+			tick = nil
+			e.dropIfRemoved(r)
+		}
+	}
+}
+
+// dropIfRemoved drops a run whose session is gone, or of which a stored message was redacted or edited.
+func (e *Endpoint) dropIfRemoved(r *run) {
+	for _, id := range append([]string{r.key.at.start()}, r.read(0).stored...) {
+		msg, err := e.node.MessageByID(service.WithBrief(r.life), r.key.space, r.key.at.session, id)
+		switch {
+		case err != nil && !absent(err):
+			r.drop(err)
+		case msg.EditedAt != nil:
+			r.drop(notFound("response"))
+		}
+	}
+}
+
+// execute makes the response of a run.
+func (e *Endpoint) execute(r *run, t *turn) {
+	out := &emitter{e: e, r: r, t: t, ids: map[int]json.RawMessage{}, streams: map[string]bool{}}
+	rec, output, err := e.answer(r, t, out)
+	out.endStreams(err == nil)
+	if err != nil {
+		rec, err = e.abandon(r, t, out.opened, err)
+		output = nil
+	}
+	if err == nil {
+		out.open()
+	}
+	response, size := encode(responseOf(t.at, rec.Response, output)), 0
+	r.change(func(p *progress) {
+		if p.ended, p.err = true, err; out.opened {
+			p.response, p.stored = response, append(rec.Output, t.at.message)
+			r.addEvent(lastEvent(rec.status()), fields{"response": response})
+		}
+		size = keptRunBytes + r.bytes + len(response)
+	})
+	r.hold.Shrink(r.hold.Bytes() - size)
+	e.runs.keep(r, size)
+}
+
+// answer calls the model and stores the turn.
+func (e *Endpoint) answer(r *run, t *turn, out *emitter) (_ record, _ []fields, err error) {
+	defer func() { // as net/http does for a handler: a fault in one response must not end the node
+		if fault := recover(); fault != nil {
+			err = fmt.Errorf("panic: %v\n%s", fault, debug.Stack())
+		}
+	}()
+	if err := e.begin(r.life, t); err != nil {
+		return record{}, nil, err
+	}
+	if t.background {
+		out.open()
+	}
+	ctx, cancel := context.WithTimeoutCause(r.work, MaxRunTime,
+		refuse(http.StatusGatewayTimeout, "response_timeout", "", "a response may take %v", MaxRunTime))
+	defer cancel()
+	request := e.modelRequest(t)
+	room := &session.Allowance{Bytes: e.o.Budget.Size() / 8, Reserve: func(n int) error { return r.hold.Stretch(inputCopies * n) }}
+	request.History = func(api modelapi.API, tokens int, fallback bool) ([]json.RawMessage, error) {
+		if !request.Pinned && e.o.Pinned(request.Space) {
+			return nil, fmt.Errorf("the space was pinned meanwhile; ask again: %w", refusal.ErrUnavailable)
+		}
+		if !fallback && t.request.text("truncation") != "auto" {
+			tokens = 0
+		}
+		return e.history(ctx, t, room, api, tokens)
+	}
+	result, err := e.o.Models.Respond(ctx, request, out.emit)
+	if err = cmp.Or(context.Cause(ctx), err); err != nil {
+		return record{}, nil, err
+	}
+	storing, stored := context.WithTimeout(r.life, storeTime) // a cancellation comes too late now
+	defer stored()
+	return e.finish(storing, t, &result)
+}
+
+// abandon returns the record of a turn that has no answer, and the error for its client. Only a background response,
+// whose input is stored, gets a closing message.
+func (e *Endpoint) abandon(r *run, t *turn, opened bool, why error) (record, error) {
+	rec := t.rec
+	if errors.Is(why, errCancelled) {
+		rec.Response["status"], why = encode(cancelled), nil
+	} else {
+		rec.fail(e.Explain(why))
+	}
+	if !t.background || !opened || r.life.Err() != nil {
+		return rec, why
+	}
+	if err := e.commit(r.life, t, rec.draft(t.at.message)); err != nil {
+		e.o.Log.Warn("the end of a background response was not stored", slog.Any("error", err)) // readers see it as interrupted
+	}
+	return rec, why
+}
+
+// emitter passes the events of a model's server on to the readers of a run and the followers of its session.
+type emitter struct {
+	e       *Endpoint
+	r       *run
+	t       *turn
+	opened  bool
+	ids     map[int]json.RawMessage // of the items, by their index
+	streams map[string]bool         // by message: whether its stream of signals still takes words
+}
+
+// open tells that the response exists. Until then a failure is an HTTP status, which SDKs can retry.
+func (m *emitter) open() {
+	if m.opened {
+		return
+	}
+	m.opened = true
+	response := encode(responseOf(m.t.at, m.t.rec.Response, nil))
+	m.r.change(func(p *progress) {
+		p.response = response
+		m.r.addEvent("response.created", fields{"response": response})
+		m.r.addEvent("response.in_progress", fields{"response": response})
+	})
+}
+
+func (m *emitter) emit(event modelserver.Event) error {
+	m.open()
+	f := fields{}
+	maps.Copy(f, event.Fields)
+	index, err := strconv.Atoi(string(f["output_index"]))
+	if err != nil || index < 0 || index >= MaxItems {
+		return modelserver.ErrBroken
+	}
+	if f["item"] != nil {
+		item := fieldsOf(f["item"])
+		m.ids[index] = m.t.shownID(item, index)
+		item["id"] = m.ids[index]
+		f["item"] = encode(item)
+	} else {
+		f["item_id"] = m.ids[index]
+	}
+	size, total := len(f["delta"])+len(f["item"]), 0 // the answer is collected also without a stream
+	if m.r.stream {
+		m.r.change(func(*progress) {
+			size += m.r.addEvent(event.Type, f)
+			total = m.r.bytes
+		})
+	}
+	if total > MaxRunBytes {
+		return refuse(http.StatusBadGateway, "response_too_large", "", "the events of a response may have %d bytes", MaxRunBytes)
+	}
+	if event.Type == "response.output_text.delta" && m.t.store && m.t.exists {
+		id := m.t.outputID("message", index).message
+		if takes, known := m.streams[id]; takes || !known {
+			m.streams[id] = m.say(live.Signal{Stream: id, Text: f.text("delta")})
+		}
+	}
+	return m.r.hold.Grow(size)
+}
+
+// say reports whether followers were told a signal. If not, they get the answer when it is stored.
+func (m *emitter) say(s live.Signal) bool {
+	cmd := &m.t.cmd
+	s.Space, s.Session, s.Actor, s.From, s.Kind, s.At = cmd.Space, cmd.Session, cmd.Actor, cmd.Actor, protocol.SignalStream, live.AtEnd
+	err := m.e.o.Say(m.r.life, s)
+	if err != nil {
+		m.e.o.Log.Debug("words of a response not signalled", slog.Any("error", err))
+	}
+	return err == nil
+}
+
+func (m *emitter) endStreams(stored bool) {
+	for id := range m.streams {
+		if stored {
+			m.e.o.Final(m.t.cmd.Space, m.t.cmd.Session, id)
+		} else {
+			m.say(live.Signal{Stream: id, Ended: true})
+		}
+	}
+}
