@@ -20,7 +20,8 @@ type chunk struct {
 		Input        int `json:"prompt_tokens"`
 		Output       int `json:"completion_tokens"`
 		InputDetails struct {
-			Cached int `json:"cached_tokens"`
+			Cached  int `json:"cached_tokens"`
+			Written int `json:"cache_write_tokens"`
 		} `json:"prompt_tokens_details"`
 		OutputDetails struct {
 			Reasoning int `json:"reasoning_tokens"`

@@ -105,7 +105,7 @@ func TestChatStream(t *testing.T) {
 		{"type":"function_call","id":"fc_u2","status":"completed","call_id":"call_u2","name":"g","arguments":"{}"},
 		{"type":"function_call","id":"fc_u3","status":"completed","call_id":"c","name":"h","arguments":"{}"}]`)
 	sameJSON(t, a.Usage, `{"input_tokens":5,"output_tokens":2,"total_tokens":7,
-		"input_tokens_details":{"cached_tokens":4},"output_tokens_details":{"reasoning_tokens":0}}`)
+		"input_tokens_details":{"cached_tokens":4,"cache_write_tokens":0},"output_tokens_details":{"reasoning_tokens":0}}`)
 }
 
 const responsesWithoutIndexes = `{"type":"response.created","response":{}}

@@ -12,6 +12,8 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
@@ -46,6 +48,8 @@ type exchange struct {
 	watchdog *time.Timer // ends the call
 	emit     func(Event) error
 	emitErr  error
+	held     []Event // the beginning of the first item, until it has content
+	flowing  bool    // events have been emitted
 }
 
 // call asks one server. The error is a [failure], a [*RefusedError], or that of ctx or emit.
@@ -139,9 +143,18 @@ func (x *exchange) read(body io.Reader) (none responses.Answer, err error) {
 }
 
 // pass emits events. The time that the caller takes for them is no silence of the server.
+// An empty first item is held back, so that another server can still answer if nothing follows.
 func (x *exchange) pass(events []Event) error {
 	x.watchdog.Stop()
 	defer x.watchdog.Reset(x.silence)
+	if !x.flowing {
+		x.held = append(x.held, events...)
+		const beginning = 2 // events: the item, and its first part
+		if len(x.held) <= beginning && !slices.ContainsFunc(events, func(e Event) bool { return !strings.HasSuffix(e.Type, ".added") }) {
+			return nil
+		}
+		events, x.held, x.flowing = x.held, nil, true
+	}
 	for _, e := range events {
 		if x.emitErr = x.emit(e); x.emitErr != nil {
 			return x.emitErr
@@ -155,14 +168,14 @@ func eventData(body io.Reader) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
 		bounded := &io.LimitedReader{R: body, N: MaxAnswerBytes + 1}
 		lines := bufio.NewScanner(bounded)
-		lines.Buffer(nil, MaxAnswerBytes+1)
+		lines.Buffer(nil, maxEventBytes)
 		var data []byte
 		flush := func() bool {
 			whole := bytes.TrimSpace(data)
 			data = data[:0]
 			return len(whole) == 0 || yield(whole, nil)
 		}
-		for lines.Scan() && bounded.N > 0 {
+		for len(data) <= maxEventBytes && lines.Scan() && bounded.N > 0 {
 			if more, ok := bytes.CutPrefix(lines.Bytes(), []byte("data:")); ok {
 				data = append(append(data, more...), '\n')
 			} else if len(lines.Bytes()) == 0 && !flush() {
@@ -172,6 +185,8 @@ func eventData(body io.Reader) iter.Seq2[[]byte, error] {
 		switch {
 		case bounded.N == 0:
 			yield(nil, fmt.Errorf("the answer has more than %d bytes", MaxAnswerBytes))
+		case len(data) > maxEventBytes, errors.Is(lines.Err(), bufio.ErrTooLong):
+			yield(nil, fmt.Errorf("an event has more than %d bytes", maxEventBytes))
 		case lines.Err() != nil:
 			yield(nil, lines.Err())
 		default:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/secret"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/session"
 )
@@ -34,6 +35,7 @@ type Server struct {
 	Spaces  []string        `yaml:"spaces"`  // whose text the server may get: names, or prefixes that end with *
 	Pinned  bool            `yaml:"pinned"`  // the server may get the text of pinned spaces too
 	Tokens  int             `yaml:"tokens"`  // how much history the model takes; 0: no limit
+	Media   responses.Media `yaml:"media"`   // which pictures and files the server gets
 	Silence config.Duration `yaml:"silence"` // how long the server may send no event; 0: DefaultSilence
 }
 
@@ -75,6 +77,8 @@ func (s Server) validate(path string, vault bool) error {
 	}
 	want(s.API == Chat || s.API == Responses, "api", strconv.Quote(s.API), "chat or responses")
 	want(s.Model != "", "model", "none", "the name of the model at the server")
+	want(slices.Contains([]responses.Media{"", responses.NoMedia, responses.InlineMedia, responses.LinkedMedia}, s.Media),
+		"media", strconv.Quote(string(s.Media)), "none, inline or links")
 	want(s.Tokens >= 0, "tokens", strconv.Itoa(s.Tokens), "0 for no limit, or more")
 	want(len(s.Spaces) > 0, "spaces", "none", `the spaces whose text the server may get; ["*"] for all`)
 	for i, pattern := range s.Spaces {

@@ -8,6 +8,7 @@ const (
 	// DefaultSilence is how long a server may send no event, unless its configuration says otherwise.
 	DefaultSilence = 30 * time.Second
 
+	maxEventBytes   = 4 << 20
 	maxRefusalBytes = 16 << 10
 	maxHeaderBytes  = 64 << 10
 	idleConnections = 64                    // kept for each host

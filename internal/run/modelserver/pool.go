@@ -53,7 +53,7 @@ type Request struct {
 // Result is a model's answer.
 type Result struct {
 	Model                    string // the name of the model at the server that answered
-	Fallback                 bool   // an earlier server would have answered, had it been up
+	Fallback                 bool   // an earlier server is down, or does not take the input's media
 	Status                   string // completed or incomplete
 	Output                   []json.RawMessage
 	Usage, IncompleteDetails json.RawMessage // nil if there are none
@@ -185,11 +185,17 @@ func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (
 	if err != nil {
 		return Result{}, err
 	}
+	var whyNone error
 	for _, c := range list {
 		history, err := r.History(c.form, c.Tokens, c.fallback)
 		if err != nil {
 			return Result{}, err
 		}
+		if history, err = c.Media.Filter(history, c.API == Chat); err != nil {
+			whyNone = cmp.Or(whyNone, err)
+			continue
+		}
+		whyNone = ErrUnavailable
 		body, err := c.request.Body(c.Model, history)
 		if err != nil {
 			return Result{}, fmt.Errorf("encode the request to the model server: %w", err)
@@ -213,5 +219,5 @@ func (p *Pool) Respond(ctx context.Context, r Request, emit func(Event) error) (
 			return result, ErrBroken
 		}
 	}
-	return Result{}, ErrUnavailable
+	return Result{}, whyNone
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
+	"github.com/causeway-sync/causeway/internal/format/responses"
 	"github.com/causeway-sync/causeway/internal/run/config"
 	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -125,9 +126,11 @@ func TestFallback(t *testing.T) {
 	}{
 		{"status 429", says(429, "")},
 		{"status 500", says(500, "")},
-		{"status 307", http.RedirectHandler(forbidden(t).URL, 307).ServeHTTP},
+		{"status 307", http.RedirectHandler(forbidden(t).URL, http.StatusTemporaryRedirect).ServeHTTP},
 		{"no event stream", says(200, "<html>Log in to this network</html>")},
 		{"more than", says(200, strings.Repeat(strings.Repeat(":", 1023)+"\n", MaxAnswerBytes/1024+1))},
+		{"an event has", says(200, strings.Repeat("x", maxEventBytes+1))},
+		{"too early", says(200, `data: {"choices":[{"delta":{"tool_calls":[{"function":{"name":"f"}}]}}]}`)},
 		{"silent", hangsAfter("")},
 		{"silent", hangsAfter(`data: {"choices":[{"delta":{"role":"assistant"}}]}` + "\n\n")},
 		{"", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }},
@@ -299,6 +302,39 @@ func TestValidate(t *testing.T) {
 	for path := range strings.FieldsSeq("none a[0].url a[0].key a[0].api a[0].model a[0].spaces a[0].tokens a[0].silence a[1].spaces[0] a[1].key") {
 		if !strings.Contains(got, "models."+path) || strings.Contains(got, "sk-secret") {
 			t.Errorf("want a fault of %s, and no key:\n%s", path, got)
+		}
+	}
+}
+
+func TestMedia(t *testing.T) {
+	t.Parallel()
+	const (
+		link   = `{"role":"user","content":[{"type":"image_url","image_url":{"url":"https://pictures.example/a"}}]}`
+		result = `{"type":"function_call_output","output":[{"type":"input_file","file_url":"https://files.example/a"}]}`
+		inline = `{"role":"user","content":[{"type":"image_url","image_url":{"url":"data:image/png;base64,AA=="}}]}`
+		later  = `,{"role":"assistant","content":"A cat"},{"role":"user","content":"Thanks"}`
+	)
+	for _, c := range []struct {
+		media         responses.Media
+		history, want string
+	}{
+		{"", inline, "Pictures: 1"},
+		{"", link, "takes no links"},
+		{"", result, "takes no links"},
+		{"", link + later, "was left out"},
+		{responses.LinkedMedia, link, "Pictures: 1"},
+		{responses.NoMedia, inline, "takes no pictures"},
+		{responses.NoMedia, inline + later, "was left out"},
+	} {
+		s, r := serve(t, "m", works), request(t, `{}`)
+		s.Media = c.media
+		r.History = func(modelapi.API, int, bool) (list []json.RawMessage, err error) {
+			err = json.Unmarshal([]byte("["+c.history+"]"), &list)
+			return list, err
+		}
+		answer, err := open(t, noProbes, s).Respond(t.Context(), r, discard)
+		if got := fmt.Sprintf("%s %v", answer.Output, err); !strings.Contains(got, c.want) {
+			t.Errorf("media %q, %s: got %s, want %s", c.media, c.history, got, c.want)
 		}
 	}
 }

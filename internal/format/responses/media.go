@@ -1,0 +1,87 @@
+package responses
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+)
+
+// Media says which pictures, sounds and files a server gets. The zero value means [InlineMedia].
+type Media string
+
+// The values of [Media].
+const (
+	NoMedia     Media = "none"
+	InlineMedia Media = "inline" // only those whose bytes are in the request
+	LinkedMedia Media = "links"  // also links, which the server would fetch
+)
+
+const leftOut = "[A picture or file was left out.]"
+
+// Filter returns a history of either API with a note in place of each part that the server must not get. If such a part
+// comes after the model's last output, the model would answer a question that it has not seen: that is a [*FieldError].
+func (m Media) Filter(history []json.RawMessage, chat bool) ([]json.RawMessage, error) {
+	if m == LinkedMedia {
+		return history, nil
+	}
+	note := object{"type": "input_text", "text": leftOut}
+	if chat {
+		note["type"] = "text"
+	}
+	history, last := slices.Clone(history), -1
+	for i, message := range history {
+		if changed := m.replace(message, note); changed != nil {
+			history[i], last = changed, i
+		}
+	}
+	switch {
+	case last < 0 || slices.ContainsFunc(history[last:], byModel):
+		return history, nil
+	case m == NoMedia:
+		return nil, &FieldError{"input", "the model's server takes no pictures or files"}
+	}
+	return nil, &FieldError{"input", "the model's server takes no links to pictures or files; send a data: URL"}
+}
+
+func byModel(message json.RawMessage) bool {
+	f := members(message)
+	return text(f["role"]) == "assistant" || strings.HasSuffix(text(f["type"]), "_call")
+}
+
+// replace returns the message with notes, or nil if the message needs none.
+func (m Media) replace(message json.RawMessage, note object) json.RawMessage {
+	if !bytes.Contains(message, []byte("[")) { // plain text
+		return nil
+	}
+	f, changed := members(message), false
+	for _, field := range []string{"content", "output"} {
+		var parts []json.RawMessage
+		if json.Unmarshal(f[field], &parts) != nil || !slices.ContainsFunc(parts, m.forbids) {
+			continue
+		}
+		for i, part := range parts {
+			if m.forbids(part) {
+				parts[i] = encode(note)
+			}
+		}
+		f[field], changed = encode(parts), true
+	}
+	if !changed {
+		return nil
+	}
+	return encode(f)
+}
+
+func (m Media) forbids(part json.RawMessage) bool {
+	f := members(part)
+	if kind := text(f["type"]); m == NoMedia && kind != "refusal" && !strings.HasSuffix(kind, "text") {
+		return true
+	}
+	for name, v := range f {
+		if strings.HasSuffix(name, "url") && !strings.HasPrefix(text(v), "data:") && !strings.HasPrefix(text(members(v)["url"]), "data:") {
+			return true
+		}
+	}
+	return false
+}
