@@ -30,6 +30,7 @@ type token struct {
 	grants []grant
 	say    []string // nil allows all roles
 	actors []string
+	models string // pattern of those that it may call; empty: none
 }
 
 // act is the kind of an effect.
@@ -47,6 +48,7 @@ const (
 	steer      act = "steer a rollout"
 	report     act = "report on a rollout"
 	publish    act = "publish"
+	askModel   act = "call the model of that name"
 )
 
 // effect is something that a request reads or changes. An empty name stands for the whole space.
@@ -102,6 +104,8 @@ func (t token) allows(e effect) bool {
 		return false
 	case e.subject != "" && e.subject != subject && !slices.Contains(t.actors, "*"):
 		return false
+	case e.act == askModel:
+		return t.admin || matches(t.models, e.name)
 	case e.act == report:
 		return operates(mayRead)
 	case !has(mayWrite), e.act == erase && !has(mayErase), e.removes && !has(mayErase) && !unrestricted:

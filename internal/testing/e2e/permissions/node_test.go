@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"strconv"
 	"strings"
@@ -18,6 +19,8 @@ import (
 
 	"github.com/causeway-sync/causeway/core"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
+	"github.com/causeway-sync/causeway/internal/run/modelserver"
+	"github.com/causeway-sync/causeway/internal/run/modelserver/scripted"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
@@ -53,6 +56,9 @@ func startNode(t *testing.T) *node {
 	cfg.Node, cfg.Data, cfg.API, cfg.NATS = nodeName, t.TempDir(), "127.0.0.1:0", "127.0.0.1:0"
 	cfg.Tokens.Require, cfg.Reserve = "always", 0
 	cfg.Redis.Listen, cfg.Redis.Spaces = porttest.Address(t), []string{depot, shop}
+	model := httptest.NewServer(scripted.Model{})
+	t.Cleanup(model.Close)
+	cfg.Models = modelserver.Config{modelName: {{URL: model.URL, API: "chat", Model: "small", Spaces: []string{"*"}}}}
 	keys, err := credentials.Found(cfg.Data, "acme", cfg.Node, credentials.Settings{Plain: true})
 	if err != nil {
 		t.Fatal(err)

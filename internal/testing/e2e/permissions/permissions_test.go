@@ -35,6 +35,8 @@ var ways = []way{
 	{name: "Redis keys", requests: redisRequests, each: 5, targets: named},
 	{name: "Redis channels", requests: channelRequests, each: 1, targets: []target{prompted}},
 	{name: "MCP", requests: mcpRequests, each: 1, targets: allTargets, files: true},
+	// A request for a missing session would wait for it.
+	{name: "OpenAI", requests: openaiRequests, each: 3, targets: []target{prompted, plain, corrected, feed, rollout, erased, earlier}},
 	{name: "files", requests: fileRequests, each: 2, targets: allTargets, files: true},
 }
 
@@ -102,6 +104,7 @@ func drawPlan(t *rapid.T, targets []target) plan {
 			session: oneOf(t, "session", "", "", "", "NAME", "NAME", "MOST*", "FIRST*", "*", "MOST", bob),
 		})
 	}
+	p.token.models = oneOf(t, "models", modelName, modelName, "*", "other", "")
 	p.token.admin = p.token.grants == nil
 	return p
 }

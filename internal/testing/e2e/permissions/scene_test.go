@@ -96,6 +96,9 @@ func (n *node) newScene(t rapid.TB, p plan) *scene {
 	if p.token.admin {
 		words = append(words, "admin")
 	}
+	if p.token.models != "" {
+		words = append(words, "ask:"+p.token.models)
+	}
 	s.token.grants = slices.Clone(p.token.grants)
 	for i, g := range s.token.grants {
 		word := []string{"read:", "write:", "erase:"}[g.right] + g.space
