@@ -68,7 +68,12 @@ func effect(c session.Change) (opens, closes bool) {
 }
 
 func isQuestion(m session.Message) bool {
-	return m.Role == "user" && !m.Redacted && !hasToolPart(m) && !bySaver(m)
+	return m.Role == "user" && !m.Redacted && !hasToolPart(m) && !bySaver(m) && !viaOpenAI(m)
+}
+
+// viaOpenAI tells whether a message was written through the OpenAI endpoint, where the node asks a model itself.
+func viaOpenAI(m session.Message) bool {
+	return strings.HasPrefix(m.ID, "msg_cw") && string(field(m.Metadata, "via")) == `"openai"`
 }
 
 // bySaver tells whether a LangGraph saver appended a message. The saver sets "foreign" when it edits another program's.

@@ -33,7 +33,14 @@ export function effect({ type, message = undefined, context = undefined }) {
   return role === "assistant" || ["complete", "redact", "erase", "expire"].includes(type) ? "closes" : "";
 }
 
-const isQuestion = ({ role, redacted, content, metadata }) => role === "user" && !redacted && !hasToolPart(content) && !bySaver(metadata);
+/** A model answers what was written through the OpenAI endpoint. */
+const viaOpenAI = (id, metadata) => id.startsWith("msg_cw") && metadata?.via === "openai";
+
+const isQuestion = ({ id, role, redacted, content, metadata }) =>
+  role === "user" && !redacted && !hasToolPart(content) && !bySaver(metadata) && !viaOpenAI(id, metadata);
+
+/** Whether this is an empty message in which the OpenAI endpoint keeps the status of a response. */
+export const isClosing = (message) => /^(resp|run)_cw[a-z0-9]{16}$/.test(message.id);
 
 /** Whether a LangGraph saver appended the message with this metadata. The saver sets "foreign" when it edits another program's. */
 export function bySaver(metadata) {

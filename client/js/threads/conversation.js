@@ -1,6 +1,7 @@
 // The messages of a thread's session, and where they belong in the graph's state. It does no IO.
 
 import { isDeepStrictEqual } from "node:util";
+import { isClosing } from "../questions.js";
 import { Lacking } from "./archive.js";
 import { CLASSES, SEVERAL, STATISTICS, callsOf, equal, extrasOf, fieldsOf, fromStored } from "./messages.js";
 
@@ -22,7 +23,7 @@ export class Line {
   /** @param {Stored} stored */
   constructor(stored) { this.stored = stored; }
 
-  get shown() { return !this.stored.redacted && Object.hasOwn(CLASSES, this.stored.role); }
+  get shown() { return !this.stored.redacted && Object.hasOwn(CLASSES, this.stored.role) && !isClosing(this.stored); }
 
   /** @param {Stored} stored */
   revise(stored) {

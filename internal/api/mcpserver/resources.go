@@ -5,9 +5,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/causeway-sync/causeway/internal/format/closing"
 )
 
 const scheme = "causeway://"
@@ -39,7 +42,8 @@ func (n *node) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*m
 	switch {
 	case len(parts) == 2:
 		at := where{Space: parts[0], Session: parts[1]}
-		var doc, page json.RawMessage
+		var doc json.RawMessage
+		var page map[string]any
 		err := n.call(ctx, http.MethodGet, at.path(markMissing), nil, "", nil, &doc)
 		if err == nil {
 			err = n.call(ctx, http.MethodGet, at.path("/messages"), url.Values{"tail": {"true"}}, "", nil, &page)
@@ -47,7 +51,10 @@ func (n *node) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*m
 		if err != nil {
 			return nil, absent(err, uri)
 		}
-		b, err := json.Marshal(map[string]json.RawMessage{"session": doc, "page": page})
+		if messages, ok := page["messages"].([]any); ok {
+			page["messages"] = slices.DeleteFunc(messages, isClosing)
+		}
+		b, err := json.Marshal(map[string]any{"session": doc, "page": page})
 		return &mcp.ReadResourceResult{Contents: []*mcp.ResourceContents{{URI: uri, MIMEType: "application/json", Text: string(b)}}}, err
 	case len(parts) == 4 && parts[2] == "texts":
 		at := where{Space: parts[0], Session: parts[1]}
@@ -60,6 +67,13 @@ func (n *node) readResource(ctx context.Context, r *mcp.ReadResourceRequest) (*m
 		return &mcp.ReadResourceResult{Contents: []*mcp.ResourceContents{{URI: uri, MIMEType: "text/plain", Text: t.Text}}}, nil
 	}
 	return nil, mcp.ResourceNotFoundError(uri)
+}
+
+// isClosing reports whether a decoded message only keeps the status of a response.
+func isClosing(message any) bool {
+	fields, _ := message.(map[string]any)
+	id, _ := fields["id"].(string)
+	return closing.Is(id)
 }
 
 // absent says in the words of the protocol that there is no such thing.

@@ -265,7 +265,9 @@ func (n *node) wait(ctx context.Context, _ *mcp.CallToolRequest, in waitIn) (*mc
 				if err := decodeExact(c.Message, &m); err != nil {
 					return nil, out, err
 				}
-				out.Messages = append(out.Messages, m)
+				if !isClosing(m) {
+					out.Messages = append(out.Messages, m)
+				}
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/btree"
 
+	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
 	"github.com/causeway-sync/causeway/protocol"
@@ -145,7 +146,7 @@ func (x *listIndex) update(live *session.Live, m session.LiveMessage) error {
 		x.inOrder.Delete(old)
 		x.counts.add(old, -1)
 	}
-	if m.Redacted {
+	if m.Redacted || closing.Is(m.ID) {
 		return nil
 	}
 	// The bytes of a large element lie in a file. The index does without them, so null stands for them.

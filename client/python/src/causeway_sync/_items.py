@@ -10,6 +10,7 @@ from typing import Any, cast
 
 from agents.items import TResponseInputItem
 
+from ._questions import is_closing
 from ._types import Message
 
 NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._:-]{0,127}")  # of a message; nodes give names with ~
@@ -105,7 +106,7 @@ def own_item(message: Mapping[str, Any]) -> dict[str, Any]:
 
 def to_item(message: Message) -> list[TResponseInputItem]:
     """The items of a message, of whatever client: none if it was deleted, several if it has tool calls."""
-    if message.get("redacted"):
+    if message.get("redacted") or is_closing(message):
         return []
     metadata = message.get("metadata")
     metadata = metadata if isinstance(metadata, dict) else {}

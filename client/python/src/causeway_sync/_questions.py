@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal
 
@@ -11,6 +12,7 @@ from ._types import Message
 
 PREFIX = "answer-to-"
 MOST_ID = 128
+CLOSING = re.compile("(resp|run)_cw[a-z0-9]{16}")
 
 
 def answer_id(question: str) -> str:
@@ -59,7 +61,15 @@ def effect(change: Mapping[str, Any]) -> Literal["opens", "closes", ""]:
     return ""
 
 
+def is_closing(message: Mapping[str, Any]) -> bool:
+    """Whether this is an empty message in which the OpenAI endpoint keeps the status of a response."""
+    return bool(CLOSING.fullmatch(message.get("id", "")))
+
+
 def _is_question(message: Message) -> bool:
+    match message.get("metadata"):
+        case {"via": "openai"} if message["id"].startswith("msg_cw"):  # the OpenAI endpoint asks a model itself
+            return False
     asks = message["role"] == "user" and not message.get("redacted")
     return asks and not _has_tool_part(message) and not by_saver(message)
 

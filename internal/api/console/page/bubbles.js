@@ -16,6 +16,17 @@ const clocks = {
 
 const opaque = new Set(["checkpoint", "writes", "part"]); // roles in threads that the first LangGraph checkpointer stored
 
+/** Whether this is an empty message in which the OpenAI endpoint keeps the status of a response. */
+export const isClosing = ({ id }) => /^(resp|run)_cw[a-z0-9]{16}$/.test(id);
+
+/** Gives a call, a result or reasoning of the Responses API the form of a chat message. */
+export function asChat(message) {
+  const { type, call_id: id, name, arguments: given, output, summary } = message;
+  if (type === "function_call") return { ...message, name: undefined, tool_calls: [{ id, name, arguments: given }] };
+  if (type === "function_call_output") return { ...message, tool_call_id: id, content: output };
+  return type === "reasoning" ? { ...message, content: message.content ?? summary } : message;
+}
+
 export const fold = (title, text, load) =>
   h(
     "details",
@@ -93,13 +104,14 @@ function author({ role, actor, name, origin, at, edited_at: edited, durability, 
 function parts(content, message, talk) {
   if (opaque.has(message.role)) return fold("data", plain(content));
   const list = Array.isArray(content) ? content : [content ?? ""];
+  if (message.type === "reasoning") return fold("reasoning", list.map((part) => plain(part?.text ?? part)).join("\n"));
   return list
     .filter((part) => part !== "")
-    .map((part) =>
-      typeof part?.file?.file_id === "string"
-        ? drawFile(part.file, message, talk)
-        : words(part?.text ?? part, message),
-    );
+    .map((part) => {
+      if (typeof part?.file?.file_id === "string") return drawFile(part.file, message, talk);
+      if (part?.type === "input_image") return h("div", {}, fold("picture", plain(part)));
+      return words(part?.text ?? part, message);
+    });
 }
 
 /** An agent's text is Markdown. What a person has typed stays as it is. */

@@ -1,5 +1,5 @@
 // One conversation as people read it, live. What was written at sites that were apart stands side by side.
-import { drawConflict, drawFork, drawMessage, fold, words } from "./bubbles.js";
+import { asChat, drawConflict, drawFork, drawMessage, fold, isClosing, words } from "./bubbles.js";
 import { takenOver } from "./causeway.js";
 import { Desk } from "./desk.js";
 import { dropUnsent, isErased } from "./erased.js";
@@ -297,15 +297,17 @@ export class Talk {
 
   /** The messages, results of tools with their calls. */
   #lines() {
+    const messages = this.#messages.map(asChat);
     const calls = new Set(
-      this.#messages.flatMap(({ tool_calls: list }) => (Array.isArray(list) ? list : []).map((call) => call?.id)),
+      messages.flatMap(({ tool_calls: list }) => (Array.isArray(list) ? list : []).map((call) => call?.id)),
     );
     const results = new Map(),
       lines = [],
       hidden = new Map();
-    for (const message of this.#messages) {
+    for (const message of messages) {
       const { id, role, tool_call_id: call, parent } = message;
-      if (role === "tool" && calls.has(call) && !results.has(call)) {
+      if (isClosing(message)) hidden.set(id, parent);
+      else if (role === "tool" && calls.has(call) && !results.has(call)) {
         results.set(call, message);
         hidden.set(id, parent);
       } else lines.push(message);

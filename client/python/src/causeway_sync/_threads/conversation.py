@@ -7,6 +7,7 @@ from collections.abc import Set as AbstractSet
 
 from langchain_core.messages import BaseMessage
 
+from .._questions import is_closing
 from .archive import Lacking
 from .messages import CLASSES, SEVERAL, STATISTICS, Stored, calls_of, equal, extras_of, from_stored
 
@@ -26,7 +27,7 @@ class Line:
 
     @property
     def shown(self) -> bool:
-        return not self.stored.get("redacted") and self.stored["role"] in CLASSES
+        return not self.stored.get("redacted") and self.stored["role"] in CLASSES and not is_closing(self.stored)
 
     def revise(self, stored: Stored) -> None:
         if any(stored.get(key) != self.stored.get(key) for key in ("content", "metadata")):
