@@ -17,6 +17,7 @@ help:
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
 	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
 	@echo "make langgraph-tests  LangGraph's own tests, with causeway as their checkpointer and store"
+	@echo "make llama-test  a cut site answers with a real llama.cpp server (needs llama-server)"
 	@echo "make lint    gofmt, go fix, vet and staticcheck; eslint and the TypeScript checker (needs npm)"
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
@@ -80,13 +81,13 @@ stress:
 ASSISTANT := examples/assistant integrations/assistant
 
 python: client/python/.venv integrations/assistant/.venv
-	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models judge $(ASSISTANT)
-	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models judge $(ASSISTANT)
+	client/python/.venv/bin/ruff check -q client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge $(ASSISTANT)
+	client/python/.venv/bin/ruff format -q --check client/python integrations/python integrations/langgraph integrations/learning integrations/models integrations/openai integrations/llama judge $(ASSISTANT)
 	integrations/assistant/.venv/bin/mypy --config-file integrations/assistant/mypy.ini client/python/src integrations/python/bench_sessions.py $(ASSISTANT)
 	client/python/.venv/bin/mypy --config-file judge/pyproject.toml judge
 
 integrations: integrations/js/node_modules integrations/python/.venv integrations/redis/node/node_modules integrations/redis/python/.venv integrations/learning/.venv integrations/models/.venv \
-  integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
+  integrations/openai/.venv integrations/openai/node_modules integrations/kafka/jars integrations/mcp/node_modules .ci/node_modules integrations/langgraph/.venv integrations/langgraph/.sources
 	CAUSEWAY_INTEGRATIONS=1 $(MAKE) test FULL=1 PACKAGES=./integrations/...
 	cd integrations/dapr && GOTOOLCHAIN=go1.27.3 $(GO) test -count=1 ./...
 
@@ -98,6 +99,20 @@ integrations/langgraph/.sources: integrations/langgraph/requirements.txt | clien
 	rm -rf $@
 	client/python/.venv/bin/pip download -q --no-deps --no-binary langgraph,langgraph-prebuilt -d $@ $$(grep -E '^langgraph(-prebuilt)?==' $<)
 	cd $@ && for name in langgraph langgraph_prebuilt; do mkdir $$name && tar -xzf $$name-*.tar.gz -C $$name --strip-components 1 && rm -r $$name/langgraph || exit 1; done
+
+# A site is cut off, and a real llama.cpp server answers. Needs llama-server, and downloads a model of 270 MB. Not part of CI.
+LLAMA_SERVER ?= llama-server
+.PHONY: llama-test
+llama-test: build bin/smollm2.gguf integrations/llama/.venv
+	integrations/llama/.venv/bin/python integrations/llama/offline.py bin/causeway $(LLAMA_SERVER) bin/smollm2.gguf
+
+bin/smollm2.gguf: | build integrations/llama/.venv
+	integrations/llama/.venv/bin/python integrations/llama/convert.py $@
+
+integrations/llama/.venv: integrations/llama/requirements.txt
+	python3 -m venv $@
+	$@/bin/pip install -q --no-compile -r $< || { rm -r $@; exit 1; }
+	touch $@
 
 # The exported names of 0.1.0. TestGoNames in internal/testing/releases checks those of every release.
 RELEASED := internal/testing/releases/testdata/0.1.0/packages.x
