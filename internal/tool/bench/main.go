@@ -55,6 +55,7 @@ func benchmarks() []benchmark {
 		{"steady", measureSteady},
 		{"encryption", measureEncryption},
 		{"search", measureSearch},
+		{"responses", measureResponses},
 		{"latency", measureLatency},
 		{"subscribers", measureSubscribers},
 		{"catch-up", measureCatchUp},
