@@ -24,7 +24,7 @@ var (
 	// other tests leave, and no race detector. The tests of their callers run the same code under the detector.
 	computing = group{"sim/scenario", "sim", "session", "sim/check", "sim/mistakes", "vclock", "clocksync", "conflict/...", "protocol/...",
 		"internal/format/...", "internal/sync/loop", "internal/region", "internal/rollout/...", "internal/store/journal",
-		"internal/testing/purity"}
+		"internal/testing/purity", "internal/search"}
 	// These packages test other programs: Python, JavaScript, a browser, or binaries that were built without the detector.
 	programs = group{"integrations/...", "client/js", "sim/report", "internal/tool/bench", "internal/testing/releases/..."}
 	// These packages start clusters. `make stress` repeats them.
