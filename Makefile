@@ -12,7 +12,7 @@ help:
 	@echo "make assistant  the example assistant, beside make dev (needs Python 3.11; ARGS='--url URL --model NAME')"
 	@echo "make assistant-test  that assistant in a browser, and the Python of the Quickstart (needs Chromium)"
 	@echo "make quick   the pure packages, transcripts and one real cluster; about two minutes"
-	@echo "make test    the tests; FULL=1 adds the race detector and the slow suites (PACKAGES=./core for a part; docs/TESTING.md)"
+	@echo "make test    the tests; FULL=1 adds the race detector and the slow suites (PACKAGES=./core for a part; docs/internals/testing.md)"
 	@echo "make stress  the cluster tests five times beside a busy core (ROUNDS=20 PACKAGES=./core FULL=1)"
 	@echo "make python  ruff and mypy on the Python client, its adapters, the assistant and the judge (needs Python 3.11)"
 	@echo "make integrations  tests with large programs of other projects: Kafka, Dapr, Redis clients, proxies (needs root, npm, Python and Java)"
@@ -22,13 +22,13 @@ help:
 	@echo "make patches the store, the streams and erasure with the newest patches of nats-server and Badger (ARGS=MODULE@VERSION)"
 	@echo "make vuln    known vulnerabilities in what the binary is made of (asks vuln.go.dev)"
 	@echo "make check   before a commit: lint, tests, short fuzzing, all platforms"
-	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/BENCHMARKS.md)"
+	@echo "make bench   an agent's turn beside Redis and PostgreSQL, in about 25 minutes (ARGS=-write updates docs/reference/benchmarks.md)"
 	@echo "make sim     2,000 clusters under drawn faults, in virtual time, from a fresh seed on (ARGS='--seeds 10000 --first-seed 1')"
 	@echo "make judge   six real nodes under faults for about two minutes, judged by the manual (needs root; ARGS='--seconds 300 --seed 7')"
 	@echo "make soak    the simulator, the judge (needs root), clients that change nodes while links flap (10 min), then kill -9 edges and core nodes under load, and drawn faults on live clusters, until stopped"
 	@echo "make mistakes  makes each seeded mistake, looks for the seeds that catch it, and writes them down (an hour)"
 	@echo "make cross   binaries for linux amd64 and arm64, a darwin compile, and the Go client for Windows"
-	@echo "make release  binaries, packages for Linux, pip and npm, container image, contents and checksums, in dist/ (docs/RELEASING.md)"
+	@echo "make release  binaries, packages for Linux, pip and npm, container image, contents and checksums, in dist/ (docs/internals/releasing.md)"
 	@echo "make release-check  what is in dist/, against pip, npm, lintian, rpm, skopeo, systemd and the schema of CycloneDX"
 	@echo "make reproducible  the release again, from another directory: every byte must be the same"
 	@echo "make manifests  the files for Kubernetes, against its schemas"
@@ -204,7 +204,7 @@ soak: build
 	python3 -m judge.disaster $(BIN)
 	$(GO) test -tags soak -timeout 0 -run '^TestSoak' -v $(SOAK)
 
-# Remakes sim/mistakes/testdata/caught.txt and docs/reference/seeded-mistakes.md.
+# Remakes sim/mistakes/testdata/caught.txt and sim/mistakes/README.md.
 mistakes:
 	$(GO) run ./sim/mistakes/hunt $(ARGS)
 
@@ -218,7 +218,7 @@ cross:
 	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) build $(RELEASE) -o /dev/null ./cmd/causeway
 	$(SHIPPED) GOOS=windows GOARCH=amd64 $(GO) test -c -o bin/client-test.exe ./client
 
-# See docs/RELEASING.md. PLATFORMS=linux-amd64 makes a part of a release.
+# See docs/internals/releasing.md. PLATFORMS=linux-amd64 makes a part of a release.
 PLATFORMS := linux-amd64 linux-arm64 linux-armv7 darwin-arm64
 
 # The source is a fresh clone. So no untracked file gets into a package, and Go writes no git tag into the binaries.

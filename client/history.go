@@ -18,7 +18,7 @@ const mostChanges = 500
 // They have no Durability, and MissingFiles only if they are [session.Message.Incomplete].
 //
 // The client keeps what it has read, within [Client.HistoryBytes], and the next call asks a node only for the changes
-// since. docs/HISTORY.md has the rules.
+// since. docs/develop/reading.md has the rules.
 func (s *Session) History(ctx context.Context, n int) ([]session.Message, error) {
 	if n < 0 {
 		return nil, fmt.Errorf("history of the last %d messages: want 0 or more", n)

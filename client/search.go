@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// SearchQuery says what [Client.Search] looks for. Only Query is required. docs/SEARCH.md has the rules.
+// SearchQuery says what [Client.Search] looks for. Only Query is required. docs/develop/search.md has the rules.
 type SearchQuery struct {
 	Query   string    `json:"query"`             // up to 64 terms; double quotes make a phrase
 	Match   string    `json:"match,omitempty"`   // "all" (default): each term occurs in the session; or "any"

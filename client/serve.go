@@ -50,7 +50,7 @@ func (t *Turn) Write(p []byte) (int, error) {
 }
 
 // Serve calls handle for each question in a space that no other agent answers, and stores what handle wrote to the
-// turn. The context of handle ends when the answer is no longer wanted. docs/SERVING.md has the rules.
+// turn. The context of handle ends when the answer is no longer wanted. docs/develop/serving.md has the rules.
 //
 // Serve returns after all handlers have, with the cause of ctx or with a refusal such as scope_missing.
 func (c *Client) Serve(ctx context.Context, space string, o ServeOptions, handle func(context.Context, *Turn) error) error {

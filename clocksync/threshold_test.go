@@ -14,7 +14,7 @@ import (
 // The promise in numbers: four sources behind asymmetric ways of 80 ms ± 40 ms,
 // 5 % loss, a clock that is 20 ppm off, all sources lost for 24 h. True time is
 // inside the reported bound in at least 99.99 % of the readings. The length of
-// the run is CAUSEWAY_SEEDS (12 here; the figures in docs/BENCHMARKS.md are of 100).
+// the run is CAUSEWAY_SEEDS (12 here; the figures in docs/reference/benchmarks.md are of 100).
 func TestBoundCoversTheTruth(t *testing.T) {
 	t.Parallel()
 	seeds := 12

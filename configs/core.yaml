@@ -25,7 +25,7 @@ monitor: ""
 nats: 127.0.0.1:7201
 
 # Where edges connect by WebSocket, behind nginx or an ingress that has port 443,
-# such as 0.0.0.0:7202. It needs a founded cluster. See docs/NETWORK.md.
+# such as 0.0.0.0:7202. It needs a founded cluster. See docs/operate/network.md.
 websocket: ""
 
 # Where the other core nodes connect. A core of one node does not listen here.
@@ -40,7 +40,7 @@ nodes: 0
 peers: []
 
 # Where other nodes ask who is there, HOST:PORT, UDP and TCP. None: nobody finds
-# this node by gossip. See docs/operations/discovery.md.
+# this node by gossip. See docs/operate/network.md.
 gossip: ""
 
 # Gossip addresses of any other core nodes; one is enough, and takes the place of
@@ -50,7 +50,7 @@ join: []
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/SECRETS.md.
+# Like all secrets they may lie elsewhere: see docs/secure/secrets.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -65,7 +65,7 @@ partitions: 4
 
 # Bound of the op streams of this node together. When they are full the oldest
 # frames go before stream_age; the stores have them. The smallest value of all
-# core nodes counts: see docs/operations/disk.md.
+# core nodes counts: see docs/operate/sizing.md.
 stream_bytes: 16GiB
 
 # How long frames stay in the streams at most; the compaction after an erasure
@@ -74,23 +74,23 @@ stream_bytes: 16GiB
 stream_age: 30d
 
 # Puts small frames of many edges into one message of a stream: for thousands of edges
-# that write at once. The same at all core nodes. See docs/operations/load.md, "Many edges".
+# that write at once. The same at all core nodes. See docs/operate/sizing.md, "Many edges".
 pack_frames: false
 
 # Whether versions that name many origins are shortened: short, long or auto. Nodes of
 # release 0.1.0 refuse short ones, so auto is long in a store that was upgraded from it.
-# The same at all core nodes. See docs/API.md, "Versions".
+# The same at all core nodes. See docs/develop/sessions.md, "Versions".
 versions: auto
 
 # Whether the node keeps the records that make a search fast. With off a search still works,
-# but reads the messages themselves. See docs/SEARCH.md.
+# but reads the messages themselves. See docs/develop/search.md.
 search: "on"
 
 # How long a session is kept after it expired; then it is forgotten, at all nodes,
 # and its space on the disks is free again. One that ended expires after this time,
 # and is forgotten after as long again. 0 keeps all for ever. Choose
 # more than the longest time that an edge is away, and the same at all core nodes.
-# Replaced values are freed after the same time. See docs/operations/retention.md.
+# Replaced values are freed after the same time. See docs/operate/retention.md.
 retention: 0s
 
 # Whether retention also frees replaced values: always, never or auto. With auto it does,
@@ -112,10 +112,10 @@ core_timeout: 2s
 # Free disk space below which new writes are refused; reading and syncing go on.
 reserve: 256MiB
 
-# Time after an erasure within which its bytes leave this node's disk; see docs/PRIVACY.md.
+# Time after an erasure within which its bytes leave this node's disk; see docs/secure/erasure.md.
 erase_within: 1h
 
-# Reference to the key that encrypts stored data, such as credential:store-key; see docs/ENCRYPTION.md.
+# Reference to the key that encrypts stored data, such as credential:store-key; see docs/secure/encryption.md.
 store_key: ""
 
 # Which writes wait for the core's quorum although they do not ask for it:
@@ -138,14 +138,14 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/SECRETS.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/secure/secrets.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
   key: ""
 
 # Who needs a token once the cluster was founded: beyond (clients of other machines, and those
-# that come through a proxy) or always. See docs/SECURITY.md, "Tokens".
+# that come through a proxy) or always. See docs/secure/README.md, "Tokens".
 tokens:
   require: beyond
   # Identity providers (OpenID Connect) whose tokens this node takes, and exchanges:
@@ -162,12 +162,12 @@ tokens:
   #     email_verified_claim: xms_edov       # a claim that counts like email_verified
   #     trust_emails: false                  # true: addresses count as verified without a claim
   #     max_exchange: 24h                    # longest life of an exchanged token, or never; default: 30d
-  # See docs/IDENTITY.md.
+  # See docs/secure/identity-providers.md.
   issuers: []
 
 # HashiCorp Vault, for references that begin with vault: its URL, the AppRole of this node
 # (secret_id refers to the secret id, wrapped or not), and the file of the authorities that signed
-# its certificate, if the system does not know them. See docs/SECRETS.md.
+# its certificate, if the system does not know them. See docs/secure/secrets.md.
 vault:
   address: ""
   role_id: ""
@@ -184,18 +184,18 @@ vault:
 root_key: ""
 
 # A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
-# refusal: see docs/AUDIT.md. It is rotated, and may be moved away at any time.
+# refusal: see docs/secure/audit.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # The models that clients of the OpenAI endpoint may ask for, each with its servers in the order in
-# which they are tried. Without this key the node calls no model. See docs/operations/models.md.
+# which they are tried. Without this key the node calls no model. See docs/operate/model-servers.md.
 #models:
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"]}
 #    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000, silence: 2m}
 
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their
-# SELECT 0, 1, … are these spaces. See docs/integrations/redis.md.
+# SELECT 0, 1, … are these spaces. See docs/integrate/redis.md.
 redis:
   listen: ""
   spaces: [default]
@@ -230,7 +230,7 @@ limits:
   read_cache: 2000MiB
 
 # Where the node gets the time from. The system clock is read and never set;
-# stamps use a corrected time. See docs/operations/clocks.md.
+# stamps use a corrected time. See docs/operate/clocks.md.
 clock:
   # NTP servers, HOST or HOST:PORT. One is believed, two only while they agree,
   # of three or more a minority may lie. None: chronyd and, at an edge, the core.

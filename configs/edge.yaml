@@ -26,12 +26,12 @@ monitor: ""
 # Addresses of core nodes, any of which will do; the nearest is taken. None
 # (core: []): those that are found by join. Without that the edge works alone and
 # keeps everything until there is a core. An edge that has joined a cluster also
-# takes wss://HOST/PATH. For that and for HTTPS_PROXY, see docs/NETWORK.md.
+# takes wss://HOST/PATH. For that and for HTTPS_PROXY, see docs/operate/network.md.
 core:
   - nats://127.0.0.1:7201
 
 # Gossip addresses, HOST:PORT, of any other nodes; one is enough. The edge learns
-# there where the core nodes are. See docs/operations/discovery.md.
+# there where the core nodes are. See docs/operate/network.md.
 join: []
 
 # Where the other edges of the site find this one, HOST:PORT, UDP and TCP. None:
@@ -41,7 +41,7 @@ gossip: ""
 # A file of keys that encrypt gossip, one a line, 16, 24 or 32 bytes in base64
 # (openssl rand -base64 32). The first one is used to send, all of them to read.
 # The file is read again each minute. With keys gossip may listen on any address.
-# Like all secrets they may lie elsewhere: see docs/SECRETS.md.
+# Like all secrets they may lie elsewhere: see docs/secure/secrets.md.
 gossip_key: ""
 
 # The host under which others reach this node, if it is not that of the
@@ -52,7 +52,7 @@ advertise: ""
 site: ""
 
 # Sync with the other edges of the site directly while the core cannot be reached;
-# whoever reaches it carries the others' ops there. See docs/operations/edges.md, "Neighbours".
+# whoever reaches it carries the others' ops there. See docs/operate/edges.md, "Neighbours".
 neighbours: false
 
 # Spaces that this edge carries.
@@ -60,7 +60,7 @@ spaces:
   - default
 
 # The space from which the edge takes durability, session_ttl and the rates of limits, as versions of
-# the rollout settings. Whoever may write there decides. None: nowhere. See docs/ROLLOUTS.md.
+# the rollout settings. Whoever may write there decides. None: nowhere. See docs/develop/rollouts.md.
 settings: ""
 
 # How long other spaces are carried after somebody used them here last. They are
@@ -70,20 +70,20 @@ guest_idle: 10m
 
 # How long the messages of a session that nobody uses are kept here. After that only
 # the core has their content, and it is fetched when somebody reads it. 0s keeps all.
-# See docs/operations/edges.md, "Less history at an edge".
+# See docs/operate/edges.md, "Less history at an edge".
 history: 0s
 
 # How many bytes of files are kept here. Above that, files that the core has are removed,
 # the least recently used first. With 0 that happens only when the disk runs short.
-# See docs/operations/files.md.
+# See docs/operate/files.md.
 file_cache: 0
 
 # Whether versions that name many origins are shortened: short, long or auto. It counts only
-# without a core; else the core decides. See docs/API.md, "Versions".
+# without a core; else the core decides. See docs/develop/sessions.md, "Versions".
 versions: auto
 
 # Whether the node keeps the records that make a search fast. With off a search still works,
-# but reads the messages themselves. See docs/SEARCH.md.
+# but reads the messages themselves. See docs/develop/search.md.
 search: "on"
 
 # Idle time after which sessions expire that are opened at this node without a ttl
@@ -113,10 +113,10 @@ core_timeout: 2s
 # Free disk space below which new writes are refused; reading and syncing go on.
 reserve: 64MiB
 
-# Time after an erasure within which its bytes leave this node's disk; see docs/PRIVACY.md.
+# Time after an erasure within which its bytes leave this node's disk; see docs/secure/erasure.md.
 erase_within: 1h
 
-# Reference to the key that encrypts stored data, such as credential:store-key; see docs/ENCRYPTION.md.
+# Reference to the key that encrypts stored data, such as credential:store-key; see docs/secure/encryption.md.
 store_key: ""
 
 # Which writes wait for the core's quorum although they do not ask for it:
@@ -139,14 +139,14 @@ allow_origins: []
 hosts: []
 
 # Certificate and key of the API, files in PEM, as certbot and Caddy write them; the key may lie
-# elsewhere (docs/SECRETS.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
+# elsewhere (docs/secure/secrets.md). They are read again when they change. The API speaks HTTPS when it listens beyond loopback and the cluster
 # was founded. Without files a core node makes a certificate itself.
 tls:
   certificate: ""
   key: ""
 
 # Who needs a token once the cluster was founded: beyond (clients of other machines, and those
-# that come through a proxy) or always. See docs/SECURITY.md, "Tokens".
+# that come through a proxy) or always. See docs/secure/README.md, "Tokens".
 tokens:
   require: beyond
   # Identity providers (OpenID Connect) whose tokens this node takes, and exchanges:
@@ -163,22 +163,22 @@ tokens:
   #     email_verified_claim: xms_edov       # a claim that counts like email_verified
   #     trust_emails: false                  # true: addresses count as verified without a claim
   #     max_exchange: 24h                    # longest life of an exchanged token, or never; default: 30d
-  # See docs/IDENTITY.md.
+  # See docs/secure/identity-providers.md.
   issuers: []
 
 # A file that gets a JSON line for each erasure, act of an administrator, new token, reader and
-# refusal: see docs/AUDIT.md. It is rotated, and may be moved away at any time.
+# refusal: see docs/secure/audit.md. It is rotated, and may be moved away at any time.
 audit: ""
 
 # The models that clients of the OpenAI endpoint may ask for, each with its servers in the order in
-# which they are tried. Without this key the node calls no model. See docs/operations/models.md.
+# which they are tried. Without this key the node calls no model. See docs/operate/model-servers.md.
 #models:
 #  assistant:
 #    - {url: "https://models.example/v1", api: responses, model: large, key: "file:model.key", spaces: ["*"]}
 #    - {url: "http://127.0.0.1:8080/v1", api: chat, model: small, spaces: ["*"], pinned: true, tokens: 6000, silence: 2m}
 
 # Where clients of Redis are served, HOST:PORT, such as 127.0.0.1:6379; empty: nowhere. Their
-# SELECT 0, 1, … are these spaces. See docs/integrations/redis.md.
+# SELECT 0, 1, … are these spaces. See docs/integrate/redis.md.
 redis:
   listen: ""
   spaces: [default]
@@ -213,7 +213,7 @@ limits:
   read_cache: 2000MiB
 
 # Where the node gets the time from. The system clock is read and never set;
-# stamps use a corrected time. See docs/operations/clocks.md.
+# stamps use a corrected time. See docs/operate/clocks.md.
 clock:
   # NTP servers, HOST or HOST:PORT. One is believed, two only while they agree,
   # of three or more a minority may lie. None: chronyd and, at an edge, the core.

@@ -1,7 +1,7 @@
 # A way in on port 443 for edges outside of the Kubernetes cluster, beside kubernetes.yaml.
 #
 # The core nodes need certificates and the argument --websocket=0.0.0.0:7202. Invite
-# edges with --at wss://core.example.com/causeway. See docs/NETWORK.md.
+# edges with --at wss://core.example.com/causeway. See docs/operate/network.md.
 ---
 apiVersion: v1
 kind: Service

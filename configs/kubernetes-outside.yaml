@@ -1,6 +1,6 @@
 # A way in for edges outside of the Kubernetes cluster, beside kubernetes.yaml.
 #
-# Apply it only after "causeway cluster secure" (docs/INSTALL.md): before that,
+# Apply it only after "causeway cluster secure" (docs/operate/install.md): before that,
 # whoever reaches the port reads and writes everything.
 ---
 apiVersion: v1

@@ -1,6 +1,6 @@
 # A second region, us, of three core nodes. It goes into another Kubernetes
 # cluster than kubernetes.yaml, together with kubernetes-outside.yaml.
-# docs/INSTALL.md has the steps.
+# docs/operate/install.md has the steps.
 #
 # Replace registry.example/causeway:VERSION by your image, and
 # us.causeway.example by a DNS name of this cluster's Service causeway-edges.

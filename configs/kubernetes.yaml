@@ -2,7 +2,7 @@
 # It needs Kubernetes 1.29 or later.
 #
 # Replace registry.example/causeway:VERSION by the image of a release
-# (docs/INSTALL.md) in a registry of your own.
+# (docs/operate/install.md) in a registry of your own.
 #
 # There are no credentials yet. The core has to listen on the pods' addresses,
 # so it says --insecure, and the NetworkPolicy below decides who reaches it: it

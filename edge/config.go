@@ -60,7 +60,7 @@ type Config struct {
 	Site string `yaml:"site" help:"where the edge stands; the edges of one site watch each other"`
 	// Neighbours has the edges of the site sync with each other directly when the core
 	// cannot be reached, and those that reach it carry the others' ops there. It takes
-	// Site, and each start of the edge takes a new origin: see docs/operations/edges.md.
+	// Site, and each start of the edge takes a new origin: see docs/operate/edges.md.
 	Neighbours bool `yaml:"neighbours" help:"sync with the edges of the site directly while the core cannot be reached"`
 	// Spaces that this edge carries; "default" always, "*" for every space.
 	Spaces []string `yaml:"spaces" help:"spaces that the edge carries, with commas; * is every space"`

@@ -5,7 +5,7 @@
 // session as this replica sees it. [Apply] takes an op, from here or from
 // elsewhere, into the session's records. [View], [Messages], [Changes] and
 // [List] show them. Everything lies in an ordered key-value store behind [Tx];
-// docs/STORAGE.md has the layout.
+// docs/internals/storage.md has the layout.
 //
 // The contract with the caller, who holds feeds: an op is applied after all
 // that it depends on ([Ready]), its record is stored by [PutRecord] in the same

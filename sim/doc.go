@@ -10,6 +10,6 @@
 // judge the outcome (package check); what the world itself can see beyond that,
 // such as an outbox that is released too early, it reports as it happens.
 //
-// The page docs/reference/simulator.md says what stands in for the network, JetStream, disks and clocks, what a seed
+// The page docs/internals/simulator.md says what stands in for the network, JetStream, disks and clocks, what a seed
 // draws, what is checked and what is not.
 package sim

@@ -89,7 +89,7 @@ func forgingPlan() *Plan {
 // The manual says of every limit of sync whether drawn plans reach it. Times are no such limits.
 func TestLimitsAreDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/reference/simulator.md")
+	page, err := os.ReadFile("../docs/internals/simulator.md")
 	if err != nil {
 		t.Fatal(err)
 	}

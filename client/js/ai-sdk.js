@@ -1,4 +1,4 @@
-// Chats of the AI SDK that are kept in causeway: see client/js/ai-sdk.md.
+// Chats of the AI SDK that are kept in causeway: see docs/integrate/ai-sdk.md.
 //
 // The SDK saves the whole list of messages each time. What is new is appended and what changed is edited, so that two
 // pages that are open at once do not take each other's messages away. ai-sdk-branches.js decides what is shown after an

@@ -1,4 +1,4 @@
-// Types of causeway.js. What bodies and answers mean stands in docs/API.md.
+// Types of causeway.js. What bodies and answers mean stands in docs/develop/sessions.md.
 
 /** A version token: good at every node. */
 export type Version = string;
@@ -283,7 +283,7 @@ export class Client extends EventTarget {
   close(): void;
 }
 
-/** docs/SEARCH.md has the rules. */
+/** docs/develop/search.md has the rules. */
 export interface SearchOptions {
   space?: string;
   /** With "all", the default, each term occurs somewhere in the session. */

@@ -1,4 +1,4 @@
-// Answers the turns of serve with a compiled graph: see docs/SERVING.md.
+// Answers the turns of serve with a compiled graph: see docs/develop/serving.md.
 
 import { ATTEMPTS } from "./serve-conversation.js";
 import { isChunk, isMessage, nameOf } from "./threads/messages.js";

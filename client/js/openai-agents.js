@@ -1,4 +1,4 @@
-// Sessions of the OpenAI Agents SDK that are kept in causeway: see client/js/openai-agents.md.
+// Sessions of the OpenAI Agents SDK that are kept in causeway: see docs/integrate/openai-agents.md.
 //
 // Each item of the history is a message. Tool calls and their results are stored as such, so that all other clients can
 // read them. What only the SDK reads is in the metadata.

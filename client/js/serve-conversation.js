@@ -1,5 +1,5 @@
 // Answers the open questions of one conversation, or stands by while another agent does. It is no part of what the
-// package offers. See docs/SERVING.md.
+// package offers. See docs/develop/serving.md.
 
 import { GONE, codeOf } from "./adapter.js";
 import { incomplete, takenOver } from "./causeway.js";

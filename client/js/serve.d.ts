@@ -39,7 +39,7 @@ export interface ServeOptions {
 
 /**
  * Calls the handler for each question in a space that no other agent answers. The answer is the string that the handler
- * returns, or else what it wrote. docs/SERVING.md has the rules.
+ * returns, or else what it wrote. docs/develop/serving.md has the rules.
  */
 export declare function serve(client: Client, handler: (turn: Turn) => string | void | Promise<string | void>,
   options?: ServeOptions): Promise<void>;

@@ -1,4 +1,4 @@
-// Finds the conversations of a space that may need an answer, and attends to each. See docs/SERVING.md.
+// Finds the conversations of a space that may need an answer, and attends to each. See docs/develop/serving.md.
 
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,4 +1,4 @@
-// Claims a tool call of a graph before it runs, so that it runs once: see client/js/langgraph.md.
+// Claims a tool call of a graph before it runs, so that it runs once: see docs/integrate/langgraph-js.md.
 
 import { randomUUID } from "node:crypto";
 import { ToolMessage } from "@langchain/core/messages";

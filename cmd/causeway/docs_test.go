@@ -87,7 +87,7 @@ func pages(t *testing.T) []string {
 		t.Fatalf("%d pages on operations, %v", len(tasks), err)
 	}
 	list = append(list, tasks...)
-	first := "../../docs/QUICKSTART.md" // others go on with its session
+	first := "../../docs/start/quickstart.md" // others go on with its session
 	return append([]string{first}, append(slices.DeleteFunc(list, func(page string) bool { return page == first }),
 		"../../README.md", "../../CONTRIBUTING.md")...)
 }
@@ -106,7 +106,7 @@ func TestDocs(t *testing.T) {
 	here := func(text string) string { return moved(t, text, base) }
 	bin := filepath.Join(dir, "bin")
 	commandHere(t, bin)
-	if err := os.WriteFile(filepath.Join(dir, "my.yaml"), []byte(examplesOf(t, "../../docs/SCENARIOS.md")[0].text), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "my.yaml"), []byte(examplesOf(t, "../../docs/reference/scenarios.md")[0].text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	run, left := 0, 0
@@ -121,10 +121,10 @@ func TestDocs(t *testing.T) {
 			case e.language == "console" && e.page == loginPage: // TestSecurityOfDocs runs it
 			case e.language == "console" && e.page == "docs/"+recoveryPage+".md": // TestRecoveryOfDocs and TestSoakRestoreWithOneKey run it
 			case e.language == "console" && e.page == "docs/"+networkPage+".md": // TestNetworkOfDocs runs it
-			case e.language == "console" && e.page == "docs/MISTAKES.md": // TestMistakesOfDocs runs it
-			case e.language == "console" && e.page == "docs/REGIONS.md": // TestRegionsOfDocs runs it
-			case e.page == "docs/INSTALL.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
-			case e.page == "docs/INSTALL.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):
+			case e.language == "console" && e.page == "docs/operate/safeguards.md": // TestMistakesOfDocs runs it
+			case e.language == "console" && e.page == "docs/operate/regions.md": // TestRegionsOfDocs runs it
+			case e.page == "docs/operate/install.md" && strings.Contains(e.text, "found acme"): // TestKubernetesOfDocs runs it
+			case e.page == "docs/operate/install.md" && strings.HasSuffix(e.notRun, "make kubernetes-test runs it"):
 			case e.notRun != "":
 				left++
 				t.Logf("%s is not run: %s", &e, e.notRun)

@@ -54,7 +54,7 @@ esac
 // container restarts a node whenever it ends, as the kubelet does.
 const container = `while :; do "$@" & echo $! >pid.new; mv pid.new pid; wait $!; done`
 
-// TestKubernetesOfDocs does what docs/INSTALL.md says about Kubernetes with the nodes of configs/kubernetes.yaml, but
+// TestKubernetesOfDocs does what docs/operate/install.md says about Kubernetes with the nodes of configs/kubernetes.yaml, but
 // without Kubernetes: a cluster that has no certificates gets them while it runs.
 func TestKubernetesOfDocs(t *testing.T) {
 	t.Parallel()
@@ -100,7 +100,7 @@ func TestKubernetesOfDocs(t *testing.T) {
 		runContainer(t, here, args)
 	}
 	var steps string
-	for _, e := range examplesOf(t, "../../docs/INSTALL.md") {
+	for _, e := range examplesOf(t, "../../docs/operate/install.md") {
 		if strings.Contains(e.text, "found acme") {
 			steps = e.text
 		}

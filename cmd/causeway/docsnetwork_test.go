@@ -17,7 +17,7 @@ import (
 
 const networkPage = "NETWORK"
 
-// TestNetworkOfDocs does what docs/NETWORK.md says. One edge joins and syncs through an HTTP proxy, and another by WebSocket
+// TestNetworkOfDocs does what docs/operate/network.md says. One edge joins and syncs through an HTTP proxy, and another by WebSocket
 // through a web server that ends TLS. integrations/network does the same with tinyproxy and nginx.
 func TestNetworkOfDocs(t *testing.T) {
 	t.Parallel()

@@ -27,7 +27,7 @@ import (
 
 const recoveryPage = "operations/recovery"
 
-// TestRecoveryOfDocs does what docs/operations/recovery.md says, with a process for each node. A core of three is lost and restored
+// TestRecoveryOfDocs does what docs/operate/recovery.md says, with a process for each node. A core of three is lost and restored
 // from a backup. Then it loses two nodes, goes on with one, and grows back to three.
 //
 //test:norace tests pages, with the same nodes as other tests

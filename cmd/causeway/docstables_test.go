@@ -15,7 +15,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 )
 
-// TestDocumentedConfiguration keeps the table of docs/CONFIGURATION.md equal to
+// TestDocumentedConfiguration keeps the table of docs/reference/configuration.md equal to
 // the keys of the code. UPDATE=1 writes it.
 func TestDocumentedConfiguration(t *testing.T) {
 	t.Parallel()
@@ -60,7 +60,7 @@ func TestDocumentedConfiguration(t *testing.T) {
 	}
 	fmt.Fprintf(&b, "\nA scenario file can set these keys with [`config`](SCENARIOS.md#configuration-keys): `%s`.\n",
 		strings.Join(config.Keys[syncconfig.Keys](), "`, `"))
-	const path = "../../docs/CONFIGURATION.md"
+	const path = "../../docs/reference/configuration.md"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/porttest"
 )
 
-// TestTwoMachinesOfDocs does what docs/OPERATIONS.md says about two machines, in a directory for each: the core node
+// TestTwoMachinesOfDocs does what docs/operate/cluster.md says about two machines, in a directory for each: the core node
 // is founded and started, invites an edge, and that attaches.
 func TestTwoMachinesOfDocs(t *testing.T) {
 	t.Parallel()
@@ -24,8 +24,8 @@ func TestTwoMachinesOfDocs(t *testing.T) {
 	}
 }
 
-// TestSecurityOfDocs does what docs/SECURITY.md says about nodes and tokens, with the two machines of
-// docs/OPERATIONS.md. The edge is invited as the page says, and has a conversation before a token is made for it.
+// TestSecurityOfDocs does what docs/secure/README.md says about nodes and tokens, with the two machines of
+// docs/operate/cluster.md. The edge is invited as the page says, and has a conversation before a token is made for it.
 func TestSecurityOfDocs(t *testing.T) {
 	t.Parallel()
 	setUp, nodes := stepsOf(t, "OPERATIONS", "cluster found", 6), stepsOf(t, "SECURITY", "cluster retire", 5)
@@ -38,7 +38,7 @@ func TestSecurityOfDocs(t *testing.T) {
 	}
 }
 
-// TestRegionsOfDocs does what docs/REGIONS.md says: a region is added, spaces are placed, and the first region is lost.
+// TestRegionsOfDocs does what docs/operate/regions.md says: a region is added, spaces are placed, and the first region is lost.
 func TestRegionsOfDocs(t *testing.T) {
 	t.Parallel()
 	us := newMachines(t)

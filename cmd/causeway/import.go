@@ -63,7 +63,7 @@ type news struct {
 }
 
 const importForms = `
-Files hold one conversation a line, as causeway export writes them; see docs/FORMAT.md.
+Files hold one conversation a line, as causeway export writes them; see docs/develop/import-export.md.
 The command also reads the exports of ChatGPT, Claude, Open WebUI and LibreChat, and
 messages of OpenAI (chat completions, fine-tuning, Agents), ShareGPT and LangChain.
 The JSON may span several lines or be an array, be compressed by gzip, and be in UTF-8

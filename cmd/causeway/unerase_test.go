@@ -81,7 +81,7 @@ func TestUnerase(t *testing.T) {
 	}
 }
 
-// TestMistakesOfDocs runs the examples of docs/MISTAKES.md.
+// TestMistakesOfDocs runs the examples of docs/operate/safeguards.md.
 //
 //test:norace tests a page, with the same nodes as other tests
 func TestMistakesOfDocs(t *testing.T) {

@@ -14,7 +14,7 @@ def blocks(text: str, language: str) -> list[str]:
 
 
 def test_quickstart_prints_what_it_says(base: int) -> None:
-    text, _ = (ROOT / "docs/QUICKSTART.md").read_text().split("## An agent\n")
+    text, _ = (ROOT / "docs/start/quickstart.md").read_text().split("## An agent\n")
     program = re.sub(r"(?<=127\.0\.0\.1:)7(\d{3})", lambda m: str(base + int(m[1])), "".join(blocks(text, "python")))
     printed = subprocess.check_output([sys.executable, "-c", program], env=ENV, text=True, timeout=120)
     assert printed == "".join(blocks(text, "text"))
@@ -22,5 +22,5 @@ def test_quickstart_prints_what_it_says(base: int) -> None:
 
 def test_guide_quotes_the_example() -> None:
     source = " ".join((ROOT / "examples/assistant/assistant.py").read_text().split())
-    for block in blocks((ROOT / "docs/ASSISTANT.md").read_text(), "python"):
+    for block in blocks((ROOT / "docs/start/assistant.md").read_text(), "python"):
         assert " ".join(block.split()) in source

@@ -110,7 +110,7 @@ func TestInstalls(t *testing.T) {
 	t.Parallel()
 	need.Integrations(t)
 	newUser := publish(t)
-	const quickstart = "docs/QUICKSTART.md"
+	const quickstart = "docs/start/quickstart.md"
 	t.Run("go", func(t *testing.T) {
 		u := newUser(t)
 		u.run("go mod init example.com/shop")
@@ -120,7 +120,7 @@ func TestInstalls(t *testing.T) {
 	t.Run("program", func(t *testing.T) {
 		u := newUser(t)
 		u.env = append([]string{"GOBIN=" + u.dir, "CGO_ENABLED=0"}, u.env...) // as make build, whose compiled packages are in the cache
-		u.install("docs/INSTALL.md", "go install ")
+		u.install("docs/operate/install.md", "go install ")
 		latest := strings.TrimSpace(u.run("go list -m -f '{{.Version}}' github.com/causeway-sync/causeway@latest"))
 		want := product.Version()
 		if parts := strings.Split(latest, "-"); len(parts) == 3 { // a pseudo-version, which ends with the commit
@@ -152,7 +152,7 @@ func TestInstalls(t *testing.T) {
 	t.Run("dapr", func(t *testing.T) {
 		u := newUser(t)
 		u.env = append([]string{"GOBIN=" + u.dir}, u.env...)
-		u.install("docs/integrations/README.md", `(?:GOTOOLCHAIN=\S+ )?go install `)
+		u.install("docs/integrate/README.md", `(?:GOTOOLCHAIN=\S+ )?go install `)
 		if help := u.run("./causeway-dapr -h 2>&1"); !strings.Contains(help, "state.causeway") {
 			t.Errorf("the program says %q", help)
 		}

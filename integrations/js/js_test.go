@@ -33,12 +33,12 @@ func program(t *testing.T, args ...string) {
 
 // tokenPages has the main suites of each adapter, and the page that recommends the adapter's token.
 var tokenPages = map[string]string{
-	"suites":                 "client/js/langgraph.md",
-	"langgraph.test.mjs":     "client/js/langgraph.md",
-	"store.test.mjs":         "docs/integrations/memory.md",
-	"openai-agents.test.mjs": "client/js/openai-agents.md",
-	"ai-sdk.test.mjs":        "client/js/ai-sdk.md",
-	"ai-sdk-resume.test.mjs": "client/js/ai-sdk.md",
+	"suites":                 "docs/integrate/langgraph-js.md",
+	"langgraph.test.mjs":     "docs/integrate/langgraph-js.md",
+	"store.test.mjs":         "docs/integrate/memory.md",
+	"openai-agents.test.mjs": "docs/integrate/openai-agents.md",
+	"ai-sdk.test.mjs":        "docs/integrate/ai-sdk.md",
+	"ai-sdk-resume.test.mjs": "docs/integrate/ai-sdk.md",
 }
 
 // oldWorker begins the name of the test in suites that runs a worker of release 0.2.0, which needs other roles.

@@ -54,7 +54,7 @@ func TestManifests(t *testing.T) {
 				n := newNamespace(t, flags, "baseline")
 				n.apply(released(t, file), mode)
 				n.setCore(set, "False", "True", "True")
-				if mode == "--server-side=true" { // as docs/INSTALL.md says
+				if mode == "--server-side=true" { // as docs/operate/install.md says
 					n.kubectl("", "patch", "statefulset", set, "-p", `{"spec": {"updateStrategy": {"type": "OnDelete", "rollingUpdate": null}}}`)
 				}
 				n.apply(withNewImage(current(t, file)), mode)

@@ -34,9 +34,9 @@ var reads = []string{".", "../../client/python", "../../client/python/src/causew
 
 // tokenPages has the main tests of each adapter, and the page that recommends the adapter's token.
 var tokenPages = map[string]string{
-	"test_langgraph.py test_roles.py::test_checkpointer": "client/python/langgraph.md",
-	"test_store.py test_roles.py::test_store":            "docs/integrations/memory.md",
-	"test_openai_agents.py":                              "client/python/openai-agents.md",
+	"test_langgraph.py test_roles.py::test_checkpointer": "docs/integrate/langgraph.md",
+	"test_store.py test_roles.py::test_store":            "docs/integrate/memory.md",
+	"test_openai_agents.py":                              "docs/integrate/openai-agents.md",
 }
 
 // TestWithRecommendedToken: each adapter passes its main suite with the token that its page recommends.

@@ -13,7 +13,7 @@
 //
 // HAZARD: as long as nodes have no identities, nothing but the network keeps a
 // stranger from answering at an address that he spread. Gossip must be as well
-// protected as the addresses where edges connect: see docs/operations/discovery.md.
+// protected as the addresses where edges connect: see docs/operate/network.md.
 //
 // Rings. Core nodes are one ring, the edges of a site another one: those who
 // are in a ring watch each other. A node hears of other rings when somebody of

@@ -12,10 +12,10 @@ import (
 // mistake was caught; TableFile has the table for people.
 const (
 	CaughtFile = "sim/mistakes/testdata/caught.txt"
-	TableFile  = "docs/reference/seeded-mistakes.md"
+	TableFile  = "sim/mistakes/README.md"
 
 	// Deprecated: use TableFile.
-	DocsFile = "docs/SIMULATION.md"
+	DocsFile = "docs/operate/simulator.md"
 )
 
 const caughtHead = `# How each seeded mistake is caught: its name, how many seeds that needed, seeds

@@ -1,5 +1,5 @@
 // Command causeway-dapr is a pluggable state store of Dapr: daprd finds it by its socket, and what an application saves
-// is kept by a causeway node. See docs/integrations/README.md.
+// is kept by a causeway node. See docs/integrate/README.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-"""The program of docs/integrations/redis.md prints what the page says."""
+"""The program of docs/integrate/redis.md prints what the page says."""
 
 import re
 import subprocess

@@ -23,7 +23,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
-// calls is the table of calls in docs/API.md.
+// calls is the table of calls in docs/develop/sessions.md.
 func calls(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder
@@ -87,7 +87,7 @@ func (b busy) Status(ctx context.Context) (service.Status, error) {
 	return st, err
 }
 
-// TestDocumentedMetrics keeps the table of docs/METRICS.md equal to what nodes answer. UPDATE=1 writes it. The table
+// TestDocumentedMetrics keeps the table of docs/reference/metrics.md equal to what nodes answer. UPDATE=1 writes it. The table
 // leaves out the metrics of the process and of Go, which depend on the system and on the version of Go.
 func TestDocumentedMetrics(t *testing.T) {
 	t.Parallel()
@@ -127,7 +127,7 @@ func TestDocumentedMetrics(t *testing.T) {
 			}
 		}
 	}
-	const path = "../../../docs/METRICS.md"
+	const path = "../../../docs/reference/metrics.md"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)

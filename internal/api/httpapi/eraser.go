@@ -20,7 +20,7 @@ func (a *api) eraserRoutes() []route {
 			query:   previewQuery, body: eraseLabelSchema{}, answer: service.ErasedEverywhere{}, status: 200, scope: toErase,
 			serve: a.erasing(a.eraseEverywhere), preview: a.erasing(a.previewEverywhere)},
 		{method: http.MethodGet, path: "/v1/erasures", name: "report-label",
-			summary: "Show how far the erasure of a label is in the whole cluster; see docs/ERASURE-REPORT.md",
+			summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure-report.md",
 			query:   []string{"label"}, answer: service.LabelReport{}, status: 200, scope: toErase, serve: a.erasing(a.reportLabel)},
 	}
 }

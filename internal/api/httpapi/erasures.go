@@ -14,7 +14,7 @@ func (a *api) erasureReportRoutes() []route {
 			summary: "List erasures, the latest first and at most 64, and say whether all nodes have finished them",
 			query:   []string{"session", "label", "limit", "after"}, answer: service.ErasuresPage{}, status: 200, scope: toErase, serve: a.listErasures},
 		{method: http.MethodGet, path: spacePath + "/erasures/{erasure}", name: "get-erasure",
-			summary: "Show which nodes and regions have finished an erasure; see docs/ERASURE-REPORT.md",
+			summary: "Show which nodes and regions have finished an erasure; see docs/secure/erasure-report.md",
 			answer:  service.ErasureReport{}, status: 200, scope: toErase, serve: a.getErasure},
 	}
 }

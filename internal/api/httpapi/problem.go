@@ -21,7 +21,7 @@ import (
 // Problem is the body of every error answer (RFC 9457). Code is stable and
 // what programs go by; Title belongs to the code; Detail is for people.
 type Problem struct {
-	Type   string   `json:"type" doc:"docs/API.md lists the codes"`
+	Type   string   `json:"type" doc:"docs/develop/sessions.md lists the codes"`
 	Title  string   `json:"title"`
 	Status int      `json:"status"`
 	Detail string   `json:"detail,omitempty"`
@@ -45,14 +45,14 @@ func (p *Problem) Error() string {
 	return p.Title + ": " + p.Detail
 }
 
-// problemKind is one row of the table of codes in docs/API.md.
+// problemKind is one row of the table of codes in docs/develop/sessions.md.
 type problemKind struct {
 	status int
 	code   string
 	title  string
 }
 
-// The codes. A test keeps this table and the one in docs/API.md equal.
+// The codes. A test keeps this table and the one in docs/develop/sessions.md equal.
 var kinds = []problemKind{
 	{400, "malformed_json", "body is not JSON"},
 	{400, "invalid_utf8", "text is not UTF-8"},

@@ -25,7 +25,7 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// badInput is one input that is refused. The first of each code is its example in docs/API.md.
+// badInput is one input that is refused. The first of each code is its example in docs/develop/sessions.md.
 type badInput struct {
 	input  string
 	status int
@@ -435,11 +435,11 @@ func TestRefusalMembers(t *testing.T) {
 	}
 }
 
-// TestDocumentedTables keeps the tables of docs/API.md equal to the code.
+// TestDocumentedTables keeps the tables of docs/develop/sessions.md equal to the code.
 // UPDATE=1 writes them.
 func TestDocumentedTables(t *testing.T) {
 	t.Parallel()
-	const path = "../../../docs/API.md"
+	const path = "../../../docs/develop/sessions.md"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -457,7 +457,7 @@ func TestDocumentedTables(t *testing.T) {
 		return
 	}
 	if !bytes.Equal(text, want) {
-		t.Errorf("the tables of docs/API.md differ from the code; run UPDATE=1 go test ./internal/api/httpapi and read the change")
+		t.Errorf("the tables of docs/develop/sessions.md differ from the code; run UPDATE=1 go test ./internal/api/httpapi and read the change")
 	}
 }
 
@@ -468,7 +468,7 @@ func splice(t *testing.T, text []byte, name, table string) []byte {
 	before, rest, ok1 := bytes.Cut(text, begin)
 	_, after, ok2 := bytes.Cut(rest, end)
 	if !ok1 || !ok2 {
-		t.Fatalf("docs/API.md: no place for the table %q", name)
+		t.Fatalf("docs/develop/sessions.md: no place for the table %q", name)
 	}
 	return bytes.Join([][]byte{before, begin, []byte(table), end, after}, nil)
 }

@@ -141,7 +141,7 @@ func TestExamplesOfTheManual(t *testing.T) {
 				"urn:zitadel:iam:org:project:PROJECT-ID:roles": claims{"shop-42-staff": claims{"201": "acme.zitadel.cloud"}}}, store, ""},
 		},
 	}
-	page, err := os.ReadFile("../../../docs/IDENTITY.md")
+	page, err := os.ReadFile("../../../docs/secure/identity-providers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // This file has all private functions and fields of the NATS server that causeway uses. They serve compaction, which
-// the public API cannot do; docs/DEPENDENCIES.md says why.
+// the public API cannot do; docs/internals/dependencies.md says why.
 //
 // HAZARD: the compiler checks neither these signatures nor the names of the fields. The trial in trial.go must use each.
 

@@ -16,7 +16,7 @@ import (
 const MaxDepth = 2 * session.MaxJSONDepth
 
 // ErrForm says that a file holds no conversations in a form that is known.
-var ErrForm = errors.New("no conversation in a form that is known; docs/FORMAT.md lists them")
+var ErrForm = errors.New("no conversation in a form that is known; docs/develop/import-export.md lists them")
 
 // Parse reads one conversation, in causeway's format or in that of another program. name is the
 // id for a conversation that has none. See also [Conversation.Incomplete].

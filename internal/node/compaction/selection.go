@@ -9,7 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/session"
 )
 
-// The first letters of the keys whose records can hold something of a person; see docs/STORAGE.md. The other records
+// The first letters of the keys whose records can hold something of a person; see docs/internals/storage.md. The other records
 // have only names, times, numbers and hashes of ops, which an erasure leaves readable.
 const (
 	opKinds      = "ho"  // keys that go on with the space and a place in a feed

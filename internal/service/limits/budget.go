@@ -2,7 +2,7 @@
 //
 // Every way into a node reserves from one [Budget] the bytes that it keeps for a client.
 // Other limits are constants of the packages that enforce them; the tests of this package
-// make the tables of docs/LIMITS.md from those constants.
+// make the tables of docs/reference/limits.md from those constants.
 package limits
 
 import (

@@ -126,9 +126,9 @@ func span(d time.Duration) string {
 	return d.String()
 }
 
-const page = "../../../docs/LIMITS.md"
+const page = "../../../docs/reference/limits.md"
 
-// TestDocumentedLimits keeps the table of docs/LIMITS.md equal to the code. UPDATE=1 writes it.
+// TestDocumentedLimits keeps the table of docs/reference/limits.md equal to the code. UPDATE=1 writes it.
 func TestDocumentedLimits(t *testing.T) {
 	var b strings.Builder
 	b.WriteString("| input | limit | past the limit |\n|---|---|---|\n")

@@ -4,7 +4,7 @@
 //
 // The workarounds use private parts of Badger, ristretto and x/sys. [Open] accepts any versions of these modules that
 // pass a trial on a scratch database (trial.go). The trial cannot make a disk fail, so for the messages of entry 3 a
-// test reads Badger's source. docs/DEPENDENCIES.md says how to update a module.
+// test reads Badger's source. docs/internals/dependencies.md says how to update a module.
 //
 // # Removing bytes
 //

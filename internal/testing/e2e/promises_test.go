@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestPromisesHaveTests: each promise of docs/GUARANTEES.md stands in promises.txt, with tests that are there.
+// TestPromisesHaveTests: each promise of docs/start/guarantees.md stands in promises.txt, with tests that are there.
 // Which scenarios are there is held by package scenario.
 func TestPromisesHaveTests(t *testing.T) {
 	t.Parallel()
@@ -43,7 +43,7 @@ func TestPromisesHaveTests(t *testing.T) {
 		}
 	}
 	if !slices.Equal(promised, listed) || len(listed) == 0 {
-		t.Errorf("docs/GUARANTEES.md promises\n%s\npromises.txt has\n%s", strings.Join(promised, "\n"), strings.Join(listed, "\n"))
+		t.Errorf("docs/start/guarantees.md promises\n%s\npromises.txt has\n%s", strings.Join(promised, "\n"), strings.Join(listed, "\n"))
 	}
 	for _, promise := range listed {
 		if tests[promise] == 0 {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// architecture returns the module's files and the text of docs/ARCHITECTURE.md.
+// architecture returns the module's files and the text of docs/internals/architecture.md.
 func architecture(t *testing.T) (fs.FS, string) {
 	t.Helper()
 	root, err := moduleRoot()
@@ -18,7 +18,7 @@ func architecture(t *testing.T) (fs.FS, string) {
 		t.Fatal(err)
 	}
 	module := os.DirFS(root)
-	page, err := fs.ReadFile(module, "docs/ARCHITECTURE.md")
+	page, err := fs.ReadFile(module, "docs/internals/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestTreeOfArchitecture(t *testing.T) {
 			return fs.SkipDir
 		case strings.HasSuffix(name, ".go") && !listed[dir]:
 			listed[dir] = true
-			t.Errorf("the tree in docs/ARCHITECTURE.md has no line for %s", dir)
+			t.Errorf("the tree in docs/internals/architecture.md has no line for %s", dir)
 		}
 		return nil
 	})

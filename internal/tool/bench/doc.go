@@ -1,4 +1,4 @@
-// Command bench measures causeway. Run it in the root of the module; docs/BENCHMARKS.md describes the method.
+// Command bench measures causeway. Run it in the root of the module; docs/reference/benchmarks.md describes the method.
 //
 //	go run ./internal/tool/bench                    the comparison with Redis and PostgreSQL
 //	go run ./internal/tool/bench -write             the same, written into the manual

@@ -9,7 +9,7 @@ import (
 
 // What -write changes, from the root of the module.
 const (
-	tablePage         = "docs/BENCHMARKS.md"
+	tablePage         = "docs/reference/benchmarks.md"
 	chartFile         = "docs/images/latency.svg"
 	sessionsChartFile = "docs/images/sessions.svg"
 
@@ -18,7 +18,7 @@ const (
 )
 
 // headlinePages quote the table.
-func headlinePages() []string { return []string{"README.md", "docs/COMPARISON.md"} }
+func headlinePages() []string { return []string{"README.md", "docs/start/comparison.md"} }
 
 // cutPage reads a page and cuts it at its markers.
 func cutPage(file string) (before, block, after string, err error) {

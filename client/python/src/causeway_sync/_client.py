@@ -121,7 +121,7 @@ class Client:
         """Calls the handler, in a thread, for each question in a space that no other agent answers.
 
         The answer is the string that the handler returns, or else what it gave to ``turn.write``. The call returns
-        when ``stop`` is set. docs/SERVING.md has the rules and the options.
+        when ``stop`` is set. docs/develop/serving.md has the rules and the options.
         """
         from ._async_client import AsyncClient  # that module imports this one
 

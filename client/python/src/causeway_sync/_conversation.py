@@ -1,4 +1,4 @@
-"""Answers the open questions of one conversation, or stands by while another agent does. See docs/SERVING.md."""
+"""Answers the open questions of one conversation, or stands by while another agent does. See docs/develop/serving.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Answers the turns of `serve` with a compiled graph: see docs/SERVING.md."""
+"""Answers the turns of `serve` with a compiled graph: see docs/develop/serving.md."""
 
 from __future__ import annotations
 

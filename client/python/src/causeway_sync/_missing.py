@@ -1,4 +1,4 @@
-"""Recognizes what a node has sent without one of its large values. See docs/MISSING.md."""
+"""Recognizes what a node has sent without one of its large values. See docs/develop/files.md."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The request and the answer of a search. docs/SEARCH.md has the rules."""
+"""The request and the answer of a search. docs/develop/search.md has the rules."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Finds the conversations of a space that may need an answer, and gives each a task. See docs/SERVING.md."""
+"""Finds the conversations of a space that may need an answer, and gives each a task. See docs/develop/serving.md."""
 
 from __future__ import annotations
 

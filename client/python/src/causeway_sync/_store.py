@@ -1,4 +1,4 @@
-"""The store of LangGraph: see client/python/langgraph-store.md."""
+"""The store of LangGraph: see docs/integrate/memory.md."""
 
 from __future__ import annotations
 

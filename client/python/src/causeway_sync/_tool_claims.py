@@ -1,4 +1,4 @@
-"""Claims a tool call of a graph before it runs, so that it runs once: see client/python/langgraph.md."""
+"""Claims a tool call of a graph before it runs, so that it runs once: see docs/integrate/langgraph.md."""
 
 from __future__ import annotations
 

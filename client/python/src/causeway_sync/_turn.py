@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class ServeOptions(TypedDict, total=False):
-    """docs/SERVING.md describes the options. Times are in seconds."""
+    """docs/develop/serving.md describes the options. Times are in seconds."""
 
     space: str
     name: str

@@ -1,4 +1,4 @@
-"""What nodes take and give. docs/API.md says what the members mean."""
+"""What nodes take and give. docs/develop/sessions.md says what the members mean."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ function matches(pattern, name) {
 }
 
 /**
- * The rules are those of "Rights" in docs/API.md.
+ * The rules are those of "Rights" in docs/develop/sessions.md.
  * @param {{ scope?: string, say?: string[] }} identity the answer of /v1/identity; it has no scope where no token is needed
  * @param {string} space
  */

@@ -1,7 +1,7 @@
 // Package metrics gives a node's metrics to Prometheus.
 //
 // Requests are counted as they are answered (requests.go). All other metrics of causeway are read from a [Snapshot] at
-// each scrape (snapshot.go), so that they cost nothing in between. docs/METRICS.md is generated from a node's answer.
+// each scrape (snapshot.go), so that they cost nothing in between. docs/reference/metrics.md is generated from a node's answer.
 package metrics
 
 import (

@@ -1,5 +1,5 @@
 // Package limitstest measures what a parser costs at its usual input, at ten times that, and
-// past its limit. docs/LIMITS.md has the results.
+// past its limit. docs/reference/limits.md has the results.
 package limitstest
 
 import (

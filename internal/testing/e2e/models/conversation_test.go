@@ -22,7 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
 )
 
-// talk is a conversation of an agent that runs the loop of docs/MODELS.md.
+// talk is a conversation of an agent that runs the loop of docs/develop/models.md.
 type talk struct {
 	t     *testing.T
 	id    string

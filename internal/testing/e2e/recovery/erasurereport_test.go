@@ -208,7 +208,7 @@ func TestErasureReachesARestoredCore(t *testing.T) {
 	awaitReport(t, c.CoreURL, id, "finished finished", adminsOf(t, c))
 	c.Core.End(t)
 	restoreOver(t, c.CoreConfig.Data, copied)
-	opens := time.Now().Add(15 * time.Second) // see docs/BACKUP.md
+	opens := time.Now().Add(15 * time.Second) // see docs/operate/backup.md
 	c.StartCore()
 	e2etest.AwaitErased(t, c.CoreURL+shopSpace+"/sessions/a/messages", opens)
 	awaitReport(t, c.CoreURL, id, "pending finished", nil) // the core has asked for the statement
