@@ -63,7 +63,7 @@ ROUNDS  ?= 5
 quick test stress: export RAPID_SEED ?= 1
 
 quick:
-	$(SHIPPED) $(GO) test ./vclock ./clocksync ./conflict/... ./session ./protocol/... ./internal/format/... ./internal/sync/... ./internal/region \
+	$(SHIPPED) $(GO) test ./vclock ./clocksync ./conflict/... ./session/... ./internal/session/... ./protocol/... ./internal/format/... ./internal/sync/... ./internal/region \
 	  ./internal/rollout/... ./internal/store/journal ./internal/service ./internal/service/intake ./internal/auth/token ./internal/auth/trust
 	$(SHIPPED) $(GO) test -run '^Test(Direction|FoundSeeds|CutLinkConverges)$$' ./internal/testing/purity ./sim ./internal/testing/e2e
 

@@ -3,7 +3,7 @@ package protocol
 import (
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/wire"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -1,6 +1,6 @@
 package sim
 
-import "github.com/causeway-sync/causeway/session"
+import "github.com/causeway-sync/causeway/internal/session"
 
 // address finds the session that a request is about. A client names it, and stays with
 // the one that he knows, by the version that he sends, until he is told that it is over.

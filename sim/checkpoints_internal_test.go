@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // A core node below its reserve writes no checkpoint. It writes it when there is room, although nothing has changed since.

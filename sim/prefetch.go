@@ -5,10 +5,10 @@ import (
 	"math"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // prefetchHost implements [loop.PrefetchHost] for one run of an edge. The disk has room for all files, and evicts none.

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Files cross between regions in one step, whenever the network lets them. The shipped code decides what waits for them:

@@ -1,9 +1,9 @@
 package sim
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // releasing acts as an operator who releases the ops that still wait when all nodes hold the same ops. Few runs last

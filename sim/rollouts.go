@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // rolloutName is the rollout of which people start new versions, see [Plan.Rollouts]. The checkers know nothing of it.

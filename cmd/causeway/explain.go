@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // sessionExplain shows why each message stands where it does.

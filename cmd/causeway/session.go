@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func runSession(ctx context.Context, args []string, std streams) error {

@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // table prints rows in columns.

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // messagesAsStored is [Node.Messages] under [service.WithAsStored].

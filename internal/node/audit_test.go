@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // The first start after an upgrade reports ops that were repaired before. A sound store and later starts report none.

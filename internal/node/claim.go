@@ -5,8 +5,8 @@ import (
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/node/largevalue"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Tool implements [service.Service].

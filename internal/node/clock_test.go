@@ -17,9 +17,9 @@ import (
 	"github.com/causeway-sync/causeway/internal/node"
 	"github.com/causeway-sync/causeway/internal/node/clock"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/testing/ntptest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // machine is a computer with clocks that the test sets. In a bubble of synctest

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/node/freeable"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func TestFreeableCountsOnlySessionsThatAreOver(t *testing.T) {

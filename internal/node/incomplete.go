@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // maxIncomplete bounds the incomplete sessions that the node names. The guard picks those that a client may read.

@@ -5,9 +5,9 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // runMigrations runs the migrations that are due in the background, while the node serves its clients.

@@ -2,7 +2,7 @@ package node
 
 import (
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Locate implements [service.Service].

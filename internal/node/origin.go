@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrWrongNode says that the data directory belongs to another node or cluster.

@@ -4,10 +4,10 @@ import (
 	"context"
 	"log/slog"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func (s *Sync) ask(ctx context.Context, a protocol.AskSubject) protocol.EdgeInput {

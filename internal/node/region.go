@@ -5,9 +5,9 @@ import (
 	"log/slog"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Regions is what a node needs to know about the regions of its cluster. An edge and a core node each have their own.

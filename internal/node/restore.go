@@ -4,10 +4,10 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/node/restored"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // openGate marks the spaces of a store that has come from a backup, and has the gate read the marks. It runs before the

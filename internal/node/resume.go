@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync/source"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // linuxHardwareClock is the file in which Linux shows the hardware clock. Every user may read it, also in a container.

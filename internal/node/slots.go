@@ -5,7 +5,7 @@ import (
 	"iter"
 	"runtime"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // slotRecords is how many records a read sees before it needs a slot, and between two looks

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // TestTextThatTakesLongToMerge reads and edits a text of two long branches that

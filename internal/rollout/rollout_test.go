@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 const name = "default/rollout:prompt"

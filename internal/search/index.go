@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Records are made in three steps, so that the committer never waits for texts to be folded:

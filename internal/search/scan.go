@@ -3,7 +3,7 @@ package search
 import (
 	"errors"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Stale names a session whose records should be brought up to date.

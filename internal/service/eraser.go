@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Eraser is what a node offers around erasures, beside the writes that erase.

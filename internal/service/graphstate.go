@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // The LangGraph adapters keep a thread's checkpoints in one member of the context. A checkpoint decides what a model is

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func TestGraphStateNeedsItsRole(t *testing.T) {

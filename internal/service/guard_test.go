@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // absentNode panics when one of its methods is called.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // GuardReader is the guard for a way in that reads the store itself, in a transaction on one space. It refuses the

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // claims returns the claims of ann, who may also write as her agents.

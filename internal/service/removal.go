@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Removal describes a command that removes or hides content, for the audit log.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Rollouts decides which versions applications use; see package rollout. Sessions are called by their ids.

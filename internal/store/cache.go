@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Bounds of the cache.

@@ -11,9 +11,9 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/badgerdb"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrValueFile says that [Store.Compact] had to leave a file on the disk, usually a damaged one. [Store.Rewrite] removes that file.

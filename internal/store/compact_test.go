@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // ofOwners selects the keys that begin with one of the names. A key's owner stands before its first dash.

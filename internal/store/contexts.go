@@ -5,8 +5,8 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Bounds of a context that is kept.

@@ -12,8 +12,8 @@ import (
 
 	badger "github.com/dgraph-io/badger/v4"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // copyBytes of records are copied in one step. Badger takes no commit during a step, but the journal does.

@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // childDir names the directory that this process, as a child, writes to.

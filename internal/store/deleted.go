@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // RenewTombstones writes a new tombstone for each deleted record whose old value Badger still has. The first release

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // drawn gives n records in the order of their keys, of a byte to 100 KB.

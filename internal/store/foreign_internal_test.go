@@ -9,9 +9,9 @@ import (
 	badger "github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // A process can end after it has opened the store and before the node has acted on Foreign.

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // writes are numbered writes by many callers.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/disk"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // TestRunsAgainWithoutWhatWasNotWritten: a write runs while the one before it is committed, and

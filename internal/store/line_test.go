@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/run/inorder"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // TestUpdatesInALine: writes that stand in a line are made in its order,

@@ -1,6 +1,6 @@
 package store
 
-import "github.com/causeway-sync/causeway/session"
+import "github.com/causeway-sync/causeway/internal/session"
 
 // Prepare is [Store.Update] for a store whose committer does not run yet: what a node must settle
 // before it starts. As in class [Bulk], the size has no limit. Afterwards it returns [ErrRunning].

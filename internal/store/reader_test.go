@@ -6,8 +6,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Each commit adds a key and counts it. A view sees as many keys as its count says and not the next one, also if that

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Scrubbed is what a scrub has read.

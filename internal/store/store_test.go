@@ -10,9 +10,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/storetest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // running is an open store with its Run.

@@ -3,10 +3,10 @@ package drive_test
 import (
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/drive"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestVote(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"iter"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // scanCounting also counts how many scans begin.

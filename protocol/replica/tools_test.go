@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // What is made again after a fork keeps tying results to calls and outcomes to

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/sim/check"
 	"github.com/causeway-sync/causeway/sim/observe"
 )
@@ -14,7 +14,7 @@ import (
 // Each kind of op is known, by its name in package session and in a list of changes.
 func TestEveryKindIsKnown(t *testing.T) {
 	t.Parallel()
-	golden, err := os.ReadFile("../../session/testdata/ops.golden") // has an op of each kind
+	golden, err := os.ReadFile("../../internal/session/testdata/ops.golden") // has an op of each kind
 	if err != nil {
 		t.Fatal(err)
 	}

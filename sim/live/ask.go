@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // requestTimeout is how long a client waits for an answer before it gives up.

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/sim/check"
 )
 

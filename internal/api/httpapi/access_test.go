@@ -17,8 +17,8 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // tokens are those of a cluster "acme" with one key. Their clock stands.

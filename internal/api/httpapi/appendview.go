@@ -13,7 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // appendQuery are the parameters of an append. All after the first two describe the view.

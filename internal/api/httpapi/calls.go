@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // routes are all calls, in the order of the API description.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // The types below only describe bodies.

@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func (a *api) eraserRoutes() []route {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func (a *api) erasureReportRoutes() []route {

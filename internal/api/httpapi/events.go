@@ -10,8 +10,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // events follows a session or a space as Server-Sent Events.

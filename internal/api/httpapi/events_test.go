@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // event is a Server-Sent Event.

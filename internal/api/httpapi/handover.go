@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // headerBehind tells that the node does not have yet what the client saw elsewhere.

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // No call that denies a session at a node which has everything does so at a node that is behind.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // The node keeps values that are too large for an op in files. This file has what the API adds: how large requests may

@@ -10,7 +10,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // What one call looks at when it searches; then it gives the page that it has, and where to go on.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // marking decides whether a read marks an item whose large value is missing, or fails with file_away. It is for the

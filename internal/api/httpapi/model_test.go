@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // What a model's API gave is stored as it is, and comes back with each member.

@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Headers of the contract, in canonical form.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/search"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // The API description names its schemas by these types.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // told is a message of the server.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // ErrClientGone says that an answer could not be written. Nothing more is to be sent.

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // A message that the endpoint writes has an id like msg_cwKEY. Clients get that id with the session behind it, so that an

@@ -12,7 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/closing"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // readItems checks the items of a request and returns them as messages, whose ids follow from key. raw may be absent.

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // runKey names the run of a response.

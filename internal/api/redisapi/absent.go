@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // errUnjudged ends a transaction without effect, so that sessions can be fetched before it is tried again.

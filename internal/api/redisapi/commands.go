@@ -3,7 +3,7 @@ package redisapi
 import (
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // command is carried out in a transaction, perhaps more than once.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Most keys are alone in their session, and the session's deadline is theirs. Where keys share a session, the

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // text is the value of a field; nil if there is none.

@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/auth/token"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func (t *txn) kind(key []byte) (string, *held, error) {

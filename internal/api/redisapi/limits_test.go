@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/limits"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestGuests(t *testing.T) {

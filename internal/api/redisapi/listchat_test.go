@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Each key shows a turn with tool calls in the form and the order of its framework, whoever wrote the turn.

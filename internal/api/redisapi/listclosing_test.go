@@ -3,7 +3,7 @@ package redisapi
 import (
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 func TestListSkipsClosingMessages(t *testing.T) {

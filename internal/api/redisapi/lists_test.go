@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/redislist"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // countedTx counts the records that are read, also those that a write reads.

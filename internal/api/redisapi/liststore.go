@@ -7,7 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
 	"github.com/causeway-sync/causeway/internal/format/redislist"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // keyList is the list of a key as it was when a command opened it. Its methods read and write the messages.

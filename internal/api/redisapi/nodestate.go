@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Nodes keep state of their own in sessions, and a key may have the name of such a session. No command may destroy

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/format/redislist"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // place is where a key lives.

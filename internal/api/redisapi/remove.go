@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // kept is how long the empty session stays of which a key was deleted: what other sites wrote

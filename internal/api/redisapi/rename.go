@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"strings"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // snapshot is all that a key holds.

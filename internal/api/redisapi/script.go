@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/luascript"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Limits of scripts, beside those of package luascript.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"iter"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // One command of a script, such as KEYS or LRANGE, may take longer than the whole script is allowed. So a command

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // sight is what commands go by in what is held of a session.

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/internal/region"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Bounds of tokens.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Right is what a token allows in a place. Each includes those before it.

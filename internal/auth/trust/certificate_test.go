@@ -15,9 +15,9 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
 	"github.com/causeway-sync/causeway/protocol/peers"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestPure(t *testing.T) { purity.Check(t) }

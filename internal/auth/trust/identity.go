@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/region"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/peers"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Every stands for all spaces.

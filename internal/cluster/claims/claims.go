@@ -9,9 +9,9 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/cluster/bus"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Conversation is one conversation of a file. Of what a file does not say the zero

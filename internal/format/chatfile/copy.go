@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // keptElsewhere are members of a message as the API shows it that stand elsewhere in a

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/rawjson"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // MaxDepth bounds the nesting of a conversation: twice what a node takes of a value.

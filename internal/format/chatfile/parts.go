@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Bounds of a part. Turns without an id are named by how they fall into batches of these

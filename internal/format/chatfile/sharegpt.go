@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // fromShareGPT reads {"conversations": [{"from": "human", "value": "…"}, …]}, with "system"

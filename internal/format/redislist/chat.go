@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Reader says in which form a key shows the messages of its session.

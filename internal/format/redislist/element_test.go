@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestPure(t *testing.T) { purity.Check(t) }

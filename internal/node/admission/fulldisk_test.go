@@ -3,8 +3,8 @@ package admission
 import (
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestOnlyPatchesThatRemovePassTheReserve(t *testing.T) {

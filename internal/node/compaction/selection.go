@@ -3,10 +3,10 @@ package compaction
 import (
 	"bytes"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // The first letters of the keys whose records can hold something of a person; see docs/internals/storage.md. The other records

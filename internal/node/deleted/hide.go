@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"iter"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // hiding is a reader without the records of deleted spaces.

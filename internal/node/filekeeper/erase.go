@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Erase durably removes what an erased session has on the disk: files, parts, uploads and damaged copies. A forgotten

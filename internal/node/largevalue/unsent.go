@@ -2,8 +2,8 @@ package largevalue
 
 import (
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/golang-lru/simplelru"
 
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // maxSessions bounds the memory to about 10 MB. A session is needed only from its view to its answer.

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/causeway-sync/causeway/internal/node/deleted"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Spaces is of how many spaces a node keeps the front of the list by activity, some 200 KB each.

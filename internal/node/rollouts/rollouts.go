@@ -18,8 +18,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Node is what a [Manager] needs of the node. A rollout is a session, which it reads and writes as a client does.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/search"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 const (

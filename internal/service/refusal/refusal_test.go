@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/purity"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestPure(t *testing.T) { purity.Check(t) }

@@ -11,13 +11,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/store/inventory"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // ErrOccupied says that a directory has a store.

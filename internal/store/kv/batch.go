@@ -6,7 +6,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Errors that a [Batch] gives.

@@ -1,6 +1,6 @@
 package kv
 
-import "github.com/causeway-sync/causeway/session"
+import "github.com/causeway-sync/causeway/internal/session"
 
 // Overlay puts pending writes over the entries of a scan.
 type Overlay struct {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Scan is described at [session.Reader]. Its cost follows the entries that it yields, however many writes are pending.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // counted is a base that counts the entries that its scans give.

@@ -7,8 +7,8 @@ import (
 	"maps"
 	"math/rand/v2"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/kv"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Errors that writes give.

@@ -1,8 +1,8 @@
 package migrate
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // indexLabels builds the index of sessions by label, in transactions of bounded size. The first release did not keep

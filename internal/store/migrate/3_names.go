@@ -1,8 +1,8 @@
 package migrate
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // hasNames reports whether the index of names is complete. [loop.Upgrade] writes the marker.

@@ -1,10 +1,10 @@
 package migrate
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate/resurrected"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // audited reports whether no audit is due. The marker, n/audit, is set while one is.

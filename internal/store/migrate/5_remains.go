@@ -1,8 +1,8 @@
 package migrate
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // noteRemains has the node compact its store if any op was emptied or folded. Earlier releases deleted the records of an

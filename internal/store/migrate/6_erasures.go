@@ -2,7 +2,7 @@ package migrate
 
 import (
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 const erasuresNumber = 6

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/erasureindex"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

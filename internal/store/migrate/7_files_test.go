@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 

@@ -13,7 +13,7 @@
 // the simulator runs [AtStart] as a node does.
 package migrate
 
-import "github.com/causeway-sync/causeway/session"
+import "github.com/causeway-sync/causeway/internal/session"
 
 // all lists the migrations. Those of the start run in this order, and then those of the background.
 var all = list{

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 const indexBatch = 1024 // op records in one read

@@ -7,8 +7,8 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // recordKey holds the numbers of the migrations that have finished, rising, each as a varint.

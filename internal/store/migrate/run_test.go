@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // rig runs a list of migrations over a store in memory, and notes which of them ran.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // bench keeps named results in the cache of a disk.

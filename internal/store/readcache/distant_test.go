@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // sayAt appends messages at a time, in milliseconds after the site's start. The first one replies to parent, unless that is empty.

@@ -17,10 +17,10 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
 	"github.com/causeway-sync/causeway/internal/testing/seedtest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Whatever has happened to a session, a read with the cache returns the same bytes as a read without.

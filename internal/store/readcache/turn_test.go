@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/format/redislist"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // countingReader counts the lookups in a store, and the records that scans find.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/causeway-sync/causeway/internal/format/memo"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // View reads one snapshot of the store, and notes the records from which a result is computed. It belongs to one goroutine.

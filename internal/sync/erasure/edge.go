@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Edge is what a core node keeps of one edge.

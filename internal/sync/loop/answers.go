@@ -8,8 +8,8 @@ import (
 
 	"github.com/klauspost/compress/s2"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // The first answer under an idempotency key is kept for retries, if it shows the session. A small write changes little of

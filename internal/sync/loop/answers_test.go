@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/memstore"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestKeptAnswersAreSmallAndExact(t *testing.T) {

@@ -3,8 +3,8 @@ package loop
 import (
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // slotTries is how often an arbiter tries to take a slot that others take at the same time.

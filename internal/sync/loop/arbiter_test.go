@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // emptySlots is a core node whose claim stream has no claims, as when they have expired.

@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // sharedSpace gives a core store in whose space so many edges have written, and the attach of one that has it all.

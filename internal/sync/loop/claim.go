@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // ClaimSlot is the subject of a call's slot in the core's claim stream. While the core can be reached, the executor that

@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"errors"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Digest answers a DigestAsk; the caller adds its name. A session that is not held

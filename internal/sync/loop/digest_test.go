@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func (p *peer) ask(ask protocol.DigestAsk) (d protocol.Digest) {

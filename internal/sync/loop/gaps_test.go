@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 func TestGapsJudge(t *testing.T) {

@@ -3,9 +3,9 @@ package loop
 import (
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // HeldUp keeps what is to be made again, see [Reissue], and could not be yet: a damaged

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Ingested is called with what became of frames: by index what was taken, and why one was

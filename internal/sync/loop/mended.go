@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // MendWait is how long what a client asked for waits until a damaged record is repaired.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/format/fileindex"
 	"github.com/causeway-sync/causeway/internal/format/large"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // fileSite is an edge with a Prefetch, and the files of its core, in virtual time. A part takes 10 ms.

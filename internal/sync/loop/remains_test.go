@@ -6,7 +6,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // compact does to the records what a sweep and a compaction do. It calls meanwhile before the notes are cleared.

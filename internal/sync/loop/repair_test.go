@@ -8,9 +8,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // mender is a store whose repairs are listed. Another node answers, or nobody.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // An edge tells the core what has changed, and says now and then that nothing has.

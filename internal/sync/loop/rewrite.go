@@ -1,9 +1,9 @@
 package loop
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Rewrite changes under which origin the node writes, or what feeds hold, in one commit.

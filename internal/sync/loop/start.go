@@ -3,9 +3,9 @@ package loop
 import (
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/syncconfig"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Start begins a run of a node over what its store holds.

@@ -3,9 +3,9 @@ package loop
 import (
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // TestStranded: two copies of an edge write different ops under one number, in two sessions. What another node

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // An erased session can have ops outside its log, which [session.Purge] does not reach: those in the

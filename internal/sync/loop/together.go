@@ -1,8 +1,8 @@
 package loop
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Together carries out several commands of a client in one commit: all or none.

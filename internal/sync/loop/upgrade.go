@@ -4,9 +4,9 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // namesKey says that the sessions of each name are noted, see [session.NoteNames].

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/service/refusal"
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/ahead"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // aheadWait is how long a request waits for more of a session of which the store has something. One of which it has

@@ -1,8 +1,8 @@
 package loop
 
 import (
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // turn has the machine go elsewhere, or carry other spaces, if it is time to; false if

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // This file decides when an op stops waiting for its causes. Waits are timed by the monotonic clock.

@@ -3,8 +3,8 @@ package loop
 import (
 	"fmt"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // winners looks for conflicts that are [session.Misranked]. A node cannot mend them: ops do not change, and every

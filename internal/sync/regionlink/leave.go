@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // A space that is stored here and no longer placed here has moved. The links go on sending it to its regions. Each core

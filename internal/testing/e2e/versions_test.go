@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/testing/e2e/e2etest"
-	"github.com/causeway-sync/causeway/session"
 )
 
 const spaceURL = "/v1/spaces/default"

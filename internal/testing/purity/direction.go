@@ -22,7 +22,7 @@ var layers = []struct {
 	name    string
 	folders []string
 }{
-	{"model", []string{"vclock", "clocksync", "conflict", "session", "protocol", "client", "internal/format", "internal/rollout", "internal/region",
+	{"model", []string{"vclock", "clocksync", "conflict", "session", "internal/session", "protocol", "client", "internal/format", "internal/rollout", "internal/region",
 		"internal/sync/limits", "internal/search"}},
 	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run",
 		"internal/testing/need"}},
@@ -37,7 +37,7 @@ var apart = [][]string{{"internal/node", "internal/api"}, {"edge", "core", "sim"
 
 // pure names the packages that do no IO. They import only each other.
 var pure = []string{
-	"vclock", "clocksync", "conflict", "conflict/text", "session", "sim/netem",
+	"vclock", "clocksync", "conflict", "conflict/text", "session", "internal/session", "sim/netem",
 	"protocol", "protocol/live", "protocol/peers", "protocol/replica", "protocol/drive",
 	"internal/format/chatfile", "internal/format/large", "internal/format/modelapi", "internal/format/rawjson",
 	"internal/format/memo", "internal/format/redislist", "internal/format/wire", "internal/format/erasureindex", "internal/format/fileindex",

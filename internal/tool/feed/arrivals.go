@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/client"
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // A change whose large value the node lacks is sent with a placeholder. The feed stores such changes with its position,

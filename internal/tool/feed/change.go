@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // Change is one change as a sink gets it.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/session"
+	"github.com/causeway-sync/causeway/internal/session"
 )
 
 // The hashes are those of the tests of Kafka's own clients. Released versions chose partitions by them too.

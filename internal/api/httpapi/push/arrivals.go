@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
-	"github.com/causeway-sync/causeway/session"
 )
 
 // Each subscription remembers the incomplete changes that its client got, and looks for their files from time to time.
