@@ -12,6 +12,8 @@ import (
 	"sync"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/admin"
 	"github.com/causeway-sync/causeway/internal/api/mcpserver"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
@@ -37,8 +39,8 @@ type AccessConfig struct {
 	TLS          TLSConfig
 	Secrets      *secret.Reader // nil: reads files only
 	Tokens       authn.Config
-	Audit        string             // file; empty: none
-	Administer   httpapi.Administer // nil: the node does not answer for the cluster's nodes
+	Audit        string           // file; empty: none
+	Administer   admin.Administer // nil: the node does not answer for the cluster's nodes
 	AllowOrigins []string
 	Hosts        []string
 	Models       modelserver.Config
@@ -228,7 +230,7 @@ func (a *Access) newServer() *httpapi.Server {
 	o := httpapi.Options{Log: a.node.Log(), AllowOrigins: a.cfg.AllowOrigins, Hosts: a.cfg.Hosts, MaxClients: a.node.Admission().Clients(), Budget: a.node.Admission().Budget(), Agents: mcpserver.Handler, Files: a.node.Files(), Rollouts: a.node.Rollouts(), Traces: a.node.Traces(),
 		Backup: a.node.Backup, Increment: a.node.Increment,
 		Verify: a.node.Inventory().Verify, Serving: a.node.Serving, Erasures: a.node.Erasures, Eraser: a.node, Compact: a.node.Compact,
-		Identity: httpapi.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
+		Identity: admin.Identity{Cluster: a.node.Cluster(), Node: a.node.Name()}}
 	o.Audit, o.Models = a.audit, a.models
 	if own := a.own; own != nil {
 		o.Tokens, o.Administer = a.tokens, a.cfg.Administer
@@ -236,12 +238,12 @@ func (a *Access) newServer() *httpapi.Server {
 			m := own.Map()
 			return m != nil && m.Rule(space).Pinned
 		}
-		o.Identity = httpapi.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
+		o.Identity = admin.Identity{Cluster: own.Who.Cluster, Node: own.Who.Name, Root: trust.RootID(own.Root), Key: trust.KeyID(own.Chain[0])}
 		switch {
 		case a.cfg.Tokens.Require == authn.RequireAlways, a.web != nil:
-			o.Entry = httpapi.Holders
+			o.Entry = access.Holders
 		case a.beyond():
-			o.Entry = httpapi.Anybody
+			o.Entry = access.Anybody
 		}
 	}
 	return httpapi.NewServer(a.node, o)

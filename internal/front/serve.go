@@ -13,6 +13,7 @@ import (
 	"golang.org/x/net/netutil"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -61,7 +62,7 @@ func ServeAPI(ctx context.Context, srv *httpapi.Server, l net.Listener) error {
 func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 	base, stop := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
 	defer stop()
-	running := &http2Handlers{next: httpapi.Answering(nil, srv.Handler)}
+	running := &http2Handlers{next: exchange.Answering(nil, srv.Handler)}
 	srv.Handler = running
 	srv.BaseContext = func(net.Listener) context.Context { return base }
 	done := make(chan error, 1) // closed by nobody; takes the one result of Serve

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/admin"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -96,8 +98,8 @@ func forAgents(c *token.Claims) { c.Actors = []string{"agent-*"} }
 
 // closeTo has the fixture's node take nobody without a token.
 func (f *fixture) closeTo(k *tokens) {
-	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders,
-		Identity: httpapi.Identity{Cluster: "acme", Root: "7QX4-M2KD", Node: "till-7", Key: "3F7K-QD2M"}}).HTTP.Handler
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: access.Holders,
+		Identity: admin.Identity{Cluster: "acme", Root: "7QX4-M2KD", Node: "till-7", Key: "3F7K-QD2M"}}).HTTP.Handler
 }
 
 // with sends a request with a token to a node that takes nobody without one.
@@ -370,7 +372,7 @@ func TestTokenOverWebSocket(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		svc, k := newFixture(t).svc, newTokens()
-		p := serveWith(t, svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders})
+		p := serveWith(t, svc, httpapi.Options{Tokens: k, Entry: access.Holders})
 		s := p.socket(t, wsraw.Options{Header: http.Header{
 			"Sec-Websocket-Protocol": {"causeway, causeway.token." + k.of("write:default/s-1", customer)}}})
 		if got := s.Answer.Get("Sec-WebSocket-Protocol"); got != "causeway" {
@@ -412,7 +414,7 @@ func TestOneSubjectLeavesConnectionsToOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		k := newTokens()
-		p := serveWith(t, newFixture(t).svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, MaxClients: 8})
+		p := serveWith(t, newFixture(t).svc, httpapi.Options{Tokens: k, Entry: access.Holders, MaxClients: 8})
 		ann, bob := "Bearer "+k.of("read:default"), "Bearer "+k.of("read:default", func(c *token.Claims) { c.Subject = "bob" })
 		follow := func(bearer string, want int) *feed {
 			t.Helper()
@@ -440,7 +442,7 @@ func TestEventsEndWithToken(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		svc, k := newFixture(t).svc, newTokens()
-		p := serveWith(t, svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders})
+		p := serveWith(t, svc, httpapi.Options{Tokens: k, Entry: access.Holders})
 		r := request("GET", "http://node"+at("s-1", "events"), "", "Authorization", "Bearer "+k.of("read:default"))
 		r.RequestURI = ""
 		resp, err := p.client().Do(r)

@@ -1,14 +1,15 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"net/http"
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 )
@@ -25,13 +26,13 @@ const (
 func (a *api) admit(h http.Header, r *http.Request, space string) (ctx context.Context, leave func(), err error) {
 	class, ok := intake.ParseClass(r.Header.Get(headerPriority))
 	if !ok {
-		return nil, nil, problem("bad_header", "%s is %.40q, want live, import or backlog", headerPriority,
-			r.Header.Get(headerPriority)).at(headerPriority)
+		return nil, nil, problem.New("bad_header", "%s is %.40q, want live, import or backlog", headerPriority,
+			r.Header.Get(headerPriority)).At(headerPriority)
 	}
 	if a.gate == nil {
 		return r.Context(), func() {}, nil
 	}
-	leave, standings, err := a.gate.Admit(r.Context(), space, clientOf(r), class)
+	leave, standings, err := a.gate.Admit(r.Context(), space, access.ClientOf(r), class)
 	tellQuotas(h, standings)
 	if err != nil {
 		return nil, nil, err
@@ -42,7 +43,7 @@ func (a *api) admit(h http.Header, r *http.Request, space string) (ctx context.C
 // admitted is admit for a request over HTTP or from MCP. One that came over a WebSocket was
 // admitted there, in its turn.
 func (a *api) admitted(w http.ResponseWriter, r *http.Request) (*http.Request, func(), error) {
-	if rec, piped := w.(*recorder); piped && rec.admitted {
+	if rec, piped := w.(*exchange.Recorder); piped && rec.Admitted {
 		return r, func() {}, nil
 	}
 	ctx, leave, err := a.admit(w.Header(), r, r.PathValue("space"))
@@ -50,9 +51,9 @@ func (a *api) admitted(w http.ResponseWriter, r *http.Request) (*http.Request, f
 		a.holdBack(r.Context())
 		return r, func() {}, err
 	}
-	own := accountOf(w)
-	own.leave = leave
-	return r.WithContext(ctx), own.leavePlace, nil
+	own := exchange.AccountOf(w)
+	own.KeepPlace(leave)
+	return r.WithContext(ctx), own.LeavePlace, nil
 }
 
 // holdBack waits before a refusal if there are many; see [intake.Refusals].
@@ -71,19 +72,6 @@ func (a *api) holdBack(ctx context.Context) {
 	}
 }
 
-// clientOf names the client: by the subject of the token, or the actor, or the address without one.
-func clientOf(r *http.Request) string {
-	return intake.ClientOf(cmp.Or(subjectOf(r), r.Header.Get(headerActor)), r.RemoteAddr)
-}
-
-// subjectOf returns the subject of the request's token, or "" without one.
-func subjectOf(r *http.Request) string {
-	if who := whoOf(r); who != nil {
-		return who.Subject
-	}
-	return ""
-}
-
 // tellQuotas sets the headers of draft-ietf-httpapi-ratelimit-headers-10.
 func tellQuotas(h http.Header, standings []intake.Standing) {
 	if len(standings) == 0 {
@@ -91,12 +79,9 @@ func tellQuotas(h http.Header, standings []intake.Standing) {
 	}
 	var limits, policies []string
 	for _, s := range standings {
-		policies = append(policies, fmt.Sprintf("%q;q=%d;w=%d", s.Scope, s.Quota.Burst, wholeSeconds(s.Quota.Window())))
-		limits = append(limits, fmt.Sprintf("%q;r=%d;t=%d", s.Scope, s.Remaining, wholeSeconds(s.Reset)))
+		policies = append(policies, fmt.Sprintf("%q;q=%d;w=%d", s.Scope, s.Quota.Burst, problem.WholeSeconds(s.Quota.Window())))
+		limits = append(limits, fmt.Sprintf("%q;r=%d;t=%d", s.Scope, s.Remaining, problem.WholeSeconds(s.Reset)))
 	}
 	h.Set(headerPolicy, strings.Join(policies, ", "))
 	h.Set(headerLimit, strings.Join(limits, ", "))
 }
-
-// wholeSeconds rounds up: who comes back then is not refused again.
-func wholeSeconds(d time.Duration) int { return int(math.Ceil(max(d, 0).Seconds())) }

@@ -9,6 +9,10 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/limits"
@@ -29,17 +33,16 @@ type Caller func(ctx context.Context, method, path, key string, body []byte) (st
 func (a *api) agents(serve Agents) http.Handler {
 	tools := serve(int64(a.largeBody()), a.as)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		known, err := a.authorized(r, toEnter)
+		known, err := a.auth.Authorize(r, access.ToEnter)
 		if err != nil {
 			a.refuse(w, r, err)
 			return
 		}
-		hold := a.budget.Hold(clientOf(known))
+		hold := a.budget.Hold(access.ClientOf(known))
 		defer hold.Release()
-		own := &watchedWriter{ResponseWriter: w, account: account{hold: hold}}
-		body, err := receive(own, r, a.largeBody())
+		body, err := exchange.Receive(w, r, a.largeBody(), hold)
 		if err != nil {
-			writeProblem(w, r, a.log, err)
+			exchange.Refuse(w, r, a.log, err)
 			return
 		}
 		// The tools' calls end with the request. The protocol's handler goes on for a moment,
@@ -47,7 +50,7 @@ func (a *api) agents(serve Agents) http.Handler {
 		ctx, end := lifecycle.Outlast(r.Context(), resultPatience, refusal.ErrStopping)
 		defer end()
 		defer context.AfterFunc(r.Context(), func() {
-			if !stopping(r.Context()) {
+			if !problem.Stopping(r.Context()) {
 				end()
 			}
 		})()
@@ -68,7 +71,7 @@ type holdKey struct{}
 
 // as makes calls in the name of the client of a request, whose connection is used for something else.
 func (a *api) as(client *http.Request) Caller {
-	t := writeTemplate(client)
+	t := access.SameClient(client)
 	return func(ctx context.Context, method, path, key string, body []byte) (int, []byte, error) {
 		at, err := url.Parse(path)
 		if err != nil {
@@ -76,24 +79,24 @@ func (a *api) as(client *http.Request) Caller {
 		}
 		ctx, end := lifecycle.Both(ctx, client.Context().Value(requestKey{}).(context.Context))
 		defer end()
-		r := t.WithContext(context.WithValue(ctx, viaKey{}, audit.MCP))
+		r := t.WithContext(access.WithVia(ctx, audit.MCP))
 		r.Method, r.URL, r.RequestURI = method, at, path
 		r.Header = t.Header.Clone()
 		r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 		if key != "" {
-			r.Header.Set(headerKey, key)
+			r.Header.Set(parse.HeaderKey, key)
 		}
-		w := newRecorder()
-		w.hold, _ = client.Context().Value(holdKey{}).(*limits.Hold)
+		w := exchange.NewRecorder()
+		w.Hold, _ = client.Context().Value(holdKey{}).(*limits.Hold)
 		if method != http.MethodGet {
-			w.hold = nil // the answer to a change cannot be refused
+			w.Hold = nil // the answer to a change cannot be refused
 		}
 		defer func() {
 			if client.Context().Err() != nil { // the call has outlived the request, which releases the hold
-				w.hold.Release()
+				w.Hold.Release()
 			}
 		}()
 		a.routed.ServeHTTP(w, r)
-		return w.status, w.body.Bytes(), nil
+		return w.Status, w.Body.Bytes(), nil
 	}
 }

@@ -1,14 +1,12 @@
 package httpapi
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
-	"sync"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -17,11 +15,6 @@ import (
 
 // The bodies of answers, as the OpenAPI document shows them.
 type (
-	// removedAnswer names a core node that belongs to the cluster no more.
-	removedAnswer struct {
-		Removed string `json:"removed"`
-	}
-
 	documentAnswer struct {
 		session.Document
 		Durability service.Durability `json:"durability,omitempty" doc:"on answers to writes"`
@@ -94,17 +87,6 @@ type (
 	spacesPage struct {
 		Spaces []string `json:"spaces"`
 	}
-	clusterAnswer struct {
-		Cluster string               `json:"cluster"`
-		Node    string               `json:"node"`
-		Role    string               `json:"role"`
-		Link    *service.LinkStatus  `json:"link,omitempty"`
-		Core    *service.CoreStatus  `json:"core,omitempty"`
-		Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
-		Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
-		// Refused are messages of gossip that were not believed.
-		Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
-	}
 	healthAnswer struct {
 		Status string `json:"status"`
 	}
@@ -124,133 +106,16 @@ func (m messageAnswer) MarshalJSON() ([]byte, error) {
 	return modelapi.Joined(b, said), err
 }
 
-// maxPooled keeps one huge answer from staying in memory.
-const maxPooled = 256 << 10
-
-// encoder is a buffer with a JSON encoder on it; making one costs more than using it.
-type encoder struct {
-	buf bytes.Buffer
-	enc *json.Encoder
-}
-
-var encoders = sync.Pool{New: func() any {
-	e := &encoder{}
-	e.buf.Grow(4 << 10) // most messages are encoded in place
-	e.enc = json.NewEncoder(&e.buf)
-	e.enc.SetEscapeHTML(false) // clients get back the bytes that they wrote
-	return e
-}}
-
-// release returns the encoder to the pool.
-func (e *encoder) release() {
-	if e.buf.Cap() <= maxPooled {
-		e.buf.Reset()
-		encoders.Put(e)
-	}
-}
-
-// reply writes v as JSON.
-func reply(w http.ResponseWriter, status int, v any) error {
-	if r, ok := w.(*recorder); ok && r.brief {
-		r.WriteHeader(status)
-		return nil
-	}
-	e := encoders.Get().(*encoder)
-	defer e.release()
-	if err := e.encode(v); err != nil {
-		e.buf.Reset()
-		return fmt.Errorf("encode answer: %w", err)
-	}
-	if err := keepAnswer(w, e.buf.Len()); err != nil {
-		return err
-	}
-	send(w, status, "application/json", e.buf.Bytes())
-	return nil
-}
-
-// encode writes v to the buffer. It does not check the output of a MarshalJSON again, as json.Encoder would.
-func (e *encoder) encode(v any) error {
-	var b []byte
-	var err error
-	switch v := v.(type) {
-	case listing:
-		return e.encodeListing(v.rest, len(v.messages), func(i int) ([]byte, error) {
-			return session.AppendMessageJSON(e.buf.AvailableBuffer(), &v.messages[i])
-		})
-	case wireListing:
-		return e.encodeListing(v.rest, len(v.messages), func(i int) ([]byte, error) { return v.messages[i], nil })
-	case *session.Message:
-		b, err = session.AppendMessageJSON(e.buf.AvailableBuffer(), v)
-	case json.Marshaler:
-		b, err = v.MarshalJSON()
-	default:
-		return e.enc.Encode(v)
-	}
-	if err != nil {
-		return err
-	}
-	e.buf.Write(b)
-	return e.buf.WriteByte('\n')
-}
-
-// listing is an answer whose first member is "messages". In rest that member is nil.
-type listing struct {
-	messages []session.Message
-	rest     any
-}
-
-// wireListing is a listing whose messages are JSON that was checked already.
-type wireListing struct {
-	messages []json.RawMessage
-	rest     any
-}
-
-// encodeListing writes the n messages itself: json.Encoder would check each one again, byte by byte.
-func (e *encoder) encodeListing(page any, n int, message func(i int) ([]byte, error)) error {
-	start := e.buf.Len()
-	if err := e.enc.Encode(page); err != nil {
-		return err
-	}
-	rest, ok := strings.CutPrefix(string(e.buf.Bytes()[start:]), `{"messages":null`)
-	if !ok {
-		return fmt.Errorf("%T does not begin with messages", page)
-	}
-	e.buf.Truncate(start)
-	e.buf.WriteString(`{"messages":[`)
-	for i := range n {
-		if i > 0 {
-			e.buf.WriteByte(',')
-		}
-		b, err := message(i)
-		if err != nil {
-			return err
-		}
-		e.buf.Write(b)
-	}
-	e.buf.WriteString("]" + rest)
-	return nil
-}
-
-// send writes the answer. A failing write means that the client has gone, and
-// there is nobody left to tell.
-func send(w http.ResponseWriter, status int, media string, body []byte) {
-	h := w.Header()
-	values := []string{media, strconv.Itoa(len(body)), "nosniff"} // one allocation for all
-	h["Content-Type"], h["Content-Length"], h["X-Content-Type-Options"] = values[0:1:1], values[1:2:2], values[2:]
-	w.WriteHeader(status)
-	_, _ = w.Write(body)
-}
-
 // writeStatus sets the headers of a write's answer and gives its status: 202
 // if the client asked for more durability than it got.
 func writeStatus(w http.ResponseWriter, ans *service.Answer, status int) (version string, code int) {
 	version = ans.Token
-	w.Header()[headerVersion] = []string{version}
+	w.Header()[parse.HeaderVersion] = []string{version}
 	if len(version) > maxHeaderVersion { // another node that has the write has all that it followed
-		w.Header()[headerVersion] = []string{vclock.Of(ans.Last).String()}
+		w.Header()[parse.HeaderVersion] = []string{vclock.Of(ans.Last).String()}
 	}
 	if ans.Replayed {
-		w.Header()[headerReplayed] = []string{"true"}
+		w.Header()[parse.HeaderReplayed] = []string{"true"}
 	}
 	if ans.Degraded {
 		status = http.StatusAccepted
@@ -274,7 +139,7 @@ func replyDocument(w http.ResponseWriter, ans *service.Answer, status int) error
 	}
 	version, status := writeStatus(w, ans, status)
 	setETag(w, documentTag(ans.Document, version))
-	return reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
+	return exchange.Reply(w, status, documentAnswer{*ans.Document, ans.Durability, ans.Degraded, ans.Fallback})
 }
 
 func replyMessage(w http.ResponseWriter, ans *service.Answer, status int) error {
@@ -287,7 +152,7 @@ func replyMessages(w http.ResponseWriter, ans *service.Answer, status int, batch
 		return err
 	}
 	_, status = writeStatus(w, ans, status)
-	return reply(w, status, body)
+	return exchange.Reply(w, status, body)
 }
 
 // messagesBody returns the answer to a write of one message, or of a batch.
@@ -297,19 +162,11 @@ func messagesBody(ans *service.Answer, batch bool) (any, error) {
 	}
 	switch {
 	case batch:
-		return listing{ans.Messages, &batchAnswer{nil, ans.Token, ans.Durability, ans.Degraded, ans.Fallback}}, nil
+		return exchange.Listing{Messages: ans.Messages, Rest: &batchAnswer{nil, ans.Token, ans.Durability, ans.Degraded, ans.Fallback}}, nil
 	case len(ans.Messages) != 1:
 		return nil, fmt.Errorf("want one message in the answer, have %d", len(ans.Messages))
 	case !ans.Degraded && ans.Fallback == "":
 		return &ans.Messages[0], nil
 	}
 	return &messageAnswer{ans.Messages[0], ans.Degraded, ans.Fallback}, nil
-}
-
-// list makes an empty list of nil, which JSON would show as null.
-func list[T any](s []T) []T {
-	if s == nil {
-		return []T{}
-	}
-	return s
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/api/mcpserver"
@@ -295,7 +296,7 @@ func TestErrorAfterTheStatusBreaksOff(t *testing.T) {
 				if err := http.NewResponseController(w).Flush(); err != nil {
 					t.Error(err)
 				}
-				httpapi.WriteProblem(w, r, slog.New(slog.DiscardHandler), refusal.ErrUnavailable)
+				exchange.Refuse(w, r, slog.New(slog.DiscardHandler), refusal.ErrUnavailable)
 			})}, p)
 		})
 		if _, text, err := p.ask(t, "GET", "/", ""); !errors.Is(err, io.ErrUnexpectedEOF) {

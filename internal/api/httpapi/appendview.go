@@ -11,6 +11,11 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/auth/tokenwatch"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -21,11 +26,11 @@ var appendQuery = []string{"brief", "view", "limit", "after", "repair", "last", 
 
 // paramsOf returns the parameters that a request may have. An append without a view ignores those of the view and
 // names like them, such as a proxy's "token".
-func (rt *route) paramsOf(r *http.Request) []string {
-	if rt.name == "append-messages" && !wantsView(r) {
+func paramsOf(rt *route.Route, r *http.Request) []string {
+	if rt.Name == "append-messages" && !wantsView(r) {
 		return appendQuery[:2]
 	}
-	return rt.query
+	return rt.Query
 }
 
 // wantsView reports whether an append has view=model. It ignores other views, as earlier releases do.
@@ -43,16 +48,16 @@ type viewRequest struct {
 
 // readViewRequest refuses bad parameters, and a client that may not read the session.
 func readViewRequest(r *http.Request) (viewRequest, error) {
-	q := newQuery(r)
+	q := parse.NewQuery(r)
 	v := viewRequest{
-		query: service.MessageQuery{Limit: q.limit(), After: q.str("after"), Explain: q.oneOf("explain", "false", "true") == "true"},
-		brief: q.brief(), marks: q.oneOf("missing", "mark", "fail") == "mark",
+		query: service.MessageQuery{Limit: q.Limit(), After: q.String("after"), Explain: q.Flag("explain")},
+		brief: q.Brief(), marks: q.OneOf("missing", "mark", "fail") == "mark",
 	}
-	if after := v.query.After; after != "" && checkName(after, "after") != nil {
-		q.fail("after", "a message id")
+	if after := v.query.After; after != "" && parse.CheckName(after, "after") != nil {
+		q.Fail("after", "a message id")
 	}
-	q.view(&v.query)
-	return v, cmp.Or(q.err, may(whoOf(r), toRead, r.PathValue("space"), called(r)))
+	q.View(&v.query)
+	return v, cmp.Or(q.Err, access.Check(access.ClaimsOf(r), access.ToRead, r.PathValue("space"), called(r)))
 }
 
 // appendAndView serves an append with view=model. After the write, a failure of the read is only a member of the answer.
@@ -62,7 +67,7 @@ func (a *api) appendAndView(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	ans, batch, err := a.writeMessages(w, r, view.brief, func(b []byte) (session.Append, bool, error) {
-		add, batch, err := readAppend(b)
+		add, batch, err := parse.Append(b)
 		if err == nil && !batch && !view.brief {
 			err = checkViewMembers(&add.Messages[0])
 		}
@@ -71,34 +76,29 @@ func (a *api) appendAndView(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	accountOf(w).leavePlace() // the read may wait for the core
+	exchange.AccountOf(w).LeavePlace() // the read may wait for the core
 	var written any = struct{}{}
 	if !view.brief {
 		if written, err = messagesBody(&ans, batch); err != nil {
 			return err
 		}
 	}
-	e := encoders.Get().(*encoder)
-	defer e.release()
-	if err := e.encode(written); err != nil {
-		return fmt.Errorf("encode answer: %w", err)
+	e := exchange.NewEncoder()
+	defer e.Release()
+	if err := e.BeginObject(written); err != nil {
+		return err
 	}
-	if e.buf.Truncate(e.buf.Len() - len("}\n")); !view.brief {
-		e.buf.WriteByte(',')
-	}
-	end := e.buf.Len()
 	if err := a.encodeView(w, r, e, &view); err != nil {
-		e.buf.Truncate(end)
 		err = cmp.Or(tokenwatch.Ended(r.Context()), visitOf(r).judge(err))
-		if err := e.encodeLast(`"view_error":`, reportProblem(r, a.log, err)); err != nil {
+		if err := e.EndObject(`"view_error":`, problem.Report(r, a.log, err)); err != nil {
 			return err
 		}
 	}
-	if err := keepAnswer(w, e.buf.Len()); err != nil {
+	if err := exchange.CountAnswer(w, len(e.Bytes())); err != nil {
 		return err
 	}
 	_, status := writeStatus(w, &ans, http.StatusCreated)
-	send(w, status, "application/json", e.buf.Bytes())
+	exchange.Send(w, status, "application/json", e.Bytes())
 	return nil
 }
 
@@ -113,26 +113,26 @@ func checkViewMembers(d *session.Draft) error {
 	}
 	for _, name := range []string{"view", "view_error"} {
 		if members[name] != nil {
-			return problem("invalid_body", `the answer needs the name %s; send this message in {"messages":[…]}`, name).at(name)
+			return problem.New("invalid_body", `the answer needs the name %s; send this message in {"messages":[…]}`, name).At(name)
 		}
 	}
 	return nil
 }
 
 // encodeView reads the view and ends the answer with it.
-func (a *api) encodeView(w http.ResponseWriter, r *http.Request, e *encoder, view *viewRequest) error {
+func (a *api) encodeView(w http.ResponseWriter, r *http.Request, e *exchange.Encoder, view *viewRequest) error {
 	page, err := a.modelListing(view.context(r), w, r.PathValue("space"), r.PathValue("session"), view.query, view.brief)
 	if err != nil {
 		return err
 	}
-	if err := e.encodeLast(`"view":`, page); err != nil {
+	if err := e.EndObject(`"view":`, page); err != nil {
 		return err
 	}
 	// The answer to a write is sent also after the end of its token, but must not show the session then.
-	if err := cmp.Or(tokenwatch.Ended(r.Context()), accountOf(w).reserveAnswer(e.buf.Len())); err != nil {
+	if err := cmp.Or(tokenwatch.Ended(r.Context()), exchange.AccountOf(w).ReserveAnswer(len(e.Bytes()))); err != nil {
 		return err
 	}
-	detailsOf(r.Context()).viewed = true
+	access.DetailsOf(r.Context()).Viewed = true
 	return nil
 }
 
@@ -143,20 +143,9 @@ func (v *viewRequest) context(r *http.Request) context.Context {
 	return r.Context()
 }
 
-// encodeLast writes the last member of an object, and closes the object.
-func (e *encoder) encodeLast(name string, value any) error {
-	e.buf.WriteString(name)
-	if err := e.encode(value); err != nil {
-		return fmt.Errorf("encode answer: %w", err)
-	}
-	e.buf.Truncate(e.buf.Len() - len("\n"))
-	e.buf.WriteString("}\n")
-	return nil
-}
-
 // describeView adds the members of the view to the answers of an append.
 func describeView(registry huma.Registry) {
-	view, failure := registry.Schema(reflect.TypeFor[messagesPage](), true, ""), registry.Schema(reflect.TypeFor[Problem](), true, "")
+	view, failure := registry.Schema(reflect.TypeFor[messagesPage](), true, ""), registry.Schema(reflect.TypeFor[problem.Problem](), true, "")
 	view.Description = "of an append with view=model: what GET …/messages gives after the write; with brief=true the only member"
 	failure.Description = "in place of view: the messages are stored, but the view could not be read"
 	for _, name := range []string{"MessageAnswer", "MessagesAnswer"} {

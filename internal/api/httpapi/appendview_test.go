@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -17,7 +18,7 @@ type viewedAnswer struct {
 	ID       string
 	Messages []session.Message
 	View     json.RawMessage
-	Error    *httpapi.Problem `json:"view_error"`
+	Error    *problem.Problem `json:"view_error"`
 }
 
 func TestAppendReturnsTheView(t *testing.T) {

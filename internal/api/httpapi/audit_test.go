@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/tool/wsraw"
@@ -48,7 +49,7 @@ func TestRemovalsAreAudited(t *testing.T) {
 		f, k := newFixture(t), newTokens()
 		log, lines := auditLog(t)
 		defer log.Flush()
-		o := httpapi.Options{Tokens: k, Entry: httpapi.Holders, Audit: log}
+		o := httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}
 		o.Agents = func(_ int64, as func(*http.Request) httpapi.Caller) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				status, _, err := as(r)(r.Context(), "DELETE", at("ended", ""), "", nil)
@@ -89,7 +90,7 @@ func TestTokensAreAudited(t *testing.T) {
 	f, k := newFixture(t), newTokens()
 	log, lines := auditLog(t)
 	defer log.Flush()
-	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, Audit: log}).HTTP.Handler
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}).HTTP.Handler
 	admin := "Bearer " + k.of("admin", func(c *token.Claims) { c.Subject, c.ID = "root", "t-root" })
 	w := f.must(t, "POST", "/v1/tokens", `{"subject":"agent-1","scope":"read:default","say":["user"],"actors":["agent-1*"],"for":"5m"}`,
 		"Authorization", "Bearer "+k.of("write:default", forAgents))

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -117,7 +118,7 @@ func BenchmarkCheckJSON(b *testing.B) {
 	body := []byte(`{"role":"user","content":"` + strings.Repeat("a line of chat. ", 32) + `"}`)
 	b.SetBytes(int64(len(body)))
 	for b.Loop() {
-		if _, _, err := readAppend(bytes.Clone(body)); err != nil {
+		if _, _, err := parse.Append(bytes.Clone(body)); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -5,27 +5,25 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// brief reports whether the client does without the parts of an answer that grow with the session: the document after
-// a write, and the version of each item of a page.
-func (q *query) brief() bool { return q.oneOf("brief", "false", "true") == "true" }
-
 // briefWrite is [query.brief] for a write, which may also come over a WebSocket.
 func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
-	if piped, ok := w.(*recorder); ok {
-		return piped.brief, nil
+	if piped, ok := w.(*exchange.Recorder); ok {
+		return piped.Brief, nil
 	}
 	if raw := r.URL.RawQuery; raw == "" || raw == "brief=true" { // nearly all writes
 		return raw != "", nil
 	}
-	q := newQuery(r)
-	q.err = nil // a write takes no other parameter, so the rest of the query may be anything
-	brief := q.brief()
-	return brief, q.err
+	q := parse.NewQuery(r)
+	q.Err = nil // a write takes no other parameter, so the rest of the query may be anything
+	brief := q.Brief()
+	return brief, q.Err
 }
 
 func withBrief(r *http.Request) *http.Request {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -41,14 +43,14 @@ func entityTags(r *http.Request, header string) []entityTag {
 var anyTag = entityTag{version: "*"}
 
 // ifMatch notes which versions a write may be made on.
-func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
-	tags := entityTags(r, headerIfMatch)
+func ifMatch(r *http.Request, cmd *session.Command, expand parse.Expander) error {
+	tags := entityTags(r, parse.HeaderIfMatch)
 	if len(tags) == 0 || slices.Contains(tags, anyTag) {
 		return nil
 	}
 	var versions []vclock.Vector
 	for _, tag := range tags {
-		v, err := version(strings.TrimSuffix(tag.version, incompleteTag), headerIfMatch)
+		v, err := parse.Version(strings.TrimSuffix(tag.version, incompleteTag), parse.HeaderIfMatch)
 		if err != nil && tag.quoted {
 			continue
 		}
@@ -63,7 +65,7 @@ func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
 		}
 	}
 	if len(versions) == 0 {
-		return problem("version_moved", "%s names no version of a session that this node knows", headerIfMatch).at(headerIfMatch)
+		return problem.New("version_moved", "%s names no version of a session that this node knows", parse.HeaderIfMatch).At(parse.HeaderIfMatch)
 	}
 	if cmd.IfMatch = &versions[0]; len(versions) > 1 {
 		cmd.IfMatchToo = new(versions[1:])
@@ -73,13 +75,13 @@ func ifMatch(r *http.Request, cmd *session.Command, expand expander) error {
 
 // matching reads the one version that a write may be made on.
 func (a *api) matching(ctx context.Context, space, token, field string) (*vclock.Vector, error) {
-	v, err := version(token, field)
+	v, err := parse.Version(token, field)
 	if err != nil {
 		return nil, err
 	}
 	at, err := a.expander(ctx, space)(v)
 	if errors.Is(err, session.ErrNoCheckpoint) {
-		err = problem("version_moved", "%s names no version that this node knows", field).at(field)
+		err = problem.New("version_moved", "%s names no version that this node knows", field).At(field)
 	}
 	return &at, err
 }
@@ -117,7 +119,7 @@ func (a *api) ifNoneMatch(r *http.Request) error {
 	if r.Header[headerIfNoneMatch] == nil || !strings.Contains(r.Pattern, "{session}") {
 		return nil
 	}
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -126,5 +128,5 @@ func (a *api) ifNoneMatch(r *http.Request) error {
 		return nil // the write reports a fault
 	}
 	a.shorten(space, id, &doc.Version)
-	return problem("version_moved", "%s: the session is there at %s", headerIfNoneMatch, doc.Version).at(headerIfNoneMatch)
+	return problem.New("version_moved", "%s: the session is there at %s", headerIfNoneMatch, doc.Version).At(headerIfNoneMatch)
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/causeway-sync/causeway/internal/api/console"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 )
 
 // consolePath is where people find the console.
@@ -23,7 +25,7 @@ func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
 	}
 	file, ok := console.Find(name)
 	if !ok {
-		writeProblem(w, r, a.log, a.unrouted(r))
+		exchange.Refuse(w, r, a.log, a.unrouted(r))
 		return
 	}
 	h := w.Header()
@@ -32,11 +34,11 @@ func (a *api) serveConsole(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Vary", "Accept-Encoding")
 	content := file.Content
-	if takesGzip(r) {
+	if parse.TakesGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 		content = file.Gzipped
 	}
-	send(w, http.StatusOK, file.Media, content)
+	exchange.Send(w, http.StatusOK, file.Media, content)
 }
 
 // wantsPage reports whether a browser asks for the node itself.
@@ -44,7 +46,7 @@ func wantsPage(r *http.Request) bool {
 	if r.URL.Path != "/" || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return false
 	}
-	for media := range wanted(r, "Accept") {
+	for media := range parse.Accepted(r, "Accept") {
 		if media == "text/html" {
 			return true
 		}

@@ -3,26 +3,29 @@ package httpapi
 import (
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
 func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	q := newQuery(r)
-	dq := service.DigestQuery{Space: space, Session: id, At: q.session("at")}
+	q := parse.NewQuery(r)
+	dq := service.DigestQuery{Space: space, Session: id, At: q.Name("at")}
 	if id == "" {
-		dq.After, dq.Through = q.session("after"), q.session("through")
-		dq.Each, dq.Brief = q.oneOf("each", "false", "true") == "true", q.brief()
+		dq.After, dq.Through = q.Name("after"), q.Name("through")
+		dq.Each, dq.Brief = q.Flag("each"), q.Brief()
 	}
-	if q.values.Has("limit") || dq.Each || dq.After != "" || dq.Through != "" {
-		dq.Limit = q.limit()
+	if q.Values.Has("limit") || dq.Each || dq.After != "" || dq.Through != "" {
+		dq.Limit = q.Limit()
 	}
-	if q.err != nil {
-		return q.err
+	if q.Err != nil {
+		return q.Err
 	}
 	if id == "" && dq.At == "" { // it reads all sessions of the space
 		select {
@@ -36,24 +39,15 @@ func (a *api) digest(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &d)
-}
-
-// session gives a parameter that names a session or a node.
-func (q *query) session(name string) string {
-	s := q.values.Get(name)
-	if s != "" && checkName(s, name) != nil {
-		q.fail(name, "a name")
-	}
-	return s
+	return exchange.Reply(w, http.StatusOK, &d)
 }
 
 func (a *api) repair(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	body, err := readBody(w, r)
+	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err
 	}
@@ -65,22 +59,18 @@ func (a *api) repair(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &d)
+	return exchange.Reply(w, http.StatusOK, &d)
 }
 
 func readDigest(b []byte) (d service.Digest, err error) {
-	rd, err := newReader(b)
-	if err != nil {
-		return d, err
-	}
-	err = rd.members(b, "", func(name string, v []byte) (err error) {
+	err = parse.Object(b, func(rd parse.Reader, name string, v []byte) (err error) {
 		switch name {
 		case "version":
-			d.Version, err = rd.str(v, name)
+			d.Version, err = rd.String(v, name)
 		case "digest":
-			d.Digest, err = rd.str(v, name)
+			d.Digest, err = rd.String(v, name)
 		default:
-			return unknownField(name)
+			return parse.UnknownField(name)
 		}
 		return err
 	})
@@ -88,7 +78,7 @@ func readDigest(b []byte) (d service.Digest, err error) {
 		return d, err
 	}
 	if _, err := vclock.ParseRecord(d.Version); err != nil {
-		return d, problem("bad_version", "version: %v", err).at("version")
+		return d, problem.New("bad_version", "version: %v", err).At("version")
 	}
 	return d, nil
 }

@@ -3,25 +3,30 @@ package httpapi
 import (
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-func (a *api) eraserRoutes() []route {
-	return []route{
-		{method: http.MethodGet, path: spacePath + "/erasures/preview", name: "preview-erasure",
-			summary: "Count what the erasure of a label or a session would remove",
-			query:   []string{"session", "label"}, answer: service.ErasurePreview{}, status: 200, scope: toEnter, serve: a.erasing(a.previewErasure)},
-		{method: http.MethodPost, path: spacePath + "/erasures/{erasure}/undo", name: "undo-erasure",
-			summary: "List the sessions that may be restored to undo an erasure; causeway unerase calls it",
-			answer:  service.Undoing{}, status: 200, scope: toAdmin, serve: a.erasing(a.undoErasure)},
-		{method: http.MethodPost, path: "/v1/erasures", name: "erase-everywhere",
-			summary: "Erase all sessions with a label in all spaces and regions, also those that arrive later",
-			query:   previewQuery, body: eraseLabelSchema{}, answer: service.ErasedEverywhere{}, status: 200, scope: toErase,
-			serve: a.erasing(a.eraseEverywhere), preview: a.erasing(a.previewEverywhere)},
-		{method: http.MethodGet, path: "/v1/erasures", name: "report-label",
-			summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure-report.md",
-			query:   []string{"label"}, answer: service.LabelReport{}, status: 200, scope: toErase, serve: a.erasing(a.reportLabel)},
+func (a *api) eraserRoutes() []route.Route {
+	return []route.Route{
+		{Method: http.MethodGet, Path: route.SpacePath + "/erasures/preview", Name: "preview-erasure",
+			Summary: "Count what the erasure of a label or a session would remove",
+			Query:   []string{"session", "label"}, Answer: service.ErasurePreview{}, Status: 200, Scope: access.ToEnter, Serve: a.erasing(a.previewErasure)},
+		{Method: http.MethodPost, Path: route.SpacePath + "/erasures/{erasure}/undo", Name: "undo-erasure",
+			Summary: "List the sessions that may be restored to undo an erasure; causeway unerase calls it",
+			Answer:  service.Undoing{}, Status: 200, Scope: access.ToAdmin, Serve: a.erasing(a.undoErasure)},
+		{Method: http.MethodPost, Path: "/v1/erasures", Name: "erase-everywhere",
+			Summary: "Erase all sessions with a label in all spaces and regions, also those that arrive later",
+			Query:   route.PreviewQuery, Body: eraseLabelSchema{}, Answer: service.ErasedEverywhere{}, Status: 200, Scope: access.ToErase,
+			Serve: a.erasing(a.eraseEverywhere), Preview: a.erasing(a.previewEverywhere)},
+		{Method: http.MethodGet, Path: "/v1/erasures", Name: "report-label",
+			Summary: "Show how far the erasure of a label is in the whole cluster; see docs/secure/erasure-report.md",
+			Query:   []string{"label"}, Answer: service.LabelReport{}, Status: 200, Scope: access.ToErase, Serve: a.erasing(a.reportLabel)},
 	}
 }
 
@@ -29,32 +34,32 @@ func (a *api) eraserRoutes() []route {
 func (a *api) erasing(answer func(http.ResponseWriter, *http.Request) (any, error)) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if a.eraser == nil {
-			return problem("not_found", "this node does not report on erasures")
+			return problem.New("not_found", "this node does not report on erasures")
 		}
 		told, err := answer(w, r)
 		if err != nil {
 			return err
 		}
 		w.Header().Set("Cache-Control", "no-store")
-		return reply(w, http.StatusOK, told)
+		return exchange.Reply(w, http.StatusOK, told)
 	}
 }
 
 func (a *api) preview(r *http.Request, q service.ErasureQuery) (_ any, err error) {
-	if q.Space, _, err = target(r); err != nil {
+	if q.Space, _, err = parse.Target(r); err != nil {
 		return nil, err
 	}
 	return a.eraser.PreviewErasure(r.Context(), q)
 }
 
 func (a *api) previewErasure(_ http.ResponseWriter, r *http.Request) (any, error) {
-	q := newQuery(r)
+	q := parse.NewQuery(r)
 	eq := readErasureQuery(q)
 	if eq.Label == "" && eq.Session == "" {
-		q.fail("label", "key=value, or a session")
+		q.Fail("label", "key=value, or a session")
 	}
-	if q.err != nil {
-		return nil, q.err
+	if q.Err != nil {
+		return nil, q.Err
 	}
 	return a.preview(r, eq)
 }
@@ -83,10 +88,10 @@ func (a *api) previewEverywhere(w http.ResponseWriter, r *http.Request) (any, er
 }
 
 func readLabelToErase(w http.ResponseWriter, r *http.Request) (do session.EraseLabel, body []byte, err error) {
-	if body, err = readBody(w, r); err != nil {
+	if body, err = exchange.ReadBody(w, r); err != nil {
 		return do, nil, err
 	}
-	action, err := readEraseLabel(body, &session.Command{})
+	action, err := parse.EraseLabel(body, &session.Command{})
 	do, _ = action.(session.EraseLabel)
 	return do, body, err
 }
@@ -103,35 +108,35 @@ func (a *api) eraseEverywhere(w http.ResponseWriter, r *http.Request) (any, erro
 		return nil, err
 	}
 	if cmd.IfMatch != nil {
-		return nil, problem("bad_header", "an erasure by label takes no condition").at("If-Match")
+		return nil, problem.New("bad_header", "an erasure by label takes no condition").At("If-Match")
 	}
 	cmd.Session, cmd.Do = session.ErasureSession, do
 	done, err := a.eraser.EraseEverywhere(r.Context(), cmd, level)
-	detailsOf(r.Context()).erasure = done.ID
+	access.DetailsOf(r.Context()).Erasure = done.ID
 	return done, err
 }
 
 func (a *api) reportLabel(_ http.ResponseWriter, r *http.Request) (any, error) {
-	q := newQuery(r)
+	q := parse.NewQuery(r)
 	eq := readErasureQuery(q)
 	if eq.Label == "" {
-		q.fail("label", "key=value")
+		q.Fail("label", "key=value")
 	}
-	if q.err != nil {
-		return nil, q.err
+	if q.Err != nil {
+		return nil, q.Err
 	}
 	return a.eraser.ReportLabel(r.Context(), service.TallyAsk{Label: session.LabelHash(eq.Label)})
 }
 
 func (a *api) undoErasure(_ http.ResponseWriter, r *http.Request) (any, error) {
-	space, _, err := target(r)
+	space, _, err := parse.Target(r)
 	if err != nil {
 		return nil, err
 	}
 	id := r.PathValue("erasure")
 	undoing, err := a.eraser.Undoing(r.Context(), service.ErasureQuery{Space: space, ID: id})
 	if err == nil {
-		detailsOf(r.Context()).erasure = id
+		access.DetailsOf(r.Context()).Erasure = id
 	}
 	return undoing, err
 }

@@ -4,48 +4,8 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/causeway-sync/causeway/internal/session"
-	"github.com/causeway-sync/causeway/vclock"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 )
-
-// Kind is a row of the table of codes.
-type Kind struct {
-	Status      int
-	Code, Title string
-}
-
-// Kinds gives the table of codes.
-func Kinds() []Kind {
-	out := make([]Kind, len(kinds))
-	for i, k := range kinds {
-		out[i] = Kind{k.status, k.code, k.title}
-	}
-	return out
-}
-
-// Of the JSON walker, for the fuzz target that compares it with encoding/json.
-var (
-	CheckJSON  = checkJSON
-	ReadAppend = readAppend
-)
-
-// ReadTextEdits reads the body of an edit.
-func ReadTextEdits(b []byte) (session.EditText, error) {
-	return readTextEdits(b, "notes", func(v session.Version) (vclock.Vector, error) { return v.Beyond, nil })
-}
-
-// ReadStreamMessage reads what a client sends over a WebSocket; it gives the
-// type and the body.
-func ReadStreamMessage(b []byte) (kind string, body []byte, err error) {
-	m, err := readStreamMessage(b)
-	return m.kind, m.body, err
-}
-
-// WriteProblem answers with an error.
-var WriteProblem = writeProblem
-
-// MeantParam gives the known parameter of which name is a misspelling.
-var MeantParam = meantParam
 
 // Call is what the documentation says of a call.
 type Call struct {
@@ -85,11 +45,11 @@ func membersOf(v any) string {
 // Calls gives the calls in the order of the page for people.
 func Calls() (list []Call) {
 	routes := (&api{}).routes()
-	titles, calls := bySection(routes)
+	titles, calls := route.BySection(routes)
 	for _, title := range titles {
 		for _, rt := range calls[title] {
-			path, body := exampleOf(rt)
-			list = append(list, Call{rt.method, rt.path, rt.summary, rt.query, rt.status, membersOf(rt.body), membersOf(rt.answer), path, body})
+			path, body := route.ExampleOf(rt)
+			list = append(list, Call{rt.Method, rt.Path, rt.Summary, rt.Query, rt.Status, membersOf(rt.Body), membersOf(rt.Answer), path, body})
 		}
 	}
 	return list

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -36,7 +36,7 @@ func seeds(f *testing.F) {
 func FuzzScan(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, err := httpapi.CheckJSON(b)
+		_, err := parse.CheckJSON(b)
 		want := json.Valid(b) && utf8.Valid(b) && modelapi.Half(b) < 0
 		if err != nil && want && !strings.Contains(err.Error(), "deep") {
 			t.Errorf("CheckJSON(%q) = %v, encoding/json takes it", b, err)
@@ -51,7 +51,7 @@ func FuzzScan(f *testing.F) {
 func FuzzAppend(f *testing.F) {
 	seeds(f)
 	f.Fuzz(func(t *testing.T, b []byte) {
-		add, batch, err := httpapi.ReadAppend(bytes.Clone(b))
+		add, batch, err := parse.Append(bytes.Clone(b))
 		if err != nil || batch {
 			return
 		}
@@ -91,23 +91,6 @@ func FuzzBodies(f *testing.F) {
 			if w.Code < 400 || w.Code >= 500 || !json.Valid(w.Body.Bytes()) {
 				t.Errorf("%s %s %q = %d %s", c.method, c.path, b, w.Code, w.Body)
 			}
-		}
-	})
-}
-
-// FuzzStreamMessage reads messages of a WebSocket: what is taken is JSON, and
-// its body is a part of it.
-func FuzzStreamMessage(f *testing.F) {
-	f.Add([]byte(`{"type":"append","ref":"1","space":"a","session":"b","key":"k","body":{"role":"u","content":1}}`))
-	f.Add([]byte(`{"type":"subscribe","space":"a","since":"AA","wait":"1s"}`))
-	f.Add([]byte(`{"type":"edit","text":"t","message":"m","brief":true}`))
-	f.Fuzz(func(t *testing.T, b []byte) {
-		_, body, err := httpapi.ReadStreamMessage(b)
-		if err != nil {
-			return
-		}
-		if !json.Valid(b) || len(body) > 0 && (!json.Valid(body) || !bytes.Contains(b, body)) {
-			t.Errorf("took %q with body %q", b, body)
 		}
 	})
 }

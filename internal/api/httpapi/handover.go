@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -23,7 +25,7 @@ func (v *visit) fallShort(w http.ResponseWriter) {
 
 // compare is [api.catchUp] for requests that do not wait. A header that is no version is ignored.
 func (a *api) compare(w http.ResponseWriter, r *http.Request, space, id string, stay *visit) {
-	token := r.Header.Get(headerVersion)
+	token := r.Header.Get(parse.HeaderVersion)
 	if token == "" {
 		return
 	}
@@ -44,15 +46,15 @@ func (a *api) compare(w http.ResponseWriter, r *http.Request, space, id string, 
 // catchUp waits until the node has what the client of a session saw elsewhere: the
 // last [headerVersion] that it was given, sent back.
 func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay *visit) error {
-	token := r.Header.Get(headerVersion)
+	token := r.Header.Get(parse.HeaderVersion)
 	if token == "" || !strings.Contains(r.Pattern, "{session}") {
 		return nil
 	}
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	last, err := version(token, headerVersion)
+	last, err := parse.Version(token, parse.HeaderVersion)
 	if err != nil {
 		return err
 	}
@@ -67,13 +69,8 @@ func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay 
 	if whole, err := a.svc.Covers(r.Context(), space, id, seen); whole || err != nil {
 		return nil // the usual case needs no subscription and no timer
 	}
-	woken := make(chan struct{}, 1) // closed by nobody
-	defer a.followName(space, id, func() {
-		select {
-		case woken <- struct{}{}:
-		default:
-		}
-	})()
+	woken := lifecycle.NewBell()
+	defer a.followName(space, id, woken.Ring)()
 	patience := time.NewTimer(time.Until(deadline))
 	defer patience.Stop()
 	for {

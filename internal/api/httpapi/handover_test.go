@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
@@ -40,12 +41,12 @@ func TestNodeThatIsBehindDeniesNothing(t *testing.T) {
 			if strings.Contains(c.Path, "/uploads/") || c.Method == "POST" && strings.HasSuffix(c.Path, "/files") {
 				continue // the service of this test takes no files
 			}
-			ask := func(headers ...string) (httpapi.Problem, http.Header) {
+			ask := func(headers ...string) (problem.Problem, http.Header) {
 				w := f.do(request(c.Method, c.Example, c.Body, headers...))
 				if w.Code < http.StatusBadRequest {
-					return httpapi.Problem{}, w.Header()
+					return problem.Problem{}, w.Header()
 				}
-				return decode[httpapi.Problem](t, w), w.Header()
+				return decode[problem.Problem](t, w), w.Header()
 			}
 			h.lacks, h.asks = false, false
 			level, _ := ask("Causeway-Version", long)
@@ -92,7 +93,7 @@ func TestConditionOfAnAbsentSession(t *testing.T) {
 	} {
 		for lacks, want := range map[bool]string{true: c.want, false: "session_not_found"} {
 			h.lacks = lacks
-			if w := f.do(request("POST", c.path, c.body, "If-Match", c.match)); decode[httpapi.Problem](t, w).Code != want {
+			if w := f.do(request("POST", c.path, c.body, "If-Match", c.match)); decode[problem.Problem](t, w).Code != want {
 				t.Errorf("%s at a node that lacks the version (%v): %s, want %s", c.path, lacks, w.Body, want)
 			}
 		}

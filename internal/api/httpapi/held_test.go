@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 )
 
@@ -20,7 +21,7 @@ const revokedAfter = 10 * time.Second
 func heldCall(t *testing.T, over func(*pipes) *pipes, o httpapi.Options, method string, path func(*http.Client) string, body io.Reader) (resp *http.Response, inTime func()) {
 	t.Helper()
 	k := newTokens()
-	o.Tokens, o.Entry = k, httpapi.Anybody
+	o.Tokens, o.Entry = k, access.Anybody
 	client := over(serveWith(t, newFixture(t).svc, o)).client()
 	r, err := http.NewRequest(method, "http://localhost"+path(client), body)
 	if err != nil {

@@ -8,6 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 )
 
 // Limits of HTTP/2, where one connection carries many requests at a time.
@@ -31,7 +34,7 @@ func http2Config() *http.HTTP2Config {
 		MaxConcurrentStreams: MaxStreams, MaxReadFrameSize: frameBytes,
 		MaxReceiveBufferPerStream: StreamWindow, MaxReceiveBufferPerConnection: ConnectionWindow,
 		// A write deadline ends a stream by sending a frame. That cannot reach a client that has stopped reading its socket.
-		WriteByteTimeout: AnswerTimeout,
+		WriteByteTimeout: exchange.AnswerTimeout,
 	}
 }
 
@@ -63,7 +66,7 @@ func (s *http2Streams) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.next.ServeHTTP(w, r)
 		return
 	}
-	out := &http2Writer{ResponseWriter: w, deadline: time.Now().Add(AnswerTimeout)}
+	out := &http2Writer{ResponseWriter: w, deadline: time.Now().Add(exchange.AnswerTimeout)}
 	out.setWriting(false)
 	defer out.setWriting(true) // the server writes the rest of the answer after the handler has returned
 	defer r.Body.Close()       // frees the unread part of the body, however long the client takes to read the answer
@@ -71,8 +74,8 @@ func (s *http2Streams) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = r.Body.Close() // never fails; no handler reads this body, and an event stream would keep it in memory
 	}
 	if !s.enter(r.Context()) {
-		out.deadline = time.Now().Add(HeaderTimeout) // a refusal has no place, so it must not stay for long
-		writeProblem(out, r, s.log, problem("overloaded", "too many requests are under way over HTTP/2"))
+		out.deadline = time.Now().Add(exchange.HeaderTimeout) // a refusal has no place, so it must not stay for long
+		exchange.Refuse(out, r, s.log, problem.New("overloaded", "too many requests are under way over HTTP/2"))
 		return
 	}
 	s.next.ServeHTTP(out, r)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/service"
 )
 
@@ -85,7 +86,7 @@ func TestDownloadWaitsForItsSource(t *testing.T) {
 	eachProtocol(t, func(t *testing.T, over func(*pipes) *pipes) {
 		backup := func(_ context.Context, to io.Writer, _ bool) error {
 			for range 2 {
-				time.Sleep(2 * httpapi.AnswerTimeout)
+				time.Sleep(2 * exchange.AnswerTimeout)
 				if _, err := to.Write(make([]byte, 1<<20)); err != nil {
 					return err
 				}
@@ -140,7 +141,7 @@ func TestHTTP2FailuresStayApart(t *testing.T) {
 		e.until()
 
 		p.get(t, "/v1/backup")
-		time.Sleep(httpapi.Patience + time.Second)
+		time.Sleep(exchange.Patience + time.Second)
 		if len(failed) == 0 {
 			t.Error("the node still waits for a client that does not read")
 		}
@@ -188,8 +189,8 @@ func TestHTTP2DeafClient(t *testing.T) {
 		resp := server.overHTTP2On(t, conn).get(t, "/v1/backup")
 		synctest.Wait()
 		conn.deaf.Store(true)
-		go io.Copy(io.Discard, resp.Body)                 // lets the server send more
-		time.Sleep(2*httpapi.AnswerTimeout + time.Second) // the part of a write that got through starts the time once more
+		go io.Copy(io.Discard, resp.Body)                  // lets the server send more
+		time.Sleep(2*exchange.AnswerTimeout + time.Second) // the part of a write that got through starts the time once more
 		if len(failed) == 0 {
 			t.Error("the node still waits for the client")
 		}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 )
@@ -32,7 +34,7 @@ func TestHTTP2Subjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const clients, share = 12, 9
 		f, k := newFixture(t), newTokens()
-		p := serveWith(t, f.svc, httpapi.Options{MaxClients: clients, Tokens: k, Entry: httpapi.Holders}).overHTTP2(t)
+		p := serveWith(t, f.svc, httpapi.Options{MaxClients: clients, Tokens: k, Entry: access.Holders}).overHTTP2(t)
 		ann, bob := "Bearer "+k.of("read:default"), "Bearer "+k.of("read:default", func(c *token.Claims) { c.ID, c.Subject = "t-bob", "bob" })
 		var ofAnn []*feed
 		for i := range share {
@@ -95,11 +97,11 @@ func TestHTTP2MemoryShare(t *testing.T) {
 		}
 		never, end := io.Pipe()
 		defer end.Close()
-		for sent := 0; len(answers) == 0; sent += httpapi.MaxBodyBytes {
+		for sent := 0; len(answers) == 0; sent += exchange.MaxBodyBytes {
 			if sent > limits.MinBudget/2 {
 				t.Fatalf("the node holds %d bytes of one client, and has refused nothing", sent)
 			}
-			post("ann", httpapi.MaxBodyBytes, io.MultiReader(strings.NewReader(strings.Repeat(" ", httpapi.MaxBodyBytes-1)), never))
+			post("ann", exchange.MaxBodyBytes, io.MultiReader(strings.NewReader(strings.Repeat(" ", exchange.MaxBodyBytes-1)), never))
 		}
 		if got := <-answers; got != 429 {
 			t.Errorf("a body past the share = %d", got)

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 )
 
 // tellKeepAlive tells a client that asks to keep its connection how long the connection may be idle. Without the header,
 // the fetch of Node closes a connection after 4 s. The margin lets the client close before the node does.
 func tellKeepAlive(next http.Handler) http.Handler {
-	value := "timeout=" + strconv.Itoa(wholeSeconds(idleTimeout-10*time.Second))
+	value := "timeout=" + strconv.Itoa(problem.WholeSeconds(idleTimeout-10*time.Second))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if asked := r.Header["Connection"]; len(asked) == 1 && strings.EqualFold(asked[0], "keep-alive") {
 			w.Header().Set("Keep-Alive", value)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 )
 
 const labelErasuresURL = "/v1/spaces/default/erasures"
@@ -38,7 +39,7 @@ func TestErasureByLabelIsAuditedWithoutTheLabel(t *testing.T) {
 	f.must(t, "PATCH", at("ended", "labels"), `{"user":"zoe"}`)
 	log, lines := auditLog(t)
 	defer log.Flush()
-	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, Audit: log}).HTTP.Handler
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}).HTTP.Handler
 	type answer struct {
 		ID       string
 		Sessions int

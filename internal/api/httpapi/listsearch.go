@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -42,30 +44,17 @@ type foundMessage struct {
 	incomplete bool // nothing was found, but text that was not searched may have the words
 }
 
-func (q *query) search() *listSearch {
-	phrase := strings.TrimSpace(q.str("words"))
-	s := &listSearch{phrase: phrase, words: strings.Fields(phrase), from: q.time("from"), til: q.time("until"),
-		conflicts: q.oneOf("conflicts", "false", "true") == "true", pending: q.oneOf("pending", "false", "true") == "true"}
+func readListSearch(q *parse.Query) *listSearch {
+	phrase := strings.TrimSpace(q.String("words"))
+	s := &listSearch{phrase: phrase, words: strings.Fields(phrase), from: q.Time("from"), til: q.Time("until"),
+		conflicts: q.Flag("conflicts"), pending: q.Flag("pending")}
 	if len(s.words) > MaxSearchWords {
-		q.fail("words", fmt.Sprintf("at most %d words", MaxSearchWords))
+		q.Fail("words", fmt.Sprintf("at most %d words", MaxSearchWords))
 	}
 	if len(s.words) == 0 && s.from.IsZero() && s.til.IsZero() && !s.conflicts && !s.pending {
 		return nil
 	}
 	return s
-}
-
-// time gives a parameter that is a moment; zero if it is absent.
-func (q *query) time(name string) time.Time {
-	s := q.values.Get(name)
-	if s == "" {
-		return time.Time{}
-	}
-	t, err := time.Parse(time.RFC3339, s)
-	if err != nil {
-		q.fail(name, "a time like 2030-01-31T12:00:00Z")
-	}
-	return t
 }
 
 // A search by words has three steps: the session of that name, the sessions with that label, and then all others. If one
@@ -204,7 +193,7 @@ func lineOf(hit *search.Hit) string {
 
 // gone passes over a session that went while it was searched.
 func gone(err error) error {
-	if p := asProblem(err); err != nil && (p.Status == 404 || p.Status == 410) {
+	if p := problem.From(err); err != nil && (p.Status == 404 || p.Status == 410) {
 		return nil
 	}
 	return err

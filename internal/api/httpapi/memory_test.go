@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -89,14 +90,14 @@ func TestSlowClientHoldsNoPlaceAndOnlyItsShare(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b := serveBudgeted(t, nil)
-		first := b.send("POST", at("s-1", "messages"), "ann", httpapi.MaxBodyBytes, "{")
+		first := b.send("POST", at("s-1", "messages"), "ann", exchange.MaxBodyBytes, "{")
 		if used := b.budget.Used(); used == 0 || used > limits.SmallHold {
 			t.Errorf("a body that is only announced holds %d bytes", used)
 		}
 		b.send("POST", at("s-1", "transitions"), "ann", -1, `{"`+strings.Repeat("x", 100_000)+`":1}`) // the refusal is not read
 		var last net.Conn
 		for range 5 {
-			last = b.send("POST", at("s-1", "messages"), "ann", httpapi.MaxBodyBytes, strings.Repeat(" ", httpapi.MaxBodyBytes-1))
+			last = b.send("POST", at("s-1", "messages"), "ann", exchange.MaxBodyBytes, strings.Repeat(" ", exchange.MaxBodyBytes-1))
 		}
 		if n := b.svc.inside.Load(); n != 0 || b.budget.Used() > limits.MinBudget/2 {
 			t.Errorf("slow requests hold %d places and %d bytes", n, b.budget.Used())

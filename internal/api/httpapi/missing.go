@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -12,9 +13,9 @@ import (
 // marking decides whether a read marks an item whose large value is missing, or fails with file_away. It is for the
 // calls that have the parameter "missing".
 func marking(r *http.Request, call string) (*http.Request, error) {
-	q := newQuery(r)
-	if asked := q.oneOf("missing", "", "mark", "fail"); q.err != nil || asked == "fail" || asked == "" && !marksByDefault(call, q.values) {
-		return r, q.err
+	q := parse.NewQuery(r)
+	if asked := q.OneOf("missing", "", "mark", "fail"); q.Err != nil || asked == "fail" || asked == "" && !marksByDefault(call, q.Values) {
+		return r, q.Err
 	}
 	patience := service.PagePatience
 	if strings.Contains(call, "changes") {

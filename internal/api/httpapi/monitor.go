@@ -3,6 +3,10 @@ package httpapi
 import (
 	"net/http"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -20,9 +24,40 @@ func (s *Server) Monitoring() http.Handler {
 				err = serve(w, r.WithContext(service.WithClient(r.Context(), who)))
 			}
 			if err != nil {
-				writeProblem(w, r, a.log, err)
+				exchange.Refuse(w, r, a.log, err)
 			}
 		})
 	}
 	return mux
+}
+
+func (a *api) health(w http.ResponseWriter, _ *http.Request) error {
+	return exchange.Reply(w, http.StatusOK, &healthAnswer{"ok"})
+}
+
+func (a *api) ready(w http.ResponseWriter, r *http.Request) error {
+	q := parse.NewQuery(r)
+	local := q.OneOf("durability", "core", "local") == "local"
+	if q.Err != nil {
+		return q.Err
+	}
+	err := a.svc.Ready(r.Context())
+	if err == nil && !local && a.serves != nil {
+		err = a.serves()
+	}
+	if err != nil {
+		return problem.New("not_ready", "%v", err)
+	}
+	return exchange.Reply(w, http.StatusOK, &healthAnswer{"ready"})
+}
+
+// serveMetrics answers a scrape of Prometheus.
+func (a *api) serveMetrics(w http.ResponseWriter, r *http.Request) error {
+	status, err := a.svc.Status(r.Context())
+	if err != nil {
+		return err
+	}
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	a.metrics.Serve(w, r, &metrics.Snapshot{Status: status, Live: a.hub.Stats(), Refused: a.audit.Log.Refused(), Traces: a.traces})
+	return nil
 }

@@ -1,28 +1,11 @@
 package httpapi
 
 import (
-	"errors"
 	"net/http"
-	"net/url"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/session"
 )
-
-// checkSession refuses what clients cannot call a session.
-func checkSession(s, field string) error {
-	if err := checkText(s, field); err != nil {
-		return err
-	}
-	err := session.CheckSessionName(s)
-	if err == nil {
-		return nil
-	}
-	p := problem("bad_name", "%v", err).at(field)
-	if e, ok := errors.AsType[*session.LimitError](err); ok {
-		p = p.limit(e.Max)
-	}
-	return p
-}
 
 // locate replaces the name in the path of a request by the session that it stands for,
 // as that is stored. Handlers see only that one.
@@ -30,7 +13,7 @@ func (a *api) locate(r *http.Request, name string) error {
 	if name == "" {
 		return nil
 	}
-	if err := checkSession(name, "session"); err != nil {
+	if err := parse.CheckSession(name, "session"); err != nil {
 		return err
 	}
 	stored, err := a.svc.Locate(r.Context(), r.PathValue("space"), name)
@@ -51,15 +34,6 @@ const exactName = "exact"
 func called(r *http.Request) string {
 	name, _ := session.NameOf(r.PathValue("session"))
 	return name
-}
-
-// sessionURL is the path of a session, or of all of a space for name "".
-func sessionURL(space, name string) string {
-	path := "/v1/spaces/" + url.PathEscape(space) + "/sessions"
-	if name != "" {
-		path += "/" + url.PathEscape(name)
-	}
-	return path
 }
 
 // followName calls moved after each change of a session, and when its name is used again.

@@ -9,13 +9,19 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/api/openaiapi"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
 // openaiPath is the base URL for OpenAI's SDKs.
-const openaiPath = spacePath + "/openai"
+const openaiPath = route.SpacePath + "/openai"
 
 // openaiHeaders are what OpenAI's SDK for JavaScript sends from a browser.
 const openaiHeaders = "OpenAI-Organization, OpenAI-Project, User-Agent, X-Stainless-Arch, X-Stainless-Helper-Method, X-Stainless-Lang, " +
@@ -40,36 +46,36 @@ func (a *api) mountOpenAI(svc service.Service, o *Options) {
 		a.mux.HandleFunc(rt.Method+" "+openaiPath+rt.Path, a.servingOpenAI(&rt))
 	}
 	a.mux.HandleFunc(openaiPath+"/", func(w http.ResponseWriter, r *http.Request) {
-		a.refuseOpenAI(w, problem("not_found", "%.10s %.200q is not supported", r.Method, r.URL.Path))
+		a.refuseOpenAI(w, problem.New("not_found", "%.10s %.200q is not supported", r.Method, r.URL.Path))
 	})
 }
 
 // servingOpenAI is [api.serving] for a route of package openaiapi.
 func (a *api) servingOpenAI(rt *openaiapi.Route) http.HandlerFunc {
-	path, name, want := openaiPath+rt.Path, "openai-"+rt.Name, toOpen
+	path, name, want := openaiPath+rt.Path, "openai-"+rt.Name, access.ToOpen
 	if rt.Method == http.MethodGet {
-		want = toSearch
+		want = access.ToSearch
 	}
 	count := a.metrics.Route(rt.Method, path)
 	return func(w http.ResponseWriter, r *http.Request) {
 		begun, status := time.Now(), http.StatusOK
 		w.Header().Set("Cache-Control", "no-store")
-		r, trace := a.traces.Call(a.audit.begin(r))
-		r, err := a.authorized(r, want)
-		defer a.openAccount(w, r).close()
+		r, trace := a.traces.Call(a.audit.Begin(r))
+		r, err := a.auth.Authorize(r, want)
+		defer exchange.OpenAccount(w, r, a.budget, access.ClientOf).Close()
 		call := &openaiapi.Call{W: w, R: r}
 		if err == nil {
 			call.Detach = a.detacher(r, name)
 			err = a.serveOpenAI(rt, call)
 		}
-		if err = cutShort(r.Context(), err); errors.Is(err, openaiapi.ErrClientGone) {
+		if err = problem.CutShort(r.Context(), err); errors.Is(err, openaiapi.ErrClientGone) {
 			err = nil
 		}
-		detailsOf(r.Context()).viewed = rt.Waits                     // a model's answer tells of the history
-		if watched, ok := w.(answerWatcher); ok && watched.begun() { // the client has read a part, whatever came then
-			a.audit.note(r, name, want, r.PathValue("space"), call.Session, nil)
+		access.DetailsOf(r.Context()).Viewed = rt.Waits // a model's answer tells of the history
+		if exchange.Begun(w) {                          // the client has read a part, whatever came then
+			a.audit.Note(r, name, want, r.PathValue("space"), call.Session, nil)
 		} else {
-			a.audit.note(r, name, want, r.PathValue("space"), call.Session, err)
+			a.audit.Note(r, name, want, r.PathValue("space"), call.Session, err)
 		}
 		defer func() { // also if the connection is broken off
 			count.Done(status, time.Since(begun))
@@ -84,32 +90,32 @@ func (a *api) servingOpenAI(rt *openaiapi.Route) http.HandlerFunc {
 // serveOpenAI reads the headers and the body of a call, admits it and serves it.
 func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
 	w, r := c.W, c.R
-	for _, name := range []string{headerIfMatch, headerVersion, headerDurability} {
+	for _, name := range []string{parse.HeaderIfMatch, parse.HeaderVersion, parse.HeaderDurability} {
 		if r.Header.Get(name) != "" {
-			return problem("bad_header", "%s is not supported here", name).at(name)
+			return problem.New("bad_header", "%s is not supported here", name).At(name)
 		}
 	}
-	readAhead(w, r, a.largeBody())
-	if c.Body, err = readBody(w, r); err != nil {
+	exchange.ReadAhead(w, r, a.largeBody())
+	if c.Body, err = exchange.ReadBody(w, r); err != nil {
 		return err
 	}
 	if c.Command, _, err = a.command(r, c.Body); err != nil {
 		return err
 	}
-	if bare, quoted := unquoted(c.Command.Key); quoted {
+	if bare, quoted := parse.Unquoted(c.Command.Key); quoted {
 		c.Command.Key = bare
 	}
-	c.Client, c.Credential, c.Allowance = clientOf(r), clientOf(r), a.allowance(w, viewCopies)
-	if text, ok := bearer(r); ok {
+	c.Client, c.Credential, c.Allowance = access.ClientOf(r), access.ClientOf(r), a.allowance(w, viewCopies)
+	if text, ok := access.Bearer(r); ok {
 		c.Credential = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	}
 	if rt.Waits {
-		leave, err := a.enter(w, r)
+		leave, err := stream.Enter(w, r, a.hub)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		if err := extendDeadlines(w, openaiapi.MaxRunTime); err != nil {
+		if err := exchange.ExtendDeadlines(w, openaiapi.MaxRunTime); err != nil {
 			return err
 		}
 	}
@@ -127,33 +133,33 @@ func (a *api) serveOpenAI(rt *openaiapi.Route, c *openaiapi.Call) (err error) {
 // detacher returns [openaiapi.Call].Detach for a request. What is removed with its context goes into the audit log.
 func (a *api) detacher(r *http.Request, call string) func() (context.Context, func()) {
 	return func() (context.Context, func()) {
-		ctx := service.WithClient(context.Background(), whoOf(r))
+		ctx := service.WithClient(context.Background(), access.ClaimsOf(r))
 		client := (&http.Request{RemoteAddr: r.RemoteAddr}).WithContext(ctx)
-		ctx, stop, _ := a.watch(service.WithRemovals(ctx, func(removal service.Removal) {
-			noted := a.audit.begin(client)
-			detailsOf(noted.Context()).removals = []service.Removal{removal}
-			a.audit.note(noted, call, toOpen, removal.Space, removal.Session, nil)
+		ctx, stop, _ := a.auth.Watch(service.WithRemovals(ctx, func(removal service.Removal) {
+			noted := a.audit.Begin(client)
+			access.DetailsOf(noted.Context()).Removals = []service.Removal{removal}
+			a.audit.Note(noted, call, access.ToOpen, removal.Space, removal.Session, nil)
 		}), r)
-		noteGranted(ctx, whoOf(r))
+		access.NoteGranted(ctx, access.ClaimsOf(r))
 		return ctx, stop
 	}
 }
 
 // explain is [openaiapi.Options].Explain.
 func (a *api) explain(err error) *openaiapi.Error {
-	p := asProblem(err)
+	p := problem.From(err)
 	if p.Status == http.StatusInternalServerError {
 		a.log.Warn("request failed", slog.String("path", openaiPath), slog.String("code", p.Code), slog.String("err", err.Error()))
 	}
-	return &openaiapi.Error{Status: p.Status, Code: p.Code, Param: p.Field, Message: p.Error(), RetryAfter: p.retryAfter()}
+	return &openaiapi.Error{Status: p.Status, Code: p.Code, Param: p.Field, Message: p.Error(), RetryAfter: p.RetryAfter()}
 }
 
 // refuseOpenAI answers with an error in OpenAI's form, and returns its status.
 func (a *api) refuseOpenAI(w http.ResponseWriter, err error) int {
 	told := a.openai.Explain(err)
-	abortIfBegun(w)
+	exchange.AbortIfBegun(w)
 	if told.Status == http.StatusUnauthorized {
-		w.Header().Set("WWW-Authenticate", challenge(told.Code))
+		w.Header().Set("WWW-Authenticate", problem.Challenge(told.Code))
 	}
 	if err := told.Send(w); err != nil {
 		a.log.Debug("answer not written", slog.Any("error", err))

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
@@ -12,10 +14,10 @@ import (
 const (
 	sharedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	takenHeaders  = "Authorization, Content-Type, If-None-Match, Last-Event-ID, Traceparent, Tracestate, " +
-		headerIfMatch + ", " + headerKey + ", " + headerDurability + ", " + headerPriority + ", " + headerActor + ", " + headerVersion + ", " +
+		parse.HeaderIfMatch + ", " + parse.HeaderKey + ", " + parse.HeaderDurability + ", " + headerPriority + ", " + parse.HeaderActor + ", " + parse.HeaderVersion + ", " +
 		tusTakenHeaders + ", Repr-Digest, Content-Digest, Range, " + openaiHeaders
-	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + headerVersion + ", " + headerReplayed + ", " + headerSeen + ", " + headerBehind + ", " +
-		headerLimit + ", " + headerPolicy + ", " + headerIgnored + ", " + tusShownHeaders
+	shownHeaders = "ETag, Location, Retry-After, X-Should-Retry, " + parse.HeaderVersion + ", " + parse.HeaderReplayed + ", " + parse.HeaderSeen + ", " + headerBehind + ", " +
+		headerLimit + ", " + headerPolicy + ", " + parse.HeaderIgnored + ", " + tusShownHeaders
 )
 
 // preflightSeconds is how long a browser may remember that it may ask.
@@ -44,7 +46,7 @@ func (a *api) crossOrigin(r *http.Request) error {
 	if a.guard.Check(checked) == nil || a.origins.has(origin) {
 		return nil
 	}
-	return problem("cross_origin", "the request comes from a page of %.80q", origin)
+	return problem.New("cross_origin", "the request comes from a page of %.80q", origin)
 }
 
 // asWrite is the request as if it would write: then pages of other sites are refused.

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 )
 
 // added are parameters that browsers, proxies, trackers, sign-ins and clients
@@ -53,7 +54,7 @@ func TestMisspeltParameters(t *testing.T) {
 	tried := 0
 	for call, known := range described(t, f) {
 		for _, name := range added {
-			if got := httpapi.MeantParam(name, known); got != "" {
+			if got := parse.MeantParam(name, known); got != "" {
 				t.Errorf("%s: %s is taken for %s", call, name, got)
 			}
 		}
@@ -71,7 +72,7 @@ func TestMisspeltParameters(t *testing.T) {
 				name[:n-1], name + "s", name[:n-2] + name[n-1:] + name[n-2:n-1], strings.ToUpper(name), "_" + name, name + "[]",
 			} {
 				w := f.do(request(method, path+"?"+wrong+"=1"+view, ""))
-				p := decode[httpapi.Problem](t, w)
+				p := decode[problem.Problem](t, w)
 				if tried++; w.Code != 400 || p.Code != "bad_query" || p.Field != wrong || p.Hint != "use "+name {
 					t.Errorf("%s with %s: %d %s, want bad_query and the hint %q", call, wrong, w.Code, w.Body, "use "+name)
 				}

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/format/large"
 	"github.com/causeway-sync/causeway/internal/format/modelapi"
 	"github.com/causeway-sync/causeway/internal/service"
@@ -32,16 +34,16 @@ type preview struct {
 // previews returns the previews of the sessions that have one. A list must stay quick at a cut-off edge, so
 // nothing is fetched, and a message that cannot be read does not fail the list.
 func (a *api) previews(ctx context.Context, docs []session.Document) (list []preview, err error) {
-	audited, stored := detailsOf(ctx), service.WithAsStored(ctx)
+	audited, stored := access.DetailsOf(ctx), service.WithAsStored(ctx)
 	for i := range docs {
 		p, err := a.lastMessage(stored, docs[i].Space, docs[i].ID)
 		if gone(err) != nil {
-			if p.Omitted = asProblem(err).Code; p.Omitted != "history_away" && p.Omitted != "record_damaged" {
+			if p.Omitted = problem.From(err).Code; p.Omitted != "history_away" && p.Omitted != "record_damaged" {
 				return nil, err
 			}
 		}
 		if p.Message != "" {
-			audited.read = append(audited.read, docs[i].ID)
+			audited.Read = append(audited.Read, docs[i].ID)
 		}
 		if p.Message != "" || p.Omitted != "" {
 			p.Session = docs[i].ID

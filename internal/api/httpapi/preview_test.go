@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 )
 
@@ -49,7 +50,7 @@ func TestPreviewIsARead(t *testing.T) {
 	f, k := &fixture{svc: &httpapitest.Service{NoCore: true}}, newTokens()
 	log, lines := auditLog(t)
 	defer log.Flush()
-	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, Audit: log}).HTTP.Handler
+	f.h = httpapi.NewServer(f.svc, httpapi.Options{Tokens: k, Entry: access.Holders, Audit: log}).HTTP.Handler
 	agent := "Bearer " + k.of("write:default")
 	f.must(t, "POST", sessionsURL, `{"id":"empty"}`, "Authorization", agent)
 	f.must(t, "POST", sessionsURL, `{"id":"ben"}`, "Authorization", agent)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
@@ -446,7 +447,7 @@ func TestDocumentedTables(t *testing.T) {
 	}
 	var codes strings.Builder
 	codes.WriteString("| status | code | meaning |\n|---|---|---|\n")
-	for _, k := range httpapi.Kinds() {
+	for _, k := range problem.Kinds {
 		fmt.Fprintf(&codes, "| %d | `%s` | %s |\n", k.Status, k.Code, k.Title)
 	}
 	want := splice(t, splice(t, text, "codes", codes.String()), "calls", calls(t))
@@ -484,7 +485,7 @@ func TestEveryCodeIsShown(t *testing.T) {
 	for _, c := range refusals() {
 		shown[c.code] = true
 	}
-	for _, k := range httpapi.Kinds() {
+	for _, k := range problem.Kinds {
 		if !shown[k.Code] {
 			t.Errorf("code %s: no input in the table gives it", k.Code)
 		}

@@ -11,15 +11,22 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/rollout/fedavg"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
 const (
-	rolloutsPath = spacePath + "/rollouts"
+	rolloutsPath = route.SpacePath + "/rollouts"
 	rolloutPath  = rolloutsPath + "/{rollout}"
 )
 
@@ -50,31 +57,31 @@ type (
 	}
 )
 
-func (a *api) rolloutRoutes() []route {
-	return []route{
-		{method: http.MethodGet, path: rolloutsPath, name: "list-rollouts", summary: "List the rollouts of a space, and how far they went",
-			answer: rolloutsAnswer{}, status: 200, scope: toRead, serve: a.listRollouts},
-		{method: http.MethodGet, path: rolloutPath, name: "get-rollout", summary: "Show how far a rollout went",
-			answer: service.Rollout{}, status: 200, scope: toRead, serve: a.getRollout},
-		{method: http.MethodPut, path: rolloutPath, name: "start-rollout",
-			summary: "Have a new version go to a share of the edges, then to all; nothing happens if it is the newest one",
-			body:    startSchema{}, answer: service.Rollout{}, status: 200, scope: toSteer, write: true, serve: a.startRollout},
-		{method: http.MethodPatch, path: rolloutPath, name: "steer-rollout", summary: "Take the newest version back, or pause it",
-			body: steerSchema{}, answer: service.Rollout{}, status: 200, scope: toSteer, write: true, serve: a.steerRollout},
-		{method: http.MethodGet, path: rolloutPath + "/version", name: "get-rollout-version",
-			summary: "Give an application the version to use at this node, or wait for another one than If-None-Match",
-			query:   []string{"wait"}, answer: versionAnswer{}, status: 200, scope: toRead, serve: a.rolloutVersion},
-		{method: http.MethodPost, path: rolloutPath + "/health", name: "judge-rollout-version",
-			summary: "Say whether the version works here; if not, this node goes back at once",
-			body:    service.Judgement{}, answer: judgedAnswer{}, status: 200, scope: toJudge, serve: a.judgeVersion},
-		{method: http.MethodPost, path: rolloutPath + "/updates", name: "send-rollout-update",
-			summary: "Send what was learned here from a version, as safetensors; the mean of all updates is the next version",
-			query:   []string{"base", "examples"}, file: true, answer: judgedAnswer{}, status: 200, scope: toSteer, serve: a.learn},
+func (a *api) rolloutRoutes() []route.Route {
+	return []route.Route{
+		{Method: http.MethodGet, Path: rolloutsPath, Name: "list-rollouts", Summary: "List the rollouts of a space, and how far they went",
+			Answer: rolloutsAnswer{}, Status: 200, Scope: access.ToRead, Serve: a.listRollouts},
+		{Method: http.MethodGet, Path: rolloutPath, Name: "get-rollout", Summary: "Show how far a rollout went",
+			Answer: service.Rollout{}, Status: 200, Scope: access.ToRead, Serve: a.getRollout},
+		{Method: http.MethodPut, Path: rolloutPath, Name: "start-rollout",
+			Summary: "Have a new version go to a share of the edges, then to all; nothing happens if it is the newest one",
+			Body:    startSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: a.startRollout},
+		{Method: http.MethodPatch, Path: rolloutPath, Name: "steer-rollout", Summary: "Take the newest version back, or pause it",
+			Body: steerSchema{}, Answer: service.Rollout{}, Status: 200, Scope: access.ToSteer, Write: true, Serve: a.steerRollout},
+		{Method: http.MethodGet, Path: rolloutPath + "/version", Name: "get-rollout-version",
+			Summary: "Give an application the version to use at this node, or wait for another one than If-None-Match",
+			Query:   []string{"wait"}, Answer: versionAnswer{}, Status: 200, Scope: access.ToRead, Serve: a.rolloutVersion},
+		{Method: http.MethodPost, Path: rolloutPath + "/health", Name: "judge-rollout-version",
+			Summary: "Say whether the version works here; if not, this node goes back at once",
+			Body:    service.Judgement{}, Answer: judgedAnswer{}, Status: 200, Scope: access.ToJudge, Serve: a.judgeVersion},
+		{Method: http.MethodPost, Path: rolloutPath + "/updates", Name: "send-rollout-update",
+			Summary: "Send what was learned here from a version, as safetensors; the mean of all updates is the next version",
+			Query:   []string{"base", "examples"}, File: true, Answer: judgedAnswer{}, Status: 200, Scope: access.ToSteer, Serve: a.learn},
 	}
 }
 
 func (a *api) listRollouts(w http.ResponseWriter, r *http.Request) error {
-	space, _, err := target(r)
+	space, _, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -93,11 +100,11 @@ func (a *api) listRollouts(w http.ResponseWriter, r *http.Request) error {
 		}
 		out.Rollouts = append(out.Rollouts, shown)
 	}
-	return reply(w, http.StatusOK, &out)
+	return exchange.Reply(w, http.StatusOK, &out)
 }
 
 func (a *api) getRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -109,36 +116,31 @@ func (a *api) showRollout(w http.ResponseWriter, r *http.Request, space, id stri
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &shown)
+	return exchange.Reply(w, http.StatusOK, &shown)
 }
 
 // rolloutVersion gives an application the version to use. It waits for another one than the client has.
 func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	q := newQuery(r)
-	wait := q.wait()
-	if q.err != nil {
-		return q.err
+	q := parse.NewQuery(r)
+	wait := q.Wait()
+	if q.Err != nil {
+		return q.Err
 	}
-	moved := make(chan struct{}, 1)
+	moved := lifecycle.NewBell()
 	if wait > 0 {
-		leave, err := a.enter(w, r)
+		leave, err := stream.Enter(w, r, a.hub)
 		if err != nil {
 			return err
 		}
 		defer leave()
-		if err := extendDeadlines(w, wait); err != nil {
+		if err := exchange.ExtendDeadlines(w, wait); err != nil {
 			return err
 		}
-		defer a.svc.Follow(space, id, func() {
-			select {
-			case moved <- struct{}{}:
-			default: // it looks again anyway
-			}
-		})()
+		defer a.svc.Follow(space, id, moved.Ring)()
 	}
 	late := time.NewTimer(wait)
 	defer late.Stop()
@@ -152,10 +154,10 @@ func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
 			if a.unchanged(w, r, &m.ID) {
 				return nil
 			}
-			return reply(w, http.StatusOK, &versionAnswer{m.ID, m.Content, m.At})
+			return exchange.Reply(w, http.StatusOK, &versionAnswer{m.ID, m.Content, m.At})
 		}
 		if over {
-			return problem("not_found", "no version of %s has come to this node", r.PathValue("rollout"))
+			return problem.New("not_found", "no version of %s has come to this node", r.PathValue("rollout"))
 		}
 		select {
 		case <-moved:
@@ -168,31 +170,27 @@ func (a *api) rolloutVersion(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) judgeVersion(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	body, err := readBody(w, r)
+	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err
 	}
 	var j service.Judgement
 	said := false
-	rd, err := newReader(body)
-	if err != nil {
-		return err
-	}
-	err = rd.members(body, "", func(name string, v []byte) (err error) {
+	err = parse.Object(body, func(rd parse.Reader, name string, v []byte) (err error) {
 		switch name {
 		case "version":
-			j.Version, err = rd.str(v, name)
+			j.Version, err = rd.String(v, name)
 		case "ok":
-			j.OK, err = rd.boolean(v, name)
+			j.OK, err = rd.Bool(v, name)
 			said = true
 		case "why":
-			j.Why, err = rd.str(v, name)
+			j.Why, err = rd.String(v, name)
 		default:
-			err = unknownField(name)
+			err = parse.UnknownField(name)
 		}
 		return err
 	})
@@ -200,15 +198,15 @@ func (a *api) judgeVersion(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return err
 	case j.Version == "":
-		return problem("invalid_body", "version is missing").at("version")
+		return problem.New("invalid_body", "version is missing").At("version")
 	case !said:
-		return problem("invalid_body", "ok is missing").at("ok")
+		return problem.New("invalid_body", "ok is missing").At("ok")
 	}
 	counts, err := a.rollouts.JudgeVersion(r.Context(), space, id, j)
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &judgedAnswer{counts})
+	return exchange.Reply(w, http.StatusOK, &judgedAnswer{counts})
 }
 
 // learn takes an update of a model.
@@ -217,17 +215,17 @@ func (a *api) learn(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	q := newQuery(r)
-	base := q.str("base")
-	examples, err := strconv.ParseUint(q.values.Get("examples"), 10, 40)
+	q := parse.NewQuery(r)
+	base := q.String("base")
+	examples, err := strconv.ParseUint(q.Values.Get("examples"), 10, 40)
 	if err != nil || examples == 0 {
-		q.fail("examples", "how many examples the update rests on")
+		q.Fail("examples", "how many examples the update rests on")
 	}
 	if base == "" {
-		q.fail("base", "the version that was trained")
+		q.Fail("base", "the version that was trained")
 	}
-	if q.err != nil {
-		return q.err
+	if q.Err != nil {
+		return q.Err
 	}
 	trains, err := a.rollouts.Trains(r.Context(), space, id, base)
 	if err != nil {
@@ -235,28 +233,28 @@ func (a *api) learn(w http.ResponseWriter, r *http.Request) error {
 	}
 	if !trains {
 		w.Header().Set("Connection", "close") // rather than read what does not count
-		return reply(w, http.StatusOK, &judgedAnswer{false})
+		return exchange.Reply(w, http.StatusOK, &judgedAnswer{false})
 	}
 	if r.ContentLength > fedavg.MaxBytes {
 		w.Header().Set("Connection", "close")
-		return problem("file_too_large", "a model may be %d bytes", fedavg.MaxBytes).limit(fedavg.MaxBytes)
+		return problem.New("file_too_large", "a model may be %d bytes", fedavg.MaxBytes).WithLimit(fedavg.MaxBytes)
 	}
-	content, err := readAll(io.LimitReader(body(w, r), fedavg.MaxBytes+1), r.ContentLength, accountOf(w).hold.Stretch)
+	content, err := exchange.ReadAll(io.LimitReader(exchange.Upload(w, r), fedavg.MaxBytes+1), r.ContentLength, exchange.AccountOf(w).Hold.Stretch)
 	if errors.Is(err, refusal.ErrMemoryShare) {
 		w.Header().Set("Connection", "close")
 		return err
 	}
 	if err != nil {
-		return problem("invalid_body", "the body ended early")
+		return problem.New("invalid_body", "the body ended early")
 	}
 	counts, err := a.rollouts.Learn(r.Context(), space, id, base, examples, content)
 	if errors.Is(err, fedavg.ErrModel) {
-		return problem("invalid_body", "%v", err)
+		return problem.New("invalid_body", "%v", err)
 	}
 	if err != nil {
 		return err
 	}
-	return reply(w, http.StatusOK, &judgedAnswer{counts})
+	return exchange.Reply(w, http.StatusOK, &judgedAnswer{counts})
 }
 
 // errNewest says that a version is the newest one already.
@@ -264,7 +262,7 @@ var errNewest = errors.New("it is the newest version")
 
 // startRollout writes a version, unless it is the newest one already: so a pipeline may say the same each time.
 func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -312,7 +310,7 @@ func (a *api) startRollout(w http.ResponseWriter, r *http.Request) error {
 
 // steerRollout changes what becomes of the newest version.
 func (a *api) steerRollout(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -322,20 +320,16 @@ func (a *api) steerRollout(w http.ResponseWriter, r *http.Request) error {
 	}
 	_, err = a.write(w, r, func(b []byte, _ *session.Command) (session.Action, error) {
 		var body steerSchema
-		rd, err := newReader(b)
-		if err != nil {
-			return nil, err
-		}
-		err = rd.members(b, "", func(name string, v []byte) (err error) {
+		err := parse.Object(b, func(rd parse.Reader, name string, v []byte) (err error) {
 			switch name {
 			case "back":
-				body.Back, err = rd.str(v, name)
+				body.Back, err = rd.String(v, name)
 			case "paused":
 				paused := false
-				paused, err = rd.boolean(v, name)
+				paused, err = rd.Bool(v, name)
 				body.Paused = &paused
 			default:
-				err = unknownField(name)
+				err = parse.UnknownField(name)
 			}
 			return err
 		})
@@ -343,9 +337,9 @@ func (a *api) steerRollout(w http.ResponseWriter, r *http.Request) error {
 		case err != nil:
 			return nil, err
 		case body.Back == "" && body.Paused == nil:
-			return nil, problem("invalid_body", "want back or paused")
+			return nil, problem.New("invalid_body", "want back or paused")
 		case len(known.Versions) == 0:
-			return nil, problem("not_found", "%s has no version", known.Name)
+			return nil, problem.New("not_found", "%s has no version", known.Name)
 		}
 		patch, err := json.Marshal(map[string]steerSchema{known.Versions[0].ID: body})
 		return session.PatchContext{Patch: patch}, err
@@ -358,15 +352,11 @@ func (a *api) steerRollout(w http.ResponseWriter, r *http.Request) error {
 
 func readStart(b []byte) (plan rollout.Plan, content []byte, again bool, err error) {
 	plan = rollout.DefaultPlan()
-	rd, err := newReader(b)
-	if err != nil {
-		return plan, nil, false, err
-	}
-	err = rd.members(b, "", func(name string, v []byte) (err error) {
+	err = parse.Object(b, func(rd parse.Reader, name string, v []byte) (err error) {
 		var into any
 		switch name {
 		case "content":
-			content, err = rd.value(v, name)
+			content, err = rd.Value(v, name)
 			return err
 		case "steps":
 			plan.Steps, into = nil, &plan.Steps
@@ -381,19 +371,19 @@ func readStart(b []byte) (plan rollout.Plan, content []byte, again bool, err err
 		case "again":
 			into = &again
 		default:
-			return unknownField(name)
+			return parse.UnknownField(name)
 		}
 		if json.Unmarshal(v, into) != nil {
-			return wrongType(name, "as the description of the call says")
+			return parse.WrongType(name, "as the description of the call says")
 		}
 		return nil
 	})
 	if err == nil && content == nil {
-		err = problem("invalid_body", "content is missing").at("content")
+		err = problem.New("invalid_body", "content is missing").At("content")
 	}
 	if err == nil {
 		if wrong := plan.Check(); wrong != nil {
-			err = problem("invalid_body", "%v", wrong).at("steps")
+			err = problem.New("invalid_body", "%v", wrong).At("steps")
 		}
 	}
 	return plan, content, again, err

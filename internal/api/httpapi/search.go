@@ -5,8 +5,11 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -17,18 +20,12 @@ type (
 	searchAnswer search.Answer
 )
 
-// onlyReads reports whether a request changes nothing. A search is a POST, so that its query stays out of logs.
-func onlyReads(r *http.Request) bool {
-	space, searches := strings.CutSuffix(strings.TrimPrefix(r.URL.EscapedPath(), "/v1/spaces/"), "/search")
-	return r.Method == http.MethodGet || r.Method == http.MethodHead || searches && !strings.Contains(space, "/")
-}
-
 func (a *api) searchMessages(w http.ResponseWriter, r *http.Request) error {
-	space, _, err := target(r)
+	space, _, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
-	body, err := readBody(w, r)
+	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err
 	}
@@ -40,13 +37,13 @@ func (a *api) searchMessages(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return badSearch(err)
 	}
-	audited := detailsOf(r.Context())
+	audited := access.DetailsOf(r.Context())
 	for i := range answer.Hits {
-		if name := answer.Hits[i].Session; !slices.Contains(audited.read, name) {
-			audited.read = append(audited.read, name)
+		if name := answer.Hits[i].Session; !slices.Contains(audited.Read, name) {
+			audited.Read = append(audited.Read, name)
 		}
 	}
-	return reply(w, http.StatusOK, &answer)
+	return exchange.Reply(w, http.StatusOK, &answer)
 }
 
 func readSearch(b []byte) (q search.Query, err error) {
@@ -59,20 +56,16 @@ func readSearch(b []byte) (q search.Query, err error) {
 		"roles": {&q.Roles, "a list of strings"}, "from": {&q.From, moment}, "until": {&q.Until, moment},
 		"around": {&q.Around, number}, "limit": {&q.Limit, number}, "after": {&q.After, text},
 	}
-	rd, err := newReader(b)
-	if err != nil {
-		return q, err
-	}
-	err = rd.members(b, "", func(name string, value []byte) error {
+	err = parse.Object(b, func(_ parse.Reader, name string, value []byte) error {
 		field, known := fields[name]
 		if !known {
-			return unknownField(name)
+			return parse.UnknownField(name)
 		}
 		if (name == "label" || name == "session") && string(value) == `""` { // an unset variable must not widen a search
-			return wrongType(name, "a string that is not empty")
+			return parse.WrongType(name, "a string that is not empty")
 		}
 		if json.Unmarshal(value, field.into) != nil {
-			return wrongType(name, field.want)
+			return parse.WrongType(name, field.want)
 		}
 		return nil
 	})
@@ -80,7 +73,7 @@ func readSearch(b []byte) (q search.Query, err error) {
 		return q, err
 	}
 	if q.Session != "" && !session.IsExact(q.Session) && session.CheckSessionName(q.Session) != nil {
-		return q, wrongType("session", "the name of a session")
+		return q, parse.WrongType("session", "the name of a session")
 	}
 	return q, q.Check()
 }
@@ -91,5 +84,5 @@ func badSearch(err error) error {
 	if !ok {
 		return err
 	}
-	return problem("invalid_body", "%v", bad).at(bad.Field).limit(bad.Limit)
+	return problem.New("invalid_body", "%v", bad).At(bad.Field).WithLimit(bad.Limit)
 }

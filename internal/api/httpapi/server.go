@@ -3,36 +3,36 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/admin"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/metrics"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
+	"github.com/causeway-sync/causeway/internal/api/openaiapi"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
+	"github.com/causeway-sync/causeway/internal/auth/token"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/run/telemetry"
 	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
-// Limits of the HTTP side. Those of sessions and messages are in package session.
+// Limits of a request's head, and of idle connections.
 const (
-	MaxBodyBytes   = 2 << 20  // of one request, unless it may carry large values; see [api.bodyLimit]
-	MaxHeaderBytes = 32 << 10 // of all fields of a request's header
-	DefaultPage    = 100
-	MaxWait        = 5 * time.Minute // of a long poll; more is treated as this long
-
+	MaxHeaderBytes  = 32 << 10 // of all fields of a request's header
 	MaxAddressBytes = 80 << 10 // of the address before them: with a version of as many nodes as a space may have
-
-	HeaderTimeout = 5 * time.Second  // a client that dribbles its headers is cut off
-	BodyTimeout   = 30 * time.Second // whole request
-	AnswerTimeout = 60 * time.Second // from the end of the headers to the end of the answer
-	idleTimeout   = 2 * time.Minute
+	idleTimeout     = 2 * time.Minute
 )
 
 // Options shape a server.
@@ -48,11 +48,11 @@ type Options struct {
 	// Tokens says who clients are; nil: everybody may do everything.
 	Tokens service.Tokens
 	// Identity is shown to everybody.
-	Identity Identity
+	Identity admin.Identity
 	// Administer answers for the nodes of the cluster; nil: this node does not.
-	Administer Administer
+	Administer admin.Administer
 	// Entry says who needs none to get in.
-	Entry Entry
+	Entry access.Entry
 	// Audit records who did what; nil: refusals are only counted.
 	Audit *audit.Log
 	// MaxClients may stay connected: by WebSockets, event streams and long polls
@@ -109,9 +109,9 @@ func NewServer(svc service.Service, o Options) *Server {
 	clients := cmp.Or(o.MaxClients, service.MaxConns)
 	s := &Server{Clients: a.hub, api: a, HTTP: &http.Server{
 		Handler:           tellKeepAlive(shared(o.AllowOrigins, newHTTP2Streams(log, 2*clients, a.guarded()))),
-		ReadHeaderTimeout: HeaderTimeout,
-		ReadTimeout:       BodyTimeout,
-		WriteTimeout:      AnswerTimeout,
+		ReadHeaderTimeout: exchange.HeaderTimeout,
+		ReadTimeout:       exchange.BodyTimeout,
+		WriteTimeout:      exchange.AnswerTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    MaxHeaderBytes + MaxAddressBytes,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelDebug),
@@ -135,13 +135,16 @@ func Handler(svc service.Service, log *slog.Logger) http.Handler {
 // newAPI keeps svc only behind its guard and in the hub, which checks each subscriber itself.
 func newAPI(svc service.Service, o Options) *api {
 	a := &api{
-		svc: service.NewGuard(svc), log: o.Log, mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), tokens: o.Tokens, entry: o.Entry, audit: auditor{cmp.Or(o.Audit, audit.New(audit.Options{}))}, identity: o.Identity,
-		administer: service.ForAdministrators(o.Administer), traces: o.Traces, copies: service.GuardBackup(o.Backup), budget: o.Budget,
-		increments: service.GuardIncrement(o.Increment),
-		verifies:   service.ForAdministrators(o.Verify), serves: o.Serving, metrics: metrics.NewRegistry(o.Log),
-		digesting: make(chan struct{}, 1), erasures: service.GuardErasures(o.Erasures), compacts: service.ForAdministrators(o.Compact),
-		eraser: service.GuardEraser(o.Eraser),
+		svc: service.NewGuard(svc), erasures: service.GuardErasures(o.Erasures), eraser: service.GuardEraser(o.Eraser),
+		auth:  &access.Authenticator{Tokens: o.Tokens, Entry: o.Entry, Log: o.Log, Writes: isWrite},
+		audit: access.Auditor{Log: cmp.Or(o.Audit, audit.New(audit.Options{}))},
+		log:   o.Log, traces: o.Traces, metrics: metrics.NewRegistry(o.Log), budget: o.Budget, serves: o.Serving,
+		mux: http.NewServeMux(), origins: o.AllowOrigins, hosts: hostsOf(&o), digesting: make(chan struct{}, 1),
 	}
+	a.admin = admin.New(a.svc, admin.Options{
+		Auth: a.auth, Log: o.Log, Identity: o.Identity, Administer: o.Administer,
+		Backup: o.Backup, Increment: o.Increment, Verify: o.Verify, Compact: o.Compact,
+	})
 	a.hub = push.NewHub(shortSource{svc, a}, push.Options{Times: o.Times, MaxConns: o.MaxClients, Log: o.Log, Traces: o.Traces})
 	if o.Files == nil {
 		o.Files = noFiles{}
@@ -152,8 +155,8 @@ func newAPI(svc service.Service, o Options) *api {
 	a.files, a.rollouts = a.svc.Files(o.Files), a.svc.Rollouts(o.Rollouts)
 	a.gate, _ = svc.(service.Admitter)
 	a.host = a.svc.Host()
-	a.upgrader = sync.OnceValue(a.sockets)
-	a.routed = Answering(a.log, a.tus(a.mux))
+	a.routed = exchange.Answering(a.log, a.tus(a.mux))
+	a.sockets = &stream.Sockets{Backend: socketBackend{a}, Hub: a.hub, Auth: a.auth, Budget: a.budget, Log: a.log}
 	a.mount()
 	a.mountOpenAI(svc, &o)
 	a.mux.HandleFunc("GET "+consolePath, a.serveConsole)
@@ -162,6 +165,9 @@ func newAPI(svc service.Service, o Options) *api {
 	}
 	return a
 }
+
+// isWrite reports whether a request is a write. Calls of MCP are posted too, but may read.
+func isWrite(r *http.Request) bool { return !exchange.OnlyReads(r) && r.URL.Path != agentsPath }
 
 // guarded refuses what pages of other sites ask for, and everything without a token that
 // came under a foreign name.
@@ -173,15 +179,15 @@ func (a *api) guarded() http.Handler {
 		}
 		if headerBytes(r) > MaxHeaderBytes {
 			w.Header().Set("Connection", "close")
-			p := problem("headers_too_large", "all together may be %d bytes", MaxHeaderBytes)
-			writeProblem(w, r, a.log, p.limit(MaxHeaderBytes))
+			p := problem.New("headers_too_large", "all together may be %d bytes", MaxHeaderBytes)
+			exchange.Refuse(w, r, a.log, p.WithLimit(MaxHeaderBytes))
 			return
 		}
 		if err := a.crossOrigin(r); err != nil {
 			a.refuse(w, r, err)
 			return
 		}
-		a.serveHeld(w, r)
+		a.auth.ServeWhileValid(w, r, a.routed)
 	})
 }
 
@@ -189,8 +195,8 @@ func (a *api) guarded() http.Handler {
 // Clients with a token may use any name: before they show the token they ask, by the same name,
 // whose node this is.
 func (a *api) rightHost(r *http.Request) error {
-	if a.tokens != nil {
-		if _, known := bearer(r); known || a.entry == Holders || r.URL.Path == identityPath {
+	if a.auth.Tokens != nil {
+		if _, known := access.Bearer(r); known || a.auth.Entry == access.Holders || r.URL.Path == route.IdentityPath {
 			return nil
 		}
 	}
@@ -202,7 +208,7 @@ func (a *api) ownHost(r *http.Request) error {
 	if !ForeignHost(r, a.hosts) {
 		return nil
 	}
-	return problem("wrong_host", "%.80q does not name this machine", r.Host).at("Host")
+	return problem.New("wrong_host", "%.80q does not name this machine", r.Host).At("Host")
 }
 
 // ReadsAll refuses clients that may not read all spaces, and pages of other sites. What
@@ -214,17 +220,17 @@ func (s *Server) ReadsAll(r *http.Request) error {
 	if err := s.api.crossOrigin(r); err != nil {
 		return err
 	}
-	who, err := s.api.identify(r)
+	who, err := s.api.auth.Identify(r)
 	if err != nil {
 		return err
 	}
-	return may(who, toRead, "*", "")
+	return access.Check(who, access.ToRead, "*", "")
 }
 
 // refuse answers what comes to no route.
 func (a *api) refuse(w http.ResponseWriter, r *http.Request, err error) {
-	a.audit.note(r, fmt.Sprintf("%.10s %.200s", r.Method, r.URL.Path), toAll, "", "", err)
-	writeProblem(w, r, a.log, err)
+	a.audit.Note(r, fmt.Sprintf("%.10s %.200s", r.Method, r.URL.Path), access.ToAll, "", "", err)
+	exchange.Refuse(w, r, a.log, err)
 }
 
 // headerBytes counts a request's header as it is sent, but for a version, which may be as
@@ -241,15 +247,50 @@ func headerBytes(r *http.Request) (n int) {
 	return n
 }
 
-// extendDeadlines lets a long poll outlive the server's timeouts. A test
-// recorder has no deadlines to extend.
-func extendDeadlines(w http.ResponseWriter, wait time.Duration) error {
-	rc := http.NewResponseController(w)
-	until := time.Now().Add(wait + AnswerTimeout)
-	for _, set := range []func(time.Time) error{rc.SetReadDeadline, rc.SetWriteDeadline} {
-		if err := set(until); err != nil && !errors.Is(err, http.ErrNotSupported) {
-			return err
-		}
+// api serves one Service.
+type api struct {
+	svc      *service.Guard
+	log      *slog.Logger
+	mux      *http.ServeMux
+	routed   http.Handler     // mux within [Answering]; all requests go through it
+	budget   *limits.Budget   // nil: memory is not counted
+	gate     service.Admitter // nil: every write is admitted
+	host     service.Host     // nil: all spaces are here
+	guard    http.CrossOriginProtection
+	origins  origins
+	hosts    []string // see [Options]
+	auth     *access.Authenticator
+	admin    *admin.Handlers
+	sockets  *stream.Sockets
+	erasures service.Erasures
+	eraser   service.Eraser
+	serves   func() error
+	files    service.FileStore
+	rollouts service.Rollouts
+	openai   *openaiapi.Endpoint
+	audit    access.Auditor
+	metrics  *metrics.Registry
+	traces   *telemetry.Tracer        // may be nil
+	describe func() route.Description // made when first asked for
+	hub      *push.Hub                // of clients that stay connected
+
+	digesting chan struct{} // has a value while the digest of a space is made: one at a time
+
+	refusing sync.Mutex // guards refusals
+	refusals intake.Refusals
+}
+
+// Client returns the claims of a token, for APIs other than HTTP; nil may do everything.
+// Without a token they are those of a
+// client that the node trusts, or an error if needed is set.
+func (s *Server) Client(text string, needed bool) (*token.Claims, error) {
+	switch {
+	case s.api.auth.Tokens == nil:
+		return nil, nil
+	case text != "":
+		return s.api.auth.Tokens.Check(text)
+	case needed:
+		return nil, fmt.Errorf("no token was shown: %w", token.ErrNeeded)
 	}
-	return nil
+	return token.Anybody(), nil
 }

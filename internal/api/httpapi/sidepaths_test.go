@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/limits"
@@ -31,7 +32,7 @@ func TestSidePathsAreAdmittedAfterThePermission(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		svc, k := &admissions{Service: newFixture(t).svc}, newTokens()
-		o := httpapi.Options{Tokens: k, Entry: httpapi.Holders}
+		o := httpapi.Options{Tokens: k, Entry: access.Holders}
 		o.Agents = func(_ int64, as func(*http.Request) httpapi.Caller) http.Handler {
 			return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				status, _, err := as(r)(r.Context(), "POST", at("s-1", "messages"), "", []byte(hello))
@@ -65,7 +66,7 @@ func TestStreamsCountAgainstTheShare(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		k, budget := newTokens(), limits.NewBudget(1)
-		p := serveWith(t, newFixture(t).svc, httpapi.Options{Tokens: k, Entry: httpapi.Holders, Budget: budget})
+		p := serveWith(t, newFixture(t).svc, httpapi.Options{Tokens: k, Entry: access.Holders, Budget: budget})
 		bearer := "Bearer " + k.of("write:default")
 		s := p.socket(t, wsraw.Options{Header: http.Header{"Authorization": {bearer}}})
 		s.ask("ack", `{"type":"append","space":"default","session":"s-1","brief":true,"body":{"role":"user","content":%q}}`,

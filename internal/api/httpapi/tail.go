@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/format/rawjson"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
@@ -13,8 +15,7 @@ import (
 // wantsWholeTail reports whether a page of the last messages that has ended early is to be sent
 // whole all the same. Clients ask for the last n messages with one call, and do not follow next.
 func wantsWholeTail(w http.ResponseWriter, q *service.MessageQuery, brief bool, got int, next string) bool {
-	_, direct := w.(*watchedWriter)
-	return direct && q.Tail && q.Before == "" && !q.Tree && !brief && next != "" && got < q.Limit
+	return exchange.Direct(w) && q.Tail && q.Before == "" && !q.Tree && !brief && next != "" && got < q.Limit
 }
 
 // tailPart is a part of a long page: the query that reads it, and where the part before it ends.
@@ -73,7 +74,7 @@ func (a *api) sendWholeTail(
 	}
 	end := []byte("]")
 	if next != "" {
-		end = appendMember(end, "next", quoted(next))
+		end = rawjson.AppendString(append(end, `,"next":`...), next)
 	}
 	_, _ = w.Write(append(end, "}\n"...)) // as in send
 	return nil

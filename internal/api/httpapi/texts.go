@@ -1,15 +1,11 @@
 package httpapi
 
 import (
-	"bytes"
-	"errors"
-	"fmt"
 	"net/http"
-	"strconv"
-	"unicode/utf16"
-	"unicode/utf8"
 
 	"github.com/causeway-sync/causeway/conflict/text"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 )
@@ -40,12 +36,12 @@ type (
 )
 
 func (a *api) getText(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
 	name := r.PathValue("name")
-	if err := checkName(name, "name"); err != nil {
+	if err := parse.CheckName(name, "name"); err != nil {
 		return err
 	}
 	t, err := a.svc.Text(r.Context(), space, id, name)
@@ -55,21 +51,21 @@ func (a *api) getText(w http.ResponseWriter, r *http.Request) error {
 	if a.unchanged(w, r, &t.Version) {
 		return nil
 	}
-	return reply(w, http.StatusOK, &t)
+	return exchange.Reply(w, http.StatusOK, &t)
 }
 
 func (a *api) editText(w http.ResponseWriter, r *http.Request) error {
-	return a.writeText(w, r, readTextEdits)
+	return a.writeText(w, r, parse.TextEdits)
 }
 
 func (a *api) undoText(w http.ResponseWriter, r *http.Request) error {
-	return a.writeText(w, r, readTextUndo)
+	return a.writeText(w, r, parse.TextUndo)
 }
 
-func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func([]byte, string, expander) (session.EditText, error)) error {
+func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func([]byte, string, parse.Expander) (session.EditText, error)) error {
 	ans, err := a.write(w, r, func(b []byte, cmd *session.Command) (session.Action, error) {
 		name := r.PathValue("name")
-		if err := checkName(name, "name"); err != nil {
+		if err := parse.CheckName(name, "name"); err != nil {
 			return nil, err
 		}
 		return read(b, name, a.expander(r.Context(), cmd.Space))
@@ -78,154 +74,5 @@ func (a *api) writeText(w http.ResponseWriter, r *http.Request, read func([]byte
 		return err
 	}
 	version, status := writeStatus(w, &ans, http.StatusOK)
-	return reply(w, status, &textAnswer{version, list(ans.Edits), ans.Durability, ans.Degraded, ans.Fallback})
-}
-
-func readTextEdits(b []byte, name string, expand expander) (session.EditText, error) {
-	do := session.EditText{Name: name}
-	rd, err := newReader(b)
-	if err != nil {
-		return do, err
-	}
-	err = rd.members(b, "", func(name string, v []byte) error {
-		switch name {
-		case "base":
-			return rd.base(v, &do, expand)
-		case "edits":
-			return rd.elements(v, name, func(i int, v []byte) error {
-				if i == session.MaxTextCallEdits {
-					return problem("batch_too_large", "more edits than one call takes").at(name).limit(i)
-				}
-				e, err := rd.textEdit(v, fmt.Sprintf("edits[%d]", i))
-				do.Edits = append(do.Edits, e)
-				return err
-			})
-		}
-		return unknownField(name)
-	})
-	if err == nil && len(do.Edits) == 0 {
-		err = problem("invalid_body", "edits is missing or empty").at("edits")
-	}
-	return do, err
-}
-
-func readTextUndo(b []byte, name string, expand expander) (session.EditText, error) {
-	do := session.EditText{Name: name, Undo: true}
-	if len(bytes.TrimSpace(b)) == 0 {
-		return do, nil
-	}
-	rd, err := newReader(b)
-	if err != nil {
-		return do, err
-	}
-	err = rd.members(b, "", func(name string, v []byte) error {
-		if name != "base" {
-			return unknownField(name)
-		}
-		return rd.base(v, &do, expand)
-	})
-	return do, err
-}
-
-// base reads a version, or null for the present one.
-func (rd reader) base(v []byte, do *session.EditText, expand expander) error {
-	if string(v) == "null" {
-		return nil
-	}
-	token, err := rd.str(v, "base")
-	if err != nil {
-		return err
-	}
-	base, err := version(token, "base")
-	if err != nil {
-		return err
-	}
-	at, err := expand(base)
-	if errors.Is(err, session.ErrNoCheckpoint) {
-		return fmt.Errorf("its checkpoint is not here: %w", session.ErrBaseUnknown)
-	}
-	do.Base, do.Seal = &at, base.Seal
-	return err
-}
-
-func (rd reader) textEdit(b []byte, path string) (text.Edit, error) {
-	var e text.Edit
-	hasPos := false
-	err := rd.members(b, path, func(name string, v []byte) (err error) {
-		at := join(path, name)
-		switch name {
-		case "pos":
-			hasPos = true
-			e.Pos, err = codePoints(v, at)
-		case "del":
-			e.Del, err = codePoints(v, at)
-		case "ins":
-			e.Ins, err = exactly(v, at)
-		default:
-			err = unknownField(at)
-		}
-		return err
-	})
-	if err == nil && !hasPos {
-		err = problem("invalid_body", "%s is missing", join(path, "pos")).at(join(path, "pos"))
-	}
-	return e, err
-}
-
-// codePoints reads a place in a text or a length of it.
-func codePoints(v []byte, at string) (int, error) {
-	n, err := strconv.ParseUint(string(v), 10, 64)
-	switch {
-	case err != nil:
-		return 0, problem("invalid_body", "%s must be a whole number of code points", at).at(at)
-	case n > text.MaxPos:
-		return 0, problem("edit_outside_text", "%s is %d", at, n).at(at).limit(text.MaxPos)
-	}
-	return int(n), nil
-}
-
-// exactly reads a string of any text. Half of a surrogate pair is refused, not
-// replaced: whoever counts what he sent must count what is kept.
-func exactly(v []byte, at string) (string, error) {
-	if v[0] != '"' {
-		return "", wrongType(at, "a string")
-	}
-	if halfPair(v) {
-		return "", problem("invalid_utf8", "%s holds half of a surrogate pair", at).at(at)
-	}
-	return unquote(v)
-}
-
-// halfPair reports whether a JSON string has an escaped surrogate without its
-// other half.
-func halfPair(quoted []byte) bool {
-	for i := 0; i < len(quoted); i++ {
-		if quoted[i] != '\\' {
-			continue
-		}
-		i++
-		if quoted[i] != 'u' {
-			continue
-		}
-		r := escaped(quoted[i+1:])
-		i += 4
-		if !utf16.IsSurrogate(r) {
-			continue
-		}
-		rest := quoted[i+1:]
-		if !bytes.HasPrefix(rest, []byte(`\u`)) || utf16.DecodeRune(r, escaped(rest[2:])) == utf8.RuneError {
-			return true
-		}
-		i += 6
-	}
-	return false
-}
-
-// escaped gives the number that four hex digits write.
-func escaped(b []byte) rune {
-	n, err := strconv.ParseUint(string(b[:4]), 16, 16)
-	if err != nil {
-		panic("httpapi: want four hex digits, which the scan saw, have " + string(b[:4]))
-	}
-	return rune(n)
+	return exchange.Reply(w, status, &textAnswer{version, exchange.List(ans.Edits), ans.Durability, ans.Degraded, ans.Fallback})
 }

@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"github.com/causeway-sync/causeway/conflict/text"
-	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
 )
 
 func textRefusals() []badInput {
@@ -124,7 +125,7 @@ func FuzzTextEdits(f *testing.F) {
 	seeds(f)
 	f.Add([]byte(`{"base":"","edits":[{"pos":1,"del":2,"ins":"\ud83d\ude00\ud83d"}]}`))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		do, err := httpapi.ReadTextEdits(b)
+		do, err := parse.TextEdits(b, "notes", func(v session.Version) (vclock.Vector, error) { return v.Beyond, nil })
 		if err != nil {
 			return
 		}

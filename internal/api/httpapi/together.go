@@ -6,6 +6,9 @@ import (
 	"net/http"
 	"strconv"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -41,7 +44,7 @@ type (
 
 // writeTogether carries out several writes of a space in one commit: all or none.
 func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
-	body, err := readBody(w, r)
+	body, err := exchange.ReadBody(w, r)
 	if err != nil {
 		return err
 	}
@@ -50,20 +53,16 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if whole.IfMatch != nil {
-		return problem("bad_header", "a version is that of one session: there are several here").at(headerIfMatch)
+		return problem.New("bad_header", "a version is that of one session: there are several here").At(parse.HeaderIfMatch)
 	}
 	var cmds []session.Command
-	rd, err := newReader(body)
-	if err != nil {
-		return err
-	}
-	err = rd.members(body, "", func(name string, v []byte) error {
+	err = parse.Object(body, func(rd parse.Reader, name string, v []byte) error {
 		if name != "writes" {
-			return unknownField(name)
+			return parse.UnknownField(name)
 		}
-		return rd.elements(v, name, func(i int, v []byte) error {
+		return rd.Elements(v, name, func(i int, v []byte) error {
 			if i == MaxTogether {
-				return problem("too_large", "more than %d writes", MaxTogether).at(name).limit(MaxTogether)
+				return problem.New("too_large", "more than %d writes", MaxTogether).At(name).WithLimit(MaxTogether)
 			}
 			at := "writes[" + strconv.Itoa(i) + "]"
 			cmd := whole
@@ -81,7 +80,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 		})
 	})
 	if err == nil && len(cmds) == 0 {
-		err = problem("invalid_body", "writes is missing or empty").at("writes")
+		err = problem.New("invalid_body", "writes is missing or empty").At("writes")
 	}
 	if err != nil {
 		return err
@@ -102,7 +101,7 @@ func (a *api) writeTogether(w http.ResponseWriter, r *http.Request) error {
 		answer.Writes = append(answer.Writes, one)
 	}
 	_, status := writeStatus(w, last, http.StatusOK)
-	return reply(w, status, &answer)
+	return exchange.Reply(w, status, &answer)
 }
 
 // writeAll has the service carry out the writes. A gap in any of their sessions counts for all.
@@ -128,30 +127,30 @@ func (a *api) writeAll(w http.ResponseWriter, r *http.Request, cmds []session.Co
 }
 
 // readWrite reads what is to be written, and where.
-func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd *session.Command) error {
+func (a *api) readWrite(ctx context.Context, rd parse.Reader, b []byte, at string, cmd *session.Command) error {
 	var name, kind, message string
 	body := []byte("{}")
-	err := rd.members(b, at, func(member string, v []byte) (err error) {
+	err := rd.Members(b, at, func(member string, v []byte) (err error) {
 		switch member {
 		case "session":
-			if name, err = rd.str(v, at+".session"); err == nil {
-				err = checkSession(name, at+".session")
+			if name, err = rd.String(v, at+".session"); err == nil {
+				err = parse.CheckSession(name, at+".session")
 			}
 		case "type":
-			kind, err = rd.str(v, at+".type")
+			kind, err = rd.String(v, at+".type")
 		case "message":
-			if message, err = rd.str(v, at+".message"); err == nil {
-				err = checkName(message, at+".message")
+			if message, err = rd.String(v, at+".message"); err == nil {
+				err = parse.CheckName(message, at+".message")
 			}
 		case "body":
 			body = v
 		case "if_match":
 			token := ""
-			if token, err = rd.str(v, at+".if_match"); err == nil {
+			if token, err = rd.String(v, at+".if_match"); err == nil {
 				cmd.IfMatch, err = a.matching(ctx, cmd.Space, token, at+".if_match")
 			}
 		default:
-			err = unknownField(member)
+			err = parse.UnknownField(member)
 		}
 		return err
 	})
@@ -159,10 +158,10 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		return err
 	}
 	if name == "" {
-		return problem("invalid_body", "session is missing").at(at + ".session")
+		return problem.New("invalid_body", "session is missing").At(at + ".session")
 	}
 	if (kind == "edit" || kind == "redact") != (message != "") {
-		return problem("invalid_body", "message goes with edit and redact").at(at + ".message")
+		return problem.New("invalid_body", "message goes with edit and redact").At(at + ".message")
 	}
 	if err := a.meet(ctx, cmd.Space, name); err != nil {
 		return err
@@ -170,7 +169,7 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 	if cmd.Session, err = a.svc.Locate(ctx, cmd.Space, name); err != nil {
 		return err
 	}
-	cmd.Do, err = readAction(kind, message, body)
+	cmd.Do, err = parse.Action(kind, message, body)
 	if open, ok := cmd.Do.(session.OpenSession); ok {
 		open.Renew = !session.IsExact(name)
 		cmd.Do = open
@@ -182,37 +181,4 @@ func (a *api) readWrite(ctx context.Context, rd reader, b []byte, at string, cmd
 		return err
 	}
 	return a.checkSizes(cmd.Do)
-}
-
-func readAction(kind, message string, body []byte) (session.Action, error) {
-	switch kind {
-	case "open":
-		o, err := readOpen(body)
-		if err == nil && o.ID != "" {
-			err = problem("invalid_body", "the id of the session stands beside body").at("body.id")
-		}
-		return o.Open, err
-	case "append":
-		do, _, err := readAppend(body)
-		return do, err
-	case "edit":
-		return readEdit(body, message)
-	case "redact":
-		return session.RedactMessage{ID: message}, nil
-	case "move":
-		return readMove(body)
-	case "patch":
-		return readPatch(body)
-	case "adjust":
-		return readAdjust(body)
-	case "labels":
-		return readLabels(body)
-	case "expiry":
-		return readExpiry(body)
-	case "clear":
-		return session.ClearSession{}, nil
-	case "erase":
-		return session.EraseSession{}, nil
-	}
-	return nil, problem("invalid_body", "type is %.40q, want one of open, append, edit, redact, move, patch, adjust, labels, expiry, clear and erase", kind).at("type")
 }

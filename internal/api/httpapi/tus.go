@@ -14,6 +14,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 )
 
 // Headers of tus 1.0.0, https://tus.io/protocols/resumable-upload.
@@ -73,7 +77,7 @@ func (a *api) tus(next http.Handler) http.Handler {
 			w.WriteHeader(http.StatusNoContent)
 		case version != "" && version != tusVersion:
 			h.Set("Tus-Version", tusVersion)
-			writeProblem(w, r, a.log, problem("tus_version", "%s is %.40q, want %s", headerTus, version, tusVersion).at(headerTus))
+			exchange.Refuse(w, r, a.log, problem.New("tus_version", "%s is %.40q, want %s", headerTus, version, tusVersion).At(headerTus))
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -81,7 +85,7 @@ func (a *api) tus(next http.Handler) http.Handler {
 }
 
 func badHeader(r *http.Request, name, want string) error {
-	return problem("bad_header", "%s is %.60q, want %s", name, r.Header.Get(name), want).at(name)
+	return problem.New("bad_header", "%s is %.60q, want %s", name, r.Header.Get(name), want).At(name)
 }
 
 // uploadLength reads Upload-Length. It returns -1 if there is none.
@@ -157,7 +161,7 @@ func (a *api) beginUpload(w http.ResponseWriter, r *http.Request, space, id stri
 
 // partOf returns the body of a request as the part of an upload that begins at an offset.
 func (a *api) partOf(w http.ResponseWriter, r *http.Request, at int64) (io.Reader, error) {
-	part := &boundedPart{Reader: body(w, r), left: max(a.files.Largest()-at, 0), tooLarge: a.tooLarge}
+	part := &boundedPart{Reader: exchange.Upload(w, r), left: max(a.files.Largest()-at, 0), tooLarge: a.tooLarge}
 	if r.Header.Get(headerChecksum) == "" {
 		return part, nil
 	}
@@ -195,7 +199,7 @@ type checkedPart struct {
 
 func (p *checkedPart) Verify() error {
 	if !bytes.Equal(p.sum.Sum(nil), p.want) {
-		return problem("checksum_mismatch", "the part was dropped: send it again").at(headerChecksum)
+		return problem.New("checksum_mismatch", "the part was dropped: send it again").At(headerChecksum)
 	}
 	return nil
 }
@@ -220,7 +224,7 @@ func (a *api) goOnUpload(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if t := r.Header.Get("Content-Type"); t != tusContentType {
-		return problem("unsupported_media_type", "Content-Type is %.60q, want %s", t, tusContentType).at("Content-Type")
+		return problem.New("unsupported_media_type", "Content-Type is %.60q, want %s", t, tusContentType).At("Content-Type")
 	}
 	at, err := strconv.ParseInt(r.Header.Get(headerOffset), 10, 64)
 	if err != nil || at < 0 {
@@ -247,7 +251,7 @@ func (a *api) goOnUpload(w http.ResponseWriter, r *http.Request) error {
 func (a *api) showUpload(w http.ResponseWriter, r *http.Request) error {
 	h := w.Header()
 	h.Set("Cache-Control", "no-store")
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -276,7 +280,7 @@ func (a *api) showUpload(w http.ResponseWriter, r *http.Request) error {
 }
 
 func (a *api) cancelUpload(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}

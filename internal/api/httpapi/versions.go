@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/vclock"
@@ -120,20 +122,8 @@ func (s shortSource) Page(space, id string, since vclock.Vector) ([]session.Chan
 	return changes, more, err
 }
 
-// version reads a token of a client.
-func version(token, field string) (session.Version, error) {
-	v, err := session.ParseVersion(token)
-	if err != nil {
-		return v, problem("bad_version", "%s: %v", field, err).at(field)
-	}
-	return v, nil
-}
-
-// expander gives all that a version of a client covers, or [session.ErrNoCheckpoint].
-type expander func(session.Version) (vclock.Vector, error)
-
 // expander is for writes. They wait for a checkpoint only while a part of the space is on its way.
-func (a *api) expander(ctx context.Context, space string) expander {
+func (a *api) expander(ctx context.Context, space string) parse.Expander {
 	return func(v session.Version) (vclock.Vector, error) {
 		all, err := a.expand(space, v)
 		if !errors.Is(err, session.ErrNoCheckpoint) || !a.svc.Behind(space) {
@@ -157,13 +147,8 @@ func (a *api) await(ctx context.Context, space string, v session.Version, deadli
 	if !errors.Is(err, session.ErrNoCheckpoint) {
 		return all, err
 	}
-	woken := make(chan struct{}, 1) // closed by nobody
-	defer a.svc.Follow(space, session.CheckpointSession, func() {
-		select {
-		case woken <- struct{}{}:
-		default:
-		}
-	})()
+	woken := lifecycle.NewBell()
+	defer a.svc.Follow(space, session.CheckpointSession, woken.Ring)()
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if a.host != nil { // checkpoints come ahead of their space like any session

@@ -5,14 +5,13 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/vclock"
 )
-
-// headerSeen tells that the core is away, and when the copy here was current last.
-const headerSeen = "Causeway-Seen"
 
 // visit is a client's stay in a space.
 type visit struct {
@@ -67,7 +66,7 @@ func (a *api) meet(ctx context.Context, space, id string) error {
 
 func (v *visit) tell(h http.Header) {
 	if !v.gaps.Seen.IsZero() {
-		h.Set(headerSeen, v.gaps.Seen.Format(time.RFC3339))
+		h.Set(parse.HeaderSeen, v.gaps.Seen.Format(time.RFC3339))
 	}
 }
 
@@ -113,7 +112,7 @@ type prefetchAnswer struct {
 }
 
 func (a *api) prefetch(w http.ResponseWriter, r *http.Request) error {
-	space, id, err := target(r)
+	space, id, err := parse.Target(r)
 	if err != nil {
 		return err
 	}
@@ -128,7 +127,7 @@ func (a *api) prefetch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if here {
-		return reply(w, http.StatusOK, &prefetchAnswer{true})
+		return exchange.Reply(w, http.StatusOK, &prefetchAnswer{true})
 	}
-	return reply(w, http.StatusAccepted, &prefetchAnswer{})
+	return exchange.Reply(w, http.StatusAccepted, &prefetchAnswer{})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/httpapitest"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -70,7 +71,7 @@ func TestVisit(t *testing.T) {
 		w := f.do(request(method, path, body))
 		got := ""
 		if status >= 400 {
-			got = decode[httpapi.Problem](t, w).Code
+			got = decode[problem.Problem](t, w).Code
 		}
 		retry := w.Header().Get("Retry-After") != ""
 		if w.Code != status || got != code || w.Header().Get("Causeway-Seen") != seen || retry != (status == 503) {

@@ -3,6 +3,9 @@ package httpapi
 import (
 	"log/slog"
 	"net/http"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
 )
 
 // Waiting answers for a node that cannot open yet: it lives, and is not ready. why is asked
@@ -10,14 +13,14 @@ import (
 func Waiting(log *slog.Logger, why func() error) *http.Server {
 	h := http.NewServeMux()
 	h.HandleFunc("GET /healthz", func(w http.ResponseWriter, r *http.Request) {
-		if err := reply(w, http.StatusOK, &healthAnswer{"ok"}); err != nil {
-			writeProblem(w, r, log, err)
+		if err := exchange.Reply(w, http.StatusOK, &healthAnswer{"ok"}); err != nil {
+			exchange.Refuse(w, r, log, err)
 		}
 	})
 	h.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		writeProblem(w, r, log, problem("not_ready", "%v", why()))
+		exchange.Refuse(w, r, log, problem.New("not_ready", "%v", why()))
 	})
-	return &http.Server{Handler: h, ReadHeaderTimeout: HeaderTimeout, ReadTimeout: BodyTimeout, WriteTimeout: AnswerTimeout,
+	return &http.Server{Handler: h, ReadHeaderTimeout: exchange.HeaderTimeout, ReadTimeout: exchange.BodyTimeout, WriteTimeout: exchange.AnswerTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: MaxHeaderBytes, HTTP2: http2Config(),
 		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelDebug)}
 }

@@ -3,6 +3,8 @@ package limits_test
 import (
 	"github.com/causeway-sync/causeway/conflict/text"
 	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/httpapi/push"
 	"github.com/causeway-sync/causeway/internal/api/luascript"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
@@ -26,10 +28,10 @@ func requestLimits() []limit {
 	return []limit{
 		{"headers", size(httpapi.MaxHeaderBytes), "`headers_too_large`"},
 		{"the address, beside the headers", size(httpapi.MaxAddressBytes), "status 431"},
-		{"time for the headers", span(httpapi.HeaderTimeout), "connection closed"},
-		{"time for a whole request", span(httpapi.BodyTimeout), "`too_slow`"},
-		{"time to read an answer", span(httpapi.AnswerTimeout), "connection closed"},
-		{"members of one object", count(httpapi.MaxMembers), tooLarge},
+		{"time for the headers", span(exchange.HeaderTimeout), "connection closed"},
+		{"time for a whole request", span(exchange.BodyTimeout), "`too_slow`"},
+		{"time to read an answer", span(exchange.AnswerTimeout), "connection closed"},
+		{"members of one object", count(parse.MaxMembers), tooLarge},
 		{"writes in one batch", count(httpapi.MaxTogether), tooLarge},
 		{"an idempotency key; an actor", size(session.MaxKeyBytes) + "; " + size(session.MaxActorBytes), "`bad_header`"},
 		{"origins that a version lists beyond its checkpoint", count(vclock.MaxWidth), "`bad_version`"},
@@ -46,7 +48,7 @@ func http2Limits() []limit {
 		{"of these, beyond the first " + count(httpapi.OwnStreams) + " of each connection",
 			"for all connections together, twice the number of clients that may stay connected", "`overloaded`"},
 		{"unread bytes of a body; of all bodies of a connection", size(httpapi.StreamWindow) + "; " + size(httpapi.ConnectionWindow), "the client waits"},
-		{"a client that does not read its socket", span(httpapi.AnswerTimeout), "connection closed"},
+		{"a client that does not read its socket", span(exchange.AnswerTimeout), "connection closed"},
 	}
 }
 
@@ -79,7 +81,7 @@ func fileLimits() []limit {
 	return []limit{
 		{"a file (`limits.file_bytes`)", size(int(admission.DefaultLimitsConfig().FileBytes)), "`file_too_large`"},
 		{"files of a session; its open uploads", count(files.MaxFiles) + "; " + count(files.MaxUploads), "`too_many_files`"},
-		{"slowest upload", size(httpapi.SlowestBytes) + " in " + span(httpapi.Patience), "`upload_broken`"},
+		{"slowest upload", size(exchange.SlowestBytes) + " in " + span(exchange.Patience), "`upload_broken`"},
 		{"an update of a model", size(fedavg.MaxBytes), "`file_too_large`"},
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/causeway-sync/causeway/internal/api/httpapi"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
 	"github.com/causeway-sync/causeway/internal/api/redisapi"
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/authn"
@@ -32,12 +33,12 @@ type section struct {
 func table() []section {
 	return []section{
 		{"Requests", append([]limit{
-			{"a body", size(httpapi.MaxBodyBytes), "`body_too_large`"},
-			{"a body that may carry [large values](API.md#large-values)", "`limits.file_bytes` and " + size(httpapi.MaxBodyBytes) +
+			{"a body", size(exchange.MaxBodyBytes), "`body_too_large`"},
+			{"a body that may carry [large values](API.md#large-values)", "`limits.file_bytes` and " + size(exchange.MaxBodyBytes) +
 				" more; at most three eighths of the memory for requests", "`body_too_large`"},
 			{"nesting of JSON", count(session.MaxJSONDepth) + " levels", "`too_deep`"},
 			{"memory for requests and answers", "a quarter of `limits.memory`, at least " + size(limits.MinBudget), "`memory_share`"},
-			{"a long poll", span(httpapi.MaxWait), "ends then"},
+			{"a long poll", span(parse.MaxWait), "ends then"},
 		}, requestLimits()...)},
 		{"HTTP/2", http2Limits()},
 		{"Sessions", sessionLimits()},

@@ -1,0 +1,206 @@
+package access
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/auth/token"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/intake"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// Entry says who is let in without a token, where there are tokens. Acts of administrators
+// always need one.
+type Entry uint8
+
+// The entries.
+const (
+	Machine Entry = iota // whoever does not come through a proxy: the node listens on loopback
+	Anybody
+	Holders // nobody
+)
+
+// Scope says what a route asks of a token.
+type Scope uint8
+
+// The scopes. Those of places are about the session in the path, or the whole space.
+const (
+	ToAll    Scope = iota + 1 // no token is needed
+	ToEnter                   // any token; the answer has what it allows
+	ToStatus                  //
+	ToRead                    //
+	ToOpen                    // to write somewhere in the space: the body names the session
+	ToWrite                   //
+	ToErase                   //
+	ToAdmin                   //
+	ToJudge                   // to read a rollout, with the right to the node's own state
+	ToSteer                   // to write one, likewise
+	ToSearch                  // to read somewhere in the space
+)
+
+// String is what the description of the API says.
+func (s Scope) String() string {
+	return [...]string{"", "none", "any", "status", "read", "write", "write", "erase", "admin", "read", "write", "read"}[s]
+}
+
+// Reads reports whether the answers of a route show sessions.
+func (s Scope) Reads() bool { return s == ToRead || s == ToSearch }
+
+// protocol is what WebSockets speak. A browser cannot send headers with them, and offers its
+// token as the name of another protocol, as with Kubernetes.
+const (
+	protocolName  = "causeway"
+	protocolToken = protocolName + ".token."
+)
+
+const headerProtocol = "Sec-Websocket-Protocol"
+
+// offers gives the first protocol that a client offers to speak and that protocol takes.
+func offers(r *http.Request, protocol func(string) bool) (name string, ok bool) {
+	for part := range strings.SplitSeq(strings.Join(r.Header.Values(headerProtocol), ","), ",") {
+		if name = strings.TrimSpace(part); protocol(name) {
+			return name, true
+		}
+	}
+	return "", false
+}
+
+// Bearer gives the token that came with a request.
+func Bearer(r *http.Request) (text string, ok bool) {
+	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
+	if strings.EqualFold(scheme, "Bearer") {
+		return strings.TrimSpace(text), true
+	}
+	text, ok = offers(r, func(name string) bool { return strings.HasPrefix(name, protocolToken) })
+	return strings.TrimPrefix(text, protocolToken), ok
+}
+
+// proxyHeaders tell that a request came through a proxy.
+var proxyHeaders = []string{"Forwarded", "X-Forwarded-For", "Via"}
+
+// Authenticator finds out who the client of a request is, and keeps checking its token while the request runs.
+type Authenticator struct {
+	Tokens service.Tokens // nil: everybody may do everything
+	Entry  Entry
+	Log    *slog.Logger
+	// Writes reports whether the answer to a request is the outcome of a write, which is sent even if the token has ended.
+	Writes func(*http.Request) bool
+}
+
+// Identify returns the claims of a request's client. nil claims may do everything.
+func (a *Authenticator) Identify(r *http.Request) (*token.Claims, error) {
+	if a.Tokens == nil {
+		return nil, nil
+	}
+	if text, ok := Bearer(r); ok {
+		return a.Tokens.Check(text)
+	}
+	if a.Entry == Holders {
+		return nil, fmt.Errorf("the header Authorization: Bearer is missing: %w", token.ErrNeeded)
+	}
+	for _, name := range proxyHeaders {
+		if a.Entry == Machine && r.Header.Get(name) != "" {
+			return nil, fmt.Errorf("%s tells that the request came through a proxy: %w", name, token.ErrNeeded)
+		}
+	}
+	return token.Anybody(), nil
+}
+
+// ClaimsOf gives the claims of a request's client; nil if the cluster has no tokens, or the client is not known yet.
+func ClaimsOf(r *http.Request) *token.Claims {
+	who, _ := service.ClientOf(r.Context()) // the guard refuses a request that has no client
+	return who
+}
+
+// Authorize notes the claims of the client, and refuses what it may not do.
+func (a *Authenticator) Authorize(r *http.Request, want Scope) (*http.Request, error) {
+	if want == ToAll {
+		return r, nil
+	}
+	who, err := a.Identify(r)
+	if err != nil {
+		return r, err
+	}
+	NoteGranted(r.Context(), who)
+	r = r.WithContext(service.WithClient(r.Context(), who))
+	name, _ := session.NameOf(r.PathValue("session"))
+	return r, Check(who, want, r.PathValue("space"), name)
+}
+
+// Check refuses a client that lacks what a route asks for in a session, or in the whole space for name "".
+func Check(who *token.Claims, want Scope, space, name string) error {
+	var action service.Action
+	switch want {
+	case ToAll, ToEnter:
+		return nil
+	case ToStatus:
+		action = service.ReadStatus{}
+	case ToAdmin:
+		action = service.Administer{}
+	case ToOpen:
+		action = service.Enter{Right: token.Write, Space: space}
+	case ToSearch:
+		action = service.Enter{Right: token.Read, Space: space}
+	case ToRead:
+		action = service.Read{Space: space, Session: name}
+	case ToWrite:
+		action = service.Reach{Right: token.Write, Space: space, Session: name}
+	case ToErase:
+		action = service.Reach{Right: token.Erase, Space: space, Session: name}
+	case ToJudge:
+		action = service.JudgeRollout{Space: space, Session: name}
+	case ToSteer:
+		action = service.SteerRollout{Space: space, Session: name}
+	}
+	return service.Permit(who, action)
+}
+
+// ActorOf returns the author of a write: the subject of the token, or the name in the header if the token allows it.
+func ActorOf(r *http.Request) (string, error) {
+	name, err := parse.Actor(r)
+	if err != nil {
+		return name, err
+	}
+	return service.ActorOf(ClaimsOf(r), name, parse.HeaderActor)
+}
+
+// AgreedProtocol returns the header line for the handshake of a WebSocket whose client offered our protocol, or "".
+func AgreedProtocol(r *http.Request) string {
+	if _, ok := offers(r, func(name string) bool { return name == protocolName }); !ok {
+		return ""
+	}
+	return headerProtocol + ": " + protocolName + "\r\n"
+}
+
+// ClientOf names the client: by the subject of the token, or the actor, or the address without one.
+func ClientOf(r *http.Request) string {
+	return intake.ClientOf(cmp.Or(SubjectOf(r), r.Header.Get(parse.HeaderActor)), r.RemoteAddr)
+}
+
+// SubjectOf returns the subject of the request's token, or "" without one.
+func SubjectOf(r *http.Request) string {
+	if who := ClaimsOf(r); who != nil {
+		return who.Subject
+	}
+	return ""
+}
+
+// SameClient is what the writes of a stream take over from the request that
+// opened it: who asks.
+func SameClient(r *http.Request) *http.Request {
+	t := &http.Request{
+		Proto: r.Proto, ProtoMajor: r.ProtoMajor, ProtoMinor: r.ProtoMinor,
+		Host: r.Host, RemoteAddr: r.RemoteAddr, TLS: r.TLS, Header: http.Header{},
+	}
+	for _, name := range append([]string{"Authorization", headerProtocol, parse.HeaderActor}, proxyHeaders...) {
+		if values, ok := r.Header[name]; ok {
+			t.Header[name] = values
+		}
+	}
+	return t
+}

@@ -1,0 +1,102 @@
+package admin
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/service/refusal"
+)
+
+func (a *Handlers) backup(w http.ResponseWriter, r *http.Request) error {
+	return a.streamCopy(w, r, a.copies)
+}
+
+// maxBackupHead bounds the head of a backup, which grows with the number of feeds.
+const maxBackupHead = 64 << 20
+
+func (a *Handlers) increment(w http.ResponseWriter, r *http.Request) error {
+	if a.increments == nil {
+		return a.streamCopy(w, r, nil)
+	}
+	earlier, err := exchange.Receive(w, r, maxBackupHead, exchange.AccountOf(w).Hold)
+	if err != nil {
+		return err
+	}
+	return a.streamCopy(w, r, func(ctx context.Context, to io.Writer, partial bool) error {
+		return a.increments(ctx, to, earlier, partial)
+	})
+}
+
+// streamCopy streams a copy of the node for as long as somebody takes it. What goes wrong on the
+// way is told within the stream.
+func (a *Handlers) streamCopy(w http.ResponseWriter, r *http.Request, write service.Backup) error {
+	if write == nil {
+		return fmt.Errorf("%w: this node makes no copies", refusal.ErrUnavailable)
+	}
+	q := parse.NewQuery(r)
+	partial := q.Flag("partial")
+	if q.Err != nil {
+		return q.Err
+	}
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Cache-Control", "no-store")
+	out := exchange.Download(w)
+	// The bound of a request's body would end its context, and the copy with that.
+	if err := http.NewResponseController(w).SetReadDeadline(time.Time{}); err != nil && !errors.Is(err, http.ErrNotSupported) {
+		return err
+	}
+	err := write(r.Context(), out, partial)
+	if errors.Is(err, refusal.ErrIncomplete) {
+		return fmt.Errorf("%w; wait until it is ready, or ask for a partial backup", err)
+	}
+	if errors.Is(err, refusal.ErrFullBackupNeeded) {
+		return err
+	}
+	if err != nil {
+		a.log.Warn("backup failed", "error", err)
+		panic(http.ErrAbortHandler) // the answer has begun: its end must not look like one
+	}
+	return nil
+}
+
+// verify checks a part of the stored data of one kind.
+func (a *Handlers) verify(w http.ResponseWriter, r *http.Request) error {
+	if a.verifies == nil {
+		return refusal.ErrNoKind
+	}
+	q := parse.NewQuery(r)
+	ask := service.CheckAsk{Kind: r.PathValue("kind"), After: q.String("after"), Repair: !q.Flag("dry_run")}
+	if q.Err != nil {
+		return q.Err
+	}
+	checked, err := a.verifies(r.Context(), ask)
+	if err != nil {
+		return err
+	}
+	checked.Findings = exchange.List(checked.Findings)
+	return exchange.Reply(w, http.StatusOK, &checked)
+}
+
+// compact removes erased bytes from the node's disk now.
+func (a *Handlers) compact(w http.ResponseWriter, r *http.Request) error {
+	if a.compacts == nil {
+		return fmt.Errorf("%w: this node has no store to compact", refusal.ErrUnavailable)
+	}
+	q := parse.NewQuery(r)
+	id := q.String("compaction")
+	if q.Err != nil {
+		return q.Err
+	}
+	done, err := a.compacts(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	return exchange.Reply(w, http.StatusOK, &done)
+}

@@ -1,0 +1,58 @@
+package admin
+
+import (
+	"net/http"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/service"
+)
+
+func (a *Handlers) status(w http.ResponseWriter, r *http.Request) error {
+	s, err := a.svc.Status(r.Context())
+	if err != nil {
+		return err
+	}
+	s.Clock.History = nil // that is for /v1/clock
+	return exchange.Reply(w, http.StatusOK, &s)
+}
+
+func (a *Handlers) cluster(w http.ResponseWriter, r *http.Request) error {
+	s, err := a.svc.Status(r.Context())
+	if err != nil {
+		return err
+	}
+	answer := clusterAnswer{Cluster: s.Cluster, Node: s.Node, Role: s.Role, Link: s.Link, Core: s.Core, Members: []service.Member{},
+		Edges: s.Edges}
+	if q := parse.NewQuery(r); q.OneOf("past", "false", "true") == "false" {
+		for i := range answer.Edges {
+			answer.Edges[i].Past = nil
+		}
+	} else if q.Err != nil {
+		return q.Err
+	}
+	if s.Gossip != nil {
+		answer.Members, answer.Refused = s.Gossip.Members, s.Gossip.Refused
+	}
+	return exchange.Reply(w, http.StatusOK, &answer)
+}
+
+func (a *Handlers) clock(w http.ResponseWriter, r *http.Request) error {
+	s, err := a.svc.Status(r.Context())
+	if err != nil {
+		return err
+	}
+	return exchange.Reply(w, http.StatusOK, &s.Clock)
+}
+
+type clusterAnswer struct {
+	Cluster string               `json:"cluster"`
+	Node    string               `json:"node"`
+	Role    string               `json:"role"`
+	Link    *service.LinkStatus  `json:"link,omitempty"`
+	Core    *service.CoreStatus  `json:"core,omitempty"`
+	Members []service.Member     `json:"members" doc:"all nodes that gossip tells of, this one among them; empty without gossip"`
+	Edges   []service.EdgeStatus `json:"edges,omitempty" doc:"at a core node: how each edge is, those that are away included"`
+	// Refused are messages of gossip that were not believed.
+	Refused map[string]uint64 `json:"gossip_refused,omitempty" doc:"what gossip told and was not believed, by reason"`
+}

@@ -1,0 +1,176 @@
+package httpapi
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/exchange"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/stream"
+	"github.com/causeway-sync/causeway/internal/session"
+	"github.com/causeway-sync/causeway/vclock"
+)
+
+// openStream turns the request into a WebSocket.
+func (a *api) openStream(w http.ResponseWriter, r *http.Request) error {
+	if err := stream.CheckUpgrade(r); err != nil {
+		return err
+	}
+	if err := a.guard.Check(asWrite(r)); err != nil && !a.origins.has(r.Header.Get("Origin")) {
+		return problem.New("cross_origin", "the request comes from a page of %.80q", r.Header.Get("Origin"))
+	}
+	return a.sockets.Open(w, r)
+}
+
+// socketBackend implements [stream.Backend].
+type socketBackend struct{ *api }
+
+func (b socketBackend) ServeHTTP(w http.ResponseWriter, r *http.Request) { b.routed.ServeHTTP(w, r) }
+
+func (b socketBackend) Admit(h http.Header, r *http.Request, space, name string) (context.Context, func(), error) {
+	// The session is fetched before the write takes a place. If that fails, the route reports it.
+	if stay, err := b.visit(r.Context(), space, name); err == nil {
+		stay.leave()
+	}
+	return b.admit(h, r, space)
+}
+
+func (b socketBackend) Resolve(r *http.Request, space, id string, since session.Version) (feed stream.Feed, err error) {
+	who, err := b.auth.Identify(r)
+	if err != nil {
+		return feed, err
+	}
+	name, _ := session.NameOf(id)
+	err = access.Check(who, access.ToRead, space, name)
+	b.audit.Note(r, "subscribe", access.ToRead, space, name, err)
+	if err != nil {
+		return feed, err
+	}
+	stay, err := b.visit(r.Context(), space, id)
+	if err != nil {
+		return feed, err
+	}
+	feed.Explain, feed.Leave = stay.judge, stay.leave
+	if id != "" {
+		feed.Session, err = b.svc.Locate(r.Context(), space, id)
+	}
+	if err == nil {
+		feed.Since, err = b.await(r.Context(), space, since, stay.patience())
+	}
+	if err != nil {
+		stay.leave()
+	}
+	return feed, err
+}
+
+// caughtUp reports whether next covers all changes of a session at this node. A page may end before its limit, so
+// without this answer a client must ask again until a page is empty.
+func (a *api) caughtUp(ctx context.Context, space, id string, next vclock.Vector) bool {
+	held, err := a.svc.Held(ctx, space, id)
+	return err == nil && held.Beyond(next).IsEmpty() // the client's next call reports a fault
+}
+
+// events follows a session or a space as Server-Sent Events.
+func (a *api) events(w http.ResponseWriter, r *http.Request) error {
+	space, id, err := parse.Target(r)
+	if err != nil {
+		return err
+	}
+	q := parse.NewQuery(r)
+	from, wait := sinceOf(q, w, r), q.Wait()
+	last := r.Header.Get("Last-Event-Id")
+	if last != "" && q.Err == nil { // of a client that comes back
+		from, q.Err = parse.Version(last, "Last-Event-ID")
+	}
+	signals := q.OneOf("signals", "true", "false") == "true"
+	if q.Err != nil {
+		return q.Err
+	}
+	leave, err := stream.Enter(w, r, a.hub)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	events := stream.NewEvents(w, r, a.hub, visitOf(r).judge)
+	since, err := a.awaitSince(r, space, from)
+	if err != nil {
+		return events.Refuse(err)
+	}
+	return events.Serve(space, id, since, wait, signals)
+}
+
+func (a *api) listChanges(w http.ResponseWriter, r *http.Request) error {
+	space, id, err := parse.Target(r)
+	if err != nil {
+		return err
+	}
+	q := parse.NewQuery(r)
+	from, limit, wait, brief := sinceOf(q, w, r), q.Limit(), q.Wait(), q.Brief()
+	if q.Err != nil {
+		return q.Err
+	}
+	if wait > 0 {
+		leave, err := stream.Enter(w, r, a.hub)
+		if err != nil {
+			return err
+		}
+		defer leave()
+		if err := exchange.ExtendDeadlines(w, wait); err != nil {
+			return err
+		}
+	}
+	since, err := a.awaitSince(r, space, from)
+	if err != nil {
+		return err
+	}
+	if brief {
+		r = withBrief(r)
+	}
+	changes, next, err := a.svc.Changes(r.Context(), space, id, since, limit, wait)
+	if err != nil {
+		return err
+	}
+	whole, err := a.svc.Covers(r.Context(), space, id, since)
+	if err != nil {
+		return err
+	}
+	if brief {
+		dropVersions(changes)
+	}
+	page := changesPage{Changes: exchange.List(changes), Next: next.String(), Behind: !whole}
+	page.CaughtUp = id != "" && len(changes) > 0 && a.caughtUp(r.Context(), space, id, next)
+	a.shortenChanges(space, id, changes)
+	a.shorten(space, id, &page.Next)
+	return exchange.Reply(w, http.StatusOK, &page)
+}
+
+// sinceSchema is the body of a call that lists what a version does not cover.
+type sinceSchema struct {
+	Since string `json:"since,omitempty" doc:"version token; absent: that of the query, or from the beginning"`
+}
+
+// sinceOf gives the version from which on changes are wanted: that of a large space outgrows
+// what proxies take as an address, and comes in a body.
+func sinceOf(q *parse.Query, w http.ResponseWriter, r *http.Request) session.Version {
+	token := q.Values.Get("since")
+	if r.Method == http.MethodPost && q.Err == nil {
+		token, q.Err = readSince(w, r, token)
+	}
+	v, err := parse.Version(token, "since")
+	if err != nil && q.Err == nil {
+		q.Err = err
+	}
+	return v
+}
+
+func readSince(w http.ResponseWriter, r *http.Request, token string) (string, error) {
+	b, err := exchange.ReadBody(w, r)
+	if err != nil || len(bytes.TrimSpace(b)) == 0 {
+		return token, err
+	}
+	err = parse.OnlyString(b, "since", &token)
+	return token, err
+}

@@ -1,0 +1,138 @@
+package parse
+
+import (
+	"crypto/sha256"
+	"io"
+	"net/http"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/service"
+	"github.com/causeway-sync/causeway/internal/session"
+)
+
+// Headers of the contract, in canonical form.
+const (
+	HeaderKey        = "Idempotency-Key"
+	HeaderDurability = "Causeway-Durability"
+	HeaderActor      = "Causeway-Actor"
+	HeaderVersion    = "Causeway-Version"
+	HeaderReplayed   = "Causeway-Replayed"
+	HeaderIfMatch    = "If-Match"
+)
+
+func CheckMediaType(r *http.Request) error {
+	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
+		return problem.New("unsupported_media_type", "Content-Encoding is %.40q, want none", e).At("Content-Encoding")
+	}
+	t := r.Header.Get("Content-Type")
+	if t == "" || t == "application/json" {
+		return nil
+	}
+	media, params, _ := strings.Cut(t, ";")
+	media = strings.ToLower(strings.TrimSpace(media))
+	switch media {
+	case "application/json", "application/merge-patch+json":
+	case "application/x-www-form-urlencoded": // what curl -d says when it is not told; the body is read as JSON all the same
+		return nil
+	default:
+		return problem.New("unsupported_media_type",
+			"Content-Type is %.60q, want application/json (curl --json sends it)", t).At("Content-Type")
+	}
+	if name, v, _ := strings.Cut(strings.ToLower(params), "="); strings.TrimSpace(name) == "charset" &&
+		strings.Trim(v, `" `) != "utf-8" {
+		return problem.New("unsupported_media_type", "charset is %.40q, want utf-8", v).At("Content-Type")
+	}
+	return nil
+}
+
+// RequestDigest is the first half of SHA-256 over method, decoded path and
+// body, so that the same request has the same digest at every node.
+func RequestDigest(r *http.Request, body []byte) session.Digest {
+	h := sha256.New()
+	for _, s := range []string{r.Method, "\x00", r.URL.Path, "\x00"} {
+		io.WriteString(h, s) // a hash never fails
+	}
+	h.Write(body)
+	var sum [sha256.Size]byte
+	return session.Digest(h.Sum(sum[:0])[:len(session.Digest{})])
+}
+
+// IdempotencyKey gives the key as it came, by which earlier versions know it too, and the
+// other way to write it: a string of a structured field (RFC 9651) has quotes, and what most
+// clients send has none.
+func IdempotencyKey(r *http.Request) (key, other string, err error) {
+	values := r.Header[HeaderKey]
+	if len(values) == 0 {
+		return "", "", nil
+	}
+	k := values[0]
+	bare, quoted := Unquoted(k)
+	if quoted && len(k) > session.MaxKeyBytes {
+		k = bare // with the quotes no version has stored it
+	}
+	if len(values) > 1 || k == "" || len(k) > session.MaxKeyBytes {
+		return "", "", problem.New("bad_header", "%s must be one value of 1 to %d bytes", HeaderKey, session.MaxKeyBytes).
+			At(HeaderKey).WithLimit(session.MaxKeyBytes)
+	}
+	for i := range len(k) {
+		if k[i] < ' ' || k[i] > '~' {
+			return "", "", problem.New("bad_header", "%s must be printable ASCII", HeaderKey).At(HeaderKey)
+		}
+	}
+	if other = bare; !quoted {
+		other = `"` + strings.ReplaceAll(strings.ReplaceAll(k, `\`, `\\`), `"`, `\"`) + `"`
+	}
+	if other == k || len(other) > session.MaxKeyBytes {
+		other = ""
+	}
+	return k, other, nil
+}
+
+// Unquoted gives the content of a string of a structured field; ok is false if s is none.
+func Unquoted(s string) (inner string, ok bool) {
+	if len(s) < 3 || s[0] != '"' || s[len(s)-1] != '"' {
+		return "", false
+	}
+	var b strings.Builder
+	for rest := s[1 : len(s)-1]; rest != ""; rest = rest[1:] {
+		if rest[0] == '\\' && len(rest) > 1 && (rest[1] == '\\' || rest[1] == '"') {
+			rest = rest[1:]
+		} else if rest[0] == '\\' || rest[0] == '"' {
+			return "", false
+		}
+		b.WriteByte(rest[0])
+	}
+	return b.String(), true
+}
+
+func Actor(r *http.Request) (string, error) {
+	a := r.Header.Get(HeaderActor)
+	if len(a) > session.MaxActorBytes {
+		return "", problem.New("bad_header", "%s is %d bytes", HeaderActor, len(a)).
+			At(HeaderActor).WithLimit(session.MaxActorBytes)
+	}
+	if !utf8.ValidString(a) || strings.ContainsFunc(a, func(c rune) bool { return c < ' ' || c == 0x7f }) {
+		return "", problem.New("bad_header", "%s must be UTF-8 without control characters", HeaderActor).At(HeaderActor)
+	}
+	return a, nil
+}
+
+func Durability(r *http.Request) (service.Durability, error) {
+	switch v := r.Header.Get(HeaderDurability); v {
+	case "":
+		return "", nil
+	case string(service.Local):
+		return service.Local, nil
+	case string(service.Core):
+		return service.Core, nil
+	case string(service.Remote):
+		return service.Remote, nil
+	default:
+		return "", problem.New("bad_header", "%s is %.40q, want local, core or remote", HeaderDurability, v).At(HeaderDurability)
+	}
+}
+
+// HeaderSeen tells that the core is away, and when the copy here was current last.
+const HeaderSeen = "Causeway-Seen"

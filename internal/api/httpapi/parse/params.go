@@ -1,0 +1,104 @@
+package parse
+
+import (
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/run/config"
+)
+
+// HeaderIgnored names the query parameters that a call does not have.
+const HeaderIgnored = "Causeway-Ignored"
+
+// Bounds of that header.
+const (
+	maxIgnored      = 16 // names
+	maxIgnoredBytes = 64 // of one name, before it is escaped
+)
+
+// CheckParams refuses a query parameter that is nearly one of the known. It
+// takes out all others that are not known and names them in the answer, so a
+// handler sees what the description has and nothing else.
+func CheckParams(w http.ResponseWriter, r *http.Request, known []string) (*http.Request, error) {
+	if allKnown(r.URL.RawQuery, known) {
+		return r, nil
+	}
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return r, nil // refused by the calls that have parameters: see newQuery
+	}
+	var ignored []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if slices.Contains(known, name) {
+			continue
+		}
+		if right := MeantParam(name, known); right != "" {
+			p := problem.New("bad_query", "there is no parameter %.60q here", name).At(name)
+			p.Hint = "use " + right
+			return r, p
+		}
+		ignored = append(ignored, url.QueryEscape(name[:min(len(name), maxIgnoredBytes)]))
+		delete(values, name)
+	}
+	if len(ignored) == 0 {
+		return r, nil
+	}
+	w.Header().Set(HeaderIgnored, strings.Join(ignored[:min(len(ignored), maxIgnored)], ", "))
+	cleaned := *r
+	cleaned.URL = new(*r.URL)
+	cleaned.URL.RawQuery = values.Encode()
+	return &cleaned, nil
+}
+
+// allKnown reports whether a query has only known parameters, without decoding it. An escaped name counts as unknown.
+func allKnown(query string, known []string) bool {
+	for pair := range strings.SplitSeq(query, "&") {
+		if name, _, _ := strings.Cut(pair, "="); pair != "" && !slices.Contains(known, name) {
+			return false
+		}
+	}
+	return true
+}
+
+// MeantParam gives the known parameter of which name is a misspelling, or
+// nothing. Case and punctuation do not count; one letter may be wrong in names
+// of four letters or more, two in those of six or more. Short names are near
+// to too much that browsers and proxies add, such as "t" and "ts".
+func MeantParam(name string, known []string) string {
+	name = lettersOf(name)
+	best, least := "", 3
+	for _, k := range known {
+		letters := lettersOf(k)
+		allowed := 0
+		switch {
+		case len(letters) >= 6:
+			allowed = 2
+		case len(letters) >= 4:
+			allowed = 1
+		}
+		if len(name) > len(letters)+allowed {
+			continue
+		}
+		if d := config.Distance(name, letters); d <= allowed && d < least {
+			best, least = k, d
+		}
+	}
+	return best
+}
+
+// lettersOf gives the ASCII letters and digits of a name, in lower case.
+func lettersOf(name string) string {
+	return strings.Map(func(c rune) rune {
+		switch {
+		case 'A' <= c && c <= 'Z':
+			return c + 'a' - 'A'
+		case 'a' <= c && c <= 'z', '0' <= c && c <= '9':
+			return c
+		}
+		return -1
+	}, name)
+}

@@ -1,0 +1,213 @@
+package route
+
+import (
+	"encoding/json"
+	"net/http"
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/causeway-sync/causeway/internal/api/httpapi/access"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/parse"
+	"github.com/causeway-sync/causeway/internal/api/httpapi/problem"
+	"github.com/causeway-sync/causeway/internal/run/product"
+)
+
+// Description is the OpenAPI document and the page made from it.
+type Description struct{ JSON, HTML []byte }
+
+// queryParams describes every query parameter there is.
+var queryParams = map[string]struct{ kind, doc string }{
+	"durability": {"string", "local: a core node is ready as soon as it takes writes at level local, also without a quorum"},
+	"partial":    {"boolean", "also copy a core node that is incomplete"},
+	"compaction": {"string", "id of a compaction that is still running, to wait for it"},
+	"dry_run":    {"boolean", "change nothing, and only report what is wrong or what the call would affect"},
+	"state":      {"string", "initialized, active, paused or ended"},
+	"label":      {"string", "key=value"},
+	"sort":       {"string", "activity (default), the newest first, or name"},
+	"base":       {"string", "version that was trained"},
+	"examples":   {"integer", "how many examples the update rests on"},
+	"limit":      {"integer", "items in the page: 100 if absent, at most 1000"},
+	"after":      {"string", "next of the page before; for messages: a message id"},
+	"before":     {"string", "message id: list what stands before it"},
+	"tail":       {"boolean", "list the last messages instead of the first"},
+	"view":       {"string", "linear, tree, or model: the last turns as a model is to be told them. An append takes only model"},
+	"for":        {"string", "with view=model: openai, responses, anthropic, gemini or interactions: messages that this API takes as they are"},
+	"files":      {"string", "with for: inline (default), or named: a file that a message names is not put into it"},
+	"branch":     {"string", "with view=model: a message that is to be shown, whatever replaced it"},
+	"repair":     {"boolean", "show one result of each call, made up where there is none; true with view=model"},
+	"last":       {"integer", "with view=model: whole turns of at most so many messages, at least one turn"},
+	"tokens":     {"integer", "with view=model: likewise, of about so many tokens"},
+	"step":       {"integer", "with tokens: the page may be so many tokens shorter, and keeps its beginning for many turns, as prompt caches need"},
+	"system":     {"string", "with for=anthropic or interactions: top (default), or in_place: later system messages stay in the conversation"},
+	"explain":    {"boolean", "say of each message why it stands behind the one before it"},
+	"since":      {"string", "version token; absent: from the beginning"},
+	"wait":       {"string", "wait so long for something to list, like 30s; at most 5m"},
+	"missing":    {"string", "if the node lacks a large value: mark gives a placeholder and missing_files, fail gives 503 file_away"},
+	"brief":      {"boolean", "true: a write is answered without a body, or with its view alone; in a page the version of each item is empty, in a run of digests that of the space"},
+	"signals":    {"boolean", "false: changes only"},
+	"at":         {"string", "core for any core node, or the name of one: its digest, asked for over the link"},
+	"through":    {"string", "the last session of the run; absent: as many as fit"},
+	"subject":    {"string", "whose tokens"},
+	"session":    {"string", "the name of a session"},
+	"unseen":     {"string", "only nodes that were not connected for so long, like 90d"},
+	"past":       {"boolean", "at a core node: also how the edges were in the last hour"},
+	"words":      {"string", "only sessions in which these words stand: all in one message, or in the name and the labels"},
+	"from":       {"string", "only sessions that changed at this time or later, like 2030-01-31T12:00:00Z"},
+	"until":      {"string", "only sessions that did not change after this time"},
+	"pending":    {"boolean", "only sessions of which something written here is not known to be at the core"},
+
+	"conflicts": {"boolean", "only sessions that have conflicts"},
+	"preview":   {"boolean", "add the beginning of each session's last message of a user or an assistant"},
+	"each":      {"boolean", "name each session of the run with its digest"},
+}
+
+var writeHeaders = []struct{ name, doc string }{
+	{parse.HeaderKey, "1 to 256 printable ASCII characters; the same request under the same key gives the first answer again"},
+	{parse.HeaderDurability, "local (default), core, or remote: also held by a second region"},
+	{parse.HeaderActor, "who asks; at most 256 bytes"},
+	{parse.HeaderIfMatch, "a version; 412 if the session moved on"},
+}
+
+const tokenScheme = "token"
+
+// Describe builds the OpenAPI document. It panics on a schema that cannot be
+// built, which is a bug in the table of routes.
+//
+// schemaNames overrides the names of Go types, and amend changes the finished schemas.
+func Describe(routes []Route, schemaNames map[reflect.Type]string, amend func(huma.Registry)) Description {
+	registry := huma.NewMapRegistry("#/components/schemas/", func(t reflect.Type, hint string) string {
+		for t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+		if name, ok := schemaNames[t]; ok {
+			return name
+		}
+		return huma.DefaultSchemaNamer(t, hint)
+	})
+	doc := &huma.OpenAPI{
+		OpenAPI: "3.1.0",
+		Info: &huma.Info{
+			Title: "causeway", Version: product.Version(),
+			Description: "Sessions of conversations, kept at the edge and synced with a core cluster. The same on every node.",
+		},
+		Components: &huma.Components{Schemas: registry, SecuritySchemes: map[string]*huma.SecurityScheme{
+			tokenScheme: {Type: "http", Scheme: "bearer", BearerFormat: "JWT",
+				Description: "needed where the cluster was founded, and the node listens beyond loopback or asks for it"},
+		}},
+	}
+	failure := &huma.Response{
+		Description: "a problem (RFC 9457); a node that is stopping answers 503 unavailable",
+		Headers: map[string]*huma.Param{"Retry-After": {
+			Description: "with 429 and 503: seconds after which this node may take the request; after 503 another node may be asked at once",
+			Schema:      &huma.Schema{Type: "string"},
+		}},
+		Content: map[string]*huma.MediaType{
+			"application/problem+json": {Schema: registry.Schema(reflect.TypeFor[problem.Problem](), true, "")},
+		},
+	}
+	for _, rt := range routes {
+		doc.AddOperation(operation(registry, &rt, failure))
+	}
+	for _, name := range []string{"Message", "MessageAnswer", "NewMessage"} { // see session.Draft.More
+		if s := registry.Map()[name]; s != nil {
+			s.AdditionalProperties = true
+		}
+	}
+	amend(registry)
+	text, err := json.Marshal(doc)
+	if err != nil {
+		panic("httpapi: want an OpenAPI document that encodes, have " + err.Error())
+	}
+	return Description{JSON: text, HTML: page(doc, routes)}
+}
+
+func operation(registry huma.Registry, rt *Route, failure *huma.Response) *huma.Operation {
+	op := &huma.Operation{
+		OperationID: rt.Name, Method: rt.Method, Path: rt.Path, Summary: rt.Summary,
+		Responses: map[string]*huma.Response{},
+	}
+	if rt.Scope != access.ToAll {
+		op.Security = []map[string][]string{{tokenScheme: {rt.Scope.String()}}}
+	}
+	for part := range strings.SplitSeq(rt.Path, "/") {
+		if name, ok := strings.CutPrefix(part, "{"); ok {
+			name = strings.TrimSuffix(name, "}")
+			schema := &huma.Schema{Type: "string"}
+			if name != "session" && name != "call" && name != "erasure" {
+				schema.Pattern = "^[A-Za-z0-9][A-Za-z0-9._~:-]{0,127}$"
+			}
+			op.Parameters = append(op.Parameters, &huma.Param{Name: name, In: "path", Required: true, Schema: schema})
+		}
+	}
+	for _, name := range rt.Query {
+		p, ok := queryParams[name]
+		if !ok {
+			panic("httpapi: want a described query parameter, have " + name)
+		}
+		op.Parameters = append(op.Parameters, &huma.Param{
+			Name: name, In: "query", Description: p.doc, Schema: &huma.Schema{Type: p.kind},
+		})
+	}
+	if rt.Write {
+		for _, h := range writeHeaders {
+			op.Parameters = append(op.Parameters, &huma.Param{
+				Name: h.name, In: "header", Description: h.doc, Schema: &huma.Schema{Type: "string"},
+			})
+		}
+	}
+	if rt.File {
+		op.RequestBody = &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
+			"application/octet-stream": {Schema: &huma.Schema{Type: "string", Format: "binary"}}}}
+	}
+	if rt.Body != nil {
+		op.RequestBody = requestBody(registry, rt)
+	}
+	describeAnswers(registry, rt, op, failure)
+	return op
+}
+
+func requestBody(registry huma.Registry, rt *Route) *huma.RequestBody {
+	schema := registry.Schema(reflect.TypeOf(rt.Body), true, rt.Name)
+	if rt.BatchBody != nil {
+		schema = &huma.Schema{OneOf: []*huma.Schema{schema, registry.Schema(reflect.TypeOf(rt.BatchBody), true, "")}}
+	}
+	content := map[string]*huma.MediaType{"application/json": {Schema: schema}}
+	if rt.Name == "patch-context" {
+		content["application/merge-patch+json"] = &huma.MediaType{Schema: schema}
+	}
+	return &huma.RequestBody{Required: rt.Name != "open-session", Content: content}
+}
+
+func describeAnswers(registry huma.Registry, rt *Route, op *huma.Operation, failure *huma.Response) {
+	good := &huma.Response{Description: http.StatusText(rt.Status)}
+	if rt.Answer != nil {
+		schema := registry.Schema(reflect.TypeOf(rt.Answer), true, rt.Name)
+		if rt.BatchAnswer != nil {
+			schema = &huma.Schema{OneOf: []*huma.Schema{schema, registry.Schema(reflect.TypeOf(rt.BatchAnswer), true, "")}}
+		}
+		good.Content = map[string]*huma.MediaType{"application/json": {Schema: schema}}
+	}
+	op.Responses[strconv.Itoa(rt.Status)] = good
+	if rt.Write {
+		text := &huma.Schema{Type: "string"}
+		good.Headers = map[string]*huma.Param{
+			parse.HeaderVersion:  {Description: "the session's version after the write", Schema: text},
+			parse.HeaderSeen:     {Description: "the core is away: when the copy of the space here was current last", Schema: text},
+			parse.HeaderReplayed: {Description: "true: the first answer to this key again", Schema: text},
+		}
+		degraded := *good
+		degraded.Description = "stored at this node; core was asked for and could not be had in time"
+		op.Responses["202"] = &degraded
+	}
+	if rt.Name == "prefetch-session" {
+		there := *good
+		there.Description = "it is here already"
+		op.Responses["200"] = &there
+	}
+	if !rt.Plain || rt.Name == "ready" {
+		op.Responses["default"] = failure
+	}
+}
