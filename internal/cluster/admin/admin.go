@@ -22,6 +22,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/credentials"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/cluster/gate"
 	"github.com/causeway-sync/causeway/internal/cluster/ledger"
 	"github.com/causeway-sync/causeway/internal/cluster/link"
@@ -33,8 +34,7 @@ import (
 
 // Bus carries questions and answers; see [bus.Bus].
 type Bus interface {
-	Subscribe(subject string, handle func(subject, reply string, data []byte)) (cancel func(), err error)
-	Publish(subject string, data []byte) error
+	corestate.Bus
 	Conn() *nats.Conn
 	ClientURL() string
 }
@@ -82,13 +82,6 @@ func (s *Service) Run(ctx context.Context) error {
 		trust.JoinSubject(s.name, "*"):      s.answerJoin,
 		trust.AdminSubject(s.name):          s.answerAdmin,
 		trust.DismissalSubject(s.name, "*"): s.answerDismissal,
-		rollSubject: func(_ context.Context, _ string, data []byte) any {
-			told, err := s.answerRoll(data)
-			if err != nil {
-				s.cfg.Log.Warn("question of a core node refused", slog.Any("error", err))
-			}
-			return told
-		},
 	} {
 		stop, err := s.cfg.Bus.Subscribe(subject, func(subject, reply string, data []byte) {
 			if !strings.HasPrefix(reply, nats.InboxPrefix) { // the answer would be published with this node's rights
@@ -108,6 +101,11 @@ func (s *Service) Run(ctx context.Context) error {
 		}
 		defer stop()
 	}
+	stop, err := corestate.Serve(s.cfg.Bus, s.cfg.Log, corestate.Members, s.members)
+	if err != nil {
+		return err
+	}
+	defer stop()
 	if err := s.cfg.Ledger.Introduce(); err != nil {
 		return err
 	}
@@ -301,21 +299,4 @@ func (s *Service) tellAll(ctx context.Context, records []string, body any) (trus
 		}
 	}
 	return s.known(ctx, records)
-}
-
-// known waits a moment for the core nodes to hear of records, and says how many know them.
-func (s *Service) known(ctx context.Context, records []string) (trust.Known, error) {
-	known := trust.Known{Of: s.cfg.Cores}
-	for deadline := time.Now().Add(rollWait); ; {
-		answers, err := s.roll(ctx, rollAsk{records}, s.everybody)
-		known.By = 0
-		for _, a := range answers {
-			if a.Has {
-				known.By++
-			}
-		}
-		if err != nil || known.By >= known.Of || time.Now().After(deadline) {
-			return known, err
-		}
-	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/auth/audit"
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
 
@@ -44,9 +45,9 @@ func (s *Service) WatchNodes(ctx context.Context) error {
 			continue
 		case <-tick.C:
 		}
-		s.heard(rollTold{Core: s.name, Nodes: s.cfg.Connected()})
+		s.noteSeen(corestate.State{Node: s.name, Connected: s.cfg.Connected()})
 		if looks++; looks%tellsSeen == 0 {
-			if _, err := s.roll(ctx, rollAsk{}, s.everybody); err != nil && ctx.Err() == nil {
+			if _, err := s.askMembers(ctx); err != nil && ctx.Err() == nil {
 				s.cfg.Log.Debug("not heard whom other core nodes saw", slog.Any("error", err))
 			}
 			s.keepSightings()
@@ -68,11 +69,11 @@ func (s *Service) keepSightings() {
 
 // Connected names the nodes that are connected to the core nodes of this region: true for those with a certificate.
 func (s *Service) Connected(ctx context.Context) (map[string]bool, error) {
-	answers, err := s.roll(ctx, rollAsk{}, s.everybody)
+	answers, err := s.askMembers(ctx)
 	here := make(map[string]bool)
 	for _, a := range answers {
-		here[a.Core] = true
-		for name, certified := range a.Nodes {
+		here[a.Node] = true
+		for name, certified := range a.Connected {
 			here[name] = here[name] || certified
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/auth/trust"
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/region"
 	"github.com/causeway-sync/causeway/protocol/peers"
 )
@@ -81,8 +82,8 @@ func (s *Service) mayHaveRegions(ctx context.Context) error {
 	if s.cfg.Own.Settings.Plain && !s.cfg.Ledger.Secured() {
 		return errors.New("nodes without a certificate are still let in; run causeway cluster secure first")
 	}
-	answers, err := s.roll(ctx, rollAsk{}, s.everybody)
-	if able := len(slices.DeleteFunc(answers, func(a rollTold) bool { return !a.Regions })); err == nil && able < s.cfg.Cores {
+	answers, err := s.askMembers(ctx)
+	if able := len(slices.DeleteFunc(answers, func(a corestate.State) bool { return a.NoRegions })); err == nil && able < s.cfg.Cores {
 		return fmt.Errorf("only %d of %d core nodes are up with a version that has regions; start or upgrade the others first", able, s.cfg.Cores)
 	}
 	return err

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/store/keyring"
 	"github.com/causeway-sync/causeway/internal/testing/streamtest"
 )
@@ -159,22 +160,22 @@ func TestCompactKeepsWhatTheStoreLacks(t *testing.T) {
 
 func TestMayDrop(t *testing.T) {
 	t.Parallel()
-	has, filling := Progress{Position: Position{Seq: 7}, Complete: true}, Progress{Position: Position{Seq: 7}}
-	slow := Progress{Position: Position{Seq: 6}, Complete: true}
+	has, filling := corestate.State{Position: Position{Seq: 7}, Complete: true}, corestate.State{Position: Position{Seq: 7}}
+	slow := corestate.State{Position: Position{Seq: 6}, Complete: true}
 	for _, c := range []struct {
-		stores map[string]Progress
+		stores []corestate.State
 		waited time.Duration
 		want   bool
 	}{
-		{map[string]Progress{"a": has, "b": has, "c": filling}, 0, true},
-		{map[string]Progress{"a": has, "b": has}, 0, false},
-		{map[string]Progress{"a": has, "b": has}, silentPatience, true},
-		{map[string]Progress{"a": has, "b": has, "c": slow}, silentPatience, false},
-		{map[string]Progress{"a": has, "b": has, "c": slow}, slowPatience, true},
-		{map[string]Progress{"a": has, "b": slow, "c": slow}, time.Hour, false},
-		{map[string]Progress{"a": has, "b": filling}, time.Hour, false},
-		{map[string]Progress{"a": has, "b": filling, "c": filling}, time.Hour, false},
-		{map[string]Progress{"a": has}, time.Hour, false},
+		{[]corestate.State{has, has, filling}, 0, true},
+		{[]corestate.State{has, has}, 0, false},
+		{[]corestate.State{has, has}, silentPatience, true},
+		{[]corestate.State{has, has, slow}, silentPatience, false},
+		{[]corestate.State{has, has, slow}, slowPatience, true},
+		{[]corestate.State{has, slow, slow}, time.Hour, false},
+		{[]corestate.State{has, filling}, time.Hour, false},
+		{[]corestate.State{has, filling, filling}, time.Hour, false},
+		{[]corestate.State{has}, time.Hour, false},
 	} {
 		if err := mayDrop(c.stores, 3, 7, c.waited); (err == nil) != c.want {
 			t.Errorf("%+v after %v: %v, want permission: %t", c.stores, c.waited, err, c.want)

@@ -2,18 +2,12 @@ package bus
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
-	"strconv"
 	"time"
 
-	"github.com/nats-io/nats.go"
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 )
-
-// progressSubject is where core nodes ask each other for the [Progress] in a partition. Edges have no right to it.
-const progressSubject = "cw.cores.progress"
 
 // How long a compaction waits for the stores beyond a majority. A store that is left behind has to be refilled.
 const (
@@ -21,77 +15,50 @@ const (
 	slowPatience   = 15 * time.Second
 )
 
-// Progress is how far the store of a core node has come in an op stream.
-type Progress struct {
-	Node     string   `json:"node"`
-	Position Position `json:"position"`
-	// Complete is false while the store may lack ops from before Position: it has missed messages, and is not refilled yet.
-	Complete bool `json:"complete"`
-}
-
-// AnswerProgress tells each core node that asks, this one included, how far this node's store is, until the bus closes.
+// AnswerProgress answers the questions for [corestate.Progress] until the bus closes.
 func (b *Bus) AnswerProgress(progress func(partition int) (at Position, complete bool)) error {
-	_, err := b.Subscribe(progressSubject, func(_, reply string, question []byte) {
-		partition, err := strconv.Atoi(string(question))
-		if err != nil || partition < 0 || partition >= b.cfg.Partitions {
-			b.log.Debug("question for the progress in an unknown partition dropped")
-			return
+	_, err := corestate.Serve(b, b.log, corestate.Progress, func(q corestate.Question) (corestate.State, error) {
+		if q.Partition < 0 || q.Partition >= b.cfg.Partitions {
+			return corestate.State{}, fmt.Errorf("unknown partition %d", q.Partition)
 		}
-		answer := Progress{Node: b.cfg.Name}
-		answer.Position, answer.Complete = progress(partition)
-		data, err := json.Marshal(answer)
-		if err == nil {
-			err = b.Publish(reply, data)
-		}
-		if err != nil {
-			b.log.Debug("progress not told", slog.Any("error", err))
-		}
+		at, complete := progress(q.Partition)
+		return corestate.State{Node: b.cfg.Name, Position: at, Complete: complete}, nil
 	})
 	return err
 }
 
 // awaitStores waits until the stream of a partition may drop its messages up to a number.
-func (b *Bus) awaitStores(ctx context.Context, partition int, through uint64) (err error) {
-	answers := make(chan *nats.Msg, 64*b.cfg.Replicas) // closed by nobody
-	sub, err := b.nc.ChanSubscribe(b.nc.NewInbox(), answers)
-	if err != nil {
-		return fmt.Errorf("ask the core nodes: %w", err)
+func (b *Bus) awaitStores(ctx context.Context, partition int, through uint64) error {
+	var obstacle error
+	began := time.Now()
+	decided := func(stores []corestate.State) bool {
+		if obstacle = mayDrop(stores, b.cfg.Replicas, through, time.Since(began)); obstacle == nil {
+			obstacle = b.checkPositions(ctx, partition, stores, through)
+		}
+		return obstacle == nil || Unavailable(obstacle)
 	}
-	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
-	stores, began := map[string]Progress{}, time.Now()
-	return insist(ctx, func() error {
-		for range len(answers) {
-			var p Progress
-			m := <-answers
-			if len(m.Data) == 0 { // the server says that nobody listens
-				continue
-			}
-			if err := json.Unmarshal(m.Data, &p); err != nil {
-				return fmt.Errorf("answer of a core node: %w", err)
-			}
-			stores[p.Node] = p
+	_, err := corestate.Ask(ctx, b.nc, corestate.Question{Section: corestate.Progress, Partition: partition},
+		corestate.Wait{Until: decided, Timeout: compactPatience, Repeat: compactLook})
+	return errors.Join(obstacle, err)
+}
+
+// checkPositions checks the stores that have read up to a number. A number means nothing if the stream was made again, or
+// lost its end.
+func (b *Bus) checkPositions(ctx context.Context, partition int, stores []corestate.State, through uint64) error {
+	for _, s := range stores {
+		if s.Position.Seq < through {
+			continue
 		}
-		if err := b.nc.PublishRequest(progressSubject, sub.Subject, []byte(strconv.Itoa(partition))); err != nil {
-			return fmt.Errorf("ask the core nodes: %w", err)
+		if _, err := b.newReader(ctx, partition, s.Position).loop.Check(); err != nil {
+			return fmt.Errorf("position of %s: %w", s.Node, err)
 		}
-		if err := mayDrop(stores, b.cfg.Replicas, through, time.Since(began)); err != nil {
-			return err
-		}
-		for _, p := range stores { // a number means nothing if the stream was made again, or lost its end
-			if p.Position.Seq < through {
-				continue
-			}
-			if _, err := b.newReader(ctx, partition, p.Position).loop.Check(); err != nil {
-				return fmt.Errorf("position of %s: %w", p.Node, err)
-			}
-		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // mayDrop returns nil if a stream may drop its messages up to a number: a majority of the stores has them, and
 // the others have read them or have had their time.
-func mayDrop(stores map[string]Progress, nodes int, through uint64, waited time.Duration) error {
+func mayDrop(stores []corestate.State, nodes int, through uint64, waited time.Duration) error {
 	read, have, patience := 0, 0, silentPatience
 	for _, p := range stores {
 		if p.Position.Seq < through {

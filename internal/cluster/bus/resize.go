@@ -3,14 +3,13 @@ package bus
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
 
 	"github.com/nats-io/nats.go/jetstream"
 
+	"github.com/causeway-sync/causeway/internal/cluster/corestate"
 	"github.com/causeway-sync/causeway/internal/run/config"
 )
 
@@ -19,21 +18,12 @@ import (
 // come to the same result and none undoes what another did. Without an answer from each node nothing changes.
 
 const (
-	// sizeSubject is where core nodes ask each other for a [sizeWish]. Edges have no right to it.
-	sizeSubject = "cw.cores.size"
 	// serverStoreBytes is the NATS server's own bound, which is never reached: the limits of the streams bound the disk
 	// space. A server that is over its bound refuses each change of a stream, also one that would bring it below.
 	serverStoreBytes = 1 << 55
 	// storedOverhead is more than a stream adds to the subject, headers and data of a message.
 	storedOverhead = 64
 )
-
-// sizeWish is what a core node tells the others before the streams change their size.
-type sizeWish struct {
-	Node    string   `json:"node"`
-	Bytes   int64    `json:"bytes"`   // its stream_bytes
-	Applied []uint64 `json:"applied"` // by partition: the last message that its store has
-}
 
 // opStreamBytes is the limit of each op stream if all streams together may take total.
 func (c Config) opStreamBytes(total int64) int64 {
@@ -44,54 +34,35 @@ func (c Config) opStreamBytes(total int64) int64 {
 // sideStreamBytes is the limit of the stream of claims, or of trust records, which needs no more than most.
 func sideStreamBytes(most, total int64) int64 { return min(most, total/32) }
 
-// AnswerSize tells each core node that asks, this one included, of this node's wish, until cancel is called.
+// AnswerSize answers the questions for [corestate.Size] until cancel is called.
 func (b *Bus) AnswerSize(applied func(partition int) uint64) (cancel func(), err error) {
-	return b.Subscribe(sizeSubject, func(_, reply string, _ []byte) {
-		wish := sizeWish{Node: b.cfg.Name, Bytes: b.cfg.MaxStoreBytes}
+	return corestate.Serve(b, b.log, corestate.Size, func(corestate.Question) (corestate.State, error) {
+		state := corestate.State{Node: b.cfg.Name, StreamBytes: b.cfg.MaxStoreBytes}
 		for p := range b.cfg.Partitions {
-			wish.Applied = append(wish.Applied, applied(p))
+			state.Applied = append(state.Applied, applied(p))
 		}
-		data, err := json.Marshal(wish)
-		if err == nil {
-			err = b.Publish(reply, data)
-		}
-		if err != nil {
-			b.log.Debug("size of the streams not told", slog.Any("error", err))
-		}
+		return state, nil
 	})
 }
 
-// askSizes gives the wishes of all core nodes, or an error.
-func (b *Bus) askSizes(ctx context.Context) (wishes []sizeWish, err error) {
-	ctx, cancel := context.WithTimeout(ctx, APITimeout)
-	defer cancel()
-	sub, err := b.nc.SubscribeSync(b.nc.NewInbox())
+// askSizes returns the answers of all core nodes, or an error.
+func (b *Bus) askSizes(ctx context.Context) ([]corestate.State, error) {
+	states, err := corestate.Ask(ctx, b.nc, corestate.Question{Section: corestate.Size}, corestate.All(b.cfg.Replicas, APITimeout))
 	if err != nil {
-		return nil, fmt.Errorf("ask the core nodes: %w", err)
-	}
-	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
-	if err := b.nc.PublishRequest(sizeSubject, sub.Subject, nil); err != nil {
-		return nil, fmt.Errorf("ask the core nodes: %w", err)
+		return nil, err
 	}
 	var names []string
-	for len(wishes) < b.cfg.Replicas {
-		m, err := sub.NextMsgWithContext(ctx)
-		if err != nil {
-			slices.Sort(names)
-			return nil, fmt.Errorf("all %d core nodes must run and be upgraded, but only %v answer", b.cfg.Replicas, names)
+	for _, s := range states {
+		if len(s.Applied) != b.cfg.Partitions || b.cfg.opStreamBytes(s.StreamBytes) <= 0 {
+			return nil, fmt.Errorf("%s has %d partitions and stream_bytes %d", s.Node, len(s.Applied), s.StreamBytes)
 		}
-		var wish sizeWish
-		if err := json.Unmarshal(m.Data, &wish); err != nil {
-			return nil, fmt.Errorf("answer of a core node: %w", err)
-		}
-		if len(wish.Applied) != b.cfg.Partitions || b.cfg.opStreamBytes(wish.Bytes) <= 0 {
-			return nil, fmt.Errorf("%s has %d partitions and stream_bytes %d", wish.Node, len(wish.Applied), wish.Bytes)
-		}
-		if !slices.Contains(names, wish.Node) {
-			wishes, names = append(wishes, wish), append(names, wish.Node)
-		}
+		names = append(names, s.Node)
 	}
-	return wishes, nil
+	if len(names) < b.cfg.Replicas {
+		slices.Sort(names)
+		return nil, fmt.Errorf("all %d core nodes must run and be upgraded, but only %v answer", b.cfg.Replicas, names)
+	}
+	return states, nil
 }
 
 // Resize brings the streams to the smallest stream_bytes of all core nodes. It returns why they do not have this
@@ -115,18 +86,20 @@ func (b *Bus) Resize(ctx context.Context) error {
 	if len(pending(b.cfg.MaxStoreBytes)) == 0 {
 		return nil
 	}
-	wishes, err := b.askSizes(ctx)
+	states, err := b.askSizes(ctx)
 	if err != nil {
 		return err
 	}
-	least := slices.MinFunc(wishes, func(a, b sizeWish) int { return cmp.Or(cmp.Compare(a.Bytes, b.Bytes), cmp.Compare(a.Node, b.Node)) })
-	for name, limit := range pending(least.Bytes) {
-		if failed := b.setLimit(ctx, name, limit, wishes); failed != nil {
+	least := slices.MinFunc(states, func(a, b corestate.State) int {
+		return cmp.Or(cmp.Compare(a.StreamBytes, b.StreamBytes), cmp.Compare(a.Node, b.Node))
+	})
+	for name, limit := range pending(least.StreamBytes) {
+		if failed := b.setLimit(ctx, name, limit, states); failed != nil {
 			err = fmt.Errorf("stream %s: %w", name, failed) // the other streams need not wait
 		}
 	}
-	if err == nil && least.Bytes < b.cfg.MaxStoreBytes {
-		err = fmt.Errorf("the smallest value counts, and %s has %v", least.Node, config.Bytes(least.Bytes))
+	if err == nil && least.StreamBytes < b.cfg.MaxStoreBytes {
+		err = fmt.Errorf("the smallest value counts, and %s has %v", least.Node, config.Bytes(least.StreamBytes))
 	}
 	return err
 }
@@ -141,7 +114,7 @@ func (b *Bus) streamLimits(total int64) map[string]int64 {
 }
 
 // setLimit changes the limit of a stream, unless that would drop messages which a core store has not applied.
-func (b *Bus) setLimit(ctx context.Context, name string, limit int64, wishes []sizeWish) error {
+func (b *Bus) setLimit(ctx context.Context, name string, limit int64, states []corestate.State) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*APITimeout)
 	defer cancel()
 	s, err := b.js.Stream(ctx, name)
@@ -157,7 +130,7 @@ func (b *Bus) setLimit(ctx context.Context, name string, limit int64, wishes []s
 		if StreamName(p) != name || limit > before {
 			continue
 		}
-		last := slices.MinFunc(wishes, func(a, b sizeWish) int { return cmp.Compare(a.Applied[p], b.Applied[p]) })
+		last := slices.MinFunc(states, func(a, b corestate.State) int { return cmp.Compare(a.Applied[p], b.Applied[p]) })
 		fits, err := tailFits(ctx, s, last.Applied[p], limit)
 		if err != nil {
 			return fmt.Errorf("measure what the store of %s has yet to read: %w", last.Node, err)

@@ -1,0 +1,84 @@
+package corestate
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/nats-io/nats.go"
+)
+
+// backlog is how many answers may wait while [Wait.Until] runs.
+const backlog = 512
+
+// Wait says how long [Ask] collects answers.
+type Wait struct {
+	Until   func([]State) bool // reports whether the answers so far are enough
+	Timeout time.Duration      // a node that is down never answers
+	Repeat  time.Duration      // the question is sent again at this interval; zero: never
+}
+
+// All waits for the answers of a number of nodes.
+func All(nodes int, timeout time.Duration) Wait {
+	return Wait{Until: func(states []State) bool { return len(states) >= nodes }, Timeout: timeout}
+}
+
+// Ask sends a question to all core nodes, and returns the latest answer of each node. The timeout is not an error: the caller
+// decides whether the answers are enough.
+func Ask(ctx context.Context, nc *nats.Conn, q Question, wait Wait) (states []State, err error) {
+	inbox, answers := nc.NewInbox(), make(chan *nats.Msg, backlog) // closed by nobody
+	sub, err := nc.ChanSubscribe(inbox+".*", answers)
+	if err != nil {
+		return nil, fmt.Errorf("ask the core nodes: %w", err)
+	}
+	defer func() { err = errors.Join(err, sub.Unsubscribe()) }()
+	timeout, repeat := time.After(wait.Timeout), time.Tick(wait.Repeat)
+	for err = q.send(nc, inbox); err == nil && !wait.Until(states); {
+		select {
+		case <-ctx.Done():
+			return states, context.Cause(ctx)
+		case <-timeout:
+			return states, nil
+		case <-repeat:
+			err = q.send(nc, inbox)
+		case m := <-answers:
+			states, err = q.collect(states, m)
+		}
+		for err == nil && len(answers) > 0 { // Until may be slow, so it gets all that has arrived
+			states, err = q.collect(states, <-answers)
+		}
+	}
+	return states, err
+}
+
+func (q Question) send(nc *nats.Conn, inbox string) error {
+	data, err := json.Marshal(q)
+	if err == nil {
+		err = errors.Join(nc.PublishRequest(q.Section.subject(), inbox+".state", data), q.sendLegacy(nc, inbox, data))
+	}
+	if err != nil {
+		return fmt.Errorf("ask the core nodes: %w", err)
+	}
+	return nil
+}
+
+// collect adds an answer to states, in place of an earlier answer of the same node.
+func (q Question) collect(states []State, m *nats.Msg) ([]State, error) {
+	var s State
+	var err error
+	switch {
+	case len(m.Data) == 0: // the server says that nobody listens
+		return states, nil
+	case isLegacyInbox(m.Subject):
+		s, err = q.Section.decodeLegacy(m.Data)
+	default:
+		err = json.Unmarshal(m.Data, &s)
+	}
+	if err != nil {
+		return states, fmt.Errorf("answer of a core node: %w", err)
+	}
+	return append(slices.DeleteFunc(states, func(old State) bool { return old.Node == s.Node }), s), nil
+}

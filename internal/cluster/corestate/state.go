@@ -1,0 +1,46 @@
+// Package corestate lets a core node ask all core nodes of its region, itself included, for their [State].
+//
+// [Ask] sends a question and collects the answers. A question is for one [Section] of the state, and the part of the node that
+// knows that section answers it with [Serve]. So a busy store does not delay the list of connected nodes.
+package corestate
+
+import "github.com/causeway-sync/causeway/internal/sync/loop"
+
+// Section names a group of fields in a [State].
+type Section string
+
+// The sections.
+const (
+	Size     Section = "size"     // asked before the streams are resized
+	Progress Section = "progress" // asked before a stream is compacted
+	Members  Section = "members"  // asked by administration; only nodes with a certificate answer
+)
+
+// subject is where core nodes ask for the section. Edges have no right to it.
+func (s Section) subject() string { return "cw.cores.state." + string(s) }
+
+// Question asks for one section of the state.
+type Question struct {
+	Section   Section  `json:"-"`                   // is sent in the subject
+	Partition int      `json:"partition,omitempty"` // for Progress
+	Records   []string `json:"records,omitempty"`   // for Members: names of trust records
+}
+
+// State is what a core node says about itself. An answer has Node and the fields of one section.
+type State struct {
+	Node string `json:"node"`
+
+	// Size
+	StreamBytes int64    `json:"stream_bytes,omitempty"` // as configured
+	Applied     []uint64 `json:"applied,omitempty"`      // by partition: the last message that the store has
+
+	// Progress
+	Position loop.Position `json:"position,omitzero"`  // of the store in the partition's stream
+	Complete bool          `json:"complete,omitempty"` // false while the store has missed earlier messages and is not refilled
+
+	// Members
+	Connected  map[string]bool  `json:"connected,omitempty"`   // by name; true for a node with a certificate
+	Seen       map[string]int64 `json:"seen,omitempty"`        // when other nodes were last connected
+	HasRecords bool             `json:"has_records,omitempty"` // the node has all records of the question
+	NoRegions  bool             `json:"-"`                     // the node runs a release without regions
+}
