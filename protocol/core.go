@@ -332,8 +332,8 @@ func (c *Core) nextWake(at Instant) Instant {
 // mustHold checks the invariant of the attachment that the last step touched.
 func (c *Core) mustHold() {
 	a := c.touched
-	if a != nil && (a.credited > a.sent || a.sent > a.credited+uint64(c.cfg.Window)) {
-		panic(fmt.Sprintf("protocol: want credited <= sent <= credited+%d, have %d, %d", c.cfg.Window, a.credited, a.sent))
+	if a != nil && a.deliveries.InFlight() > c.cfg.Window {
+		panic(fmt.Sprintf("protocol: want credited <= sent <= credited+%d, have %d, %d", c.cfg.Window, a.deliveries.Confirmed(), a.deliveries.Sent()))
 	}
 }
 

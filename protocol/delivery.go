@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/sync/limits"
+	"github.com/causeway-sync/causeway/internal/sync/progress"
 	"github.com/causeway-sync/causeway/vclock"
 )
 
@@ -16,7 +17,7 @@ const checkEvery = 50 * time.Millisecond
 
 // attachment is a node that takes deliveries.
 //
-// Invariant: credited <= sent <= credited + CoreConfig.Window; lines ascend by space; at
+// Invariant: at most CoreConfig.Window deliveries are in flight; lines ascend by space; at
 // most one read is under way.
 type attachment struct {
 	id         uint64
@@ -30,14 +31,12 @@ type attachment struct {
 	manyFrames bool          // see Attach
 	sparseFrom uint64        // see Attach
 	lines      []*line
-	turn       int // which line is next
-	sent       uint64
-	credited   uint64
-	sizes      []int   // bytes of ops in each delivery that is sent and not yet credited
-	window     int     // deliveries sent and not yet credited, at most, unless they are small
-	budget     int     // bytes of ops for the next delivery
-	timed      uint64  // the delivery whose credit is timed; zero: none
-	timedFrom  Instant // when it was sent
+	turn       int              // which line is next
+	deliveries progress.Tracker // counts bytes of ops; a Credit confirms them
+	window     int              // deliveries sent and not yet credited, at most, unless they are small
+	budget     int              // bytes of ops for the next delivery
+	timed      uint64           // the delivery whose credit is timed; zero: none
+	timedFrom  Instant          // when it was sent
 	reading    *line
 	lastHeard  Instant
 	lastSent   Instant
@@ -89,12 +88,8 @@ func (a *attachment) next() *line {
 // the attachment's window as long as they come to less than one full delivery together: each space
 // is a delivery of its own, and many small spaces would take minutes over a link with a long delay.
 func (a *attachment) hasCredit(most int, l *limits.Set) bool {
-	bytes := 0
-	for _, size := range a.sizes {
-		bytes += size
-	}
-	sent := int(a.sent - a.credited)
-	small := bytes+sent*deliveryBytes < FirstFrameBytes && !slices.Contains(a.sizes, 0) // 0: the driver does not tell
+	sent, bytes := a.deliveries.InFlight(), a.deliveries.InFlightSize()
+	small := bytes+sent*deliveryBytes < FirstFrameBytes && a.deliveries.AllSized() // a driver need not tell the bytes
 	if sent < most && small {
 		return true
 	}
@@ -399,7 +394,7 @@ func (o *CoreOutput) read(a *attachment, l *line) {
 	l.grew = false
 	o.Missing = append(o.Missing, ReadMissing{Attachment: a.id, Space: l.space, After: l.reached,
 		MaxOps: MaxDeliverOps, MaxBytes: a.budget, MaxFrames: a.frames(), History: a.history,
-		Sparse: a.sparseFrom > 0 && a.sent+1 >= a.sparseFrom})
+		Sparse: a.sparseFrom > 0 && a.deliveries.Sent()+1 >= a.sparseFrom})
 }
 
 // frames gives MaxFrames of the next read. Each read costs a pass over all feeds of its space, so deliveries are filled
@@ -437,8 +432,7 @@ func (c *Core) read(at Instant, in Read, out *CoreOutput) error {
 	l.reached = c.union.of(l.reached, in.Reached)
 	l.missing = in.More || l.grew
 	if in.Frames > 0 {
-		a.sizes = append(a.sizes, in.Bytes)
-		c.deliver(at, a, out)
+		c.deliver(at, a, in.Bytes, out)
 	}
 	c.offer(a)
 	return nil
@@ -455,14 +449,14 @@ func (u *union) of(v, w vclock.Vector) vclock.Vector {
 	return u.both
 }
 
-func (c *Core) deliver(at Instant, a *attachment, out *CoreOutput) {
-	a.sent++
+func (c *Core) deliver(at Instant, a *attachment, bytes int, out *CoreOutput) {
+	n := a.deliveries.Send(bytes)
 	a.lastSent = at
 	c.checkBy(at.Later(c.cfg.HeartbeatEvery))
 	if a.timed == 0 {
-		a.timed, a.timedFrom = a.sent, at
+		a.timed, a.timedFrom = n, at
 	}
-	out.Deliver = append(out.Deliver, Delivery{Node: a.node, Attachment: a.id, N: a.sent})
+	out.Deliver = append(out.Deliver, Delivery{Node: a.node, Attachment: a.id, N: n})
 }
 
 func (c *Core) credit(at Instant, from string, m Credit, out *CoreOutput) error {
@@ -471,14 +465,13 @@ func (c *Core) credit(at Instant, from string, m Credit, out *CoreOutput) error 
 	case a == nil || from != "" && from != a.node:
 		c.stranger(from, m.Attachment, out)
 		return nil
-	case m.N > a.sent:
-		return fmt.Errorf("credit for %d of %d: %w", m.N, a.sent, ErrMalformed)
+	case m.N > a.deliveries.Sent():
+		return fmt.Errorf("credit for %d of %d: %w", m.N, a.deliveries.Sent(), ErrMalformed)
 	}
 	c.touched = a
 	a.lastHeard = at
-	a.credited = max(a.credited, m.N)
-	a.sizes = slices.Delete(a.sizes, 0, len(a.sizes)-int(a.sent-a.credited))
-	if a.timed != 0 && a.credited >= a.timed {
+	a.deliveries.Confirm(m.N)
+	if a.timed != 0 && a.deliveries.Confirmed() >= a.timed {
 		c.pace(a, time.Duration(at-a.timedFrom))
 	}
 	c.offer(a)

@@ -177,7 +177,7 @@ func TestFairness(t *testing.T) {
 		a := c.attachments[r.Attachment]
 		out := stepC(t, c, 2, Read{Attachment: r.Attachment, Space: r.Space, Frames: 1, More: true})
 		served[a.node+r.Space]++
-		stepC(t, c, 2, Received{From: a.node, Message: Credit{a.id, a.sent}})
+		stepC(t, c, 2, Received{From: a.node, Message: Credit{a.id, a.deliveries.Sent()}})
 		open = append(open[1:], out.Missing...)
 	}
 	if len(served) != 2*(MaxReadsInFlight+4) {

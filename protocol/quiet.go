@@ -17,7 +17,7 @@ const MaxQuiet = 3 * time.Hour
 func (a *attachment) silence(cfg CoreConfig) time.Duration { return a.quiet + cfg.IdleDrop }
 
 // greets reports whether heartbeats are sent unasked.
-func (a *attachment) greets() bool { return a.quiet == 0 || a.credited < a.sent }
+func (a *attachment) greets() bool { return a.quiet == 0 || a.deliveries.InFlight() > 0 }
 
 // greet answers a word of a node that hears nothing otherwise.
 func (c *Core) greet(at Instant, id uint64, out *CoreOutput) {
@@ -28,7 +28,7 @@ func (c *Core) greet(at Instant, id uint64, out *CoreOutput) {
 }
 
 func (c *Core) heartbeat(a *attachment) Heartbeat {
-	return Heartbeat{Attachment: a.id, N: a.sent, Written: a.written, CutOff: c.cutOff}
+	return Heartbeat{Attachment: a.id, N: a.deliveries.Sent(), Written: a.written, CutOff: c.cutOff}
 }
 
 // checkBy has attachments be looked at no later than at t.

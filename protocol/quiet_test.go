@@ -60,7 +60,7 @@ func TestQuiet(t *testing.T) {
 		t.Errorf("in ten idle minutes %d messages went up, %d down, %v", said, heard, facts)
 	}
 	a := c.nodes["edge-1"]
-	a.sent, a.sizes = a.sent+1, append(a.sizes, 1) // a delivery that got lost
+	a.deliveries.Send(1) // a delivery that got lost
 	c.checkBy(at.Later(HeartbeatEvery))
 	if facts := run(3 * time.Second); !isLost(facts, "gap") {
 		t.Errorf("a lost delivery was not noticed within 3 s: %v", facts)

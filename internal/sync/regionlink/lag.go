@@ -45,7 +45,7 @@ type Served struct {
 
 func (l Lag) served() Served {
 	if l.Served == nil {
-		return Served{l.Age, l.Filled == 0, l.Filled == 0 && l.Age > AwayAfter}
+		return l.legacyServed()
 	}
 	return *l.Served
 }

@@ -78,26 +78,6 @@ func decode(data []byte) (m message, err error) {
 	return m, nil
 }
 
-// window adds up the sizes of the messages that the other end has not confirmed.
-type window struct {
-	sent  uint64
-	sizes []int
-	total int
-}
-
-// add returns the number of the next message.
-func (w *window) add(size int) uint64 {
-	w.sizes, w.total = append(w.sizes, size), w.total+size
-	w.sent++
-	return w.sent
-}
-
-func (w *window) confirm(through uint64) {
-	for len(w.sizes) > 0 && w.sent-uint64(len(w.sizes)) < through {
-		w.sizes, w.total = w.sizes[1:], w.total-w.sizes[0]
-	}
-}
-
 // queue is a first-in, first-out set.
 type queue[T comparable] struct {
 	items []T

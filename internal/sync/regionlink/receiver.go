@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/progress"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 )
@@ -26,8 +27,8 @@ type receiver struct {
 
 	untold  queue[protocol.Feed] // feeds whose heads are to be sent
 	again   []protocol.Feed
-	offered map[string]bool // spaces that the sender has sent although its region no longer holds them
-	out     window          // counts heads
+	offered map[string]bool  // spaces that the sender has sent although its region no longer holds them
+	out     progress.Tracker // counts heads
 	due     bool
 
 	got      uint64    // the last message of the sender
@@ -95,7 +96,7 @@ func (r *receiver) tell() {
 			r.end()
 			return
 		}
-		m.place = place{Link: r.link, N: r.out.add(weight), Through: r.got}
+		m.place = place{Link: r.link, N: r.out.Send(weight), Through: r.got}
 		if len(r.pending) > 0 {
 			m.Through = r.pending[0].message - 1
 		}
@@ -111,7 +112,7 @@ func (r *receiver) hasMore() bool {
 	return len(r.unseen)+len(r.unlisted)+len(r.untold.items) > 0 || r.shortened != ""
 }
 
-func (r *receiver) hasRoom() bool { return r.out.total < windowPages*r.n.page() }
+func (r *receiver) hasRoom() bool { return r.out.InFlightSize() < windowPages*r.n.page() }
 
 // fill puts the next page of offers and heads into a message, and returns its weight in heads.
 func (r *receiver) fill(v session.Reader, m *held) (weight int, err error) {
@@ -158,7 +159,7 @@ func (r *receiver) hear(m *ops, frames []*protocol.Frame) {
 		return
 	}
 	r.got, r.heard = m.N, r.n.host.Now()
-	r.out.confirm(m.Through)
+	r.out.Confirm(m.Through)
 	r.hearChoices(m)
 	if !r.n.view("take ops of region "+r.from.name, func(v session.Reader) error {
 		for _, f := range frames {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
+	"github.com/causeway-sync/causeway/internal/sync/progress"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/replica"
 	"github.com/causeway-sync/causeway/vclock"
@@ -35,8 +36,8 @@ type sender struct {
 	lacks  map[protocol.Feed]*lack
 
 	lines  map[string]*line
-	unsent queue[string] // spaces
-	out    window        // counts bytes
+	unsent queue[string]    // spaces
+	out    progress.Tracker // counts bytes
 	due    bool
 }
 
@@ -109,7 +110,7 @@ func (s *sender) read(do func(session.Reader) error) bool {
 
 func (s *sender) hear(m *held) {
 	s.got, s.heard = m.N, s.n.host.Now()
-	s.out.confirm(m.Through)
+	s.out.Confirm(m.Through)
 	s.owed += len(m.Heads)
 	var chosen []choice
 	s.read(func(v session.Reader) (err error) {
@@ -247,7 +248,7 @@ func (s *sender) grown(heads []protocol.FeedHead) {
 }
 
 func (s *sender) maySend() bool {
-	return s.to.sender == s && !s.ended && s.listed && len(s.unsent.items) > 0 && s.out.total < windowBytes
+	return s.to.sender == s && !s.ended && s.listed && len(s.unsent.items) > 0 && s.out.InFlightSize() < windowBytes
 }
 
 func (s *sender) sendSoon() {
@@ -295,7 +296,7 @@ func (s *sender) sendBatch(v session.Reader) error {
 
 func (s *sender) say(m ops, frames []*protocol.Frame, size int) {
 	if !s.ended {
-		m.place, s.owed = place{Link: s.link, N: s.out.add(size), Through: s.got}, 0
+		m.place, s.owed = place{Link: s.link, N: s.out.Send(size), Through: s.got}, 0
 		s.n.reply(s.node, message{Ops: &m, frames: frames})
 	}
 }

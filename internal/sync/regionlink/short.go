@@ -89,7 +89,7 @@ func (r *receiver) offer(v session.Reader, space string, m *held) (weight int, _
 		return 0, err
 	}
 	m.Offers = append(m.Offers, offer{space, withIDs(known, latest.Bases)})
-	r.offers = append(r.offers, openOffer{r.out.sent + 1, space})
+	r.offers = append(r.offers, openOffer{r.out.Sent() + 1, space})
 	return weightOf(latest), nil
 }
 

@@ -23,7 +23,7 @@ var layers = []struct {
 	folders []string
 }{
 	{"model", []string{"vclock", "clocksync", "conflict", "session", "internal/session", "protocol", "client", "internal/format", "internal/rollout", "internal/region",
-		"internal/sync/limits", "internal/search"}},
+		"internal/sync/limits", "internal/sync/progress", "internal/search"}},
 	{"parts", []string{"internal/sync", "internal/store", "internal/cluster", "internal/auth", "internal/service", "internal/run",
 		"internal/testing/need"}},
 	{"node and APIs", []string{"internal/node", "internal/api"}},
@@ -45,7 +45,7 @@ var pure = []string{
 	"internal/rollout", "internal/rollout/fedavg", "internal/sync/ahead", "internal/sync/loop", "internal/sync/regionlink", "internal/region",
 	"internal/service/intake", "internal/service/refusal", "internal/auth/token", "internal/auth/trust",
 	"internal/store/kv", "internal/store/journal", "internal/store/migrate", "internal/store/migrate/resurrected",
-	"internal/run/config/value", "internal/sync/syncconfig", "internal/sync/limits",
+	"internal/run/config/value", "internal/sync/syncconfig", "internal/sync/limits", "internal/sync/progress",
 }
 
 // homes says where a third-party package may be imported. The benchmark holds
