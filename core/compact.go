@@ -1,6 +1,10 @@
 package core
 
-import "context"
+import (
+	"context"
+
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
+)
 
 // compactStreams removes the bytes of all op messages that the store has applied from this node's streams directory.
 // It may be called again after an error, and by several goroutines and core nodes at once.
@@ -10,7 +14,7 @@ func (c *Core) compactStreams(ctx context.Context) error {
 
 // progress says how far the store has read a stream, and whether it has all ops up to there. Core nodes ask for that
 // before they drop messages.
-func (c *Core) progress(partition int) (at Position, complete bool) {
+func (c *Core) progress(partition int) (at bus.Position, complete bool) {
 	at = c.ingests[partition].taken() // first: the doubt that a message raises comes before its position
 	return at, !c.hasPeers() || c.sync.Refilled()
 }

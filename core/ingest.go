@@ -30,10 +30,10 @@ type ingest struct {
 	applied   atomic.Uint64 // position in the stream
 	noRoom    atomic.Bool   // the store refuses what the stream has, because the disk is full
 
-	mu    sync.Mutex // guards what follows
-	goal  loop.Goal  // where the stream ended when reading began
-	begun bool       // goal is known
-	done  Position   // behind the last batch that was dealt with in full
+	mu    sync.Mutex   // guards what follows
+	goal  loop.Goal    // where the stream ended when reading began
+	begun bool         // goal is known
+	done  bus.Position // behind the last batch that was dealt with in full
 
 	ctx    context.Context // of Run, which owns what follows
 	next   func()          // to be done after the pause; nil: nothing
@@ -134,32 +134,32 @@ func (g *ingest) Run(ctx context.Context) error {
 		reading, stop := context.WithCancel(ctx)
 		var watch sync.WaitGroup
 		watch.Go(func() { g.watchEnd(reading) })
-		err := g.bus.Consume(ctx, g.partition, from, func(b Batch) error { return g.take(ctx, b) })
+		err := g.bus.Consume(ctx, g.partition, from, func(b bus.Batch) error { return g.take(ctx, b) })
 		stop()
 		watch.Wait()
-		if !errors.Is(err, ErrStreamRecreated) {
+		if !errors.Is(err, bus.ErrStreamRecreated) {
 			return err
 		}
 		g.log.Warn("stream was made again; reading it from the beginning", slog.Int("partition", g.partition))
 		g.delivery.onDoubt()
-		from = Position{}
+		from = bus.Position{}
 	}
 }
 
-func (g *ingest) position() (p Position, err error) {
+func (g *ingest) position() (p bus.Position, err error) {
 	err = g.node.View(func(r session.Reader) error {
 		p, err = loop.PositionAt(r, g.partition)
 		return err
 	})
 	if errors.Is(err, session.ErrCorrupt) {
 		g.log.Error("position in the stream is damaged; reading it from the beginning", slog.Any("error", err))
-		return Position{}, nil
+		return bus.Position{}, nil
 	}
 	return p, err
 }
 
 // take has a batch applied, and waits for that.
-func (g *ingest) take(ctx context.Context, b Batch) error {
+func (g *ingest) take(ctx context.Context, b bus.Batch) error {
 	msgs := make([]loop.Message, len(b.Msgs))
 	for i := range b.Msgs {
 		msgs[i] = loop.Message(b.Msgs[i])
@@ -182,13 +182,13 @@ func (g *ingest) take(ctx context.Context, b Batch) error {
 }
 
 // taken returns the position up to which all messages are committed, and all doubts about them are raised.
-func (g *ingest) taken() Position {
+func (g *ingest) taken() bus.Position {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.done
 }
 
-func (g *ingest) setTaken(p Position) {
+func (g *ingest) setTaken(p bus.Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.done = p
@@ -213,7 +213,7 @@ func (g *ingest) Passing(err error) bool { return store.Passing(err) }
 
 func (g *ingest) Later(pause time.Duration, do func()) { g.pause, g.next = pause, do }
 
-func (g *ingest) Applied(through Position) { g.applied.Store(through.Seq) }
+func (g *ingest) Applied(through bus.Position) { g.applied.Store(through.Seq) }
 
 func (g *ingest) Seen(f protocol.FrameSeen) { g.delivery.input(g.ctx, f) }
 

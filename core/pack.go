@@ -67,13 +67,9 @@ func (p *packing) take(_, reply string, data []byte) {
 
 // answer tells an edge what became of its frame, in the form of JetStream's answers.
 func (p *packing) answer(reply string, partition int, seq uint64, failed error) {
-	var told struct {
-		Error  *trust.Refusal `json:"error,omitempty"`
-		Stream string         `json:"stream,omitempty"`
-		Seq    uint64         `json:"seq,omitempty"`
-	}
+	var told trust.StreamAnswer
 	if failed == nil {
-		told.Stream, told.Seq = StreamName(partition), seq
+		told.Stream, told.Seq = bus.StreamName(partition), seq
 	} else {
 		told.Error = &trust.Refusal{Code: http.StatusServiceUnavailable, ErrCode: bus.ErrorCode(failed), Description: failed.Error()}
 	}

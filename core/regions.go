@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/gossip"
 	"github.com/causeway-sync/causeway/internal/cluster/regions"
 	"github.com/causeway-sync/causeway/internal/region"
@@ -78,7 +79,7 @@ func (c *Core) placement() protocol.Placement {
 }
 
 func (c *Core) leadsFirst() bool {
-	return slices.ContainsFunc(c.bus.Streams(), func(s StreamStatus) bool { return s.Partition == 0 && s.Leader == c.cfg.Node })
+	return slices.ContainsFunc(c.bus.Streams(), func(s bus.StreamStatus) bool { return s.Partition == 0 && s.Leader == c.cfg.Node })
 }
 
 // publicURL is where clients of other machines reach the API.

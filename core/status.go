@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/cluster/bus"
 	"github.com/causeway-sync/causeway/internal/cluster/membership"
 	"github.com/causeway-sync/causeway/internal/service"
 )
@@ -48,7 +49,7 @@ func (c *Core) tellReady(ctx context.Context) error {
 }
 
 // tellAway keeps the degraded mode of a core of which a node is away. The streams notice a crash after two minutes.
-func (c *Core) tellAway(streams []StreamStatus) {
+func (c *Core) tellAway(streams []bus.StreamStatus) {
 	const mode = "core_node_away"
 	away := map[string]bool{}
 	for _, s := range streams {
@@ -72,11 +73,11 @@ const noQuorum = "a stream has no leader; writes are kept and sent when there is
 const quorumEvery = 5 * time.Second
 
 // noQuorumSince is zero if each stream has a leader.
-func (c *Core) noQuorumSince(streams []StreamStatus, now time.Time) time.Time {
+func (c *Core) noQuorumSince(streams []bus.StreamStatus, now time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
-	case len(streams) == len(c.ingests) && !slices.ContainsFunc(streams, func(s StreamStatus) bool { return s.Leader == "" }):
+	case len(streams) == len(c.ingests) && !slices.ContainsFunc(streams, func(s bus.StreamStatus) bool { return s.Leader == "" }):
 		c.leaderless = time.Time{}
 	case c.othersLead():
 		c.leaderless = time.Time{}

@@ -13,11 +13,6 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// MaxReissue is the number of ops at which earlier releases refused to heal a fork.
-//
-// Deprecated: [Replica.Reissue] and [GiveWay] have no limit.
-const MaxReissue = 2000
-
 // Reissue takes the ops behind number after out of a feed of our own that
 // forked, and makes them again as the feed of the present origin, with their
 // content, actors and keys; sessions that they touched are rebuilt. The feed then

@@ -173,11 +173,6 @@ func saveHead(tx session.Tx, f protocol.Feed, h protocol.Head) error {
 	return tx.Put(feedKey(f), append(b, h.Chain[:]...))
 }
 
-// FeedHead is a feed and how far it is held.
-//
-// Deprecated: use [protocol.FeedHead].
-type FeedHead = protocol.FeedHead
-
 // Heads returns the heads of all feeds of a space, sorted by origin.
 func Heads(r session.Reader, space string) ([]protocol.FeedHead, error) {
 	var heads []protocol.FeedHead

@@ -27,6 +27,13 @@ var (
 	ErrQuota = errors.New("the node sends more than limits.edge_rate or limits.edge_bytes allow")
 )
 
+// StreamAnswer is a core node's answer to an edge, in the form in which JetStream acknowledges a message.
+type StreamAnswer struct {
+	Error  *Refusal `json:"error,omitempty"`
+	Stream string   `json:"stream,omitempty"`
+	Seq    uint64   `json:"seq,omitempty"`
+}
+
 // Refusal is how the answer to a frame says that it is not taken. It has the form of
 // JetStream's errors, whose codes are above 10000.
 type Refusal struct {
@@ -353,10 +360,7 @@ func (i Identity) Refuse(m Message, why error) (answer Message, err error) {
 	if !i.Hears(m.Reply) {
 		return Message{}, nil
 	}
-	var body struct {
-		Error Refusal `json:"error"`
-	}
-	body.Error = Refusal{Code: CodeForbidden, ErrCode: CodeForbidden, Description: why.Error()}
+	body := StreamAnswer{Error: &Refusal{Code: CodeForbidden, ErrCode: CodeForbidden, Description: why.Error()}}
 	if errors.Is(why, ErrQuota) {
 		body.Error.Code, body.Error.ErrCode = CodeQuota, CodeQuota
 	}

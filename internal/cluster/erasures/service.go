@@ -151,12 +151,3 @@ func (s *Service) askCore(ctx context.Context, name string, ask erasure.Ask) era
 	}
 	return erasure.Told{Nodes: []erasure.Node{n}}
 }
-
-// runs reports whether a core node answers a cheap question that all releases know.
-func (s *Service) runs(ctx context.Context, name, space string) bool {
-	data, err := protocol.AppendMessage(nil, protocol.DigestAsk{Node: s.cfg.Node, Space: space, Session: "causeway~none"})
-	if err == nil {
-		_, err = s.cfg.Bus.Request(ctx, protocol.DigestSubject(name), data)
-	}
-	return err == nil
-}
