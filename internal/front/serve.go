@@ -58,7 +58,7 @@ func ServeAPI(ctx context.Context, srv *httpapi.Server, l net.Listener) error {
 // Serve answers requests on l until ctx ends, then lets those under way finish.
 // The context of requests ends a moment after ctx, with [refusal.ErrStopping], so
 // that requests which wait are answered. A handler that returns without an answer
-// gives an error status; see [httpapi.Answering].
+// gives an error status; see [exchange.Answering].
 func Serve(ctx context.Context, srv *http.Server, l net.Listener) error {
 	base, stop := lifecycle.Outlast(ctx, lifecycle.StopGrace, refusal.ErrStopping)
 	defer stop()

@@ -12,7 +12,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
-// briefWrite is [query.brief] for a write, which may also come over a WebSocket.
+// briefWrite is [parse.Query.Brief] for a write, which may also come over a WebSocket.
 func briefWrite(w http.ResponseWriter, r *http.Request) (bool, error) {
 	if piped, ok := w.(*exchange.Recorder); ok {
 		return piped.Brief, nil

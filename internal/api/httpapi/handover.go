@@ -44,7 +44,7 @@ func (a *api) compare(w http.ResponseWriter, r *http.Request, space, id string, 
 }
 
 // catchUp waits until the node has what the client of a session saw elsewhere: the
-// last [headerVersion] that it was given, sent back.
+// last [parse.HeaderVersion] that it was given, sent back.
 func (a *api) catchUp(w http.ResponseWriter, r *http.Request, name string, stay *visit) error {
 	token := r.Header.Get(parse.HeaderVersion)
 	if token == "" || !strings.Contains(r.Pattern, "{session}") {

@@ -34,7 +34,7 @@ func (a *api) listForModel(w http.ResponseWriter, r *http.Request, space, id str
 	return exchange.Reply(w, http.StatusOK, page)
 }
 
-// modelListing reads the model view, as a value for [encoder.encode].
+// modelListing reads the model view, as a value for [exchange.Reply].
 func (a *api) modelListing(ctx context.Context, w http.ResponseWriter, space, id string, mq service.MessageQuery, brief bool) (any, error) {
 	mq.Allowance = a.allowance(w, viewCopies)
 	p, err := a.svc.ModelView(ctx, space, id, mq)

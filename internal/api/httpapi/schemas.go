@@ -24,7 +24,7 @@ func (a *api) serveDocs(w http.ResponseWriter, _ *http.Request) error {
 	return nil
 }
 
-// The types below only describe bodies; body.go reads them.
+// The types below only describe bodies; package parse reads them.
 type (
 	openSchema struct {
 		ID      string            `json:"id,omitempty" doc:"made up if absent; from the idempotency key if there is one"`

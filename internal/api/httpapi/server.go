@@ -252,7 +252,7 @@ type api struct {
 	svc      *service.Guard
 	log      *slog.Logger
 	mux      *http.ServeMux
-	routed   http.Handler     // mux within [Answering]; all requests go through it
+	routed   http.Handler     // mux within [exchange.Answering]; all requests go through it
 	budget   *limits.Budget   // nil: memory is not counted
 	gate     service.Admitter // nil: every write is admitted
 	host     service.Host     // nil: all spaces are here

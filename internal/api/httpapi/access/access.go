@@ -14,7 +14,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
-// Entry says who is let in without a token, where there are tokens. Acts of administrators
+// Entry says who may call without a token in a cluster that has tokens. Calls for administrators
 // always need one.
 type Entry uint8
 
@@ -28,7 +28,7 @@ const (
 // Scope says what a route asks of a token.
 type Scope uint8
 
-// The scopes. Those of places are about the session in the path, or the whole space.
+// The scopes. ToRead, ToWrite and ToErase apply to the session in the path, or the whole space.
 const (
 	ToAll    Scope = iota + 1 // no token is needed
 	ToEnter                   // any token; the answer has what it allows
@@ -60,7 +60,7 @@ const (
 
 const headerProtocol = "Sec-Websocket-Protocol"
 
-// offers gives the first protocol that a client offers to speak and that protocol takes.
+// offers returns the first WebSocket protocol that the client offers and that the function accepts.
 func offers(r *http.Request, protocol func(string) bool) (name string, ok bool) {
 	for part := range strings.SplitSeq(strings.Join(r.Header.Values(headerProtocol), ","), ",") {
 		if name = strings.TrimSpace(part); protocol(name) {
@@ -70,7 +70,7 @@ func offers(r *http.Request, protocol func(string) bool) (name string, ok bool) 
 	return "", false
 }
 
-// Bearer gives the token that came with a request.
+// Bearer returns the token that came with a request.
 func Bearer(r *http.Request) (text string, ok bool) {
 	scheme, text, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if strings.EqualFold(scheme, "Bearer") {
@@ -111,7 +111,7 @@ func (a *Authenticator) Identify(r *http.Request) (*token.Claims, error) {
 	return token.Anybody(), nil
 }
 
-// ClaimsOf gives the claims of a request's client; nil if the cluster has no tokens, or the client is not known yet.
+// ClaimsOf returns the claims of a request's client; nil if the cluster has no tokens, or the client is not known yet.
 func ClaimsOf(r *http.Request) *token.Claims {
 	who, _ := service.ClientOf(r.Context()) // the guard refuses a request that has no client
 	return who
@@ -190,8 +190,8 @@ func SubjectOf(r *http.Request) string {
 	return ""
 }
 
-// SameClient is what the writes of a stream take over from the request that
-// opened it: who asks.
+// SameClient returns an empty request with the address and the credentials of r. It is the template for the calls
+// that a client makes over a WebSocket or by MCP.
 func SameClient(r *http.Request) *http.Request {
 	t := &http.Request{
 		Proto: r.Proto, ProtoMajor: r.ProtoMajor, ProtoMinor: r.ProtoMinor,

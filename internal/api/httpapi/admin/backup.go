@@ -34,8 +34,7 @@ func (a *Handlers) increment(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// streamCopy streams a copy of the node for as long as somebody takes it. What goes wrong on the
-// way is told within the stream.
+// streamCopy sends a backup for as long as the client reads it. An error after the first byte breaks the connection.
 func (a *Handlers) streamCopy(w http.ResponseWriter, r *http.Request, write service.Backup) error {
 	if write == nil {
 		return fmt.Errorf("%w: this node makes no copies", refusal.ErrUnavailable)

@@ -58,7 +58,7 @@ type invitationAnswer struct {
 	Expires    time.Time `json:"expires_at"`
 }
 
-// administrator gives what carries out the acts of administrators.
+// administrator returns the function that changes the cluster's nodes, and notes its target for the audit log.
 func (a *Handlers) administrator() (Administer, error) {
 	if a.administer == nil {
 		return nil, problem.New("not_found", "core nodes answer this, once the cluster was founded")

@@ -80,7 +80,7 @@ func (a *Handlers) showIdentity(w http.ResponseWriter, r *http.Request) error {
 	return exchange.Reply(w, http.StatusOK, &answer)
 }
 
-// tokenOwner says who asks for a call about tokens, for which he needs one himself.
+// tokenOwner returns the claims of a client that makes or revokes tokens, for which it needs a token itself.
 func (a *Handlers) tokenOwner(r *http.Request) (*token.Claims, error) {
 	who := access.ClaimsOf(r)
 	switch {
@@ -124,7 +124,7 @@ func (a *Handlers) makeToken(w http.ResponseWriter, r *http.Request) error {
 	return a.replyToken(w, r, want)
 }
 
-// exchangeToken gives a token of the cluster for one of an identity provider: that one ends
+// exchangeToken returns a token of the cluster for one of an identity provider: that one ends
 // within the hour, and other nodes may not know the provider.
 func (a *Handlers) exchangeToken(w http.ResponseWriter, r *http.Request) error {
 	who, err := a.tokenOwner(r)

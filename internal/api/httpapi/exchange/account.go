@@ -46,12 +46,13 @@ func OpenAccount(w http.ResponseWriter, r *http.Request, budget *limits.Budget, 
 	return &own.Account
 }
 
+// Close releases the memory of the request.
 func (c *Account) Close() { c.Hold.Release() }
 
 // KeepPlace notes that the request has a place among the admitted writes. leave is called when the answer begins.
 func (c *Account) KeepPlace(leave func()) { c.leave = leave }
 
-// LeavePlace gives the request's place among the writes back, if it still has one.
+// LeavePlace returns the request's place among the writes back, if it still has one.
 func (c *Account) LeavePlace() {
 	if leave := c.leave; leave != nil {
 		c.leave = nil

@@ -20,7 +20,7 @@ const MaxBodyBytes = 2 << 20
 const largeCopies = 3
 
 // ReadAhead reads the body of a request before the request takes a place among the writes, so
-// that a slow client keeps nobody out. [readBody] returns the result.
+// that a slow client keeps nobody out. [ReadBody] returns the result.
 func ReadAhead(w http.ResponseWriter, r *http.Request, most int) {
 	c := AccountOf(w)
 	if c.bodyErr = parse.CheckMediaType(r); c.bodyErr == nil {

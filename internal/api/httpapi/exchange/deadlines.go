@@ -64,6 +64,7 @@ func (p *uploadReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
+// Upload returns a reader for a long body. It extends the deadlines for as long as the bytes come fast enough.
 func Upload(w http.ResponseWriter, r *http.Request) io.Reader {
 	return &uploadReader{Reader: r.Body, pace: pace{control: http.NewResponseController(w)}}
 }

@@ -17,6 +17,7 @@ type Recorder struct {
 	Admitted bool // the call has its place among the writes
 }
 
+// NewRecorder returns an empty recorder.
 func NewRecorder() *Recorder { return &Recorder{header: http.Header{}} }
 
 func (w *Recorder) begun() bool { return w.Status != 0 }

@@ -22,6 +22,7 @@ const (
 	HeaderIfMatch    = "If-Match"
 )
 
+// CheckMediaType refuses a body that is compressed or is not JSON in UTF-8.
 func CheckMediaType(r *http.Request) error {
 	if e := r.Header.Get("Content-Encoding"); e != "" && e != "identity" {
 		return problem.New("unsupported_media_type", "Content-Encoding is %.40q, want none", e).At("Content-Encoding")
@@ -59,9 +60,8 @@ func RequestDigest(r *http.Request, body []byte) session.Digest {
 	return session.Digest(h.Sum(sum[:0])[:len(session.Digest{})])
 }
 
-// IdempotencyKey gives the key as it came, by which earlier versions know it too, and the
-// other way to write it: a string of a structured field (RFC 9651) has quotes, and what most
-// clients send has none.
+// IdempotencyKey returns the key as it was sent, and its other spelling. RFC 9651 puts quotes around the key, and
+// most clients do not. Stored keys may have either form.
 func IdempotencyKey(r *http.Request) (key, other string, err error) {
 	values := r.Header[HeaderKey]
 	if len(values) == 0 {
@@ -90,7 +90,7 @@ func IdempotencyKey(r *http.Request) (key, other string, err error) {
 	return k, other, nil
 }
 
-// Unquoted gives the content of a string of a structured field; ok is false if s is none.
+// Unquoted returns the content of a string of a structured field; ok is false if s is none.
 func Unquoted(s string) (inner string, ok bool) {
 	if len(s) < 3 || s[0] != '"' || s[len(s)-1] != '"' {
 		return "", false
@@ -107,6 +107,7 @@ func Unquoted(s string) (inner string, ok bool) {
 	return b.String(), true
 }
 
+// Actor returns the name in the header Causeway-Actor, or "".
 func Actor(r *http.Request) (string, error) {
 	a := r.Header.Get(HeaderActor)
 	if len(a) > session.MaxActorBytes {
@@ -119,6 +120,7 @@ func Actor(r *http.Request) (string, error) {
 	return a, nil
 }
 
+// Durability returns the level that a write asks for, or "" for the node's policy.
 func Durability(r *http.Request) (service.Durability, error) {
 	switch v := r.Header.Get(HeaderDurability); v {
 	case "":

@@ -53,7 +53,7 @@ func syntaxDetail(b []byte, at int) string {
 	return fmt.Sprintf("unexpected character at byte %d", at)
 }
 
-// The functions below walk bytes that [checkJSON] has passed.
+// The functions below walk bytes that [CheckJSON] has passed.
 
 func hasPadding(b []byte) bool {
 	for i := 0; i < len(b); i++ {
@@ -67,7 +67,7 @@ func hasPadding(b []byte) bool {
 	return false
 }
 
-// valueEnd gives the index behind the value that begins at b[i].
+// valueEnd returns the index behind the value that begins at b[i].
 func valueEnd(b []byte, i int) int {
 	open := 0
 	for i < len(b) {
@@ -110,7 +110,7 @@ func newReader(b []byte) (Reader, error) {
 	return rd, err
 }
 
-// readerOf is newReader for what was taken before, whatever its numbers.
+// readerOf is newReader without the limit on numbers, for imports of what a node has accepted before.
 func readerOf(b []byte) (Reader, rawjson.Shape, error) {
 	s, err := CheckJSON(b)
 	return Reader{wide: s.Depth > session.MaxJSONDepth, padded: s.Padded}, s, err
@@ -170,8 +170,8 @@ func (rd Reader) Members(b []byte, path string, visit func(name string, value []
 	return nil
 }
 
-// checkUnique refuses a value in which a member stands twice: which one counts is anybody's guess.
-// It takes one pass, and makes a path only for the member at fault.
+// checkUnique refuses a value with a repeated member, because parsers disagree on which one counts.
+// It takes one pass, and builds a path only for the member at fault.
 func (rd Reader) checkUnique(b []byte, path string) error {
 	type level struct {
 		names map[string]bool // nil in an array, and before the first member
@@ -253,7 +253,7 @@ func (rd Reader) Elements(b []byte, path string, visit func(i int, value []byte)
 	return nil
 }
 
-// Value gives the client's bytes less whitespace outside strings. It refuses
+// Value returns the client's bytes less whitespace outside strings. It refuses
 // what is nested deeper than a value may be.
 func (rd Reader) Value(b []byte, path string) ([]byte, error) {
 	if rd.wide && rawjson.Depth(b) > session.MaxJSONDepth {
@@ -302,6 +302,7 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
+// WrongType returns the error for a member of another type than want. An empty path means the whole body.
 func WrongType(path, want string) error {
 	if path == "" {
 		return problem.New("invalid_body", "the body must be %s", want)
@@ -309,6 +310,7 @@ func WrongType(path, want string) error {
 	return problem.New("invalid_body", "%s must be %s", path, want).At(path)
 }
 
+// UnknownField returns the error for a member that the call does not have.
 func UnknownField(path string) error {
 	return problem.New("unknown_field", "%s is not a member of this body", path).At(path)
 }
@@ -321,6 +323,7 @@ func NoMembers(body []byte) error {
 	return Object(body, func(_ Reader, name string, _ []byte) error { return UnknownField(name) })
 }
 
+// Bool reads true or false.
 func (rd Reader) Bool(v []byte, at string) (bool, error) {
 	yes := string(v) == "true"
 	if !yes && string(v) != "false" {
@@ -329,6 +332,7 @@ func (rd Reader) Bool(v []byte, at string) (bool, error) {
 	return yes, nil
 }
 
+// Duration reads a time to wait, such as "30s", and caps it at [MaxWait].
 func (rd Reader) Duration(v []byte, at string) (time.Duration, error) {
 	s, err := rd.String(v, at)
 	if err != nil {
@@ -341,7 +345,7 @@ func (rd Reader) Duration(v []byte, at string) (time.Duration, error) {
 	return min(d, MaxWait), nil
 }
 
-// Strings reads a list of texts, which is not nil then.
+// Strings reads a list of strings. An empty list is not nil.
 func (rd Reader) Strings(v []byte, at string) ([]string, error) {
 	list := []string{}
 	err := rd.Elements(v, at, func(_ int, v []byte) error {

@@ -187,11 +187,13 @@ func checkDraft(d *session.Draft, path string) error {
 	return nil
 }
 
+// DraftBytes returns the size of a message, as [MaxDraftBytes] counts it.
 func DraftBytes(d *session.Draft) int {
 	return len(d.ID) + len(d.Role) + len(d.Name) + len(d.ToolCallID) + len(d.Content) + len(d.ToolCalls) +
 		len(d.Metadata) + len(d.More)
 }
 
+// Edit reads the new content of the message id.
 func Edit(b []byte, id string) (session.EditMessage, error) {
 	e := session.EditMessage{ID: id}
 	err := Object(b, func(rd Reader, name string, v []byte) (err error) {

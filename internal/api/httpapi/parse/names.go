@@ -90,5 +90,5 @@ func Version(token, field string) (session.Version, error) {
 	return v, nil
 }
 
-// Expander gives all that a version of a client covers, or [session.ErrNoCheckpoint].
+// Expander returns all that a version of a client covers, or [session.ErrNoCheckpoint].
 type Expander func(session.Version) (vclock.Vector, error)

@@ -29,7 +29,7 @@ func CheckParams(w http.ResponseWriter, r *http.Request, known []string) (*http.
 	}
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return r, nil // refused by the calls that have parameters: see newQuery
+		return r, nil // refused by the calls that have parameters: see NewQuery
 	}
 	var ignored []string
 	for _, name := range slices.Sorted(maps.Keys(values)) {
@@ -64,7 +64,7 @@ func allKnown(query string, known []string) bool {
 	return true
 }
 
-// MeantParam gives the known parameter of which name is a misspelling, or
+// MeantParam returns the known parameter of which name is a misspelling, or
 // nothing. Case and punctuation do not count; one letter may be wrong in names
 // of four letters or more, two in those of six or more. Short names are near
 // to too much that browsers and proxies add, such as "t" and "ts".
@@ -90,7 +90,7 @@ func MeantParam(name string, known []string) string {
 	return best
 }
 
-// lettersOf gives the ASCII letters and digits of a name, in lower case.
+// lettersOf returns the ASCII letters and digits of a name, in lower case.
 func lettersOf(name string) string {
 	return strings.Map(func(c rune) rune {
 		switch {

@@ -26,7 +26,7 @@ const (
 // a write, and the version of each item of a page.
 func (q *Query) Brief() bool { return q.Flag("brief") }
 
-// Name gives a parameter that names a session or a node.
+// Name returns a parameter that names a session or a node.
 func (q *Query) Name(name string) string {
 	s := q.Values.Get(name)
 	if s != "" && CheckName(s, name) != nil {
@@ -35,7 +35,7 @@ func (q *Query) Name(name string) string {
 	return s
 }
 
-// Time gives a parameter that is a moment; zero if it is absent.
+// Time returns a parameter that is a moment; zero if it is absent.
 func (q *Query) Time(name string) time.Time {
 	s := q.Values.Get(name)
 	if s == "" {
@@ -48,7 +48,7 @@ func (q *Query) Time(name string) time.Time {
 	return t
 }
 
-// Days gives a length of time that may be one of days.
+// Days returns a duration, which may be given in days, such as 90d.
 func (q *Query) Days(name string) (d config.Duration) {
 	if text := q.Values.Get(name); text != "" {
 		if err := d.UnmarshalText([]byte(text)); err != nil || d < 0 {
@@ -65,6 +65,7 @@ type Query struct {
 	Err    error
 }
 
+// NewQuery decodes the query of a request.
 func NewQuery(r *http.Request) *Query {
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	q := &Query{Values: values, head: r.Method == http.MethodHead}
@@ -74,13 +75,14 @@ func NewQuery(r *http.Request) *Query {
 	return q
 }
 
+// Fail records that a parameter is not valid, unless an earlier one has failed.
 func (q *Query) Fail(name, want string) {
 	if q.Err == nil {
 		q.Err = problem.New("bad_query", "%s is %.60q, want %s", name, q.Values.Get(name), want).At(name)
 	}
 }
 
-// String gives a parameter that holds text.
+// String returns a parameter that holds text.
 func (q *Query) String(name string) string {
 	s := q.Values.Get(name)
 	if strings.IndexByte(s, 0) >= 0 || !utf8.ValidString(s) {
@@ -89,7 +91,7 @@ func (q *Query) String(name string) string {
 	return s
 }
 
-// Limit gives the page size.
+// Limit returns the page size.
 func (q *Query) Limit() int {
 	s := q.Values.Get("limit")
 	if s == "" {
@@ -102,7 +104,7 @@ func (q *Query) Limit() int {
 	return int(min(n, service.MaxPage))
 }
 
-// OneOf gives a parameter with few values; the empty one stands for the first.
+// OneOf returns a parameter with few values; the empty one stands for the first.
 func (q *Query) OneOf(name string, values ...string) string {
 	s := q.Values.Get(name)
 	if s == "" {
@@ -115,7 +117,7 @@ func (q *Query) OneOf(name string, values ...string) string {
 	return ""
 }
 
-// Wait gives the duration of a long poll. Nobody waits for headers alone.
+// Wait returns the duration of a long poll; 0 for a HEAD request.
 func (q *Query) Wait() time.Duration {
 	s := q.Values.Get("wait")
 	if s == "" || s == "0" {
@@ -176,7 +178,7 @@ func (q *Query) View(mq *service.MessageQuery) {
 	}
 }
 
-// number gives a parameter that counts something, 0 if it is absent.
+// number returns a parameter that counts something, 0 if it is absent.
 func (q *Query) number(name string) int {
 	s := q.Values.Get(name)
 	if s == "" {

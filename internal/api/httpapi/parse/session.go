@@ -18,6 +18,7 @@ type Opening struct {
 	Open session.OpenSession
 }
 
+// Open reads the body that opens a session, which may be empty.
 func Open(b []byte) (Opening, error) {
 	var o Opening
 	if len(bytes.TrimSpace(b)) == 0 {
@@ -102,6 +103,7 @@ func (rd Reader) labels(v []byte) (map[string]string, error) {
 	return labels, err
 }
 
+// Expiry reads when a session expires.
 func Expiry(b []byte) (session.SetExpiry, error) {
 	var x session.SetExpiry
 	said := 0
@@ -133,6 +135,7 @@ func Expiry(b []byte) (session.SetExpiry, error) {
 	return x, err
 }
 
+// Move reads the state that a session moves to.
 func Move(b []byte) (session.Move, error) {
 	var m session.Move
 	if err := OnlyString(b, "to", &m.To); err != nil {
@@ -145,6 +148,7 @@ func Move(b []byte) (session.Move, error) {
 	return m, problem.New("invalid_body", "to is %.40q, want active, paused, ended or reopened", m.To).At("to")
 }
 
+// Patch reads a merge patch of the context.
 func Patch(b []byte) (session.PatchContext, error) {
 	rd, err := newReader(b)
 	if err != nil {
@@ -277,6 +281,7 @@ func checkLabel(key, value, field string) error {
 	return checkText(key, field)
 }
 
+// EraseLabel reads the label to erase, and addresses cmd to the session that records erasures.
 func EraseLabel(b []byte, cmd *session.Command) (session.Action, error) {
 	var do session.EraseLabel
 	err := Object(b, func(rd Reader, name string, v []byte) (err error) {
@@ -304,6 +309,7 @@ func EraseLabel(b []byte, cmd *session.Command) (session.Action, error) {
 	return do, checkLabel(key, value, "label")
 }
 
+// Action reads the body of one write in a batch. message is the id for the kinds edit and redact.
 func Action(kind, message string, body []byte) (session.Action, error) {
 	switch kind {
 	case "open":

@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/protocol/live"
 )
 
+// Signal reads a signal, or the next words of a streamed message.
 func Signal(b []byte) (live.Signal, error) {
 	s := live.Signal{At: live.AtEnd}
 	words := false

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/session"
 )
 
+// TextEdits reads edits of the named text.
 func TextEdits(b []byte, name string, expand Expander) (session.EditText, error) {
 	do := session.EditText{Name: name}
 	err := Object(b, func(rd Reader, name string, v []byte) error {
@@ -35,6 +36,7 @@ func TextEdits(b []byte, name string, expand Expander) (session.EditText, error)
 	return do, err
 }
 
+// TextUndo reads the body of an undo, which may be empty.
 func TextUndo(b []byte, name string, expand Expander) (session.EditText, error) {
 	do := session.EditText{Name: name, Undo: true}
 	if len(bytes.TrimSpace(b)) == 0 {

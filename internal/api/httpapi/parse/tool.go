@@ -9,6 +9,7 @@ import (
 	"github.com/causeway-sync/causeway/vclock"
 )
 
+// Claim reads the claim of a tool call. actor is the executor if the body names none.
 func Claim(b []byte, call, actor string) (session.ClaimTool, error) {
 	do := session.ClaimTool{Call: call}
 	if len(bytes.TrimSpace(b)) == 0 {
@@ -60,6 +61,7 @@ func (rd Reader) claimID(v []byte, at string) (*vclock.Dot, error) {
 	return &dot, nil
 }
 
+// Complete reads the result of a claimed tool call.
 func Complete(b []byte) (session.CompleteTool, error) {
 	var do session.CompleteTool
 	claimed := false

@@ -1,13 +1,13 @@
 package problem
 
-// Kind is one row of the table of codes in docs/develop/sessions.md.
+// Kind is one row of the table of codes.
 type Kind struct {
 	Status int
 	Code   string
 	Title  string
 }
 
-// The codes. A test keeps this table and the one in docs/develop/sessions.md equal.
+// Kinds are all codes. The table in the manual is generated from them.
 var Kinds = []Kind{
 	{400, "malformed_json", "body is not JSON"},
 	{400, "invalid_utf8", "text is not UTF-8"},

@@ -48,7 +48,7 @@ func (p *Problem) Error() string {
 	return p.Title + ": " + p.Detail
 }
 
-// New gives a new Problem of a code of the table; another code is a bug.
+// New returns a problem with a code of [Kinds]. It panics for any other code.
 func New(code, format string, args ...any) *Problem {
 	for _, k := range Kinds {
 		if k.Code == code {
@@ -61,6 +61,7 @@ func New(code, format string, args ...any) *Problem {
 	panic("httpapi: want a code of the table, have " + code)
 }
 
+// At names the member, header or parameter at fault, and returns p.
 func (p *Problem) At(field string) *Problem {
 	p.Field = Clip(field)
 	return p
@@ -69,6 +70,7 @@ func (p *Problem) At(field string) *Problem {
 // maxDetailBytes bounds what a problem repeats of a request.
 const maxDetailBytes = 4 << 10
 
+// Clip shortens a part of a request to the length that a problem may repeat.
 func Clip(s string) string {
 	if len(s) <= maxDetailBytes {
 		return s
@@ -76,6 +78,7 @@ func Clip(s string) string {
 	return strings.ToValidUTF8(s[:maxDetailBytes], "") + "…"
 }
 
+// WithLimit names the limit that was exceeded, and returns p.
 func (p *Problem) WithLimit(n int) *Problem {
 	p.Limit = n
 	return p
@@ -133,9 +136,8 @@ func From(err error) *Problem {
 	return p
 }
 
-// Report returns err for the client. Details of what is the node's own fault go to
-// the log; that it is short of something is told once, as a degraded mode, and
-// not by each of the thousands of requests that it turns away.
+// Report returns the problem for the client, and logs the details of an internal error. A shortage is not logged
+// here: the node reports it once as a degraded mode, not for each refused request.
 func Report(r *http.Request, log *slog.Logger, err error) *Problem {
 	err = CutShort(r.Context(), err)
 	p := From(err)
@@ -191,7 +193,7 @@ func (p *Problem) JSON() []byte {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
-// Challenge tells clients what is wrong with their token.
+// Challenge returns the header WWW-Authenticate for the code of a refused token.
 func Challenge(code string) string {
 	if code == "token_needed" {
 		return `Bearer realm="causeway"`
@@ -199,7 +201,7 @@ func Challenge(code string) string {
 	return `Bearer realm="causeway", error="invalid_token", error_description="` + code + `"`
 }
 
-// WholeSeconds rounds up: who comes back then is not refused again.
+// WholeSeconds rounds up, so a client that retries after that time is not refused again.
 func WholeSeconds(d time.Duration) int { return int(math.Ceil(max(d, 0).Seconds())) }
 
 // Stopping reports whether the node has ended the context of a request, as opposed to the client.

@@ -52,7 +52,7 @@ exchange-token {"for": "720h"}
 revoke-tokens ?subject=ann
 `
 
-// ExampleOf gives the address of a call, with names in it, and a body.
+// ExampleOf returns the address of a call, with names in it, and a body.
 func ExampleOf(rt *Route) (path, body string) {
 	path = strings.NewReplacer("{space}", "default", "{session}", "hello", "{id}", "m-1", "{call}", "c-1", "{file}", "sha256-…", "{upload}", "u-1", "{rollout}", "prompt",
 		"{erasure}", "edge-1~k3x9a0qz.17").

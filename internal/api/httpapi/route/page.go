@@ -63,7 +63,7 @@ func sectionOf(rt *Route) (title string) {
 	return title
 }
 
-// BySection gives the calls of each section, and the sections in the order of the page.
+// BySection returns the calls of each section, and the sections in the order of the page.
 func BySection(routes []Route) (titles []string, calls map[string][]*Route) {
 	calls = map[string][]*Route{}
 	for i := range routes {

@@ -10,6 +10,7 @@ import (
 // DryRun is the parameter that turns a call into its preview.
 const DryRun = "dry_run"
 
+// PreviewQuery are the parameters of a call that has a preview.
 var PreviewQuery = []string{DryRun}
 
 // SessionURL is the path of a session, or of all of a space for name "".
@@ -21,6 +22,7 @@ func SessionURL(space, name string) string {
 	return path
 }
 
+// The patterns that most paths begin with.
 const (
 	SpacePath   = "/v1/spaces/{space}"
 	SessionPath = SpacePath + "/sessions/{session}"
@@ -44,5 +46,5 @@ type Route struct {
 	Preview                func(http.ResponseWriter, *http.Request) error // serves the call with dry_run=true; may be nil
 }
 
-// IdentityPath is asked before a token is shown.
+// IdentityPath is where a client checks the node before it sends its token.
 const IdentityPath = "/v1/identity"

@@ -91,9 +91,9 @@ func (s *webSocket) do(n uint64, msg *streamMessage) error {
 	return problem.New("invalid_body", "type is %.40q", msg.kind).At("type")
 }
 
-// write carries out a write as the same call over HTTP, beside others, but in
-// its turn; it owns m. It waits here until the write is let in: nothing behind
-// it is read meanwhile, so nobody who is let in waits for one who is not.
+// write runs a message as the same call over HTTP; it owns m. Writes run concurrently, but are committed in the
+// order of their messages. No further message is read until this write is admitted, so an admitted write never waits
+// for one that is not.
 func (s *webSocket) write(n uint64, m *gws.Message, msg *streamMessage) {
 	r, err := s.call(s.ctx, msg)
 	if err != nil {

@@ -16,7 +16,7 @@ const (
 	clientWindow     = "client_max_window_bits"
 )
 
-// deflateOffer gives the first offer of a client to compress messages that can be taken as it
+// deflateOffer returns the first offer of a client to compress messages that can be taken as it
 // stands, and how many bytes it keeps to unpack ours; 0 if there is none.
 func deflateOffer(h http.Header) (offer string, window int) {
 	for offer := range strings.SplitSeq(strings.Join(h.Values(headerExtensions), ","), ",") {

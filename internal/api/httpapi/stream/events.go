@@ -60,8 +60,8 @@ func (e *Events) Serve(space, id string, since vclock.Vector, wait time.Duration
 	return e.run()
 }
 
-// Enter has the client of an event stream or a long poll counted until it leaves. The
-// connection of one that is refused would take memory too.
+// Enter counts the client of an event stream or a long poll until leave is called. A refused client is
+// disconnected, because its connection would take memory too.
 func Enter(w http.ResponseWriter, r *http.Request, hub *push.Hub) (leave func(), err error) {
 	if leave, err = hub.Enter(access.SubjectOf(r)); err != nil {
 		w.Header().Set("Connection", "close")
@@ -132,7 +132,7 @@ func (e *Events) run() error {
 }
 
 // fail ends the stream with a problem event, or returns err if the answer has not begun. An
-// EventSource gives up at an error status but not at the end of a stream, so one that resumes gets
+// EventSource returns up at an error status but not at the end of a stream, so one that resumes gets
 // the event for errors that pass.
 func (e *Events) fail(err error) error {
 	ctx := e.r.Context()

@@ -100,8 +100,7 @@ func (msg *streamMessage) head(rd parse.Reader, header, name string, v []byte) e
 	return nil
 }
 
-// acknowledge makes the answer to a message from that to its call, which is
-// nil if it was none.
+// acknowledge builds the answer to a message from the answer of its HTTP call. w is nil if there was no call.
 func acknowledge(msg *streamMessage, w *exchange.Recorder) []byte {
 	if w == nil {
 		return append(answerHead("ack", msg.ref, msg.space, msg.session), '}')

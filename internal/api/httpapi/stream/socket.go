@@ -91,6 +91,7 @@ func (a *Sockets) Open(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// CheckUpgrade refuses a request that is not the handshake of a WebSocket.
 func CheckUpgrade(r *http.Request) error {
 	token := func(name, want string) bool {
 		for part := range strings.SplitSeq(strings.Join(r.Header.Values(name), ","), ",") {
@@ -255,7 +256,7 @@ func (in *incoming) whole() {
 	in.pending, in.held = 0, 0
 }
 
-// overloaded tells why a client cannot be connected.
+// overloaded turns the hub's refusal of a client into a problem.
 func overloaded(err error) error {
 	switch {
 	case errors.Is(err, push.ErrFull):
