@@ -74,7 +74,7 @@ func (a *api) messageRoutes() []route.Route {
 		{Method: http.MethodPatch, Path: route.SessionPath + "/messages/{id}", Name: "edit-message", Summary: "Replace a message's content",
 			Body: editSchema{}, Answer: messageAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Serve: a.editMessage},
 		{Method: http.MethodDelete, Path: route.SessionPath + "/messages/{id}", Name: "redact-message",
-			Summary: "Take a message's content away for good",
+			Summary: "Hide a message's content; it stays on disk until the session is erased or forgotten",
 			Answer:  messageAnswer{}, Status: 200, Scope: access.ToWrite, Write: true, Serve: a.redactMessage},
 		{Method: http.MethodGet, Path: route.SessionPath + "/texts/{name}", Name: "get-text", Summary: "Show a text and the version of its session",
 			Answer: session.Text{}, Status: 200, Scope: access.ToRead, Serve: a.getText},

@@ -11,7 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/api/httpapi/route"
 )
 
-// destructive names the calls that remove something for good. They refuse each parameter and field that they do not know, since
+// destructive names the calls that cannot be undone. They refuse each parameter and field that they do not know, since
 // its sender may have meant to hold the call back.
 var destructive = []string{"erase-session", "erase-by-label", "erase-everywhere", "clear-session", "redact-message", "clear-late-writes",
 	"release-session", "cancel-upload", "revoke-node", "retire-node", "remove-core-node", "revoke-token", "revoke-tokens"}
