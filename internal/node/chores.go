@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -37,16 +38,7 @@ func (n *Node) sweep(ctx context.Context) error {
 	if err := s.Start(); err != nil {
 		return err
 	}
-	tick := time.NewTicker(n.cfg.Sweep)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			s.Do()
-		}
-	}
+	return lifecycle.Every(ctx, n.cfg.Sweep, s.Do)
 }
 
 // LagsBy sets [loop.Sweep.Lagging], before the node runs.

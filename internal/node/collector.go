@@ -12,6 +12,7 @@ import (
 
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/process"
 	"github.com/causeway-sync/causeway/internal/store"
 )
@@ -118,18 +119,7 @@ func (b *burst) ended(total uint64) bool {
 func every(period time.Duration, do func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() {
-		tick := time.NewTicker(period)
-		defer tick.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-				do()
-			}
-		}
-	})
+	running.Go(func() { _ = lifecycle.Every(ctx, period, do) }) // it ends only by the cancel below
 	return func() {
 		cancel()
 		running.Wait()

@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 	"sync"
-	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -103,16 +103,9 @@ func (n *Node) askCore(ctx context.Context, subject string, ask protocol.Message
 // probeCore has the breaker try the core again and again, until ctx ends.
 func (n *Node) probeCore(ctx context.Context) error {
 	n.breakerHost.ctx = ctx
-	tick := time.NewTicker(loop.ProbeEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			n.breaker.Probe(func() {}) // the host answers before Probe returns
-		}
-	}
+	return lifecycle.Every(ctx, loop.ProbeEvery, func() {
+		n.breaker.Probe(func() {}) // the host answers before Probe returns
+	})
 }
 
 func (n *Node) breakerStatus() *service.GuardStatus {

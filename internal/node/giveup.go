@@ -3,8 +3,8 @@ package node
 import (
 	"context"
 	"log/slog"
-	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -48,16 +48,7 @@ func (n *Node) Lost(ctx context.Context, l loop.Loss) {
 // clients wait for the loop that repairs.
 func (n *Node) seekLoop(ctx context.Context) error {
 	seeker := loop.Seeker{Host: repairHost{n, ctx}, Node: n.cfg.Name, Core: n.cfg.Cores > 0}
-	tick := time.NewTicker(loop.SeekEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			seeker.Tick()
-		}
-	}
+	return lifecycle.Every(ctx, loop.SeekEvery, seeker.Tick)
 }
 
 // Recovered implements [loop.SeekHost].

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/clocksync/source"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -58,16 +59,7 @@ func (r *resumes) poll() {
 
 // run polls until ctx ends.
 func (r *resumes) run(ctx context.Context) error {
-	tick := time.NewTicker(loop.ResumePoll)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-			r.poll()
-		}
-	}
+	return lifecycle.Every(ctx, loop.ResumePoll, r.poll)
 }
 
 // author commits a transaction that may make ops. If the machine was resumed, the transaction takes a new origin first.

@@ -11,6 +11,7 @@ import (
 	"github.com/causeway-sync/causeway/internal/node/admission"
 	"github.com/causeway-sync/causeway/internal/rollout"
 	"github.com/causeway-sync/causeway/internal/run/config"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/intake"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -41,13 +42,8 @@ const (
 // FollowSettings has the node take its settings from the rollout settings of a space, until ctx ends. What it was configured
 // with holds where a version says nothing, and without one.
 func (n *Node) FollowSettings(ctx context.Context, space string) error {
-	moved := make(chan struct{}, 1)
-	defer n.Follow(space, settingsSession, func() {
-		select {
-		case moved <- struct{}{}:
-		default: // it looks again anyway
-		}
-	})()
+	moved := lifecycle.NewBell()
+	defer n.Follow(space, settingsSession, moved.Ring)()
 	last := ""
 	for {
 		m, err := n.rollouts.UseVersion(ctx, space, settingsSession)

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/run/modelserver"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/limits"
@@ -225,13 +226,8 @@ func (e *Endpoint) await(c *Call, id string, read func() error) error {
 
 // follow returns a channel that has a value after a change of a session. Nobody closes it.
 func (e *Endpoint) follow(space, id string) (moved <-chan struct{}, stop func()) {
-	changed := make(chan struct{}, 1)
-	return changed, e.node.Follow(space, id, func() {
-		select {
-		case changed <- struct{}{}:
-		default:
-		}
-	})
+	changed := lifecycle.NewBell()
+	return changed, e.node.Follow(space, id, changed.Ring)
 }
 
 func absent(err error) bool {

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store"
 	"github.com/causeway-sync/causeway/internal/store/readcache"
@@ -24,7 +25,7 @@ type Store struct {
 	// spaces are those that have had the mark since the start, or were about to get it. None is taken out, because an old
 	// snapshot may still have its mark. The map is replaced, not changed.
 	spaces atomic.Pointer[map[string]bool]
-	work   chan struct{} // holds one: Remove is to look for marks
+	work   lifecycle.Bell // holds one: Remove is to look for marks
 
 	mu    sync.Mutex    // guards what follows, and the replacing of spaces
 	ended chan struct{} // closed and replaced when a deletion ends
@@ -33,7 +34,7 @@ type Store struct {
 // Hide wraps a store. All reads and writes must go through the result. The result is usable also with an error, which
 // says that some marks could not be read, or no longer hold.
 func Hide(whole *store.Store) (*Store, error) {
-	s := &Store{Store: whole, work: make(chan struct{}, 1), ended: make(chan struct{})}
+	s := &Store{Store: whole, work: lifecycle.NewBell(), ended: make(chan struct{})}
 	s.spaces.Store(&map[string]bool{})
 	spaces, used, err := s.marked()
 	for _, space := range spaces {
@@ -64,12 +65,7 @@ func (s *Store) Expect(space string) {
 	s.wake()
 }
 
-func (s *Store) wake() {
-	select {
-	case s.work <- struct{}{}:
-	default:
-	}
-}
+func (s *Store) wake() { s.work.Ring() }
 
 // hide is called after the snapshot of r was taken, so that spaces has all marks in it.
 func (s *Store) hide(r session.Reader) session.Reader {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
@@ -44,7 +45,7 @@ func (k *Keeper) EnoughCores(required int) {
 // Bring brings files to a core node until ctx ends.
 func (k *Keeper) Bring(ctx context.Context, way Way) error {
 	h := &filesHost{k: k, way: way, ctx: ctx, calls: make(chan func()), timer: time.NewTimer(time.Hour)}
-	come := make(chan struct{}, 1)
+	come := lifecycle.NewBell()
 	k.mu.Lock()
 	k.come[come] = true
 	k.mu.Unlock()

@@ -27,7 +27,7 @@ func (k *Keeper) noteDamaged(f protocol.File) {
 	k.damaged[f] = time.Time{}
 	k.mu.Unlock()
 	k.stillDamaged()
-	nudge(k.mending)
+	k.mending.Ring()
 }
 
 // stillDamaged returns the damaged files that are neither replaced nor removed yet, and keeps their degraded mode.

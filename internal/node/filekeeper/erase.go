@@ -27,7 +27,7 @@ func (k *Keeper) dropAllBut(space, id string, keep map[string]bool) error {
 	k.mu.Lock()
 	k.waiting = slices.DeleteFunc(k.waiting, func(w fileWaiting) bool { return w.Space == space && w.Session == id && !keep[w.ID] })
 	k.mu.Unlock()
-	nudge(k.mending) // a damaged file may have gone
+	k.mending.Ring() // a damaged file may have gone
 	return err
 }
 

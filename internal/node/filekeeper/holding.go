@@ -41,7 +41,7 @@ func (k *Keeper) Refill() {
 	if k.evicts() {
 		k.offers++
 	}
-	nudge(k.compare)
+	k.compare.Ring()
 }
 
 // Verify implements [inventory.Holding]. It reads each file, and asks the core, or the other core nodes, about it.

@@ -87,11 +87,11 @@ type Keeper struct {
 
 	demands *demands
 
-	storing  atomic.Int64  // requests of clients that are storing a file now
-	scanned  atomic.Bool   // the disk was looked through since the start, so waiting is whole
-	compare  chan struct{} // has a value when the files are to be compared with other nodes
-	mending  chan struct{} // has a value when a file was found damaged
-	soon     chan struct{} // has a value when the touched sessions are to be looked at without a pause
+	storing  atomic.Int64   // requests of clients that are storing a file now
+	scanned  atomic.Bool    // the disk was looked through since the start, so waiting is whole
+	compare  lifecycle.Bell // has a value when the files are to be compared with other nodes
+	mending  lifecycle.Bell // has a value when a file was found damaged
+	soon     lifecycle.Bell // has a value when the touched sessions are to be looked at without a pause
 	room     roomMaker
 	prefetch *prefetcher
 	tellEdge atomic.Pointer[func(subject string, data []byte) error] // nil at an edge
@@ -99,12 +99,12 @@ type Keeper struct {
 
 	mu      sync.Mutex // guards what follows
 	waiting []fileWaiting
-	enough  int                    // core nodes that are to have a file
-	come    map[chan struct{}]bool // are told when there is a new one
-	touched map[[2]string]bool     // sessions that changed
-	wanted  chan [2]string         // sessions whose files somebody is about to want
-	way     *Way                   // nil: the node has no core, or is the only core node
-	others  func() []string        // the core nodes at the other end of way
+	enough  int                     // core nodes that are to have a file
+	come    map[lifecycle.Bell]bool // are told when there is a new one
+	touched map[[2]string]bool      // sessions that changed
+	wanted  chan [2]string          // sessions whose files somebody is about to want
+	way     *Way                    // nil: the node has no core, or is the only core node
+	others  func() []string         // the core nodes at the other end of way
 	// fetching has a file that is fetched now; its channel is closed afterwards.
 	fetching map[protocol.File]chan struct{}
 	sought   map[protocol.File]bool      // files that another node asked for in vain lately
@@ -117,8 +117,8 @@ type Keeper struct {
 // New returns the keeper of a node whose store has its final identity for this start. Run its [Keeper.Parts].
 func New(cfg Config, n Node) *Keeper {
 	k := &Keeper{cfg: cfg, node: n, born: time.Now(), enough: 1, demands: newDemands(),
-		compare: make(chan struct{}, 1), mending: make(chan struct{}, 1), soon: make(chan struct{}, 1),
-		come: make(map[chan struct{}]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
+		compare: lifecycle.NewBell(), mending: lifecycle.NewBell(), soon: lifecycle.NewBell(),
+		come: make(map[lifecycle.Bell]bool), touched: make(map[[2]string]bool), wanted: make(chan [2]string, 64),
 		fetching: make(map[protocol.File]chan struct{}), sought: make(map[protocol.File]bool),
 		pinned: make(map[protocol.File]int), damaged: make(map[protocol.File]time.Time)}
 	k.disk = &files.Store{Dir: cfg.Dir, Keys: cfg.Keys, Room: k.roomFor, Damaged: k.foundDamaged}
@@ -156,12 +156,4 @@ func fileAttrs(f protocol.File) slog.Attr {
 // describeFile names a file for people.
 func describeFile(f protocol.File) string {
 	return fmt.Sprintf("file %s of session %s in space %s", f.ID, f.Session, f.Space)
-}
-
-// nudge puts a value into a channel that holds one, unless it is there already.
-func nudge(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/internal/store/migrate"
@@ -26,8 +27,8 @@ type prefetcher struct {
 	ctx  context.Context // of run, for the work that the loop asks for
 
 	// Writers leave their news here, so that they never wait while the loop reads sessions.
-	news    chan struct{} // has a value when there is news
-	newsMu  sync.Mutex    // guards what follows
+	news    lifecycle.Bell // has a value when there is news
+	newsMu  sync.Mutex     // guards what follows
 	changed map[[2]string]bool
 	moved   []protocol.File
 }
@@ -36,7 +37,7 @@ type prefetcher struct {
 const newsEvery = 50 * time.Millisecond
 
 func newPrefetcher(k *Keeper) *prefetcher {
-	p := &prefetcher{k: k, timer: time.NewTimer(0), news: make(chan struct{}, 1), changed: map[[2]string]bool{}}
+	p := &prefetcher{k: k, timer: time.NewTimer(0), news: lifecycle.NewBell(), changed: map[[2]string]bool{}}
 	p.loop = loop.Prefetch{Host: p, Fetches: k.evicts(), History: k.cfg.History}
 	return p
 }
@@ -48,7 +49,7 @@ func (k *Keeper) ToCome() (report loop.FilesToCome) {
 }
 
 // LinkChanged says that the edge has attached to a core node, or has lost it.
-func (k *Keeper) LinkChanged() { nudge(k.prefetch.news) }
+func (k *Keeper) LinkChanged() { k.prefetch.news.Ring() }
 
 func (p *prefetcher) sessionsChanged(space string, sessions []string) {
 	p.newsMu.Lock()
@@ -56,14 +57,14 @@ func (p *prefetcher) sessionsChanged(space string, sessions []string) {
 	for _, id := range sessions {
 		p.changed[[2]string{space, id}] = true
 	}
-	nudge(p.news)
+	p.news.Ring()
 }
 
 func (p *prefetcher) fileMoved(f protocol.File) {
 	p.newsMu.Lock()
 	defer p.newsMu.Unlock()
 	p.moved = append(p.moved, f)
-	nudge(p.news)
+	p.news.Ring()
 }
 
 // call tells the loop the news, and then runs do under the loop's lock.

@@ -33,7 +33,7 @@ func (k *Keeper) stored(f protocol.File, size int64) {
 		k.waiting = slices.Insert(k.waiting, at, fileWaiting{File: f, size: size, since: k.node.Wall()})
 	}
 	for come := range k.come {
-		nudge(come)
+		come.Ring()
 	}
 }
 

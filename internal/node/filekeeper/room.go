@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/store/files"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -40,18 +41,11 @@ func (k *Keeper) roomFor(bytes int64) error {
 
 // keepRoom keeps an edge's files below their cap, and its disk above the reserve, until ctx ends.
 func (k *Keeper) keepRoom(ctx context.Context) error {
-	tick := time.NewTicker(roomEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
+	return lifecycle.Every(ctx, roomEvery, func() {
 		if k.evicts() {
 			k.makeRoom(ctx, 0)
 		}
-	}
+	})
 }
 
 // makeRoom evicts files until so many more bytes fit above the reserve, and the files are within their cap.

@@ -31,7 +31,7 @@ func (k *Keeper) keepFiles(ctx context.Context) error {
 		case !k.scanned.Load():
 			err = errors.Join(k.disk.Count(), k.eachSession(ctx, k.recall))
 			k.scanned.Store(err == nil)
-			nudge(k.prefetch.news)
+			k.prefetch.news.Ring()
 		case time.Now().After(all):
 			all = time.Now().Add(filesGrace)
 			err = k.eachSession(ctx, func(space, id string) error { k.Tidy(space, id); return nil })
@@ -136,7 +136,7 @@ func (k *Keeper) dropUnneeded(space, id string) error {
 		}
 	}
 	if len(damaged) > 0 {
-		nudge(k.mending)
+		k.mending.Ring()
 	}
 	return nil
 }
@@ -178,9 +178,4 @@ func (k *Keeper) needOf(space, id string) (need fileNeed, err error) {
 }
 
 // TidySoon has the files of the sessions that have changed looked through now.
-func (k *Keeper) TidySoon() {
-	select {
-	case k.soon <- struct{}{}:
-	default:
-	}
-}
+func (k *Keeper) TidySoon() { k.soon.Ring() }

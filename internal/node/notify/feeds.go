@@ -3,6 +3,7 @@ package notify
 import (
 	"sync"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/sync/loop"
 	"github.com/causeway-sync/causeway/protocol"
 )
@@ -15,7 +16,7 @@ type Feeds struct {
 
 // Watch returns a new reader of which feeds move from now on.
 func (f *Feeds) Watch() *Progress {
-	p := &Progress{changed: make(chan struct{}, 1)}
+	p := &Progress{changed: lifecycle.NewBell()}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.readers = append([]*Progress{p}, f.readers...)
@@ -70,7 +71,7 @@ func (f *Feeds) Told(feed protocol.Feed) (head protocol.Head) {
 type Progress struct {
 	mu      sync.Mutex // guards moved
 	moved   loop.Moved
-	changed chan struct{}
+	changed lifecycle.Bell
 }
 
 // Changed has a value when a feed has moved. It is never closed.
@@ -120,12 +121,7 @@ func (p *Progress) note(h protocol.FeedHead) {
 	}
 }
 
-func (p *Progress) signal() {
-	select {
-	case p.changed <- struct{}{}:
-	default:
-	}
-}
+func (p *Progress) signal() { p.changed.Ring() }
 
 // reset forgets a feed's furthest head: the feed was cut back.
 func (p *Progress) reset(f protocol.Feed, h protocol.Head) {

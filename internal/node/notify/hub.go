@@ -4,6 +4,8 @@ package notify
 
 import (
 	"sync"
+
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 )
 
 // Hub tells those who watch a topic that it has changed. It never waits for
@@ -86,11 +88,6 @@ func (h *Hub) tell(t topic) {
 
 // Waker makes a channel, and a moved function that puts a value into it without waiting.
 func Waker() (woken <-chan struct{}, wake func()) {
-	c := make(chan struct{}, 1) // closed by nobody
-	return c, func() {
-		select {
-		case c <- struct{}{}:
-		default:
-		}
-	}
+	c := lifecycle.NewBell() // closed by nobody
+	return c, c.Ring
 }

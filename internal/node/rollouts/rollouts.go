@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/causeway-sync/causeway/internal/rollout"
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/session"
 	"github.com/causeway-sync/causeway/protocol"
@@ -66,7 +67,7 @@ type Manager struct {
 	busy     atomic.Bool      // a round of learning is averaged
 	tidied   map[topic]string // version up to which old updates are gone; of the round under way
 
-	moved chan struct{} // has a value when the core is to hear of something
+	moved lifecycle.Bell // has a value when the core is to hear of something
 }
 
 // topic names the session of a rollout.
@@ -84,7 +85,7 @@ const usedFor = time.Hour
 
 // Open reads which versions the applications of the named node used in its last run.
 func Open(name string, n Node, files Files, log *slog.Logger) (*Manager, error) {
-	r := &Manager{name: name, node: n, files: files, log: log, moved: make(chan struct{}, 1),
+	r := &Manager{name: name, node: n, files: files, log: log, moved: lifecycle.NewBell(),
 		used: make(map[topic]*rolloutUse), known: make(map[topic]time.Time), tidied: make(map[topic]string)}
 	return r, n.View(func(v session.Reader) error {
 		return rollout.Kept(v, func(space, id string, own rollout.Own) { r.used[topic{space, id}] = &rolloutUse{own: own} })
@@ -163,10 +164,7 @@ func (r *Manager) UseVersion(ctx context.Context, space, id string) (*session.Me
 
 // keep writes down what is remembered of a rollout, and has the core told.
 func (r *Manager) keep(ctx context.Context, at topic) error {
-	select {
-	case r.moved <- struct{}{}:
-	default: // it will hear of this too
-	}
+	r.moved.Ring()
 	return r.save(ctx, at)
 }
 
@@ -383,17 +381,8 @@ func (r *Manager) Spread(ctx context.Context, leads func() func(space string) bo
 	if err != nil {
 		r.log.Warn("some rollouts stand still until somebody changes them", slog.Any("error", err))
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	defer r.learning.Wait()
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-tick.C:
-		}
-		r.spread(ctx, leads)
-	}
+	return lifecycle.Every(ctx, time.Second, func() { r.spread(ctx, leads) })
 }
 
 // spreadRetry is how long a rollout rests that could not be read or written.

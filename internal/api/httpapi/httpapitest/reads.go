@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/search"
 	"github.com/causeway-sync/causeway/internal/service"
 	"github.com/causeway-sync/causeway/internal/service/refusal"
@@ -138,13 +139,8 @@ func (s *Service) Tool(_ context.Context, space, id string, do session.ClaimTool
 func (s *Service) Changes(ctx context.Context, space, id string, since vclock.Vector, limit int, wait time.Duration) (
 	found []session.Change, next vclock.Vector, err error,
 ) {
-	again := make(chan struct{}, 1)
-	defer s.Follow(space, id, func() {
-		select {
-		case again <- struct{}{}:
-		default:
-		}
-	})()
+	again := lifecycle.NewBell()
+	defer s.Follow(space, id, again.Ring)()
 	deadline := time.After(wait)
 	for {
 		found, next, _, err = s.changes(space, id, since, session.Bounds{Count: limit, Bytes: live.MaxPageBytes})

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/causeway-sync/causeway/internal/run/lifecycle"
 	"github.com/causeway-sync/causeway/internal/service/limits"
 	"github.com/causeway-sync/causeway/protocol"
 	"github.com/causeway-sync/causeway/protocol/live"
@@ -29,11 +30,11 @@ const (
 type Conn struct {
 	hub     *Hub
 	net     net.Conn
-	deflate int           // see Attach
-	subject string        // likewise
-	room    chan struct{} // has a value when answers were sent; closed by nobody
-	hungUp  chan struct{} // closed when nothing is written any more
-	gone    sync.Once     // guards the closing of hungUp
+	deflate int            // see Attach
+	subject string         // likewise
+	room    lifecycle.Bell // has a value when answers were sent; closed by nobody
+	hungUp  chan struct{}  // closed when nothing is written any more
+	gone    sync.Once      // guards the closing of hungUp
 	box     Mailbox
 	sent    []Batch // since the last writing, for the traces; owned by the writer
 
@@ -71,7 +72,7 @@ type Follower struct {
 // messages that come compressed, up to [FullWindow]; 0: none does. subject is as for [Hub.Enter].
 func (h *Hub) Attach(nc net.Conn, deflate int, subject string) (*Conn, error) {
 	c := &Conn{
-		hub: h, net: nc, deflate: deflate, subject: subject, room: make(chan struct{}, 1),
+		hub: h, net: nc, deflate: deflate, subject: subject, room: lifecycle.NewBell(),
 		pace: live.NewPace(h.now(), h.times), subs: map[name]*Follower{}, hungUp: make(chan struct{}),
 	}
 	h.mu.Lock()
@@ -243,12 +244,7 @@ func (c *Conn) Answer(n uint64, text []byte) {
 // Nothing answers a request for which nobody waits.
 func (c *Conn) Nothing(n uint64) { c.Answer(n, nil) }
 
-func (c *Conn) ring() {
-	select {
-	case c.room <- struct{}{}:
-	default:
-	}
-}
+func (c *Conn) ring() { c.room.Ring() }
 
 // start has a goroutine write what there is; c.mu is held.
 func (c *Conn) start() {
