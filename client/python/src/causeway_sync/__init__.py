@@ -9,8 +9,10 @@
 """
 
 from ._answer import Answer, AsyncAnswer
-from ._async_client import AsyncClient, AsyncSession
-from ._client import Client, Session
+from ._async_client import AsyncClient
+from ._async_session import AsyncSession
+from ._blocking_session import Session
+from ._client import Client
 from ._errors import CausewayError, OutboxFull, Problem, Stopped, Unreachable, ViewFailed
 from ._missing import incomplete
 from ._outbox import AsyncOutbox, Outbox, Sent

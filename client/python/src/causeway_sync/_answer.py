@@ -7,22 +7,30 @@ import logging
 import secrets
 import threading
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Self
+from typing import Any, Protocol, Self
 
-from ._core import Pause, Refused, Steps
+from ._core import Pause, Refused, Steps, T
 from ._errors import CausewayError, Problem, Unreachable
 from ._session import SessionCalls
 from ._types import Message
-
-if TYPE_CHECKING:
-    from ._async_client import AsyncSession
-    from ._client import Session
 
 WORDS_PAUSE = 0.025  # seconds; what is written meanwhile goes together
 DEAF_PAUSE = 1.0  # after words that were not taken
 MOST_WORDS = 4096  # code points in one signal
 
 log = logging.getLogger("causeway_sync")
+
+
+class _Session(Protocol):
+    _calls: SessionCalls
+
+    def _run(self, steps: Steps[T]) -> T: ...
+
+
+class _AsyncSession(Protocol):
+    _calls: SessionCalls
+
+    async def _run(self, steps: Steps[T]) -> T: ...
 
 
 def say(calls: SessionCalls, signal: Mapping[str, Any]) -> Steps[CausewayError | None]:
@@ -78,7 +86,7 @@ class _Words:
 class Answer(_Words):
     """A message in the making. A ``with`` block stores the message at its end, or abandons it after an exception."""
 
-    def __init__(self, session: Session, fields: Mapping[str, Any]) -> None:
+    def __init__(self, session: _Session, fields: Mapping[str, Any]) -> None:
         super().__init__(session._calls, fields)
         self._session = session
         self._lock = threading.Lock()  # guards the text and the thread
@@ -126,7 +134,7 @@ class Answer(_Words):
 class AsyncAnswer(_Words):
     """`Answer` for ``async with``. Only ``write`` is not awaited."""
 
-    def __init__(self, session: AsyncSession, fields: Mapping[str, Any]) -> None:
+    def __init__(self, session: _AsyncSession, fields: Mapping[str, Any]) -> None:
         super().__init__(session._calls, fields)
         self._session = session
         self._task: asyncio.Task[None] | None = None

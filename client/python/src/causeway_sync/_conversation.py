@@ -1,4 +1,4 @@
-"""Answers the open questions of one conversation, or stands by while another agent does. See docs/develop/serving.md."""
+"""Answers the open questions of one conversation, or stands by for another agent. See docs/develop/serving.md."""
 
 from __future__ import annotations
 
@@ -6,19 +6,17 @@ import asyncio
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from ._answer import log, say
+from ._async_session import AsyncSession
 from ._errors import CausewayError, Problem
 from ._missing import MARK, incomplete
 from ._questions import answer_id, open_questions, parent_for
 from ._session import keyed
 from ._takeover import moment, stops, taken_over
-from ._turn import AsyncTurn
+from ._turn import AsyncTurn, Settings
 from ._types import Document, Message, Tool
-
-if TYPE_CHECKING:
-    from ._serve import Agent
 
 TOOL = "causeway.answer"
 WINDOW = 100  # messages at the end of a conversation in which questions are looked for
@@ -38,10 +36,19 @@ class Progress:
     rival_since: float = 0
 
 
+class Agent(Protocol):
+    """What a conversation needs of the agent that serves it."""
+
+    settings: Settings
+    workers: asyncio.Semaphore
+
+    async def asked_here(self, question: Message) -> bool: ...
+    async def handle(self, turn: AsyncTurn) -> str | None: ...
+
+
 class Conversation:
-    def __init__(self, agent: Agent, id: str) -> None:
-        self.agent, self.settings = agent, agent.settings
-        self.session = agent.client.session(id, space=self.settings.space, actor=self.settings.name)
+    def __init__(self, agent: Agent, session: AsyncSession) -> None:
+        self.agent, self.settings, self.session = agent, agent.settings, session
         self.changed = asyncio.Event()
         self.progress = Progress()
         self.settled: set[str] = set()  # questions that are done, although no answer is here

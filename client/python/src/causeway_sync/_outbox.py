@@ -11,8 +11,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Self
 
-from ._async_client import AsyncClient, AsyncSession
-from ._client import Client, Session
+from ._async_client import AsyncClient
+from ._async_session import AsyncSession
+from ._blocking_session import Session
+from ._client import Client
 from ._core import LONGEST_PAUSE, Core, Outcome, Pause, Steps, elsewhere, passes
 from ._errors import CausewayError, Problem
 from ._session import SessionCalls, keyed

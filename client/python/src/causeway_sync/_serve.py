@@ -3,32 +3,40 @@
 from __future__ import annotations
 
 import asyncio
-import inspect
 import threading
 import time
-from collections.abc import Awaitable, Callable
-from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any
+from collections.abc import AsyncIterator, Awaitable, Callable
+from typing import Any, Protocol
 
+from ._async_session import AsyncSession
 from ._conversation import Conversation
-from ._core import Call
+from ._core import Call, Core, Steps, T
 from ._questions import effect
 from ._session import path_of, sessions_call
 from ._takeover import moment
-from ._turn import AsyncTurn, Settings, Turn, run_handler
-from ._types import Message
-
-if TYPE_CHECKING:
-    from ._async_client import AsyncClient
-    from ._client import Client
+from ._turn import AsyncTurn, Settings
+from ._types import Change, Message
 
 MOST_CONVERSATIONS = 1024  # in memory; further changes wait at the node
 STOP_POLL = 0.1  # seconds between looks at the event that stops the agent, which may be a thread's
 
 
+class AgentClient(Protocol):
+    """What an agent needs of `AsyncClient`."""
+
+    _core: Core
+
+    @property
+    def node(self) -> str: ...
+    def session(self, id: str, *, space: str, actor: str) -> AsyncSession: ...
+    def follow(self, space: str, since: str) -> AsyncIterator[Change]: ...
+    async def call(self, method: str, path: str) -> Any: ...
+    async def _run(self, steps: Steps[T]) -> T: ...
+
+
 class Agent:
     def __init__(
-        self, client: AsyncClient, handler: Callable[[AsyncTurn], Awaitable[str | None]], settings: Settings
+        self, client: AgentClient, handler: Callable[[AsyncTurn], Awaitable[str | None]], settings: Settings
     ) -> None:
         if not callable(handler):
             raise TypeError(f"the handler is a function, not {handler!r}")
@@ -81,7 +89,8 @@ class Agent:
     async def visit(self, id: str) -> None:
         if id not in self.active:
             await self.room.acquire()
-            self.active[id] = Conversation(self, id)
+            session = self.client.session(id, space=self.settings.space, actor=self.settings.name)
+            self.active[id] = Conversation(self, session)
             self.tasks.create_task(self.attend(id))
         self.active[id].changed.set()
 
@@ -100,32 +109,3 @@ class Agent:
         if result is not None and not isinstance(result, str):
             raise TypeError(f"a handler returns a string or None, not {type(result).__name__}")
         return result
-
-
-async def serve_threads(
-    client: Client, twin: AsyncClient, handler: Callable[[Turn], str | None], stop: threading.Event, settings: Settings
-) -> None:
-    """Serves with a handler that blocks. The twin has the nodes and the token of the client."""
-    if not callable(handler) or inspect.iscoroutinefunction(handler):
-        raise TypeError("the handler must be a plain function; an async one needs AsyncClient")
-    loop = asyncio.get_running_loop()
-
-    async def in_thread(given: AsyncTurn) -> str | None:
-        session = client.session(given.session.id, space=settings.space, actor=settings.name)
-        session._calls.answering = given.id
-
-        def write(words: str) -> None:
-            loop.call_soon_threadsafe(given._write, words)
-
-        turn = Turn(given.question, given.document, given.id, given.attempt, write, session)
-        running = loop.run_in_executor(threads, run_handler, handler, turn)
-        try:
-            await asyncio.wait([running])
-        finally:
-            turn.stopped = True
-            await asyncio.gather(running, return_exceptions=True)  # a thread cannot be cancelled
-        return running.result()
-
-    with ThreadPoolExecutor(settings.concurrency) as threads:
-        async with twin:
-            await Agent(twin, in_thread, settings).run_until(stop)

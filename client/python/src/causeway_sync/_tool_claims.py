@@ -4,18 +4,17 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Awaitable, Callable, Collection
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from langchain_core.messages import ToolMessage
 
+from ._both import Both
 from ._core import Steps
 from ._errors import Problem
-from ._homes import Home, lack_of
+from ._homes import Home, Homes, lack_of
+from ._threads.merge import Rules
 from ._threads.messages import is_json
 from ._types import Tool
-
-if TYPE_CHECKING:
-    from .langgraph import CausewaySaver
 
 TOOL = "langgraph.call"  # in the ledger
 PAUSED = "paused"  # the result of a call that has stopped at an interrupt, and may be claimed again
@@ -25,6 +24,14 @@ REFUSALS = {
 }
 
 
+class Saver(Protocol):
+    """What the claims need of `CausewaySaver`."""
+
+    _both: Both
+    _homes: Homes
+    _rules: Rules
+
+
 class ToolClaims:
     """Wraps tool calls: ``ToolNode(tools, wrap_tool_call=claims.wrap, awrap_tool_call=claims.awrap)``.
 
@@ -32,7 +39,7 @@ class ToolClaims:
     none. ``tools`` names the tools to claim; by default all. Without ``offline``, no call runs while the core is away.
     """
 
-    def __init__(self, saver: CausewaySaver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
+    def __init__(self, saver: Saver, tools: Collection[str] | None = None, *, offline: bool = True) -> None:
         self._both, self._homes, self._tools, self._offline = saver._both, saver._homes, tools, offline
         self._channel = saver._rules.messages
 

@@ -6,14 +6,12 @@ import secrets
 from collections.abc import Callable
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, TypedDict
+from typing import TypedDict
 
+from ._async_session import AsyncSession
+from ._blocking_session import Session
 from ._errors import Stopped
 from ._types import Document, Message
-
-if TYPE_CHECKING:
-    from ._async_client import AsyncSession
-    from ._client import Session
 
 
 class ServeOptions(TypedDict, total=False):

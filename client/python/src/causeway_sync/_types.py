@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Literal, NotRequired, Required, TypeAlias, TypedDict
 
+Api = Literal["openai", "responses", "anthropic", "gemini", "interactions"]
+
 NewMessage: TypeAlias = Mapping[str, Any]
 """A message to append: ``role`` and ``content``; or what a model's API gave, as it came.
 

@@ -1,0 +1,155 @@
+"""The calls on one session, to be awaited. `Session` documents the methods."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Mapping, Sequence
+from typing import Any, Literal
+
+from . import _history, _takeover
+from ._answer import AsyncAnswer
+from ._async_transport import AsyncTransport
+from ._core import Steps, T
+from ._follow import Follower
+from ._session import SessionCalls, path_of, view_query
+from ._types import (
+    Api,
+    Change,
+    Document,
+    FilePart,
+    Heard,
+    Message,
+    ModelPage,
+    NewMessage,
+    Text,
+    TextEdit,
+    Tool,
+)
+
+
+class AsyncSession:
+    """One session at whatever node."""
+
+    def __init__(self, client: AsyncTransport, calls: SessionCalls) -> None:
+        self._client, self._calls = client, calls
+
+    @property
+    def id(self) -> str:
+        return self._calls.id
+
+    async def open(
+        self,
+        *,
+        order: Literal["turns", "chat"] | None = None,
+        ttl: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        context: Mapping[str, Any] | None = None,
+    ) -> Document:
+        return await self._run(self._calls.open({"order": order, "ttl": ttl, "labels": labels, "context": context}))
+
+    async def document(self) -> Document:
+        return await self._run(self._calls.document())
+
+    async def append(self, message: NewMessage) -> Message:
+        return await self._run(self._calls.append(message))
+
+    async def append_all(self, messages: Sequence[NewMessage]) -> list[Message]:
+        return await self._run(self._calls.append_all(messages))
+
+    async def messages(self) -> AsyncIterator[Message]:
+        after = None
+        while True:
+            page, after = await self._run(self._calls.messages({"after": after}))
+            for message in page:
+                yield message
+            if not after:
+                return
+
+    async def history(self, last: int | None = None) -> list[Message]:
+        return await self._run(_history.read(self._calls, _history.MESSAGES, last))
+
+    async def tail(self, count: int) -> list[Message]:
+        return (await self._run(self._calls.messages({"tail": "true", "limit": count})))[0]
+
+    async def for_model(
+        self, api: Api, tokens: int | None = None, *, step: int | None = None, system_in_place: bool = False
+    ) -> ModelPage:
+        return await self._run(self._calls.for_model(api, tokens, step, system_in_place))
+
+    async def append_for_model(
+        self,
+        messages: NewMessage | Sequence[NewMessage],
+        api: Api,
+        tokens: int | None = None,
+        *,
+        step: int | None = None,
+        system_in_place: bool = False,
+    ) -> ModelPage:
+        return await self._run(self._calls.append_for_model(messages, view_query(api, tokens, step, system_in_place)))
+
+    async def message(self, id: str) -> Message:
+        return await self._run(self._calls.ask("GET", "messages", id))
+
+    async def edit_message(self, id: str, content: Any, *, metadata: Any = None) -> Message:
+        return await self._run(self._calls.edit_message(id, content, metadata))
+
+    async def clear(self) -> Document:
+        return await self._run(self._calls.ask("POST", "clear"))
+
+    async def redact(self, message: str) -> Message:
+        return await self._run(self._calls.ask("DELETE", "messages", message))
+
+    async def move(self, to: Literal["active", "paused", "ended", "reopened"]) -> Document:
+        return await self._run(self._calls.ask("POST", "transitions", body={"to": to}))
+
+    async def patch(self, context: Mapping[str, Any]) -> Document:
+        return await self._run(self._calls.ask("PATCH", "context", body=context))
+
+    async def adjust(self, *ops: Mapping[str, Any]) -> Document:
+        return await self._run(self._calls.ask("POST", "context", "ops", body={"ops": ops}))
+
+    async def label(self, labels: Mapping[str, str | None]) -> Document:
+        return await self._run(self._calls.ask("PATCH", "labels", body=dict(labels)))
+
+    async def erase(self) -> None:
+        await self._run(self._calls.ask("DELETE"))
+
+    async def put_file(self, content: bytes, name: str = "") -> FilePart:
+        return await self._run(self._calls.put_file(content, name))
+
+    async def file(self, id: str) -> bytes:
+        return await self._run(self._calls.file(id))
+
+    async def text(self, name: str) -> Text:
+        return await self._run(self._calls.text(name))
+
+    async def edit_text(self, text: Text, *edits: TextEdit) -> Text:
+        return await self._run(self._calls.edit_text(text, edits))
+
+    async def claim(self, call: str, *, by: str | None = None, fallback: bool | None = None) -> Tool:
+        return await self._run(self._calls.claim(call, {"by": by, "fallback": fallback}))
+
+    async def complete(self, tool: Tool, result: Any, *, failed: bool = False) -> Tool:
+        return await self._run(self._calls.complete(tool, result, failed))
+
+    async def signal(self, signal: Mapping[str, Any]) -> None:
+        await self._run(self._calls.ask("POST", "signals", body=signal))
+
+    def answer(self, **fields: Any) -> AsyncAnswer:
+        return AsyncAnswer(self, fields)
+
+    def listen(self, since: str = "") -> AsyncIterator[Heard]:
+        calls = self._calls
+        return self._client._listen(Follower(calls.core, path_of(calls.space, calls.id), since, signals=True).run())
+
+    async def take_over(self, by: str | None = None) -> Document:
+        return await self._run(_takeover.take_over(self._calls, by))
+
+    async def hand_back(self, by: str | None = None) -> Document:
+        return await self._run(_takeover.hand_back(self._calls, by))
+
+    def follow(self, since: str = "") -> AsyncIterator[Change]:
+        calls = self._calls
+        return self._client._follow(Follower(calls.core, path_of(calls.space, calls.id), since).run())
+
+    async def _run(self, steps: Steps[T]) -> T:
+        return await self._client._run(steps)

@@ -1,0 +1,112 @@
+"""Carries out requests, pauses and event streams with blocking calls."""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Generator, Iterator
+from contextlib import closing
+
+import httpx2
+
+from . import _http
+from ._core import Ask, Outcome, Pause, Steps, T
+from ._errors import CausewayError
+from ._follow import Event, Following, Found, Hear, Listen
+from ._types import Change, Heard
+
+
+class BlockingTransport:
+    """The connections of `Client`."""
+
+    def __init__(self, setup: _http.Setup) -> None:
+        self._setup, self._core = setup, setup.core
+        self._pool, self._process = httpx2.Client(**setup.options), os.getpid()
+
+    @property
+    def _http(self) -> httpx2.Client:
+        """The connections of this process. After a fork, a child must not read the answers to its parent."""
+        if self._process != os.getpid() and not self._pool.is_closed:
+            self._pool, self._process = httpx2.Client(**self._setup.options), os.getpid()
+        return self._pool
+
+    def _run(self, steps: Steps[T]) -> T:
+        got: Outcome = None
+        while True:
+            try:
+                step = steps.send(got)
+            except StopIteration as done:
+                result: T = done.value
+                return result
+            got = self._do(step)
+
+    def _do(self, step: Ask | Pause) -> Outcome:
+        if isinstance(step, Pause):
+            time.sleep(step.seconds)
+            return None
+        try:
+            response = self._http.send(self._request(step))
+            return _http.reply(response, response.content)
+        except httpx2.HTTPError as error:
+            return _http.failure(step.node, error)
+
+    def _request(self, step: Ask | Listen) -> httpx2.Request:
+        token = self._setup.token() if callable(self._setup.token) else self._setup.token
+        if token is not None and not isinstance(token, str):
+            raise TypeError("the function that gives tokens is to be awaited: use AsyncClient")
+        return self._http.build_request(**_http.request(step, token), content=step.call.content())
+
+    def _follow(self, steps: Following) -> Iterator[Change]:
+        with closing(self._listen(steps)) as events:
+            for event in events:
+                if event["type"] == "change":
+                    yield event["change"]
+
+    def _listen(self, steps: Following) -> Generator[Heard, None, None]:
+        got: Outcome | Event = None
+        stream = _Stream(self)
+        try:
+            while True:
+                step = steps.send(got)
+                got = None
+                if isinstance(step, Found):
+                    yield step.heard
+                elif isinstance(step, Listen):
+                    got = stream.open(step)
+                elif isinstance(step, Hear):
+                    got = stream.next()
+                else:
+                    stream.close()
+                    got = self._do(step)
+        finally:
+            stream.close()
+
+
+class _Stream:
+    """The events of one request at a time."""
+
+    def __init__(self, client: BlockingTransport) -> None:
+        self.client = client
+        self.response: httpx2.Response | None = None
+        self.events: Iterator[httpx2.ServerSentEvent] = iter(())
+
+    def open(self, step: Listen) -> Outcome:
+        self.close()
+        try:
+            self.response = self.client._http.send(self.client._request(step), stream=True)
+            good = self.response.status_code == 200
+            self.events = iter(httpx2.EventSource(self.response, _http.MOST_EVENT))
+            return _http.reply(self.response, b"" if good else self.response.read())
+        except httpx2.HTTPError as error:
+            return _http.silence(error)
+
+    def next(self) -> Event | CausewayError:
+        try:
+            return _http.event(next(self.events, None))
+        except httpx2.HTTPError as error:
+            return _http.silence(error)
+
+    def close(self) -> None:
+        if self.response:
+            self.response.close()
+            self.response = None
